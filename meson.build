@@ -8,7 +8,8 @@ project('praetor', 'cpp',
     'cpp_std=c++20', 'warning_level=2', 'werror=false',
     # What is left out of -O3 is more code in memory, not speed.
     'buildtype=release', 'optimization=2', 'b_ndebug=false',
-    'default_library=static',
+    # Code for shared libraries may not be inlined into its neighbours.
+    'default_library=static', 'b_staticpic=false',
     # Most of a source's time goes into headers: several are compiled as one.
     # More at a time build faster anew, fewer after an edit.
     'unity=on', 'unity_size=16',
