@@ -9,7 +9,9 @@
 #include "actors/base/version.hpp"
 #include "actors/config/config.hpp"
 #include "actors/config/runnable.hpp"
+#include "actors/config/template.hpp"
 #include "actors/config/validate.hpp"
+#include "actors/node/builtin_proxy.hpp"
 #include "actors/node/node.hpp"
 #include "actors/node/trim_memory.hpp"
 #include "actors/offline/migrate.hpp"
@@ -83,8 +85,9 @@ void print_banner(const agent_config& c, const node& running,
       running.id().c_str(), c.node_name.c_str(), c.datacenter.c_str(),
       c.server ? "<all>" : c.segment.c_str(), yes_or_no(c.server),
       yes_or_no(c.bootstrap), joined(c.addresses.client).c_str(), c.ports.http,
-      c.ports.https, c.ports.grpc, c.ports.dns, c.addresses.advertise.c_str(),
-      c.ports.serf_lan, c.ports.serf_wan, yes_or_no(running.encrypts_gossip()),
+      c.ports.https, c.ports.grpc > 0 ? c.ports.grpc : c.ports.grpc_tls,
+      c.ports.dns, c.addresses.advertise.c_str(), c.ports.serf_lan,
+      c.ports.serf_wan, yes_or_no(running.encrypts_gossip()),
       yes_or_no(c.tls.verify_outgoing), yes_or_no(c.tls.verify_incoming),
       yes_or_no(c.tls.auto_encrypt_tls));
   std::fflush(stdout);
@@ -313,5 +316,8 @@ int main(int argc, char** argv) {
   return run(
       args, console, self,
       {praetor::actors::validate_config, praetor::actors::explain_config},
-      {praetor::actors::migrate, praetor::actors::recover_servers});
+      {praetor::actors::migrate, praetor::actors::recover_servers,
+       praetor::actors::start_builtin_proxy, [](const std::string& text) {
+         return expand_template(text, praetor::actors::read_interfaces());
+       }});
 }

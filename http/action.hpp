@@ -5,12 +5,14 @@
 // the same, so it is encoded once.
 
 #include "http/message.hpp"
+#include "http/node_context.hpp"
 #include "protocol/base/outlined_variant.hpp"
 #include "protocol/model/authorizer.hpp"
 #include "protocol/model/command.hpp"
 #include "protocol/model/definition.hpp"
 #include "protocol/model/key_restore.hpp"
 #include "protocol/model/query.hpp"
+#include "protocol/model/stamp.hpp"
 #include "protocol/model/user_event.hpp"
 
 #include <functional>
@@ -66,6 +68,7 @@ enum class read_form : std::uint8_t {
   federation_states, // the same as a list
   mesh_gateways,     // these alone, by datacenter
   events,            // of changes, one after the other
+  topology,          // who calls whom in the mesh
 };
 
 /// A read of the replicated state. `cache_key` names the answer: equal keys
@@ -296,6 +299,38 @@ struct sign_intermediate {
   std::string request; // PEM
 };
 
+struct set_weights {
+  std::string id;
+  model::service_weights weights;
+};
+/// An operator's wish for any node, or for one instance there.
+struct order {
+  enum class verb_of : std::uint8_t { maintenance, weights, deregister };
+  verb_of verb = verb_of::maintenance;
+  std::string node;
+  std::string service_id; // empty: the node itself
+  bool enable = false;
+  std::string reason;
+  model::service_weights weights;
+};
+/// An agent fetches the order that it has heard of, or says what came of it.
+struct order_step {
+  std::string id;
+  std::string node;
+  int status = 0; // 0: it fetches
+  std::string body;
+};
+/// The clients that wait for a key or a service.
+struct list_watchers {
+  std::string name;
+  bool is_service = false;
+  bool local_only = false; // those at the server that is asked
+};
+/// The proxies that get their configuration from this agent, or from any.
+struct list_proxies {
+  bool of_all = false;
+};
+
 using any_request =
     std::variant<register_service, deregister_service, register_check,
                  deregister_check, update_check, service_maintenance,
@@ -305,7 +340,8 @@ using any_request =
                  status, raft_configuration, remove_peer, transfer_leadership,
                  server_health, fire_event, list_events, update_coordinate,
                  datacenter_coordinates, set_token, told, leaf_certificate,
-                 authorize, set_authority, sign_intermediate>;
+                 authorize, set_authority, sign_intermediate, set_weights,
+                 order, order_step, list_watchers, list_proxies>;
 struct request : any_request {
   using any_request::any_request;
   PRAETOR_OUTLINED_COPIES(request);
@@ -318,6 +354,7 @@ struct agent_action {
   bool pretty = false;
   std::string token = {};
   model::rights who = {}; // those of the token, once they are known
+  model::author by = {};
 };
 
 /// Execute a prepared query, or tell only what would be looked for.
@@ -423,59 +460,6 @@ using any_action =
 struct action : any_action {
   using any_action::any_action;
   PRAETOR_OUTLINED_COPIES(action);
-};
-
-/// What routes have to know of the node they serve. Fixed until a reload.
-struct node_context {
-  std::string datacenter = "dc1";
-  std::string domain = "consul."; // of DNS
-  bool connect = false;           // there is an authority for the mesh
-  bool denies_by_default = false; // a connection that no intention names
-  std::string node_name;
-  std::string version;        // of the API, as `agent/self` tells it
-  bool always_pretty = false; // -dev indents every answer
-  bool ui = false;
-  std::string ui_path = "/ui/"; // where the web view is, slashes around
-  std::string ui_dir;           // of a web view that is not ours
-  bool debug = false;           // /debug/ is there
-  std::string command_line;     // as the kernel has it: a zero after each word
-  std::uint64_t kv_value_bytes_max = 512 * 1024;
-  std::uint64_t txn_bytes_max = 512 * 1024;
-  span session_ttl_min = std::chrono::seconds(10);
-  /// How long a blocking query waits when the client names no time, and at
-  /// most (Consul's defaults).
-  span wait_default = std::chrono::minutes(5);
-  span wait_max = std::chrono::minutes(10);
-  /// Above zero, any server may answer what is asked of the catalogue and of
-  /// health without a wish for consistency.
-  span discovery_max_stale{};
-  bool uses_cache = true; // `?cached` may be answered from memory
-  /// Whether a path with characters that nobody can print is refused.
-  bool refuses_unprintable = true;
-  std::vector<header> extra_headers; // http_config.response_headers
-  std::vector<std::string> blocked;  // http_config.block_endpoints
-  bool translate_wan_addresses = false;
-  /// Who asks is of another datacenter and wants the addresses that it can
-  /// reach: those tagged "wan".
-  bool shows_wan_addresses = false;
-  bool scripts_enabled = false;
-  bool prometheus = false; // metrics are kept for it
-  /// Makes the id of a new session; handed in, since routes have no chance of
-  /// their own.
-  std::function<std::string()> make_id;
-  /// The same for the time.
-  std::function<wall_ns()> wall_time = [] { return wall_ns{0}; };
-  bool acl = false;        // access control is on
-  bool copies_acl = false; // from the primary datacenter
-  /// What holds for tokens that cannot be looked up.
-  std::string acl_down_policy = "extend-cache";
-  /// Which keeps access control and tells the mesh what to do; empty: ours.
-  std::string primary_datacenter = {};
-  /// The index that an operator has left on the disk, to get a first token
-  /// once more; 0: none.
-  std::function<modify_index()> bootstrap_reset = {};
-  /// http_config.allowed_hosts; empty: the agent answers to any name.
-  std::vector<std::string> allowed_hosts = {};
 };
 
 } // namespace praetor::http

@@ -215,7 +215,7 @@ std::string cache_key(const request& from, bool pretty) {
   for (auto& [name, value] : from.query) {
     if (name == "index" || name == "wait" || name == "pretty" ||
         name == "stale" || name == "consistent" || name == "cached" ||
-        name == "token" || name == "max_stale")
+        name == "token" || name == "max_stale" || name == "client")
       continue;
     key += '&';
     key += name;

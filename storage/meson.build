@@ -38,6 +38,7 @@ storage_lib = static_library('praetor_storage', files(
   'state/catalog_table.cpp',
   'state/changes.cpp',
   'state/codec.cpp',
+  'state/deltas.cpp',
   'state/distance_sort.cpp',
   'state/journal.cpp',
   'state/journal_codec.cpp',

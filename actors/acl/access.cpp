@@ -72,6 +72,14 @@ result<model::rights> access_control::rights_here(const std::string& secret,
   return rights_of(secret, state);
 }
 
+std::string access_control::accessor_of(const std::string& secret,
+                                        const storage::state& state) const {
+  if (auto token = state.acl.token_of_secret(secret))
+    return token->accessor;
+  auto found = known_.find(secret);
+  return found == known_.end() ? std::string() : found->second.accessor;
+}
+
 bool access_control::must_ask(const std::string& secret) const {
   if (!rules_.asks_others || (!secret.empty() && secret == own()->agent_master))
     return false;
@@ -99,7 +107,8 @@ void access_control::doubt(const std::string& secret) {
 }
 
 void access_control::learn(const std::string& secret,
-                           const result<std::string>& rules) {
+                           const result<std::string>& rules,
+                           std::string accessor) {
   PRAETOR_ASSERT(rules_.asks_others);
   bool is_down = !rules && rules.failure().code != errc::denied;
   auto found = known_.find(secret);
@@ -113,6 +122,7 @@ void access_control::learn(const std::string& secret,
   bool is_new = made.text != text || made.until == instant{};
   changes_ += is_new ? 1 : 0;
   made.text = text;
+  made.accessor = std::move(accessor);
   made.is_told = static_cast<bool>(rules);
   made.version = 0; // of no state
   made.until = time_->now() + (is_down ? span{} : rules_.ttl);

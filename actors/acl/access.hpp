@@ -62,6 +62,9 @@ inline const std::string& replication_secret(const own_tokens& all) {
   return all.replication.empty() ? agent_secret(all) : all.replication;
 }
 
+/// Beside a token's rules, servers tell its public id in this header.
+inline constexpr const char* accessor_header = "X-Consul-Accessor";
+
 /// Tokens whose rights are kept on one loop; then all are looked up anew.
 inline constexpr std::size_t known_tokens_max = 16'384;
 
@@ -107,6 +110,9 @@ public:
   /// for that, which works without any server.
   result<model::rights> rights_here(const std::string& secret,
                                     const storage::state& state);
+  /// The public id of a token whose rights are known; empty: there is none.
+  std::string accessor_of(const std::string& secret,
+                          const storage::state& state) const;
   /// Moves whenever rights may have changed.
   std::uint64_t version(const storage::state& state) const {
     return state.acl.changed() + changes_;
@@ -117,7 +123,8 @@ public:
   bool must_ask(const std::string& secret) const;
   /// What they said: rules as text. `errc::denied`: there is no such token;
   /// any other failure: nobody could be asked.
-  void learn(const std::string& secret, const result<std::string>& rules);
+  void learn(const std::string& secret, const result<std::string>& rules,
+             std::string accessor = {});
   /// Has them asked again: what they said may be outdated.
   void doubt(const std::string& secret);
   /// Whether the state says what the token allows.
@@ -141,6 +148,7 @@ private:
     wall_ns expires = 0;
     instant until{};      // what others said
     std::string text;     // the same
+    std::string accessor; // the same
     bool is_told = false; // `text` has rules
     result<model::rights> who = model::rights();
   };

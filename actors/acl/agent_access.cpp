@@ -37,6 +37,9 @@ public:
   status operator()(const http::agent::service_maintenance& x) const {
     return change_service(x.id);
   }
+  status operator()(const http::agent::set_weights& x) const {
+    return change_service(x.id);
+  }
   status operator()(const http::agent::register_check& x) const {
     auto& id = x.definition.id.empty() ? x.definition.name : x.definition.id;
     auto* owner = service(x.definition.service_id);
@@ -124,6 +127,9 @@ public:
   status operator()(const http::agent::authorize& x) const {
     return unless(may(resource::service, x.target, access::write));
   }
+  status operator()(const http::agent::list_proxies& x) const {
+    return x.of_all ? operators(access::read) : agent(access::read);
+  }
   status operator()(const http::agent::set_authority&) const {
     return operators(access::write);
   }
@@ -148,6 +154,16 @@ public:
   status operator()(const http::agent::update_coordinate& x) const {
     return unless(may(resource::node, x.where.node, access::write));
   }
+  status operator()(const http::agent::list_watchers&) const {
+    return operators(access::read);
+  }
+  // `execute_order` judges it by the catalogue, and passes it on without
+  // rights.
+  status operator()(const http::agent::order&) const {
+    return permission_denied();
+  }
+  // Only members have heard the order's id.
+  status operator()(const http::agent::order_step&) const { return {}; }
   // Looked at where the sessions are.
   status operator()(const http::agent::renew_session&) const { return {}; }
   // For everybody, also who watches over the cluster.

@@ -58,7 +58,8 @@ void ask_rights(caf::scheduled_actor* self, const rights_source& with,
   ask_keeper(
       self, with, question(access->rules(), token),
       [access, token, then = std::move(then)](const remote_reply& given) {
-        access->learn(token, read_rights(given));
+        access->learn(token, read_rights(given),
+                      header_of(given, accessor_header));
         then();
       });
 }

@@ -5,6 +5,7 @@
 
 #include "actors/acl/agent_access.hpp"
 #include "actors/agent/mesh.hpp"
+#include "actors/agent/orders.hpp"
 #include "actors/agent/sidecar.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/messages/ask.hpp"
@@ -18,12 +19,6 @@ using http::error_reply;
 
 constexpr int by_code = 0; // the error's code says the status
 
-constexpr const char* no_reason_node =
-    "Maintenance mode is enabled for this node, but no reason was provided. "
-    "This is a default message.";
-constexpr const char* no_reason_service =
-    "Maintenance mode is enabled for this service, but no reason was "
-    "provided. This is a default message.";
 constexpr const char* scripts_disabled =
     "Scripts are disabled on this agent from remote calls; to enable, "
     "configure 'enable_script_checks' to true";
@@ -200,19 +195,13 @@ struct call_handler {
     return promise;
   }
 
-  agent_reply maintain(const std::string& id, const char* name,
-                       const std::string& service, bool enable,
+  agent_reply maintain(const std::string& service, bool enable,
                        const std::string& reason) {
+    auto definition = model::maintenance_check(service, reason);
     if (!enable)
-      return (*this)(http::agent::deregister_check{id});
-    if (state().local.checks.contains(id))
+      return (*this)(http::agent::deregister_check{definition.id});
+    if (state().local.checks.contains(definition.id))
       return answer_now(self, http::empty_reply(200));
-    model::check_definition definition;
-    definition.id = id;
-    definition.name = name;
-    definition.notes = reason;
-    definition.service_id = service;
-    definition.status = model::check_status::critical;
     return put_check(with_token(definition), "maintenance");
   }
 
@@ -221,15 +210,16 @@ struct call_handler {
       return answer_now(self,
                         error_reply(404, "No service registered with ID \"" +
                                              asked.id + "\""));
-    return maintain(model::service_maintenance_prefix + asked.id,
-                    "Service Maintenance Mode", asked.id, asked.enable,
-                    asked.reason.empty() ? no_reason_service : asked.reason);
+    return maintain(asked.id, asked.enable, asked.reason);
   }
 
   agent_reply operator()(const http::agent::node_maintenance& asked) {
-    return maintain(model::node_maintenance_id, "Node Maintenance Mode", "",
-                    asked.enable,
-                    asked.reason.empty() ? no_reason_node : asked.reason);
+    return maintain({}, asked.enable, asked.reason);
+  }
+  agent_reply operator()(const http::agent::set_weights& asked) {
+    return settle([&](auto whose) {
+      return state().core.set_weights(asked.id, asked.weights, whose);
+    });
   }
 
   agent_reply operator()(const http::agent::list_services& asked) {
@@ -325,6 +315,18 @@ struct call_handler {
   agent_reply operator()(const http::agent::server_health& asked) {
     return report_servers(self, asked.form, pretty, token);
   }
+  agent_reply operator()(const http::agent::list_watchers& asked) {
+    return report_watchers(self, asked, pretty, token);
+  }
+  agent_reply operator()(const http::agent::list_proxies& asked) {
+    return report_proxies(self, asked, pretty);
+  }
+  agent_reply operator()(const http::agent::order& asked) {
+    return give_order(self, asked);
+  }
+  agent_reply operator()(const http::agent::order_step& asked) {
+    return answer_now(self, take_step(self, asked));
+  }
   // The session carries out the others itself.
   template <class Other>
   agent_reply operator()(const Other&) {
@@ -342,7 +344,8 @@ void on_expire(agent_ptr self, std::uint64_t ticket) {
     return send_gauges(self);
   if (self->state.core.on_pause_end(ticket))
     return carry_out(self);
-  if (end_event_wait(self, ticket) || end_mesh_wait(self, ticket))
+  if (end_event_wait(self, ticket) || end_mesh_wait(self, ticket) ||
+      end_order_wait(self, ticket))
     return;
   auto found = self->state.watchers.find(ticket);
   if (found == self->state.watchers.end())
@@ -428,6 +431,7 @@ void carry_out(agent_ptr self) {
 
 void on_change(agent_ptr self) {
   follow_defaults(self);
+  expose_checks(self);
   answer_hash_watchers(self);
   carry_out(self);
 }
@@ -453,7 +457,10 @@ agent_actor::behavior_type agent(agent_ptr self,
         call_handler to{self, asked.pretty, asked.who, asked.token};
         if (auto no = to.refused(asked.request))
           return answer_now(self, no);
-        return std::visit(to, asked.request);
+        self->state.acting_for = asked.by;
+        auto reply = std::visit(to, asked.request);
+        self->state.acting_for = {};
+        return reply;
       },
       [=](at::report, const check_report& news) { on_report(self, news); },
       [=](at::retire, const std::string& id) { on_retire(self, id); },

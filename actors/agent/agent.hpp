@@ -9,6 +9,7 @@
 #include "actors/io/loop.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/messages/proxy_board.hpp"
 #include "actors/metrics/metrics.hpp"
 #include "actors/raft/backup_report.hpp"
 #include "actors/serving/response_cache.hpp"
@@ -69,9 +70,16 @@ struct agent_parts {
   /// none.
   std::function<std::int64_t()> certificate_end = [] { return 0; };
   io::carrier* carrier = nullptr; // null: there are no other nodes
+  /// Tells when a change is proposed, for the journal; none: commands name
+  /// neither time nor author.
+  std::function<wall_ns()> wall;
+  /// Those of all loops.
+  std::function<std::vector<blocking_queries_actor>()> watches;
+  std::shared_ptr<proxy_board> proxies = std::make_shared<proxy_board>();
 };
 
 struct agent_mesh;
+struct open_order;
 
 /// The agent's own services and checks, and what it says of itself.
 struct agent_state {
@@ -118,6 +126,8 @@ struct agent_state {
   model::coordinate place;          // of this node, when it was told last
   std::shared_ptr<agent_mesh> mesh; // mesh.hpp
   gossip::recent_failures failures; // of members
+  model::author acting_for; // the client whose request is being carried out
+  std::map<std::string, std::shared_ptr<open_order>> orders; // by id
 };
 
 using agent_ptr = io::pinned_ptr<agent_actor, agent_state>;
@@ -257,6 +267,17 @@ std::string own_token(const agent_state& state);
 
 agent_reply report_servers(agent_ptr self, http::agent::health_form form,
                            bool pretty, const std::string& token);
+
+/// Asks each server for a list, and answers with what each has said.
+agent_reply ask_servers(agent_ptr self, const std::string& target,
+                        bool is_list_of_one, bool pretty,
+                        const std::string& token);
+
+// -- watchers.cpp: who waits for a key or a service --------------------------
+
+agent_reply report_watchers(agent_ptr self,
+                            const http::agent::list_watchers& asked,
+                            bool pretty, const std::string& token);
 
 // -- host.cpp: what the machine tells ----------------------------------------
 

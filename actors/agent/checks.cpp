@@ -2,6 +2,7 @@
 
 #include "actors/agent/agent.hpp"
 
+#include "actors/agent/mesh.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/runnable.hpp"
 
@@ -61,7 +62,7 @@ void start_checker(agent_ptr self, const std::string& id) {
   auto kind = found->second.definition.kind();
   if (kind.empty() || kind == "alias")
     return; // maintenance and aliases are not probed
-  health_checker_parts made{means_of_checkers(self), found->second.definition};
+  health_checker_parts made{means_of_checkers(self), as_probed(state, id)};
   // Files may give a check any first state, which is shown until its probe
   // has found a real one.
   auto& status = found->second.record.status;

@@ -26,6 +26,7 @@ void add_defaults(agent_ptr self, const model::entry_source& entries) {
   }
   if (!changed)
     return;
+  expose_checks(self);
   answer_hash_watchers(self);
   carry_out(self);
 }

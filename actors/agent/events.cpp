@@ -3,6 +3,7 @@
 
 #include "actors/agent/agent.hpp"
 
+#include "actors/agent/orders.hpp"
 #include "actors/agent/remote_exec.hpp"
 #include "actors/base/environment.hpp"
 #include "actors/base/log_line.hpp"
@@ -109,6 +110,8 @@ void execute(agent_ptr self, const user_event& event) {
 }
 
 void take_event(agent_ptr self, user_event event) {
+  if (event.name == order_event && event.node_filter == "^$")
+    return on_order_event(self, event);
   auto& state = self->state;
   std::vector<const model::service*> own;
   for (auto& [id, one] : state.local.services)

@@ -59,6 +59,29 @@ struct leaf_found {
   bool is_new;
 };
 
+// Clients outside the mesh call an ingress gateway by names of DNS.
+std::vector<std::string> ingress_hosts(const agent_state& state,
+                                       const std::string& service) {
+  auto newest = state.parts->readers->newest();
+  auto* entry = storage::mesh_of(*newest).body<model::ingress_gateway>(
+      model::entry_kind::ingress_gateway, service);
+  if (!entry || !entry->listeners)
+    return {};
+  auto& config = state.parts->facts->config;
+  auto domain =
+      config.domain.substr(0, config.domain.find_last_not_of('.') + 1);
+  std::vector<std::string> out = {
+      "*.ingress." + domain, "*.ingress." + config.datacenter + "." + domain};
+  for (auto& listener : *entry->listeners)
+    if (listener.services)
+      for (auto& one : *listener.services)
+        if (one.hosts)
+          for (auto& host : *one.hosts)
+            if (host != "*")
+              out.push_back(host.substr(0, host.find(':')));
+  return out;
+}
+
 // The certificate that counts now, made if need be.
 result<leaf_found> find_leaf(agent_ptr self, const std::string& service) {
   auto& state = self->state;
@@ -77,8 +100,10 @@ result<leaf_found> find_leaf(agent_ptr self, const std::string& service) {
   auto found = mesh.leaves.find(service);
   // Until this datacenter can sign by a new root, the old one does.
   bool can_sign = !root->private_key.empty();
+  auto hosts = ingress_hosts(state, service);
   if (found != mesh.leaves.end() &&
-      (found->second.root == root->id || !can_sign) &&
+      ((found->second.root == root->id && found->second.hosts == hosts) ||
+       !can_sign) &&
       state.parts->wall_ms() < found->second.renew_ms)
     return leaf_found{&found->second, false};
   if (!can_sign)
@@ -87,7 +112,7 @@ result<leaf_found> find_leaf(agent_ptr self, const std::string& service) {
   if (!settings)
     return settings.failure();
   auto made = http::issue_leaf({*authority, datacenter, service,
-                                settings->leaf_ttl, seconds_now(state)});
+                                settings->leaf_ttl, seconds_now(state), hosts});
   if (!made)
     return made.failure();
   if (found == mesh.leaves.end() && mesh.leaves.size() >= leaves_max)
@@ -97,6 +122,7 @@ result<leaf_found> find_leaf(agent_ptr self, const std::string& service) {
   leaf.index = std::max(leaf.index + 1, storage::newest_index(*newest));
   leaf.what = *std::move(made);
   leaf.root = root->id;
+  leaf.hosts = std::move(hosts);
   leaf.renew_ms = renewal_ms(leaf.what);
   return leaf_found{&leaf, true};
 }

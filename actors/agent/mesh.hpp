@@ -37,12 +37,22 @@ private:
   model::config_entry_list all_;
 };
 
+/// A check that reaches its service by a listener of the sidecar.
+struct exposed_check {
+  std::string proxy;   // its id
+  std::string address; // of the listener
+  model::exposed_path path;
+  friend bool operator==(const exposed_check&, const exposed_check&) = default;
+};
+
 struct agent_mesh {
   struct leaf {
     http::issued_leaf what;
     modify_index index = 0;
     std::string root; // the id of the one that vouches for it
     std::uint64_t renew_ms = 0;
+    std::vector<std::string>
+        hosts; // that it names: those of an ingress gateway
   };
   struct leaf_waiter {
     agent_reply promise;
@@ -71,6 +81,7 @@ struct agent_mesh {
   std::uint64_t intermediate_ticket = 0; // of the next look at intermediate.cpp
   std::string intermediate_fault;        // why there is none; told once
   std::int64_t intermediate_since = 0;   // when it was signed, if for us
+  std::map<std::string, exposed_check> exposed; // by the id of the check
 };
 
 /// Since 1970.
@@ -122,5 +133,21 @@ agent_reply sign_intermediate(agent_ptr self,
 void follow_defaults(agent_ptr self);
 /// Whether there are such proxies, and the agent is to do that.
 bool needs_defaults(const agent_state& state);
+
+// -- proxies.cpp -------------------------------------------------------------
+
+agent_reply report_proxies(agent_ptr self,
+                           const http::agent::list_proxies& asked, bool pretty);
+
+// -- exposed_checks.cpp ------------------------------------------------------
+
+/// Gives a port to each HTTP and gRPC check whose sidecar has `Expose.Checks`.
+void expose_checks(agent_ptr self);
+/// The check as it is probed: at that port, if it has one.
+model::packed_definition as_probed(const agent_state& state,
+                                   const std::string& id);
+/// The service with a path for each check that it exposes.
+model::service with_exposed_checks(const agent_state& state,
+                                   model::service proxy);
 
 } // namespace praetor::actors

@@ -4,6 +4,7 @@
 #include "actors/agent/agent.hpp"
 
 #include "actors/agent/filter.hpp"
+#include "actors/agent/mesh.hpp"
 #include "http/json/write.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/duration.hpp"
@@ -131,7 +132,8 @@ std::string content_hash(const agent_state& state, const std::string& id) {
     return {};
   std::string text;
   json_writer json(text, false);
-  write_agent_service(json, found->second.definition.service);
+  write_agent_service(
+      json, with_exposed_checks(state, found->second.definition.service));
   return fingerprint(text);
 }
 
@@ -143,7 +145,8 @@ rendered_ptr render_service(const agent_state& state, const std::string& id,
   auto hash = content_hash(state, id);
   std::string body;
   json_writer json(body, pretty);
-  write_agent_service(json, found->second.definition.service, hash);
+  write_agent_service(
+      json, with_exposed_checks(state, found->second.definition.service), hash);
   auto answer = std::make_shared<http::rendered>(
       *http::json_reply(std::move(body), pretty));
   answer->headers.push_back({"X-Consul-Contenthash", hash});

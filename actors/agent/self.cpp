@@ -8,6 +8,7 @@
 #include "http/pattern.hpp"
 #include "http/records/encode_coordinate.hpp"
 #include "http/replies.hpp"
+#include "http/xds/versions.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/model/filter.hpp"
 #include "storage/disk/posix_disk.hpp"
@@ -241,24 +242,19 @@ void write_stats(json_writer& json, const agent_state& state,
   json.end_object();
 }
 
-// The releases of Envoy whose configuration Consul 1.8 writes: `connect envoy`
-// and what starts proxies look them up here.
-constexpr const char* envoy_versions[] = {"1.14.5", "1.13.6", "1.12.7",
-                                          "1.11.2"};
-
-void write_proxies(json_writer& json, int port) {
+void write_proxies(json_writer& json, const port_settings& ports) {
   json.begin_object();
-  json.field("Port", port);
+  json.field("Port", ports.grpc_tls > 0 ? ports.grpc_tls : ports.grpc);
   json.key("Ports"); // where later releases look it up
   json.begin_object();
-  json.field("Plaintext", port);
-  json.field("TLS", -1);
+  json.field("Plaintext", ports.grpc);
+  json.field("TLS", ports.grpc_tls);
   json.end_object();
   json.key("SupportedProxies");
   json.begin_object();
   json.key("envoy");
   json.begin_array();
-  for (auto* one : envoy_versions)
+  for (auto* one : http::xds::envoy_versions)
     json.string(one);
   json.end_array();
   json.end_object();
@@ -292,9 +288,9 @@ rendered_ptr render_self(const agent_state& state, const known_pools& pools,
   write_stats(json, state, pools);
   json.key("Meta");
   debug::write(json, *facts.node.meta);
-  if (facts.config.ports.grpc > 0) {
+  if (facts.config.ports.grpc > 0 || facts.config.ports.grpc_tls > 0) {
     json.key("xDS");
-    write_proxies(json, facts.config.ports.grpc);
+    write_proxies(json, facts.config.ports);
   }
   json.end_object();
   return http::json_reply(std::move(body), pretty);

@@ -25,6 +25,7 @@ struct report_job {
   std::vector<server_report> all;
   std::size_t pending = 0;
   bool pretty = false;
+  bool is_list_of_one = false;
   agent_reply promise;
 };
 
@@ -49,7 +50,9 @@ http::rendered_ptr render(const report_job& job) {
     json.field("Status", one.status);
     json.field("Error", is_good ? "" : one.text);
     json.key("Report");
-    json.raw(is_good ? items_of(one.text) : "null");
+    json.raw(!is_good             ? "null"
+             : job.is_list_of_one ? items_of(one.text)
+                                  : std::string_view(one.text));
     json.end_object();
   }
   json.end_array();
@@ -71,12 +74,13 @@ http::rendered_ptr render_own(const agent_state& state, bool pretty) {
   return http::json_reply(std::move(body), pretty);
 }
 
-remote_request make_request(agent_state& state, const std::string& token) {
+remote_request make_request(agent_state& state, const std::string& target,
+                            const std::string& token) {
   remote_request out;
   out.ticket = state.chance.next() | 1;
   out.node = state.parts->facts->config.node_name;
   out.method = "GET";
-  out.target = "/v1/operator/servers?local-only=true";
+  out.target = target;
   if (!token.empty())
     out.headers.push_back({"X-Consul-Token", token});
   return out;
@@ -86,13 +90,21 @@ remote_request make_request(agent_state& state, const std::string& token) {
 
 agent_reply report_servers(agent_ptr self, http::agent::health_form form,
                            bool pretty, const std::string& token) {
+  if (form == http::agent::health_form::own_report)
+    return answer_now(self, render_own(self->state, pretty));
+  return ask_servers(self, "/v1/operator/servers?local-only=true", true, pretty,
+                     token);
+}
+
+agent_reply ask_servers(agent_ptr self, const std::string& target,
+                        bool is_list_of_one, bool pretty,
+                        const std::string& token) {
   auto& state = self->state;
   auto& parts = *state.parts;
-  if (form == http::agent::health_form::own_report)
-    return answer_now(self, render_own(state, pretty));
   auto leads = parts.readers->who_leads();
   auto job = std::make_shared<report_job>();
   job->pretty = pretty;
+  job->is_list_of_one = is_list_of_one;
   if (!parts.carrier || leads->peer_addresses.empty())
     return answer_now(self, render(*job));
   job->promise = answer_later(self);
@@ -113,7 +125,7 @@ agent_reply report_servers(agent_ptr self, http::agent::health_form form,
     // The carrier has this server's own actor for its own address.
     auto whom = caf::actor_cast<rpc_server_actor>(parts.carrier->reach(
         one.address, rpc_server_name, io::priority::control));
-    request(self, whom, at::call::value, make_request(state, token))
+    request(self, whom, at::call::value, make_request(state, target, token))
         .then(
             [=](const remote_reply& given) {
               bool has_failed = given.failure.code != errc::ok;

@@ -10,8 +10,9 @@ namespace praetor::actors {
 namespace {
 
 void send(agent_ptr self, const model::command& command, std::string what,
-          std::function<void()> done) {
-  auto bytes = std::make_shared<const std::string>(model::encode(command));
+          std::function<void()> done, const model::stamp& when = {}) {
+  auto bytes = std::make_shared<const std::string>(
+      when ? model::encode(when, command) : model::encode(command));
   auto finished = std::make_shared<std::function<void()>>(std::move(done));
   request(self, self->state.parts->cluster, at::propose::value,
           proposal{std::move(bytes)})
@@ -47,6 +48,21 @@ bool is_blocked(const agent_state& state, const model::command& command,
   return refusal && refusal->failure.code != errc::not_found;
 }
 
+// A change that no client has asked for is the agent's own, made with `token`.
+model::stamp stamp_of_change(const agent_state& state, model::author by,
+                             const std::string& token) {
+  auto& parts = *state.parts;
+  if (!parts.wall || parts.readers->has_older_servers())
+    return {};
+  if (by.node.empty()) {
+    by.node = state.local.node;
+    auto newest = parts.readers->newest();
+    if (parts.access)
+      by.accessor = parts.access->accessor_of(token, *newest);
+  }
+  return {parts.wall(), std::make_shared<const model::author>(std::move(by))};
+}
+
 void repair(agent_ptr self) {
   auto& state = self->state;
   auto& parts = *state.parts;
@@ -67,12 +83,15 @@ void propose(agent_ptr self, const agent::proposal& what) {
   };
   auto command = std::make_shared<const model::command>(
       std::visit([](auto& one) { return model::command(one); }, what.command));
+  auto by = self->state.acting_for;
   if (!parts.access)
-    return send(self, *command, what.text, done);
+    return send(self, *command, what.text, done,
+                stamp_of_change(self->state, by, {}));
   ask_rights(self, {parts.access, parts.cluster, parts.datacenters}, what.token,
              [=, token = what.token, text = what.text] {
                if (!is_blocked(self->state, *command, token))
-                 return send(self, *command, text, done);
+                 return send(self, *command, text, done,
+                             stamp_of_change(self->state, by, token));
                self->state.blocked.insert(text);
                log::warn("agent: Sync blocked by ACLs: {}", text);
                done();

@@ -152,6 +152,8 @@ public:
     listener("addresses.http", texts.http, ports.http, out().http);
     listener("addresses.https", texts.https, ports.https, out().https);
     listener("addresses.grpc", texts.grpc, ports.grpc, out().grpc);
+    listener("addresses.grpc_tls", texts.grpc_tls, ports.grpc_tls,
+             out().grpc_tls);
   }
 
   status advertised() {

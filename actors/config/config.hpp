@@ -37,6 +37,7 @@ struct port_settings {
   int http = 8500;         // what every client library assumes
   int https = -1;          // off: it needs certificates
   int grpc = -1;           // off: only proxies ask there; 8502 with -dev
+  int grpc_tls = -1;       // off: it needs certificates
   int server = 8300;       // as Consul; other servers are told by gossip
   int serf_lan = 8301;     // as Consul; joins without a port go there
   int serf_wan = 8302;     // as Consul; -1 gives a server without a WAN pool
@@ -61,6 +62,7 @@ struct address_settings {
   std::vector<endpoint> https;
   std::vector<endpoint> dns;
   std::vector<endpoint> grpc;
+  std::vector<endpoint> grpc_tls;
   /// What catalogue entries of this node carry: lan, lan_ipv4, wan, ...
   std::map<std::string, std::string> tagged;
   friend bool operator==(const address_settings&,
@@ -218,6 +220,7 @@ struct tls_settings {
   bool verify_incoming = false; // off: without certificates nothing works
   bool verify_incoming_rpc = false;
   bool verify_incoming_https = false;
+  bool verify_incoming_grpc = false;
   bool verify_outgoing = false;
   bool verify_server_hostname = false;
   std::string server_name;

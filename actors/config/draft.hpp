@@ -29,6 +29,7 @@ struct address_texts {
   std::string http;
   std::string https;
   std::string grpc;
+  std::string grpc_tls;
 };
 
 /// What `tls` says of single listeners; a node shows one certificate.
@@ -36,8 +37,10 @@ struct listener_tls {
   std::optional<bool> verify_incoming;
   std::optional<bool> verify_incoming_rpc;
   std::optional<bool> verify_incoming_https;
+  std::optional<bool> verify_incoming_grpc;
   model::string_map rpc_files; // by the key: "ca_file" and so on
   model::string_map https_files;
+  model::string_map grpc_files;
 };
 
 struct setting;

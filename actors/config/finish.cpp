@@ -22,8 +22,9 @@ namespace {
 
 /// Ports that are off are -1 whatever the file said.
 void normalise_ports(port_settings& ports) {
-  for (int* port : {&ports.dns, &ports.http, &ports.https, &ports.grpc,
-                    &ports.server, &ports.serf_lan, &ports.serf_wan})
+  for (int* port :
+       {&ports.dns, &ports.http, &ports.https, &ports.grpc, &ports.grpc_tls,
+        &ports.server, &ports.serf_lan, &ports.serf_wan})
     if (*port <= 0)
       *port = -1;
 }
@@ -101,8 +102,11 @@ constexpr tls_file tls_files[] = {
 void settle_listeners(config_draft& draft) {
   auto& tls = draft.config.tls;
   auto& given = draft.listeners;
+  if (draft.config.ports.grpc_tls <= 0)
+    given.grpc_files.clear();
   for (auto& [section, files] : {std::pair("internal_rpc", &given.rpc_files),
-                                 std::pair("https", &given.https_files)})
+                                 std::pair("https", &given.https_files),
+                                 std::pair("grpc", &given.grpc_files)})
     for (auto& [key, member] : tls_files) {
       auto found = files->find(key);
       if (found == files->end() || found->second.empty())
@@ -125,6 +129,8 @@ void settle_listeners(config_draft& draft) {
     tls.verify_incoming_rpc = *given.verify_incoming_rpc;
   if (given.verify_incoming_https)
     tls.verify_incoming_https = *given.verify_incoming_https;
+  tls.verify_incoming_grpc = given.verify_incoming_grpc.value_or(
+      given.verify_incoming.value_or(false));
 }
 
 /// Words that Consul passes over in files, too: a kind that it does not know
@@ -352,6 +358,7 @@ status finish_config(config_draft& draft) {
   check_port(draft, "http", ports.http);
   check_port(draft, "https", ports.https);
   check_port(draft, "grpc", ports.grpc);
+  check_port(draft, "grpc_tls", ports.grpc_tls);
   check_port(draft, "server", ports.server);
   check_port(draft, "serf_lan", ports.serf_lan);
   check_port(draft, "serf_wan", ports.serf_wan);

@@ -74,6 +74,7 @@ constexpr flag flags[] = {
      "allow script checks from anywhere"},
     {"encrypt", text, "encrypt", "gossip key, base64"},
     {"grpc-port", whole, "ports.grpc", "port for gRPC"},
+    {"grpc-tls-port", whole, "ports.grpc_tls", "port for gRPC with TLS"},
     {"h", flag_kind::help, "", ""},
     {"hcl", flag_kind::fragment, "", "configuration text in HCL"},
     {"help", flag_kind::help, "", "this text"},

@@ -7,8 +7,6 @@ namespace praetor::actors {
 namespace {
 
 constexpr const char* enterprise = "it belongs to Consul Enterprise";
-constexpr const char* no_secure_port =
-    "proxies are configured without TLS, at ports.grpc";
 constexpr const char* tcp_decides = "TCP tells when a proxy is gone";
 constexpr const char* no_circonus = "metrics are not sent to Circonus";
 constexpr const char* built_in = "Consul ignores it as well";
@@ -88,16 +86,10 @@ constexpr setting idle_table[] = {
     rows::idle_section("xds", "proxies are told of every change at once"),
     rows::special("segments", "list of sections", "Is refused.", read_segments),
 
-    IDLE("ports.grpc_tls", -1, no_secure_port),
-    IDLE("addresses.grpc_tls", std::string(), no_secure_port),
     IDLE_MEMBER("ports.proxy_min_port", config.ports.proxy_min,
                 "managed proxies are gone from Consul"),
     IDLE_MEMBER("ports.proxy_max_port", config.ports.proxy_max,
                 "managed proxies are gone from Consul"),
-    IDLE_MEMBER("ports.expose_min_port", config.ports.expose_min,
-                "checks do not go by a proxy"),
-    IDLE_MEMBER("ports.expose_max_port", config.ports.expose_max,
-                "checks do not go by a proxy"),
     IDLE("performance.grpc_keepalive_interval", span{}, tcp_decides),
     IDLE("performance.grpc_keepalive_timeout", span{}, tcp_decides),
 
@@ -115,7 +107,10 @@ constexpr setting idle_table[] = {
     without_effect(rows::special("acl.tokens.managed_service_provider",
                                  "list of sections", enterprise,
                                  read_providers)),
-    rows::idle_section("tls.grpc", no_secure_port),
+    IDLE("tls.grpc.use_auto_cert", true,
+         "a node without files shows the certificate of auto_encrypt"),
+    IDLE("tls.grpc.tls_min_version", std::string(), "set tls.defaults"),
+    IDLE("tls.grpc.tls_cipher_suites", std::string(), "set tls.defaults"),
     IDLE("tls.https.verify_outgoing", false, "set tls.defaults"),
     IDLE_MEMBER("connect.enable_mesh_gateway_wan_federation",
                 config.connect.enable_mesh_gateway_wan_federation,

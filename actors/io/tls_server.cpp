@@ -8,9 +8,10 @@
 namespace praetor::actors::io {
 namespace {
 
-// The only protocol we speak, as ALPN lists it (RFC 7301, section 3.1).
-constexpr unsigned char spoken[] = "\x08http/1.1";
-constexpr unsigned spoken_size = sizeof spoken - 1;
+// The one protocol of each kind of port, as ALPN lists it (RFC 7301, section
+// 3.1): its length, then its name.
+constexpr unsigned char http1_list[] = "\x08http/1.1";
+constexpr unsigned char http2_list[] = "\x02h2";
 
 // The response of Go's servers to a client that does not use TLS.
 constexpr const char* plain_answer =
@@ -21,10 +22,11 @@ constexpr const char* plain_answer =
 // some clients offer only HTTP/2 and speak HTTP/1.1 all the same.
 int choose_protocol(SSL*, const unsigned char** chosen, unsigned char* size,
                     const unsigned char* offered, unsigned offered_size,
-                    void*) {
+                    void* list) {
+  auto* spoken = static_cast<const unsigned char*>(list);
   unsigned char* found = nullptr;
-  auto how = SSL_select_next_proto(&found, size, spoken, spoken_size, offered,
-                                   offered_size);
+  auto how = SSL_select_next_proto(&found, size, spoken, spoken[0] + 1u,
+                                   offered, offered_size);
   if (how != OPENSSL_NPN_NEGOTIATED)
     return SSL_TLSEXT_ERR_NOACK;
   *chosen = found;
@@ -34,14 +36,18 @@ int choose_protocol(SSL*, const unsigned char** chosen, unsigned char* size,
 } // namespace
 
 result<std::shared_ptr<const tls_server>>
-tls_server::make(const tls_identity& own, const tls_settings& how) {
+tls_server::make(const tls_identity& own, const tls_settings& how,
+                 serves what) {
   auto made = make_tls_context(TLS_server_method(), own, how);
   if (!made)
     return made.failure();
   auto& on = **made;
-  SSL_CTX_set_session_id_context(&on, spoken, spoken_size);
-  SSL_CTX_set_alpn_select_cb(&on, choose_protocol, nullptr);
-  if (how.verify_incoming_https)
+  bool is_grpc = what == serves::grpc;
+  auto* spoken = is_grpc ? http2_list : http1_list;
+  SSL_CTX_set_session_id_context(&on, spoken, spoken[0] + 1u);
+  SSL_CTX_set_alpn_select_cb(&on, choose_protocol,
+                             const_cast<unsigned char*>(spoken));
+  if (is_grpc ? how.verify_incoming_grpc : how.verify_incoming_https)
     if (auto ok = demand_certificates(on, own); !ok)
       return ok.failure();
   return std::shared_ptr<const tls_server>(new tls_server(*std::move(made)));

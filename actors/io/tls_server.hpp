@@ -23,9 +23,12 @@ inline constexpr std::size_t tls_part_bytes = 16 * 1024;
 /// thread; unchanged once it is made.
 class tls_server {
 public:
+  enum class serves { https, grpc };
+
   /// Uses the node's certificates as the settings say.
   static result<std::shared_ptr<const tls_server>>
-  make(const tls_identity& own, const tls_settings& how);
+  make(const tls_identity& own, const tls_settings& how,
+       serves what = serves::https);
 
   /// Creates our end of a client's connection; null if there is no memory.
   praetor::io::tls_ptr accept() const;

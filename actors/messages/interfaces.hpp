@@ -13,6 +13,7 @@
 #include "actors/messages/read_interfaces.hpp"
 #include "actors/messages/remote.hpp"
 #include "actors/messages/server_list.hpp"
+#include "actors/messages/watcher_list.hpp"
 #include "dns/answer.hpp"
 #include "http/action.hpp"
 #include "protocol/model/definition.hpp"
@@ -424,18 +425,21 @@ struct watch_request {
   watcher_actor who;
   std::uint64_t number = 0;
   std::shared_ptr<const http::read_action> asked;
+  waiting_client_ptr client = {};
 };
 
-using blocking_queries_actor =
-    caf::typed_actor<caf::reacts_to<at::watch, watch_request>,
-                     /// The watcher no longer waits for the answer with that
-                     /// number.
-                     caf::reacts_to<at::unwatch, watcher_actor, std::uint64_t>,
-                     caf::reacts_to<at::publish, state_update>,
-                     /// The wait of the watcher with this ticket is over.
-                     caf::reacts_to<at::expire, std::uint64_t>,
-                     /// The next watchers are to be told. From itself.
-                     caf::reacts_to<at::flush>>;
+using blocking_queries_actor = caf::typed_actor<
+    caf::reacts_to<at::watch, watch_request>,
+    /// The watcher no longer waits for the answer with that
+    /// number.
+    caf::reacts_to<at::unwatch, watcher_actor, std::uint64_t>,
+    caf::reacts_to<at::publish, state_update>,
+    /// The wait of the watcher with this ticket is over.
+    caf::reacts_to<at::expire, std::uint64_t>,
+    /// Those who wait for that, or did so lately.
+    caf::replies_to<at::report, http::agent::list_watchers>::with<watcher_list>,
+    /// The next watchers are to be told. From itself.
+    caf::reacts_to<at::flush>>;
 
 // -- dns ----------------------------------------------------------------------
 

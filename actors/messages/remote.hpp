@@ -94,6 +94,14 @@ struct remote_reply {
   http::read_source source;
 };
 
+/// The value of a header that one of our nodes has set, or "".
+inline std::string header_of(const remote_reply& from, std::string_view name) {
+  for (auto& one : from.headers)
+    if (one.name == name)
+      return one.value;
+  return {};
+}
+
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_reply& x) {
   auto& [failure, status, content_type, headers, body, is_read, source] = x;

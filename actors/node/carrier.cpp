@@ -22,10 +22,10 @@ result<std::unique_ptr<io::carrier>> as_carrier(result<T> made) {
 }
 
 bool may_propose(const proposal& given) {
-  auto command = model::decode_command(*given.data);
-  return command &&
-         (std::holds_alternative<model::catalog_register>(*command) ||
-          std::holds_alternative<model::catalog_deregister>(*command));
+  auto logged = model::decode_logged(*given.data);
+  return logged &&
+         (std::holds_alternative<model::catalog_register>(logged->what) ||
+          std::holds_alternative<model::catalog_deregister>(logged->what));
 }
 
 // What `consul exec` prints is kept below a key that names its session.

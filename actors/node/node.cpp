@@ -32,7 +32,7 @@ namespace praetor::actors {
 status node::parts::open_ports() {
   if (auto ok = http.open(config); !ok)
     return ok;
-  if (auto ok = proxies.open(config); !ok)
+  if (auto ok = proxies.open(config, http); !ok)
     return ok;
   for (auto& where : config.addresses.dns) {
     auto made = io::listener::tcp(
@@ -153,6 +153,7 @@ void node::parts::spawn_state() {
   made.time = core_loop.get();
   made.recovered = std::move(recovered);
   made.carrier = carrier.get();
+  made.own_name = config.node_name;
   made.own_address =
       host_and_port(config.addresses.advertise, config.ports.server);
   made.measured = measured;
@@ -220,6 +221,9 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
   made->backups = backups;
   made->carrier = carrier.get();
   made->certificate_end = [this] { return certificates.end_of_files(); };
+  made->wall = wall_now;
+  made->proxies = proxies.board();
+  made->watches = [this] { return watches_of_loops(); };
   made->on_leave = std::move(on_leave);
   made->on_reload = std::move(on_reload);
   own = io::spawn_main(system, loops.front().get(), agent, std::move(made));

@@ -68,6 +68,12 @@ public:
   };
   unsent_answers unsent;
   std::vector<std::unique_ptr<loop_services>> per_loop;
+  std::vector<blocking_queries_actor> watches_of_loops() const {
+    std::vector<blocking_queries_actor> all;
+    for (auto& one : per_loop)
+      all.push_back(one->services.watches);
+    return all;
+  }
   std::shared_ptr<const agent_facts> facts;
   std::shared_ptr<metrics_registry> measured;
   std::shared_ptr<trace_log> traces;  // null: none are made

@@ -9,7 +9,7 @@
 namespace praetor::actors {
 namespace {
 
-using kind = http::agent::profile::kind_of;
+using profile_kind = http::agent::profile::kind_of;
 
 http::profile_place without_code(std::string what) {
   return {0, {{what, what}}};
@@ -64,7 +64,7 @@ void add_samples(const stack_sampler& from, bool is_timed,
 
 http::rendered_ptr render_stacks(profiler_ptr self) {
   auto& state = self->state;
-  bool is_timed = state.asked.kind == kind::work;
+  bool is_timed = state.asked.kind == profile_kind::work;
   http::profile made;
   made.began_ns = state.began_ns;
   made.mappings = code_in_memory();
@@ -126,7 +126,7 @@ http::rendered_ptr begin(profiler_ptr self) {
                   "use\n");
   state.began = now(self);
   state.began_ns = static_cast<std::int64_t>(wall_now_ms() * 1'000'000);
-  if (state.asked.kind == kind::threads)
+  if (state.asked.kind == profile_kind::threads)
     state.stacks->ask_all();
   else if (!state.stacks->follow_work())
     return refuse("Could not enable CPU profiling: the kernel refuses timers "
@@ -151,9 +151,9 @@ caf::result<http::rendered_ptr> on_call(profiler_ptr self,
   auto& state = self->state;
   state.asked = asked;
   http::rendered_ptr answer;
-  if (asked.kind == kind::memory)
+  if (asked.kind == profile_kind::memory)
     answer = render_memory(asked.as_text);
-  else if (asked.kind == kind::symbols)
+  else if (asked.kind == profile_kind::symbols)
     answer = render_symbols(asked.addresses);
   else
     answer = begin(self);

@@ -1,6 +1,7 @@
 #include "actors/proxies/service.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/proxies/session.hpp"
 
 #include <caf/send.hpp>
 
@@ -8,18 +9,28 @@
 
 namespace praetor::actors {
 
-status proxy_service::open(const agent_config& config) {
+status proxy_service::open(const agent_config& config, http_service& https) {
+  https_ = &https;
+  address_ = config.addresses.advertise;
   counts_ = std::make_shared<io::connection_counts>(proxies_max);
   datacenter_ = config.datacenter;
   allows_by_default_ =
       !config.acl.enabled || config.acl.default_policy == "allow";
-  auto accept = [this](int socket, std::string peer) {
-    on_socket(socket, std::move(peer));
+  if (auto ok = open_some(config, false); !ok)
+    return ok;
+  return open_some(config, true);
+}
+
+status proxy_service::open_some(const agent_config& config, bool is_secure) {
+  auto port = is_secure ? config.ports.grpc_tls : config.ports.grpc;
+  auto accept = [this, is_secure](int socket, std::string peer) {
+    on_socket(socket, std::move(peer), is_secure);
   };
-  for (auto& where : config.addresses.grpc) {
+  for (auto& where :
+       is_secure ? config.addresses.grpc_tls : config.addresses.grpc) {
     auto made = where.is_unix_socket
                     ? io::listener::local(where.host, accept)
-                    : io::listener::tcp(where.host, config.ports.grpc, accept);
+                    : io::listener::tcp(where.host, port, accept);
     if (!made)
       return made.failure();
     listeners_.push_back(*std::move(made));
@@ -28,8 +39,7 @@ status proxy_service::open(const agent_config& config) {
         return ok;
     greetings_.push_back(where.is_unix_socket
                              ? where.host + " network=unix"
-                             : where.host + ":" +
-                                   std::to_string(config.ports.grpc) +
+                             : where.host + ":" + std::to_string(port) +
                                    " network=tcp");
   }
   return {};
@@ -41,13 +51,16 @@ void proxy_service::start(caf::actor_system& system,
   system_ = &system;
   loops_ = std::move(loops);
   for (auto& one : loops_) {
-    auto made = std::make_shared<proxy_session_parts>();
-    made->time = one.on;
-    made->open_api = [&system, where = one] {
+    auto open_api = [&system, where = one] {
       return io::spawn_on(system, where.on, http_session, where.services);
     };
-    made->datacenter = datacenter_;
-    made->allows_by_default = allows_by_default_;
+    auto made = std::make_shared<proxy_session_parts>();
+    made->time = one.on;
+    made->feeds = io::spawn_on(system, one.on, proxy_feeds,
+                               std::make_shared<const proxy_feeds_parts>(
+                                   proxy_feeds_parts{one.on, open_api}));
+    made->agent = {datacenter_, address_, allows_by_default_};
+    made->board = board_;
     parts_.push_back(std::move(made));
   }
   for (auto& one : greetings_)
@@ -62,11 +75,11 @@ void proxy_service::stop() {
 }
 
 // Called on the first loop's thread; sessions are dealt out in turn.
-void proxy_service::on_socket(int socket, std::string peer) {
+void proxy_service::on_socket(int socket, std::string peer, bool is_secure) {
   auto which = next_loop_++ % loops_.size();
   auto& on = *loops_[which].on;
-  auto work = [this, which, socket, peer = std::move(peer)] {
-    begin(which, socket, peer);
+  auto work = [this, which, socket, peer = std::move(peer), is_secure] {
+    begin(which, socket, peer, is_secure);
   };
   if (on.on_thread()) {
     work();
@@ -77,16 +90,19 @@ void proxy_service::on_socket(int socket, std::string peer) {
 }
 
 void proxy_service::begin(std::size_t where, int socket,
-                          const std::string& peer) {
-  if (!counts_->add(peer)) {
+                          const std::string& peer, bool is_secure) {
+  auto ssl = is_secure ? https_->secure_for_grpc()->accept() : nullptr;
+  if ((is_secure && !ssl) || !counts_->add(peer)) {
     ::close(socket);
     return;
   }
   auto& on = *loops_[where].on;
   auto session = io::spawn_on(*system_, &on, proxy_session, parts_[where]);
-  auto stream = std::make_shared<std::unique_ptr<io::byte_stream>>(
-      io::make_stream(on, socket, peer, counts_,
-                      caf::actor_cast<http_session_actor>(session)));
+  auto stream =
+      std::make_shared<std::unique_ptr<io::byte_stream>>(io::make_stream(
+          on, socket, peer, counts_,
+          caf::actor_cast<http_session_actor>(session),
+          ssl ? std::make_unique<io::tls_pipe>(std::move(ssl)) : nullptr));
   caf::anon_send(session, at::adopt::value, stream_handover{stream});
 }
 

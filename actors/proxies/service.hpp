@@ -2,7 +2,7 @@
 
 // The gRPC listeners of a node, where proxies get their configuration.
 
-#include "actors/proxies/session.hpp"
+#include "actors/messages/proxy_board.hpp"
 #include "actors/serving/http_service.hpp"
 
 namespace praetor::actors {
@@ -10,10 +10,15 @@ namespace praetor::actors {
 /// Connections from one address: the proxies of a machine.
 inline constexpr int proxies_max = 16'384;
 
+struct proxy_session_parts;
+
 class proxy_service {
 public:
   /// Binds the addresses, if there is a port.
-  status open(const agent_config& config);
+  /// `https` has the certificates.
+  status open(const agent_config& config, http_service& https);
+
+  const std::shared_ptr<proxy_board>& board() const { return board_; }
 
   /// Deals the proxies out over the loops.
   void start(caf::actor_system& system, std::vector<http_loop> loops);
@@ -22,9 +27,13 @@ public:
   void stop();
 
 private:
-  void on_socket(int socket, std::string peer);
-  void begin(std::size_t where, int socket, const std::string& peer);
+  status open_some(const agent_config& config, bool is_secure);
+  void on_socket(int socket, std::string peer, bool is_secure);
+  void begin(std::size_t where, int socket, const std::string& peer,
+             bool is_secure);
 
+  http_service* https_ = nullptr;
+  std::shared_ptr<proxy_board> board_ = std::make_shared<proxy_board>();
   caf::actor_system* system_ = nullptr;
   std::vector<http_loop> loops_;
   std::vector<std::shared_ptr<const proxy_session_parts>> parts_; // by loop
@@ -33,6 +42,7 @@ private:
   std::vector<std::unique_ptr<io::listener>> listeners_;
   std::vector<std::string> greetings_; // for the log, once they accept
   std::string datacenter_;
+  std::string address_; // of this agent
   bool allows_by_default_ = true;
 };
 

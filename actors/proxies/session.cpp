@@ -24,12 +24,26 @@ void flush(proxy_session_ptr self) {
   state.stream->write(std::move(one));
 }
 
+void wish(proxy_session_ptr self, std::int32_t call,
+          std::vector<std::string> begun, std::vector<std::string> ended) {
+  if (!begun.empty() || !ended.empty())
+    self->send(self->state.parts->feeds, at::watch::value,
+               feed_wishes{caf::actor_cast<feed_reader_actor>(self), call,
+                           self->state.calls.at(call).token, std::move(begun),
+                           std::move(ended)});
+}
+
+void forget(proxy_session_ptr self, std::int32_t call,
+            const proxy_stream& one) {
+  wish(self, call, {}, one.known.questions());
+  self->state.parts->board->erase(&one);
+}
+
 void close(proxy_session_ptr self) {
   auto& state = self->state;
   state.parts->time->cancel(state.silence);
-  for (auto& [number, one] : state.questions)
-    state.parts->time->cancel(one.timer);
-  state.questions.clear();
+  for (auto& [call, one] : state.calls)
+    forget(self, call, one);
   state.calls.clear();
   if (state.stream)
     state.stream->close();
@@ -46,161 +60,62 @@ void end_call(proxy_session_ptr self, std::int32_t call, grpc_code code,
   if (code != grpc_code::ok)
     log::warn("agent.envoy: Proxy is not configured: proxy={} error=\"{}\"",
               found->second.client, why);
+  forget(self, call, found->second);
   state.calls.erase(found);
-  std::erase_if(state.questions, [&](auto& one) {
-    if (one.second.call != call)
-      return false;
-    state.parts->time->cancel(one.second.timer);
-    return true;
-  });
   state.connection->finish(call, code, why);
 }
 
-// -- what we ask --------------------------------------------------------------
+// -- what the proxy is told ---------------------------------------------------
 
-void ask(proxy_session_ptr self, proxy_question& one) {
-  // Some answers have an index only if the question has.
-  auto since = one.state.empty() ? "index=0" : one.state;
-  auto mark = one.text.find('?') == one.text.npos ? "?" : "&";
-  one.api.get(one.text + mark + since, self->state.calls.at(one.call).token);
-}
-
-// Begins with new questions, and ends those that lead nowhere any more.
-void follow(proxy_session_ptr self, std::int32_t call) {
+void send_news(proxy_session_ptr self, std::int32_t call, proxy_stream& to) {
   auto& state = self->state;
-  auto wanted = state.calls.at(call).known->questions();
-  std::erase_if(state.questions, [&](auto& entry) {
-    auto& one = entry.second;
-    auto found = std::find(wanted.begin(), wanted.end(), one.text);
-    if (one.call != call)
-      return false;
-    if (found == wanted.end()) {
-      state.parts->time->cancel(one.timer);
-      return true;
-    }
-    wanted.erase(found);
-    return false;
-  });
-  for (auto& text : wanted) {
-    auto number = state.next_number++;
-    auto& made = state.questions[number];
-    made.call = call;
-    made.text = text;
-    made.api = own_api(state.parts->open_api,
-                       caf::actor_cast<caf::weak_actor_ptr>(self), number);
-    ask(self, made);
-  }
-}
-
-void send_news(proxy_session_ptr self, std::int32_t call) {
-  auto& state = self->state;
-  for (auto& one : state.calls.at(call).told.take_output())
+  for (auto& one : to.told.take_output())
     state.connection->send(call, one);
-}
-
-void offer(proxy_session_ptr self, std::int32_t call) {
-  auto& one = self->state.calls.at(call);
-  if (auto all = one.known->resources())
-    one.told.offer(std::move(all));
-  send_news(self, call);
-}
-
-void ask_later(proxy_session_ptr self, std::uint64_t number,
-               const std::string& why) {
-  auto& state = self->state;
-  auto& one = state.questions.at(number);
-  auto& asks = state.calls.at(one.call);
-  auto count = static_cast<span::rep>(++one.failures);
-  log::warn("agent.envoy: Proxy waits for an answer: proxy={} question={} "
-            "error=\"{}\"",
-            asks.client, one.text, why);
-  one.state.clear();
-  one.timer = state.parts->time->remind(
-      self, std::min<span>(proxy_retry * count, proxy_retry_max),
-      at::tick::value, number);
-  if (one.failures != proxy_patience)
-    return;
-  asks.known->miss(one.text);
-  offer(self, one.call);
+  if (!to.is_proxy || !to.told.has_offer())
+    return; // a stranger may name any proxy
+  proxy_report now{to.client, state.stream->peer_address(),
+                   to.told.is_up_to_date(), to.fault};
+  for (auto what : xds::all_kinds)
+    if (now.refusal.empty())
+      now.refusal = to.told.refusal(what);
+  state.parts->board->set(&to, std::move(now));
 }
 
 // Only a proxy that is registered here, with a token that may speak for its
 // service, gets anything.
-std::optional<grpc_code> refusal_of(int status, bool is_vital) {
-  if (!is_vital)
-    return {};
-  return status == 403   ? std::optional(grpc_code::permission_denied)
-         : status == 404 ? std::optional(grpc_code::not_found)
-                         : std::nullopt;
+void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
+  xds::mesh all(one.known, self->state.parts->agent);
+  auto made = one.is_proxy
+                  ? configure_proxy(all, one.client)
+                  : configure_client(all, one.told.names(xds::kind::listener));
+  auto round = one.known.conclude();
+  wish(self, call, std::move(round.begun), std::move(round.ended));
+  if (auto& no = round.refusal)
+    return end_call(self, call,
+                    no->status() == 403 ? grpc_code::permission_denied
+                                        : grpc_code::not_found,
+                    no->body());
+  if (!made && made.failure().code == errc::bad_input)
+    return end_call(self, call, grpc_code::invalid_argument,
+                    made.failure().text);
+  if (!made || !round.is_complete)
+    return;
+  if (std::exchange(one.fault, made->fault) != made->fault &&
+      !one.fault.empty())
+    log::error("agent.envoy: A setting is left out: proxy={} error=\"{}\"",
+               one.client, one.fault);
+  one.told.offer(
+      std::make_shared<const xds::resource_set>(std::move(made->resources)));
+  send_news(self, call, one);
 }
 
-void on_answer(proxy_session_ptr self, std::uint64_t number,
-               const own_api::answer& got) {
-  auto& state = self->state;
-  auto& one = state.questions.at(number);
-  auto call = one.call;
-  auto& asks = state.calls.at(call);
-  if (got.status != 200) {
-    auto code = refusal_of(got.status, asks.known->is_vital(one.text));
-    if (code)
-      return end_call(self, call, *code, got.body);
-    return ask_later(self, number, got.body);
-  }
-  bool has_index = !got.index.empty() && got.index != "0";
-  auto next = !got.hash.empty() ? "hash=" + got.hash
-              : has_index       ? "index=" + got.index
-                                : std::string();
-  bool is_same = !next.empty() && next == one.state;
-  if (!is_same) {
-    if (auto ok = asks.known->learn(one.text, got.body); !ok) {
-      if (ok.failure().code == errc::bad_input)
-        return end_call(self, call, grpc_code::invalid_argument,
-                        ok.failure().text);
-      return ask_later(self, number, ok.failure().text);
-    }
-  }
-  one.failures = 0;
-  one.state = next;
-  if (next.empty()) // it would be answered at once
-    one.timer = state.parts->time->remind(self, proxy_look_interval,
-                                          at::tick::value, number);
-  else
-    ask(self, one);
-  if (is_same)
+void on_feed(proxy_session_ptr self, const feed_news& news) {
+  auto found = self->state.calls.find(news.call);
+  if (found == self->state.calls.end())
     return;
-  follow(self, call);
-  offer(self, call);
-}
-
-void on_part(proxy_session_ptr self, std::uint64_t number,
-             const received_bytes& given) {
-  auto& state = self->state;
-  auto found = state.questions.find(number);
-  if (found == state.questions.end() || !found->second.api.is_open())
-    return;
-  auto& api = found->second.api;
-  if (api.arrived() + given.bytes->size() > proxy_answer_bytes_max) {
-    api.drop();
-    ask_later(self, number, "the answer is too long");
-  } else if (auto got = api.take(given)) {
-    on_answer(self, number, *got);
-  }
+  found->second.known.learn(news.question, news.answer);
+  plan(self, news.call, found->second);
   flush(self);
-}
-
-void on_api_end(proxy_session_ptr self, std::uint64_t number) {
-  auto found = self->state.questions.find(number);
-  if (found == self->state.questions.end() || !found->second.api.is_open())
-    return;
-  found->second.api.forget();
-  ask_later(self, number, "EOF");
-  flush(self);
-}
-
-void ask_again(proxy_session_ptr self, std::uint64_t number) {
-  auto found = self->state.questions.find(number);
-  if (found != self->state.questions.end())
-    ask(self, found->second);
 }
 
 // -- what the proxy says ------------------------------------------------------
@@ -233,17 +148,11 @@ void report(const proxy_stream& from, const xds::request& said) {
 status begin(proxy_session_ptr self, proxy_stream& from,
              const xds::request& said) {
   auto& parts = *self->state.parts;
-  if (!from.told.names(xds::kind::listener).empty()) {
-    auto made = std::make_unique<xds::services>(parts.datacenter);
-    from.called = made.get();
-    from.known = std::move(made);
-  } else if (said.node.empty()) {
+  from.is_proxy = from.told.names(xds::kind::listener).empty();
+  if (from.is_proxy && said.node.empty())
     return bad_input(
         "the first request must have the id of the proxy: node.id");
-  } else {
-    from.known = std::make_unique<xds::facts>(
-        xds::facts_about{said.node, parts.datacenter, parts.allows_by_default});
-  }
+  from.has_begun = true;
   from.client = said.node;
   parts.time->cancel(self->state.silence);
   log::debug("agent.envoy: Proxy is connected: proxy={}", from.client);
@@ -264,18 +173,14 @@ void on_request(proxy_session_ptr self, const grpc_connection::event& given) {
     return refuse(said.failure());
   from.told.take(*said);
   report(from, *said);
-  bool is_first = !from.known;
+  bool is_first = !from.has_begun;
   if (is_first)
     if (auto ok = begin(self, from, *said); !ok)
       return refuse(ok.failure());
-  if (from.called)
-    from.called->want(from.told.names(xds::kind::listener));
-  if (is_first || from.called) {
-    follow(self, given.call);
-    offer(self, given.call);
-  } else {
-    send_news(self, given.call);
-  }
+  if (is_first || !from.is_proxy)
+    plan(self, given.call, from);
+  else
+    send_news(self, given.call, from);
 }
 
 void on_bytes(proxy_session_ptr self, const received_bytes& given) {
@@ -312,9 +217,8 @@ void adopt(proxy_session_ptr self, const stream_handover& given) {
 
 void on_silence(proxy_session_ptr self) {
   auto& calls = self->state.calls;
-  bool asks = std::any_of(calls.begin(), calls.end(), [](auto& one) {
-    return one.second.known != nullptr;
-  });
+  bool asks = std::any_of(calls.begin(), calls.end(),
+                          [](auto& one) { return one.second.has_begun; });
   if (!asks)
     close(self);
 }
@@ -330,11 +234,7 @@ proxy_session(proxy_session_ptr self,
       [=](at::received, const received_bytes& given) { on_bytes(self, given); },
       [=](at::written) { flush(self); },
       [=](at::closed) { close(self); },
-      [=](at::received, std::uint64_t number, const received_bytes& given) {
-        on_part(self, number, given);
-      },
-      [=](at::closed, std::uint64_t number) { on_api_end(self, number); },
-      [=](at::tick, std::uint64_t number) { ask_again(self, number); },
+      [=](at::report, const feed_news& news) { on_feed(self, news); },
       [=](at::expire) { on_silence(self); },
       [=](at::stop) { close(self); },
   };

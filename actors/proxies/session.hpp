@@ -1,59 +1,36 @@
 #pragma once
 
 // One gRPC connection of a proxy, or of a program that finds services by
-// itself. For each stream of configuration on it, the session asks our own HTTP
-// API what concerns the client, and sends it what follows from the answers.
+// itself. For each stream of configuration on it, the session has `proxy_feeds`
+// follow what concerns the client, and sends it what follows from the answers.
 
+#include "actors/messages/proxy_board.hpp"
+#include "actors/proxies/feeds.hpp"
 #include "actors/serving/http_session.hpp"
-#include "actors/serving/own_api.hpp"
 #include "http/grpc_connection.hpp"
+#include "http/xds/configure.hpp"
 #include "http/xds/conversation.hpp"
-#include "http/xds/facts.hpp"
-#include "http/xds/services.hpp"
 
 namespace praetor::actors {
 
 /// Who connects must ask for something in this time.
 inline constexpr span proxy_silence_max = std::chrono::seconds(10);
-/// After a failure a question is repeated; the n-th time in a row n times as
-/// late.
-inline constexpr span proxy_retry = std::chrono::seconds(1);
-inline constexpr span proxy_retry_max = std::chrono::seconds(30);
-/// From so many failures on, others no longer wait for the answer.
-inline constexpr std::uint64_t proxy_patience = 4;
-/// How often that is asked of which nobody tells the changes.
-inline constexpr span proxy_look_interval = std::chrono::seconds(10);
-/// One answer of our API; that is 10,000 instances.
-inline constexpr std::size_t proxy_answer_bytes_max = 16 << 20;
 
-using proxy_session_actor = caf::typed_actor<
-    caf::reacts_to<at::adopt, stream_handover>,
-    /// Bytes from the proxy.
-    caf::reacts_to<at::received, received_bytes>, caf::reacts_to<at::written>,
-    caf::reacts_to<at::closed>,
-    /// Part of an answer of our API, to the question of that number. Local.
-    caf::reacts_to<at::received, std::uint64_t, received_bytes>,
-    caf::reacts_to<at::closed, std::uint64_t>,
-    /// Ask the question of that number again.
-    caf::reacts_to<at::tick, std::uint64_t>,
-    /// The proxy had time to say what it wants.
-    caf::reacts_to<at::expire>, caf::reacts_to<at::stop>>;
+using proxy_session_actor =
+    caf::typed_actor<caf::reacts_to<at::adopt, stream_handover>,
+                     /// Bytes from the proxy.
+                     caf::reacts_to<at::received, received_bytes>,
+                     caf::reacts_to<at::written>, caf::reacts_to<at::closed>,
+                     /// A new answer to one of its questions.
+                     caf::reacts_to<at::report, feed_news>,
+                     /// The proxy had time to say what it wants.
+                     caf::reacts_to<at::expire>, caf::reacts_to<at::stop>>;
 
 struct proxy_session_parts {
   clock* time = nullptr;
-  own_api::opener open_api;
-  std::string datacenter;
-  bool allows_by_default = true; // where no intention matches
-};
-
-/// What a session keeps of one question.
-struct proxy_question {
-  std::int32_t call = 0;
-  std::string text;
-  own_api api;
-  std::string state; // of the latest answer, as the next question names it
-  std::uint64_t failures = 0; // in a row
-  timer_id timer;
+  proxy_feeds_actor feeds; // of the same loop
+  http::xds::agent_facts agent;
+  std::shared_ptr<proxy_board> board = std::make_shared<proxy_board>();
 };
 
 /// One stream of configuration.
@@ -63,9 +40,11 @@ struct proxy_stream {
 
   http::xds::dialect spoken;
   std::string token;
-  std::string client;                        // what it calls itself
-  std::unique_ptr<http::xds::inquiry> known; // from its first request on
-  http::xds::services* called = nullptr;     // the same, if it is no proxy
+  std::string client;     // what it calls itself
+  bool has_begun = false; // its first request has come
+  bool is_proxy = true;   // or a program that calls services itself
+  std::string fault;      // of its settings
+  http::xds::inquiry known;
   http::xds::conversation told;
 };
 
@@ -77,8 +56,6 @@ struct proxy_session_state {
   std::unique_ptr<io::byte_stream> stream;
   std::unique_ptr<http::grpc_connection> connection;
   std::map<std::int32_t, proxy_stream> calls;
-  std::map<std::uint64_t, proxy_question> questions;
-  std::uint64_t next_number = 1;
   timer_id silence;
 };
 

@@ -275,8 +275,9 @@ outcome_promise propose(raft_peer_ptr self, const proposal& given) {
     return promise;
   }
   bool has_journal = state.wall && !state.readers->has_older_servers();
-  auto index = state.core->propose(
-      has_journal ? model::stamped(given.data, state.wall()) : given.data);
+  auto index =
+      state.core->propose(has_journal ? model::stamped(given.data, state.wall())
+                                      : model::unstamped(given.data));
   if (!index) {
     refuse(promise, index.failure());
     return promise;
@@ -353,6 +354,7 @@ void tick(raft_peer_ptr self) {
     return;
   }
   state.core->tick(now);
+  note_roster(self);
   perform(self);
   save_again(self);
   snapshot_if_due(self);
@@ -371,9 +373,12 @@ void on_applied(raft_peer_ptr self, const applied& done, term reached,
                 bool changed_members) {
   after_apply(self, done);
   answer_proposers(self, done);
+  bool led = self->state.leads;
   on_caught_up(self, reached);
   if (changed_members)
     announce(self);
+  if ((changed_members || !led) && note_roster(self))
+    flush_soon(self);
 }
 
 void deliver(raft_peer_ptr self, const raft::message& message) {

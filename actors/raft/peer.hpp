@@ -62,6 +62,7 @@ struct raft_peer_parts {
   clock* time = nullptr;
   io::carrier* carrier = nullptr; // none: alone for ever
   std::string own_address;        // what we publish when we lead
+  std::string own_name;
   /// Tells when entries are proposed, for the journal; none: there is no
   /// journal.
   std::function<wall_ns()> wall;
@@ -89,7 +90,6 @@ struct raft_peer_state : raft_peer_parts {
   static inline const char* name = "raft_peer";
 
   std::map<node_id, raft_neighbour> neighbours;
-  std::string own_name;
   std::vector<leadership_listener_actor> listeners; // hear (lead, bool)
   bool flush_is_due = false;
   instant tick_due{};
@@ -132,6 +132,8 @@ struct raft_peer_state : raft_peer_parts {
   // -- how the others are
   raft::server_health health;
   instant health_due{};
+  log_index roster_noted; // the newest entry by which we told the journal
+  term journal_ended;     // the term in which we did that last
 
   // -- what is measured
   std::deque<proposed_entries> proposed; // and not committed yet; leader only
@@ -205,6 +207,12 @@ caf::typed_response_promise<error>
 change_members(raft_peer_ptr self, const raft::membership_change& wanted);
 /// Answers who waits for changes that are committed, or may never be.
 void answer_changers(raft_peer_ptr self);
+
+// -- peer_roster.cpp
+
+/// A leader tells the journal who leads and who the servers are, if that is
+/// news. Returns whether it has proposed something.
+bool note_roster(raft_peer_ptr self);
 
 // -- raft_peer_snapshots.cpp
 

@@ -37,6 +37,7 @@ void spawn_raft(server_parts& from, server& made) {
   parts->time = from.time;
   parts->carrier = from.carrier;
   parts->own_address = from.own_address;
+  parts->own_name = from.own_name;
   parts->wall = from.wall;
   parts->measured = from.measured;
   parts->traces = from.traces;

@@ -33,6 +33,7 @@ struct server_parts {
   recovered_server recovered;
   io::carrier* carrier = nullptr; // none: no other servers
   std::string own_address;        // "host:port" for other servers
+  std::string own_name;
   std::shared_ptr<metrics_registry> measured =
       std::make_shared<metrics_registry>();
   /// The journal of changes; without a clock there is none.

@@ -43,20 +43,13 @@ void renew_session(const open_request& to, const serving_parts& with,
               });
 }
 
-// What only the agent of this node can do or tell.
-void ask_agent(const open_request& to, const serving_parts& with,
-               http::agent_action&& asked) {
-  if (!with.agent)
-    return to.answer(http::error_reply(400, "this node has no agent"));
-  auto done = [to](const http::rendered_ptr& what) { to.answer(what); };
-  leave(to, with, tracing::part::agent);
-  request(to.actor(), with.agent, at::call::value, std::move(asked))
-      .then(if_awaited<http::rendered_ptr>(to, done), answer_failure(to));
-}
-
 // Whether only the agents of servers know.
 bool is_of_servers(const http::agent::request& asked) {
+  if (auto* proxies = std::get_if<http::agent::list_proxies>(&asked))
+    return proxies->of_all;
   return std::holds_alternative<http::agent::datacenter_coordinates>(asked) ||
+         std::holds_alternative<http::agent::order>(asked) ||
+         std::holds_alternative<http::agent::list_watchers>(asked) ||
          std::holds_alternative<http::agent::server_health>(asked) ||
          std::holds_alternative<http::agent::leaf_certificate>(asked) ||
          std::holds_alternative<http::agent::authorize>(asked) ||
@@ -66,6 +59,17 @@ bool is_of_servers(const http::agent::request& asked) {
 
 } // namespace
 
+void ask_agent(const open_request& to, const serving_parts& with,
+               http::agent_action&& asked) {
+  if (!with.agent)
+    return to.answer(http::error_reply(400, "this node has no agent"));
+  auto done = [to](const http::rendered_ptr& what) { to.answer(what); };
+  asked.by = author_of(to, with, asked.token);
+  leave(to, with, tracing::part::agent);
+  request(to.actor(), with.agent, at::call::value, std::move(asked))
+      .then(if_awaited<http::rendered_ptr>(to, done), answer_failure(to));
+}
+
 bool needs_server(const http::agent::request& asked) {
   return std::holds_alternative<http::agent::renew_session>(asked) ||
          std::holds_alternative<http::agent::status>(asked) ||
@@ -74,6 +78,7 @@ bool needs_server(const http::agent::request& asked) {
 
 bool is_for_others(const http::agent::request& asked) {
   return needs_server(asked) ||
+         std::holds_alternative<http::agent::order_step>(asked) ||
          std::holds_alternative<http::agent::fire_event>(asked) ||
          std::holds_alternative<http::agent::keyring>(asked);
 }
@@ -85,6 +90,8 @@ void execute(const open_request& to, const serving_parts& with,
   if (auto* what = std::get_if<http::agent::status>(&asked.request))
     return to.answer(
         render_status(with.readers->source(), *what, asked.pretty));
+  if (std::holds_alternative<http::agent::order>(asked.request))
+    return execute_order(to, with, std::move(asked));
   if (is_for_servers(asked.request))
     return execute_on_servers(to, with, std::move(asked));
   if (!with.access)

@@ -5,6 +5,7 @@
 #include "actors/serving/blocking_queries.hpp"
 
 #include "http/replies.hpp"
+#include "storage/state/changes.hpp"
 
 #include <algorithm>
 
@@ -79,7 +80,8 @@ void drop_if_empty(blocking_queries_state& state, group* one) {
 }
 
 // Takes the watcher out; its group goes with the last one.
-watcher take(blocking_queries_state& state, group* from, std::uint64_t ticket) {
+watcher take(blocking_queries_state& state, group* from, std::uint64_t ticket,
+             modify_index told = 0) {
   auto found = from->watchers.find(ticket);
   PRAETOR_ASSERT(found != from->watchers.end());
   auto one = std::move(found->second);
@@ -88,6 +90,10 @@ watcher take(blocking_queries_state& state, group* from, std::uint64_t ticket) {
   state.numbers.erase({one.who->id(), one.number});
   state.time->cancel(one.timer);
   --state.watchers;
+  if (state.gone.size() == watchers_listed_max)
+    state.gone.pop_front();
+  state.gone.push_back({std::move(one.client), from->asked,
+                        std::max(one.seen, told), state.time->now()});
   drop_if_empty(state, from);
   return one;
 }
@@ -115,7 +121,14 @@ void tell_soon(blocking_queries_ptr self) {
 }
 
 void begin_telling(blocking_queries_ptr self, group* one, state_ptr at) {
-  one->index = storage::index_of(*at, one->asked->query);
+  auto& query = one->asked->query;
+  // Followers are woken by changes of every kind, and look at each only once.
+  if (query.kind == model::query_kind::changes)
+    one->index =
+        std::max(one->index, storage::journal_index(*at, query, one->searched));
+  else
+    one->index = storage::index_of(*at, query);
+  one->searched = storage::newest_index(*at);
   one->at = std::move(at);
   one->next = 0;
   self->state.to_tell.push_back(one);
@@ -170,7 +183,7 @@ void tell_next(blocking_queries_ptr self) {
     return;
   }
   auto answer = one->answer;
-  auto to = take(state, one, found->first);
+  auto to = take(state, one, found->first, answer->index);
   self->send(to.who, at::watch::value, watch_answer{to.number, answer});
 }
 
@@ -287,8 +300,9 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   auto ticket = state.next_ticket++;
   auto timer = state.time->remind(self, stretched(state, wanted.options.wait),
                                   at::expire::value, ticket);
-  slot->watchers.emplace(
-      ticket, watcher{asked.who, asked.number, wanted.options.index, timer});
+  slot->watchers.emplace(ticket,
+                         watcher{asked.who, asked.number, wanted.options.index,
+                                 timer, asked.client});
   state.tickets.emplace(ticket, slot.get());
   state.numbers.emplace(std::pair{asked.who->id(), asked.number}, ticket);
   ++state.watchers;
@@ -312,6 +326,26 @@ void on_unwatch(blocking_queries_ptr self, const watcher_actor& who,
   take(self->state, self->state.tickets.at(ticket), ticket);
 }
 
+watcher_list list_watchers(const blocking_queries_state& state,
+                           const http::agent::list_watchers& of) {
+  auto concerns = [&](const http::read_action& asked) {
+    return of.is_service ? model::reads_service(asked.query, of.name)
+                         : model::reads_key(asked.query, of.name);
+  };
+  watcher_list out;
+  for (auto* each : state.everybody)
+    if (concerns(*each->asked))
+      for (auto& [ticket, one] : each->watchers) {
+        if (out.all.size() == watchers_listed_max)
+          return out;
+        out.all.push_back({one.client, each->asked, one.seen, {}});
+      }
+  for (auto& one : state.gone)
+    if (concerns(*one.asked))
+      out.all.push_back(one);
+  return out;
+}
+
 } // namespace
 
 blocking_queries_actor::behavior_type
@@ -330,6 +364,9 @@ blocking_queries(blocking_queries_ptr self, response_cache* readers,
         on_state_update(self, note);
       },
       [=](at::expire, std::uint64_t ticket) { on_expire(self, ticket); },
+      [=](at::report, const http::agent::list_watchers& of) {
+        return list_watchers(self->state, of);
+      },
       [=](at::flush) { go_on(self); },
   };
 }

@@ -15,6 +15,10 @@ namespace praetor::actors {
 /// each; beyond it the client is told to come back.
 inline constexpr std::size_t watchers_max = 200'000;
 
+/// Watchers that are remembered after they were answered, so that one who does
+/// not come back is seen to fall behind; and the most that one loop lists.
+inline constexpr std::size_t watchers_listed_max = 1024;
+
 /// The watchers of one loop: an index of what they wait for. All who asked
 /// the same share one entry, and its answer is encoded once for all.
 struct blocking_queries_state {
@@ -26,6 +30,7 @@ struct blocking_queries_state {
     std::uint64_t number = 0;
     modify_index seen = 0; // waits for a newer one
     timer_id timer;
+    waiting_client_ptr client;
   };
   struct group {
     std::uint64_t serial = 0;
@@ -35,6 +40,7 @@ struct blocking_queries_state {
     /// Of a change that its watchers are being told, one after the other.
     state_ptr at; // null: there is none
     modify_index index = 0;
+    modify_index searched = 0; // the journal was looked through up to here
     std::uint64_t next = 0;    // the ticket from which to go on
     http::rendered_ptr answer; // made when the first is told
     state_ptr newer;           // what to look at next; null: nothing
@@ -64,9 +70,10 @@ struct blocking_queries_state {
   prng chance{1};
   std::uint64_t next_ticket = 1;
   std::size_t watchers = 0;
-  std::deque<change> changes; // the oldest first
-  std::deque<group*> to_tell; // those with a change, unless they wait
-  bool is_telling = false;    // a message to go on is under way
+  std::deque<change> changes;    // the oldest first
+  std::deque<seen_watcher> gone; // the oldest first
+  std::deque<group*> to_tell;    // those with a change, unless they wait
+  bool is_telling = false;       // a message to go on is under way
   std::unordered_map<std::string, std::unique_ptr<group>> groups;
   std::unordered_map<std::uint64_t, group*> tickets;
   std::map<std::pair<caf::actor_id, std::uint64_t>, std::uint64_t> numbers;

@@ -1,5 +1,6 @@
 #include "actors/serving/encode_read.hpp"
 
+#include "actors/serving/topology.hpp"
 #include "http/pattern.hpp"
 #include "http/records/central_config.hpp"
 #include "http/replies.hpp"
@@ -79,7 +80,9 @@ http::rendered_ptr encode_read(const http::read_action& asked,
       model::filtered(std::move(found), asked.query, http::compile_pattern);
   if (!wanted)
     return http::error_reply(500, wanted.failure().text);
-  auto answer = http::render(asked, *wanted);
+  auto answer = asked.form == http::read_form::topology
+                    ? render_topology(asked, state, *wanted)
+                    : http::render(asked, *wanted);
   return is_filtered ? render_filtered(answer) : answer;
 }
 

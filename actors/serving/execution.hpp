@@ -40,6 +40,19 @@ void with_rights(const open_request& to, const serving_parts& with,
                  const std::string& token,
                  std::function<void(const model::rights&)> act);
 
+/// Who sent the request, with a token whose rights are known.
+model::author author_of(const open_request& to, const serving_parts& with,
+                        const std::string& token);
+
+/// Hands the request to the agent of this node.
+void ask_agent(const open_request& to, const serving_parts& with,
+               http::agent_action&& asked);
+
+/// Passes an order on to the agent of its node, or changes the catalogue if the
+/// node has none.
+void execute_order(const open_request& to, const serving_parts& with,
+                   http::agent_action&& asked);
+
 /// Sends the command to the leader and shows `who` the outcome.
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who = {});

@@ -76,7 +76,8 @@ status set_owner(const std::string& path, const unix_socket_settings& to) {
 status http_service::open(const agent_config& config) {
   counts_ = std::make_shared<io::connection_counts>(
       config.limits.http_max_conns_per_client);
-  has_https_ = !config.addresses.https.empty();
+  has_https_ =
+      !config.addresses.https.empty() || !config.addresses.grpc_tls.empty();
   if (auto ok = configure(config.tls); !ok)
     return ok;
   if (auto ok = open_some(config, false); !ok)
@@ -123,9 +124,18 @@ status http_service::configure(const tls_settings& files,
   auto made = io::tls_server::make(*own, files);
   if (!made)
     return made.failure();
+  auto grpc = io::tls_server::make(*own, files, io::tls_server::serves::grpc);
+  if (!grpc)
+    return grpc.failure();
   std::lock_guard guard(mutex_);
   secure_ = *std::move(made);
+  secure_grpc_ = *std::move(grpc);
   return {};
+}
+
+http_service::secure_ptr http_service::secure_for_grpc() {
+  std::lock_guard guard(mutex_);
+  return secure_grpc_;
 }
 
 http_service::secure_ptr http_service::secure() {

@@ -35,9 +35,11 @@ public:
   /// Stops accepting; on the first lane's thread.
   void stop();
 
-private:
   using secure_ptr = std::shared_ptr<const io::tls_server>;
+  /// The same certificates for the port of proxies. Any thread.
+  secure_ptr secure_for_grpc();
 
+private:
   status open_some(const agent_config& config, bool is_secure);
   void on_socket(int socket, std::string peer, bool is_secure);
   void begin(const http_loop& where, int socket, const std::string& peer,
@@ -53,6 +55,7 @@ private:
   bool has_https_ = false;
   std::mutex mutex_;  // guards what follows
   secure_ptr secure_; // null without an HTTPS listener
+  secure_ptr secure_grpc_;
 };
 
 /// Gives the socket file to whom the settings name.

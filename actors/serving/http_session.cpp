@@ -135,8 +135,13 @@ public:
     leave({this, number}, *state.services, tracing::part::wait);
     state.asked = std::move(asked);
     state.watching = true;
+    auto name = client_name(*state.open);
+    if (!state.client || state.client->name != name)
+      state.client = std::make_shared<const waiting_client>(
+          waiting_client{state.services->node_context->node_name,
+                         client_address(state), std::string(name)});
     self_->send(state.services->watches, at::watch::value,
-                watch_request{self_, number, state.asked});
+                watch_request{self_, number, state.asked, state.client});
   }
   void go_on() override { pump(self_); }
   tracing::request_notes* notes(std::uint64_t) override {

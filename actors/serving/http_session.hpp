@@ -61,6 +61,7 @@ struct http_session_state {
   /// The request that is being answered.
   std::shared_ptr<http::request> open;
   std::shared_ptr<const http::read_action> asked;
+  waiting_client_ptr client;        // made for its first blocking query
   std::unique_ptr<audit_note> note; // of it, for its line in the audit log
   std::uint64_t number = 0;         // of the open request, to tell late answers
   std::uint64_t judged = 0;         // of the newest long body

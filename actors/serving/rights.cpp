@@ -84,6 +84,16 @@ void when_known(const open_request& to, const serving_parts& with,
              [to, &with, act = std::move(act)] { when_begun(to, with, act); });
 }
 
+model::author author_of(const open_request& to, const serving_parts& with,
+                        const std::string& token) {
+  auto by = to.requester();
+  if (with.access) {
+    auto newest = with.readers->newest();
+    by.accessor = with.access->accessor_of(token, *newest);
+  }
+  return by;
+}
+
 void with_rights(const open_request& to, const serving_parts& with,
                  const std::string& token,
                  std::function<void(const model::rights&)> act) {

@@ -75,9 +75,13 @@ public:
   void wait(std::uint64_t number,
             std::shared_ptr<const http::read_action> asked) override {
     leave({this, number}, *self_->state.with, tracing::part::wait);
-    self_->state.calls.at(number).asked = asked;
+    auto& one = self_->state.calls.at(number);
+    one.asked = asked;
+    auto client = std::make_shared<const waiting_client>(
+        waiting_client{one.by.node, one.by.address, one.client_name});
     self_->send(self_->state.with->watches, at::watch::value,
-                watch_request{watcher_actor{self_}, number, std::move(asked)});
+                watch_request{watcher_actor{self_}, number, std::move(asked),
+                              std::move(client)});
   }
   tracing::request_notes* notes(std::uint64_t number) override {
     return self_->state.calls.at(number).notes.get();
@@ -181,6 +185,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   one.promise = promise;
   one.takes_parts = request.find_header(takes_parts_header) != nullptr;
   one.by.node = asked.node;
+  one.client_name = client_name(request);
   if (auto* client = request.find_header(client_header))
     one.by.address = client->substr(0, model::author_address_bytes_max);
   one.notes = begin_notes(*state.with, request);

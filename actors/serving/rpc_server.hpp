@@ -31,6 +31,7 @@ struct rpc_server_state : rpc_server_parts {
     bool is_led = false;    // the leader does, as our state falls behind
     bool takes_parts = false;
     model::author by; // whose request it is
+    std::string client_name;
     request_notes_ptr notes = {};
   };
 

@@ -86,17 +86,23 @@ struct acl_service {
 
   void operator()(const http::acl::own_rules& x) const {
     auto& token = asked.options.token;
+    auto newest = with.readers->newest();
+    auto tell = [&](std::string rules) {
+      auto out =
+          std::make_shared<http::rendered>(*http::text_reply(std::move(rules)));
+      out->headers.push_back(
+          {accessor_header, with.access->accessor_of(token, *newest)});
+      to.answer(out);
+    };
     if (!with.access->is_known_here(token)) {
       auto told = with.access->told_rules(token);
-      return told ? to.answer(http::text_reply(*told))
-                  : refuse(to, told.failure());
+      return told ? tell(*told) : refuse(to, told.failure());
     }
-    auto newest = with.readers->newest();
     auto rules = storage::rules_of(newest->acl, asked.options.token,
                                    x.datacenter, wall_now());
     if (!rules)
       return refuse(to, rules.failure());
-    to.answer(http::text_reply(model::write_acl_rules(rules->rules)));
+    tell(model::write_acl_rules(rules->rules));
   }
 
   void operator()(const http::acl::authorize& x) const {
@@ -145,11 +151,8 @@ model::stamp stamp_of(const open_request& to, const serving_parts& with,
                       const std::string& secret) {
   if (!with.wall || with.readers->source().has_older_servers())
     return {};
-  auto by = to.requester();
-  auto newest = with.readers->newest();
-  if (auto token = newest->acl.token_of_secret(secret))
-    by.accessor = token->accessor;
-  return {with.wall(), std::make_shared<const model::author>(std::move(by))};
+  return {with.wall(),
+          std::make_shared<const model::author>(author_of(to, with, secret))};
 }
 
 std::shared_ptr<const std::string> encode_for(const open_request& to,

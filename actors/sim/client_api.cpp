@@ -68,7 +68,7 @@ void read_here(client_api_ptr self, const asked_ptr& what) {
   told answer;
   answer.is = told::done;
   auto newest = self->state.readers->newest();
-  answer.answer = storage::evaluate(*newest, what->query);
+  answer.answer = self->state.evaluate(*newest, what->query);
   what->answer(answer);
 }
 

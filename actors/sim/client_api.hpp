@@ -54,6 +54,9 @@ struct client_api_parts {
   blocking_queries_actor watches;
   std::shared_ptr<published_state> readers;
   clock* time = nullptr;
+  std::function<model::read_answer(const storage::state&,
+                                   const model::read_query&)>
+      evaluate = storage::evaluate;
 };
 
 struct client_api_state : client_api_parts {

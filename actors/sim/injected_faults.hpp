@@ -21,6 +21,10 @@ struct injected_faults {
       cluster_client;
   /// Changes a disk before a node starts from it.
   std::function<void(storage::simulated_disk&)> disk;
+  /// Answers a client that follows changes, in place of the server's state.
+  std::function<model::read_answer(const raft::core&, const storage::state&,
+                                   const model::read_query&)>
+      changes;
 };
 
 } // namespace praetor::actors::sim

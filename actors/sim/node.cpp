@@ -52,6 +52,7 @@ private:
 };
 
 bool is_dead(const caf::strong_actor_ptr& one) {
+  PRAETOR_ASSERT(one);
   return one->get()->getf(caf::abstract_actor::is_terminated_flag);
 }
 
@@ -163,6 +164,12 @@ void node::spawn_client_api() {
   parts->watches = watches_;
   parts->readers = handles_.readers;
   parts->time = &clock;
+  if (chosen_.injected.changes)
+    parts->evaluate = [this](auto& state, auto& query) {
+      return query.kind == model::query_kind::changes && core()
+                 ? chosen_.injected.changes(*core(), state, query)
+                 : storage::evaluate(state, query);
+    };
   api_ = io::spawn_on(system, nullptr, client_api, std::move(parts));
   adopt(strong(watches_));
   adopt(strong(api_));

@@ -344,6 +344,7 @@ result<issued_leaf> issue_leaf(const leaf_request& wanted) {
   subject_names names;
   names.uri = "spiffe://" + authority.trust_domain() + "/ns/default/dc/" +
               wanted.datacenter + "/svc/" + encode_path(wanted.service);
+  names.dns = wanted.hosts;
   return sign_for_mesh(made, key_id(made.key()), names, authority, wanted.ttl,
                        wanted.now);
 }

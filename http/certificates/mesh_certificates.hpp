@@ -49,6 +49,7 @@ struct leaf_request {
   std::string service;
   span ttl{};
   std::int64_t now = 0;
+  std::vector<std::string> hosts = {}; // names of DNS
 };
 
 struct issued_leaf {

@@ -42,9 +42,9 @@ std::string variable(const std::string& name) {
 
 call::call(const command& what, std::vector<std::string> words, bool help,
            const streams& to_streams, const product& product,
-           const config_tools& tools, const folder_commands& for_folders)
-    : to(to_streams), self(product), config(tools), folders(for_folders),
-      what_(what), words_(std::move(words)), help_(help) {
+           const config_tools& tools, const node_commands& of_node)
+    : to(to_streams), self(product), config(tools), node(of_node), what_(what),
+      words_(std::move(words)), help_(help) {
   declare_connection();
 }
 

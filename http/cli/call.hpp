@@ -62,7 +62,7 @@ class call {
 public:
   call(const command& what, std::vector<std::string> words, bool help,
        const streams& to, const product& self, const config_tools& tools,
-       const folder_commands& for_folders);
+       const node_commands& of_node);
 
   /// Parses the words. Returns an exit code if the command is over: it has
   /// printed its help, or what is wrong with the words.
@@ -105,7 +105,7 @@ public:
   const streams& to;
   const product& self;
   const config_tools& config;
-  const folder_commands& folders;
+  const node_commands& node;
 
 private:
   static std::string text_or_none(const char* text) {

@@ -85,6 +85,9 @@ std::string record_words(std::string_view kind, const json::value& before,
     return "the whole state was restored from an archive";
   if (kind == "key")
     return key_words(before, after);
+  if (kind == "leader" && after.is_object())
+    return "leads in term " + std::to_string(number_of(after, "Term")) +
+           (before.is_null() ? "" : ", after " + text_of(before, "Node"));
   if (before.is_object() && after.is_object()) {
     auto old = text_of(before, "Status");
     auto now = text_of(after, "Status");

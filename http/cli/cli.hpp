@@ -3,8 +3,11 @@
 // praetor's command line: every command but `agent` is a client of the HTTP
 // API of a running agent.
 
+#include "protocol/base/result.hpp"
+
 #include <functional>
 #include <iosfwd>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -67,17 +70,26 @@ struct recovery {
   bool is_agreed = false;               // asks no question
 };
 
-/// Commands that work on the data folder of an agent that is stopped. They
-/// return the exit code, and are in actors/ as well.
-struct folder_commands {
+class proxy_engine;
+
+/// Commands that do the work of a node themselves, and so are in actors/ as
+/// well. The first two work on the data folder of an agent that is stopped, and
+/// return the exit code.
+struct node_commands {
   std::function<int(const migration&, const streams&)> migrate;
   std::function<int(const recovery&, const streams&)> recover;
+  /// Starts what carries the connections of `connect proxy`.
+  std::function<std::shared_ptr<proxy_engine>(const std::string& log_level,
+                                              bool logs_json)>
+      start_proxy = {};
+  /// Replaces address templates, such as `{{ GetPrivateIP }}`.
+  std::function<result<std::string>(const std::string&)> expand_address = {};
 };
 
 /// Runs the command that the arguments (without argv[0]) name, and returns
 /// the exit code of the process.
 int run(const std::vector<std::string>& arguments, const streams& to,
         const product& self, const config_tools& config = {},
-        const folder_commands& folders = {});
+        const node_commands& node = {});
 
 } // namespace praetor::http::cli

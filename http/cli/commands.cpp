@@ -172,16 +172,22 @@ const command command_table[] = {
      "Changes how certificates are signed.", connection::servers,
      connect_ca_set},
     {"connect envoy", "Run an Envoy proxy", "[options] [-- ENVOY'S OPTIONS]",
-     "Runs an Envoy that stands beside a service. The agent configures it, and "
-     "tells it every change.",
+     "Runs an Envoy that stands beside a service, or is a gateway. The agent "
+     "configures it, and tells it every change.",
      connection::agent, connect_envoy},
+    {"connect explain", "Say whether one service may call another, and why",
+     "[options] SOURCE DESTINATION",
+     "Names the rule that decides about a call, and those that it overrides. "
+     "The exit code is 0 if all or some requests are allowed, 1 if none are, "
+     "and 2 after an error.",
+     connection::servers, connect_explain},
     {"connect expose", "Expose a service through a gateway", "[options]",
      "Lets a service be reached through an ingress gateway, and allows the "
      "gateway to connect to it.",
      connection::servers, connect_expose},
     {"connect proxy", "Run the built-in proxy", "[options]",
-     "Checks what a proxy would be told. There is no built-in proxy, which "
-     "the command says.",
+     "Carries the TCP connections of a service with mutual TLS, as far as "
+     "intentions allow them. It needs no Envoy.",
      connection::servers, connect_proxy},
     {"debug", "Collect data about an agent into an archive", "[options]",
      "Collects what an agent says about itself, at once and for a while, into "

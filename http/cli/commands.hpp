@@ -101,6 +101,7 @@ int config_write(call&);
 int connect_ca_get(call&);
 int connect_ca_set(call&);
 int connect_envoy(call&);
+int connect_explain(call&);
 int connect_expose(call&);
 int connect_proxy(call&);
 int intention_check(call&);

@@ -3,8 +3,10 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/envoy_bootstrap.hpp"
+#include "http/cli/envoy_gateway.hpp"
 #include "http/cli/sidecars.hpp"
 #include "http/cli/text.hpp"
+#include "http/xds/versions.hpp"
 
 #include <boost/json.hpp>
 
@@ -14,6 +16,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <spawn.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -32,12 +35,16 @@ struct envoy_options {
   std::string admin = "localhost:19000";
   std::string admin_log = "/dev/null";
   std::string binary = "envoy";
-  std::string gateway;
+  std::string grpc_authorities =
+      client::look_up(client::process_environment(), "GRPC_CACERT")
+          .value_or("");
+  std::string version;
+  gateway_options gateway;
+  bool ignores_version = false;
   bool only_prints = false;
   bool without_config = false;
   bool is_mesh_gateway = false;
   bool exposes_servers = false;
-  bool registers = false;
 
   void declare(flag_set& flags) {
     flags.text("proxy-id", id, "Id of the proxy on this agent.");
@@ -45,7 +52,11 @@ struct envoy_options {
                "Id of the service instance that the proxy stands beside.");
     flags.text("grpc-addr", grpc_address,
                "Where the agent configures proxies, as HOST:PORT or "
-               "unix://PATH; unless given, the agent is asked.");
+               "unix://PATH, with TLS as https://HOST:PORT; unless given, the "
+               "agent is asked.");
+    flags.text("grpc-ca-file", grpc_authorities,
+               "Authorities that vouch for that port; unless given, those of "
+               "-ca-file.");
     flags.text("admin-bind", admin,
                "Where Envoy's admin interface listens. Whoever reaches it has "
                "full control of the proxy.");
@@ -57,20 +68,21 @@ struct envoy_options {
                   "Print what Envoy would be started with, as JSON.");
     flags.boolean("no-central-config", without_config,
                   "Leave the proxy's registered configuration out of it.");
-    flags.text("gateway", gateway,
-               "Kind of gateway to run: mesh, terminating or ingress.");
+    gateway.declare(flags);
     flags.boolean("mesh-gateway", is_mesh_gateway, "As -gateway=mesh.");
     flags.boolean("expose-servers", exposes_servers,
-                  "Let other datacenters reach the servers by this gateway.");
-    flags.boolean("register", registers, "Register the gateway first.");
-    flags.text("envoy-version", unused_, "Read, and without effect.");
-    for (auto word : {"address", "bind-address", "deregister-after-critical",
-                      "namespace", "service", "wan-address"})
-      flags.text(word, unused_, "Concerns gateways alone.");
+                  "Is refused: servers reach one another directly.");
+    flags.text("envoy-version", version,
+               "The release of Envoy; unless given, its program is asked.");
+    flags.boolean("ignore-envoy-compatibility", ignores_version,
+                  "Start an Envoy that is older than those that fit.");
+    flags.text("namespace", unused_, "Has no effect: there is one namespace.");
   }
 
   /// The error about flags that exclude each other, or null.
   const char* problem() const {
+    auto& gateway = this->gateway.kind;
+    bool registers = this->gateway.registers;
     if (is_mesh_gateway && !gateway.empty())
       return "The mesh-gateway flag is deprecated and cannot be used alongside "
              "the gateway flag";
@@ -88,8 +100,9 @@ struct envoy_options {
              "-gateway is required";
     if (registers && !is_gateway)
       return "Auto-Registration can only be used for gateways";
-    return is_gateway
-               ? "praetor configures sidecar proxies, and no gateways yet"
+    return exposes_servers
+               ? "'-expose-servers' is not supported: join the servers of "
+                 "datacenters by retry_join_wan"
                : nullptr;
   }
 
@@ -99,25 +112,79 @@ private:
 
 // Asks the agent for the port. Proxies are served at the addresses for clients,
 // so the one that the command uses will do.
-result<listening_place> find_agent(const client::client& api,
-                                   const std::string& given) {
-  if (!given.empty())
-    return parse_place(given);
-  auto port = usual_port;
+result<std::string> find_agent(const client::client& api,
+                               bool knows_authority) {
+  std::uint64_t plain = usual_port, secure = 0;
   auto got = api.call(api.write("GET", "/v1/agent/self"));
   if (!got)
     return got.failure();
-  if (got->status == 200) {
-    auto self = parse_json(got->body);
-    auto found = self ? number_of(member_of(*self, "xDS"), "Port") : 0;
-    if (found == 0)
-      return fail(errc::unavailable, "the agent has no port for proxies: set "
-                                     "ports.grpc there");
-    port = static_cast<int>(found);
+  if (auto self = parse_json(got->body); self && got->status == 200) {
+    auto& ports = member_of(member_of(*self, "xDS"), "Ports");
+    auto port = [&](auto* name) {
+      return member_of(ports, name) == -1 ? 0 : number_of(ports, name);
+    };
+    plain = port("Plaintext");
+    secure = port("TLS");
   }
+  if (plain == 0 && secure == 0)
+    return fail(errc::unavailable, "the agent has no port for proxies: set "
+                                   "ports.grpc there");
   auto host = api.how().socket_path.empty() ? api.how().host : "127.0.0.1:0";
-  return parse_place(host.substr(0, host.rfind(':') + 1) +
-                     std::to_string(port));
+  host.resize(host.rfind(':') + 1);
+  return secure != 0 && (knows_authority || plain == 0)
+             ? "https://" + host + std::to_string(secure)
+             : host + std::to_string(plain);
+}
+
+status add_agent(const client::client& api, const envoy_options& how,
+                 envoy_bootstrap& to) {
+  auto trusted = how.grpc_authorities.empty()
+                     ? result<std::string>(api.how().authorities)
+                     : client::read_pem(how.grpc_authorities);
+  if (!trusted)
+    return named("-grpc-ca-file", trusted.failure());
+  auto address = how.grpc_address.empty() ? find_agent(api, !trusted->empty())
+                                          : how.grpc_address;
+  auto place = address ? parse_place(*address) : address.failure();
+  if (!place)
+    return place.failure();
+  to.agent = *place;
+  bool is_named_secure = !how.grpc_address.empty() &&
+                         !how.grpc_authorities.empty() &&
+                         address->find("://") == address->npos;
+  if (!address->starts_with("https://") && !is_named_secure)
+    return {};
+  if (trusted->empty())
+    return bad_input("the port for proxies has TLS: name its authority by "
+                     "-grpc-ca-file");
+  to.authorities = *trusted;
+  to.certificate_file = api.how().client_cert;
+  to.key_file = api.how().client_key;
+  return {};
+}
+
+// The proxy's own settings, and then those for all.
+json::object config_of(const client::client& api, const json::value& service) {
+  auto* own = member_of(member_of(service, "Proxy"), "Config").if_object();
+  auto out = own ? *own : json::object();
+  auto ask = api.write("GET", "/v1/config/proxy-defaults/global");
+  ask.query.emplace_back("stale", "");
+  if (auto all = fetch(api, ask))
+    if (auto* more = member_of(*all, "Config").if_object())
+      for (auto& [key, value] : *more)
+        out.emplace(key, value);
+  // Its listeners have other ports; this one is for its check.
+  if (auto port = number_of(service, "Port");
+      port != 0 && text_of(service, "Kind") == "ingress-gateway") {
+    auto* bound = out.if_contains("envoy_gateway_bind_addresses");
+    auto& at = bound && bound->is_object() && !bound->get_object().empty()
+                   ? bound->get_object().begin()->value()
+                   : service;
+    out.emplace("envoy_ready_bind_addr",
+                "[" + text_of(at, "Address") +
+                    "]:" + std::to_string(number_of(at, "Port")));
+  }
+  return out;
 }
 
 result<json::value> bootstrap_of(const client::client& api,
@@ -132,12 +199,12 @@ result<json::value> bootstrap_of(const client::client& api,
   envoy_bootstrap from;
   from.proxy = how.id;
   from.service = text_of(proxy, "DestinationServiceName");
+  if (text_of(*service, "Kind").ends_with("-gateway"))
+    from.service = text_of(*service, "Service");
   if (from.service.empty())
     return fail(errc::bad_input, "service is not a Connect proxy or gateway");
-  auto agent = find_agent(api, how.grpc_address);
-  if (!agent)
-    return agent.failure();
-  from.agent = *agent;
+  if (auto ok = add_agent(api, how, from); !ok)
+    return ok.failure();
   auto admin = parse_place(how.admin);
   if (!admin)
     return named("-admin-bind", admin.failure());
@@ -145,12 +212,58 @@ result<json::value> bootstrap_of(const client::client& api,
   from.admin_log = how.admin_log;
   from.token = api.how().token;
   if (!how.without_config)
-    from.config = member_of(proxy, "Config");
+    from.config = config_of(api, *service);
   return make_bootstrap(from);
 }
 
 error failed(const std::string& what) {
   return fail(errc::io, what + ": " + std::strerror(errno));
+}
+
+// From "envoy  version: COMMIT/1.40.0/Clean/RELEASE"; empty if it says nothing
+// of the kind.
+std::string version_of(std::string binary) {
+  int ends[2];
+  if (::pipe2(ends, O_CLOEXEC) != 0)
+    return {};
+  posix_spawn_file_actions_t files;
+  ::posix_spawn_file_actions_init(&files);
+  ::posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO);
+  char flag[] = "--version";
+  char* words[] = {binary.data(), flag, nullptr};
+  pid_t child = 0;
+  bool runs =
+      ::posix_spawnp(&child, words[0], &files, nullptr, words, environ) == 0;
+  ::posix_spawn_file_actions_destroy(&files);
+  ::close(ends[1]);
+  std::string said;
+  for (char c = 0; said.size() < 1024 && ::read(ends[0], &c, 1) == 1;)
+    said += c;
+  ::close(ends[0]);
+  if (runs)
+    ::waitpid(child, nullptr, 0);
+  auto at = said.find("/1.");
+  return at == said.npos ? ""
+                         : said.substr(at + 1, said.find('/', at + 1) - at - 1);
+}
+
+// Refuses an older Envoy, and warns of a newer one, which keeps what it knew.
+status check_version(call& c, const envoy_options& how) {
+  auto found = how.version.empty() && !how.only_prints ? version_of(how.binary)
+                                                       : how.version;
+  auto minor_of = [](const std::string& version) {
+    return std::atoi(version.c_str() + (version.find('.') + 1));
+  };
+  auto newest = minor_of(xds::envoy_versions[0]);
+  auto oldest = minor_of(*std::rbegin(xds::envoy_versions));
+  if (found.empty() || (minor_of(found) >= oldest && minor_of(found) <= newest))
+    return {};
+  auto text = "Envoy " + printable(found) + " is none of those that fit, 1." +
+              std::to_string(oldest) + " to 1." + std::to_string(newest);
+  if (minor_of(found) < oldest && !how.ignores_version && !how.only_prints)
+    return bad_input(text + "; -ignore-envoy-compatibility starts it anyway");
+  c.to.err << "==> " << text << std::endl;
+  return {};
 }
 
 // Waits for Envoy to open the pipe. Returns in a process of its own, whose
@@ -228,8 +341,14 @@ int connect_envoy(call& c) {
     return api.exit_code();
   if (const char* problem = how.problem())
     return refuse_marked(c, problem);
-  if (how.id.empty()) {
-    auto id = sidecar_of(*api, how.sidecar);
+  if (auto ok = check_version(c, how); !ok)
+    return refuse_marked(c, ok.failure().text);
+  if (how.is_mesh_gateway)
+    how.gateway.kind = "mesh";
+  if (how.id.empty() || !how.gateway.kind.empty()) {
+    auto id = how.gateway.kind.empty()
+                  ? sidecar_of(*api, how.sidecar)
+                  : settle_gateway(c, *api, how.gateway, how.id);
     if (!id)
       return refuse_marked(c, id.failure().text);
     how.id = *id;

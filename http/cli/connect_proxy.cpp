@@ -1,9 +1,11 @@
-// connect proxy. praetor has no built-in proxy, so the command checks its
-// arguments as Consul does and then says that it cannot go on.
+// connect proxy: runs the built-in proxy, as its registration or its flags say.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/envoy_bootstrap.hpp"
+#include "http/cli/proxy_engine.hpp"
 #include "http/cli/sidecars.hpp"
 #include "http/cli/text.hpp"
+#include "protocol/base/ascii.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
@@ -28,6 +30,7 @@ void say_below(call& c, const std::string& text) {
 struct local_upstream {
   std::string address;
   std::int64_t port = 0;
+  bool is_query = false;
 };
 
 using local_upstreams = std::map<std::string, local_upstream>;
@@ -45,6 +48,7 @@ status add_upstream(const std::string& text, local_upstreams& to) {
     address = port.substr(0, next);
     port.erase(0, next + 1);
   }
+  bool is_query = name.ends_with(".query");
   if (auto dot = name.find('.'); dot != std::string::npos) {
     auto type = name.substr(dot + 1);
     if (!type.empty() && type != "service" && type != "query")
@@ -59,7 +63,9 @@ status add_upstream(const std::string& text, local_upstreams& to) {
   if (problem != std::errc() || end != port.data() + port.size())
     return fail(errc::bad_input, "strconv.ParseInt: parsing " +
                                      health::quote(port) + ": invalid syntax");
-  to[name] = {address, number};
+  if (number < 1 || number > UINT16_MAX)
+    return bad_input("a port is a number from 1 to 65535");
+  to[name] = {address, number, is_query};
   return {};
 }
 
@@ -84,7 +90,8 @@ struct proxy_options {
     flags.text("service-addr", service_address, "Where that service listens.");
     flags.text("listen", listen, "Where connections to the service come in.");
     flags.text("log-level", log_level, "The least level that is logged.");
-    flags.text("pprof-addr", profile_address, "Where to serve profiles.");
+    flags.text("pprof-addr", profile_address,
+               "Has no effect: the proxy serves no profiles.");
     flags.text("register-id", suffix, "End of the id that is registered.");
     flags.boolean("log-json", is_json, "Log in JSON.");
     flags.boolean("register", registers, "Register the proxy with the agent.");
@@ -102,7 +109,7 @@ struct proxy_options {
 
 /// Reads the proxy's configuration from the flags and the agent.
 status tell_configuration(call& c, const client::client& api,
-                          const proxy_options& how) {
+                          proxy_options& how) {
   if (!how.id.empty() || !how.sidecar.empty()) {
     auto id = how.id.empty() ? sidecar_of(api, how.sidecar) : how.id;
     if (!id)
@@ -111,6 +118,7 @@ status tell_configuration(call& c, const client::client& api,
     if (how.id.empty())
       say_below(c, "    Sidecar for ID: " + how.sidecar);
     say_below(c, "          Proxy ID: " + *id);
+    how.id = *id;
     return {};
   }
   if (how.service.empty())
@@ -138,7 +146,78 @@ status tell_configuration(call& c, const client::client& api,
   return {};
 }
 
+/// What the flags say, as the registration of a sidecar.
+result<json::object> registration_of(const proxy_options& how,
+                                     const std::string& datacenter) {
+  json::array upstreams;
+  for (const auto& [name, one] : how.to)
+    upstreams.push_back(
+        {{"DestinationName", name},
+         {"DestinationType", one.is_query ? "prepared_query" : "service"},
+         {"Datacenter", datacenter},
+         {"LocalBindAddress", one.address},
+         {"LocalBindPort", one.port}});
+  auto name = how.service + "-proxy";
+  auto id = name + (how.suffix.empty() ? "" : "-" + how.suffix);
+  json::object proxy = {{"DestinationServiceName", how.service},
+                        {"Upstreams", upstreams}};
+  json::object out = {{"Kind", "connect-proxy"}, {"Name", name}, {"ID", id}};
+  if (!how.listen.empty()) {
+    auto here = split_place(how.listen);
+    auto there = split_place(how.service_address);
+    if (!here || !there)
+      return here ? named("-service-addr", there.failure())
+                  : named("-listen", here.failure());
+    out["Address"] = is_any_address(here->address) ? "" : here->address;
+    out["Port"] = here->port;
+    proxy["Config"] = json::object{{"bind_address", here->address}};
+    proxy["LocalServiceAddress"] = there->address;
+    proxy["LocalServicePort"] = there->port;
+  }
+  out["Proxy"] = proxy;
+  out["Check"] = {{"CheckID", id + "-ttl"},
+                  {"Name", "proxy heartbeat"},
+                  {"TTL", "30s"},
+                  {"Status", "passing"}};
+  return out;
+}
+
+status carry_connections(const client::client& api, const proxy_options& how,
+                         proxy_engine& engine) {
+  auto made = registration_of(how, api.how().datacenter);
+  if (!made)
+    return made.failure();
+  proxy_source from{how.id, *made};
+  auto id = text_of(from.registration, "ID");
+  auto put = [&](const std::string& path) {
+    return api.call_ok(api.write("PUT", path)).has_value();
+  };
+  bool is_registered = false;
+  // An agent that has lost the check gets the whole registration again.
+  if (how.registers)
+    from.heartbeat = [&] {
+      return std::exchange(is_registered, true) &&
+                     put("/v1/agent/check/pass/" + id + "-ttl")
+                 ? status()
+                 : register_proxy(api, from.registration);
+    };
+  auto ok = run_proxy(api, from, engine);
+  if (is_registered && !put("/v1/agent/service/deregister/" + id))
+    engine.warn("the agent keeps the registration " + id);
+  return ok;
+}
+
 } // namespace
+
+status register_proxy(const client::client& api, const json::value& what) {
+  auto ask = api.write("PUT", "/v1/agent/service/register");
+  ask.body = compact(what);
+  auto got = api.call_ok(ask);
+  return got ? status()
+             : named("Error registering service " +
+                         health::quote(text_of(what, "Name")),
+                     got.failure());
+}
 
 int refuse_marked(call& c, const std::string& text) {
   return c.refuse("==> " + text);
@@ -154,9 +233,8 @@ result<std::string> sidecar_of(const client::client& api,
   std::size_t count = 0;
   for (const auto& [id, service] : services->as_object()) {
     auto serves = text_of(member_of(service, "Proxy"), "DestinationServiceID");
-    std::transform(serves.begin(), serves.end(), serves.begin(),
-                   [](unsigned char c) { return std::tolower(c); });
-    if (text_of(service, "Kind") != "connect-proxy" || serves != instance)
+    if (text_of(service, "Kind") != "connect-proxy" ||
+        !equals_ignoring_case(serves, instance))
       continue;
     found += (found.empty() ? "" : ", ") + std::string(id);
     ++count;
@@ -193,9 +271,18 @@ int connect_proxy(call& c) {
   if (how.registers && (how.service.empty() || how.listen.empty()))
     return refuse_marked(c, "Failed initializing registration: -register may "
                             "only be specified with -service and -listen");
-  return refuse_marked(c, "Failed running proxy: praetor has no proxy of its "
-                          "own; a service needs one that knows its "
-                          "certificates from the agent's API");
+  say_below(c, "");
+  say_marked(c, "Log data will now stream in as it occurs:\n");
+  c.to.out.flush();
+  auto engine = c.node.start_proxy(how.log_level, how.is_json);
+  if (!engine)
+    return refuse_marked(c, "Invalid log level: " + how.log_level);
+  if (!how.profile_address.empty())
+    engine->warn("-pprof-addr has no effect: the proxy serves no profiles");
+  if (auto ok = carry_connections(*api, how, *engine); !ok)
+    return refuse_marked(c, "Failed running proxy: " + ok.failure().text);
+  say_marked(c, "Consul Connect proxy shutdown");
+  return 0;
 }
 
 } // namespace praetor::http::cli

@@ -1,5 +1,6 @@
 #include "http/cli/envoy_bootstrap.hpp"
 
+#include "http/cli/sidecars.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -39,11 +40,30 @@ json::object cluster(const char* name, const listening_place& at) {
              json::array{{{"lb_endpoints", json::array{endpoint}}}}}}}};
 }
 
+json::value agent_tls(const envoy_bootstrap& from) {
+  json::object common;
+  common["alpn_protocols"] = json::array{"h2"};
+  common["validation_context"].emplace_object()["trusted_ca"] =
+      json::object{{"inline_string", from.authorities}};
+  auto file = [](auto& name) { return json::object{{"filename", name}}; };
+  if (!from.certificate_file.empty())
+    common["tls_certificates"].emplace_array().push_back(
+        {{"certificate_chain", file(from.certificate_file)},
+         {"private_key", file(from.key_file)}});
+  return {{"name", "tls"},
+          {"typed_config",
+           {{"@type",
+             type_of("extensions.transport_sockets.tls.v3.UpstreamTlsContext")},
+            {"common_tls_context", common}}}};
+}
+
 // An agent that is gone without a word is noticed, and another try begins.
-json::value agent(const listening_place& at) {
+json::value agent(const envoy_bootstrap& from) {
   json::value http2 = {
       {"connection_keepalive", {{"interval", "30s"}, {"timeout", "10s"}}}};
-  auto out = cluster(agent_cluster, at);
+  auto out = cluster(agent_cluster, from.agent);
+  if (!from.authorities.empty())
+    out["transport_socket"] = agent_tls(from);
   out["typed_extension_protocol_options"] = {
       {"envoy.extensions.upstreams.http.v3.HttpProtocolOptions",
        {{"@type", type_of("extensions.upstreams.http.v3.HttpProtocolOptions")},
@@ -115,27 +135,124 @@ status add_given(const json::value& config, const char* key, json::array& to) {
 
 status add_statistics(const envoy_bootstrap& from, json::array& clusters,
                       json::array& listeners) {
-  auto prometheus = text_of(from.config, "envoy_prometheus_bind_addr");
-  auto plain = text_of(from.config, "envoy_stats_bind_addr");
-  if (prometheus.empty() && plain.empty())
-    return {};
-  clusters.push_back(cluster(admin_cluster, from.admin));
-  if (!prometheus.empty()) {
-    auto made =
-        statistics_listener("envoy_prometheus_metrics", prometheus,
-                            {{"path", "/metrics"}}, "/stats/prometheus");
+  struct offer {
+    const char *key, *name, *match, *path, *admin_path;
+  };
+  for (auto one :
+       {offer{"envoy_prometheus_bind_addr", "envoy_prometheus_metrics", "path",
+              "/metrics", "/stats/prometheus"},
+        offer{"envoy_stats_bind_addr", "envoy_metrics", "prefix", "/stats",
+              "/stats"},
+        offer{"envoy_ready_bind_addr", "envoy_ready", "path", "/ready",
+              "/ready"}}) {
+    auto at = text_of(from.config, one.key);
+    if (at.empty())
+      continue;
+    auto made = statistics_listener(one.name, at, {{one.match, one.path}},
+                                    one.admin_path);
     if (!made)
-      return named("envoy_prometheus_bind_addr", made.failure());
+      return named(one.key, made.failure());
     listeners.push_back(*std::move(made));
   }
-  if (!plain.empty()) {
-    auto made = statistics_listener("envoy_metrics", plain,
-                                    {{"prefix", "/stats"}}, "/stats");
-    if (!made)
-      return named("envoy_stats_bind_addr", made.failure());
-    listeners.push_back(*std::move(made));
+  if (!listeners.empty())
+    clusters.push_back(cluster(admin_cluster, from.admin));
+  return {};
+}
+
+// "udp://HOST:PORT" or "unix://PATH"; "$NAME" is a variable that has one.
+status add_sink(const json::value& config, const char* key, const char* type,
+                json::array& to) {
+  auto url = text_of(config, key);
+  if (url.starts_with('$'))
+    url = environment_text(url.c_str() + 1);
+  constexpr std::string_view own_host = "${HOST_IP}";
+  if (auto at = url.find(own_host); at != url.npos)
+    url.replace(at, own_host.size(), environment_text("HOST_IP"));
+  if (url.empty())
+    return {};
+  auto place = parse_place(url);
+  if (!place)
+    return named(key, place.failure());
+  to.push_back({{"name", key},
+                {"typed_config",
+                 {{"@type", type_of(type)}, {"address", address_of(*place)}}}});
+  return {};
+}
+
+json::value statistics_tags(const envoy_bootstrap& from) {
+  json::array tags;
+  auto add = [&](const std::string& name, const std::string& value) {
+    tags.push_back({{"tag_name", name}, {"fixed_value", value}});
+  };
+  add("local_cluster", from.service);
+  add("consul.source.service", from.service);
+  for (auto& one : items_of(member_of(from.config, "envoy_stats_tags")))
+    if (one.is_string()) {
+      std::string text(one.get_string());
+      auto equals = text.find('=');
+      add(text.substr(0, equals),
+          equals == text.npos ? "1" : text.substr(equals + 1));
+    }
+  return {{"stats_tags", tags}, {"use_all_default_tags", true}};
+}
+
+// Where Envoy sends statistics and traces.
+status add_telemetry(const envoy_bootstrap& from, json::object& to) {
+  json::array sinks;
+  for (auto [key, type] :
+       {std::pair("envoy_statsd_url", "config.metrics.v3.StatsdSink"),
+        std::pair("envoy_dogstatsd_url", "config.metrics.v3.DogStatsdSink")})
+    if (auto ok = add_sink(from.config, key, type, sinks); !ok)
+      return ok;
+  if (auto ok = add_given(from.config, "envoy_extra_stats_sinks_json", sinks);
+      !ok)
+    return ok;
+  to["stats_sinks"] = sinks;
+  to["stats_config"] = statistics_tags(from);
+  if (auto time = text_of(from.config, "envoy_stats_flush_interval");
+      !time.empty())
+    to["stats_flush_interval"] = time;
+  for (auto [key, name] : {std::pair("envoy_stats_config_json", "stats_config"),
+                           std::pair("envoy_tracing_json", "tracing")}) {
+    json::array given;
+    if (auto ok = add_given(from.config, key, given); !ok)
+      return ok;
+    if (!given.empty())
+      to[name] = given.front();
   }
   return {};
+}
+
+// The user's whole bootstrap, with its fields {{ .Name }} filled in.
+result<json::value> fill_template(std::string text,
+                                  const envoy_bootstrap& from) {
+  const std::map<std::string, std::string> fields = {
+      {".ProxyCluster", from.service},
+      {".ProxySourceService", from.service},
+      {".ProxyID", from.proxy},
+      {".AgentAddress", from.agent.address},
+      {".AgentPort", std::to_string(from.agent.port)},
+      {".AgentSocket", from.agent.path},
+      {".AgentCAPEM", from.authorities},
+      {".AdminAccessLogPath", from.admin_log},
+      {".AdminBindAddress", from.admin.address},
+      {".AdminBindPort", std::to_string(from.admin.port)},
+      {".LocalAgentClusterName", agent_cluster},
+      {".Token", from.token}};
+  for (auto at = text.find("{{"); at != text.npos; at = text.find("{{", at)) {
+    auto end = std::min(text.find("}}", at), text.size());
+    auto name = text.substr(at + 2, end - at - 2);
+    std::erase_if(name, [](char c) { return c == ' ' || c == '-'; });
+    auto found = fields.find(name);
+    if (found == fields.end())
+      return bad_input("{{" + name +
+                       "}} is no field; conditions and loops "
+                       "are not supported");
+    auto quoted = json::serialize(json::string(found->second));
+    text.replace(at, end + 2 - at, quoted, 1, quoted.size() - 2);
+    at += quoted.size() - 2;
+  }
+  return parse_json(text);
 }
 
 result<std::string> resolve(const std::string& host) {
@@ -159,13 +276,13 @@ result<std::string> resolve(const std::string& host) {
 
 } // namespace
 
-result<listening_place> parse_place(const std::string& text) {
-  constexpr std::string_view local = "unix://";
-  constexpr std::string_view plain = "http://";
-  if (text.starts_with(local))
-    return listening_place{{}, 0, text.substr(local.size())};
-  auto rest = text.starts_with(plain) ? text.substr(plain.size()) : text;
-  auto parts = health::split_host_port(rest);
+std::optional<std::string> resolve_host(const std::string& host) {
+  auto found = resolve(host);
+  return found ? std::optional(*found) : std::nullopt;
+}
+
+result<listening_place> split_place(const std::string& text) {
+  auto parts = health::split_host_port(text);
   if (!parts)
     return fail(errc::bad_input, "address " + text + ": wanted is HOST:PORT");
   listening_place out;
@@ -174,15 +291,32 @@ result<listening_place> parse_place(const std::string& text) {
   if (at != end || why != std::errc() || out.port < 1 || out.port > 65535)
     return fail(errc::bad_input,
                 "address " + text + ": a port is a number from 1 to 65535");
-  auto address = resolve(parts->host);
+  out.address = parts->host;
+  return out;
+}
+
+result<listening_place> parse_place(const std::string& text) {
+  auto scheme = text.find("://");
+  auto rest = scheme == text.npos ? text : text.substr(scheme + 3);
+  if (text.starts_with("unix://"))
+    return listening_place{{}, 0, rest};
+  auto out = split_place(rest);
+  if (!out)
+    return out;
+  auto address = resolve(out->address.empty() ? "0.0.0.0" : out->address);
   if (!address)
     return address.failure();
-  out.address = *address;
+  out->address = *address;
   return out;
 }
 
 result<json::value> make_bootstrap(const envoy_bootstrap& from) {
-  json::array clusters = {agent(from.agent)};
+  constexpr const char* whole = "envoy_bootstrap_json_tpl";
+  if (auto text = text_of(from.config, whole); !text.empty()) {
+    auto made = fill_template(text, from);
+    return made ? made : named(whole, made.failure());
+  }
+  json::array clusters = {agent(from)};
   json::array listeners;
   if (auto ok = add_statistics(from, clusters, listeners); !ok)
     return ok.failure();
@@ -202,6 +336,8 @@ result<json::value> make_bootstrap(const envoy_bootstrap& from) {
   out["node"] = {{"cluster", from.service}, {"id", from.proxy}};
   out["static_resources"] = {{"clusters", clusters}, {"listeners", listeners}};
   out["dynamic_resources"] = dynamic_resources(from.token);
+  if (auto ok = add_telemetry(from, out); !ok)
+    return ok.failure();
   return json::value(out);
 }
 

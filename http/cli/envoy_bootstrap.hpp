@@ -6,6 +6,7 @@
 
 #include <boost/json/value.hpp>
 
+#include <optional>
 #include <string>
 
 namespace praetor::http::cli {
@@ -24,12 +25,22 @@ struct envoy_bootstrap {
   listening_place admin;
   std::string admin_log = "/dev/null";
   std::string token;
+  /// With TLS to the agent: whom to trust, as PEM; and the files of a
+  /// certificate, if the agent wants one.
+  std::string authorities;
+  std::string certificate_file;
+  std::string key_file;
   boost::json::value config; // of the proxy, as it is registered
 };
 
 /// For Envoy's API version 3. Of the proxy's configuration, what concerns
 /// statistics and what is added as it is counts here.
 result<boost::json::value> make_bootstrap(const envoy_bootstrap& from);
+
+/// "HOST:PORT"; the host stays as it is, and may be empty.
+result<listening_place> split_place(const std::string& text);
+/// The address of a name, or the address itself.
+std::optional<std::string> resolve_host(const std::string& host);
 
 /// "127.0.0.1:8502", "http://localhost:8502" or "unix:///path". Envoy wants
 /// addresses, so names are resolved.

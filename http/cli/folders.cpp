@@ -21,12 +21,12 @@ int migrate(call& c) {
     return c.refuse(c.excess(2));
   if (what.is_first && what.joins_others)
     return c.refuse("-first and -join exclude each other");
-  if (!c.folders.migrate)
+  if (!c.node.migrate)
     return c.refuse("Data folders cannot be changed here");
   what.from = names[0];
   if (names.size() == 2)
     what.to = names[1];
-  return c.folders.migrate(what, c.to);
+  return c.node.migrate(what, c.to);
 }
 
 int recover(call& c) {
@@ -40,9 +40,9 @@ int recover(call& c) {
   what.directories = c.arguments();
   if (what.directories.empty())
     return c.refuse("Missing DIR argument");
-  if (!c.folders.recover)
+  if (!c.node.recover)
     return c.refuse("Data folders cannot be changed here");
-  return c.folders.recover(what, c.to);
+  return c.node.recover(what, c.to);
 }
 
 } // namespace praetor::http::cli

@@ -20,7 +20,7 @@ constexpr std::size_t pairs_max = std::size_t{4} << 20;
 using lines = std::vector<std::string_view>;
 
 // Lines with their line feeds, so that a missing one at the end is a change.
-lines lines_of(std::string_view text) {
+lines cut_into_lines(std::string_view text) {
   lines out;
   while (!text.empty()) {
     auto end = std::min(text.find('\n'), text.size() - 1) + 1;
@@ -172,7 +172,7 @@ std::string line_diff(std::string_view before, std::string_view after) {
     for (auto* one : {&a, &b})
       if (!one->empty())
         *one += '\n';
-  auto all = edits_of(lines_of(a), lines_of(b));
+  auto all = edits_of(cut_into_lines(a), cut_into_lines(b));
   return hunk_writer(all).take();
 }
 

@@ -80,7 +80,7 @@ product product_called(std::string_view path, product own) {
 
 int run(const std::vector<std::string>& arguments, const streams& to,
         const product& self, const config_tools& config,
-        const folder_commands& folders) {
+        const node_commands& node) {
   bool help = false;
   for (const auto& word : arguments) {
     if (word == "--")
@@ -111,7 +111,7 @@ int run(const std::vector<std::string>& arguments, const streams& to,
   if (found->run == nullptr)
     return show_group(*found, help, to, self);
   words.erase(words.begin(), words.begin() + static_cast<std::ptrdiff_t>(used));
-  call c(*found, std::move(words), help, to, self, config, folders);
+  call c(*found, std::move(words), help, to, self, config, node);
   int code = found->run(c);
   to.out.flush();
   to.err.flush();

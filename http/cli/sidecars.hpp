@@ -13,6 +13,13 @@ int refuse_marked(call& c, const std::string& text);
 result<std::string> sidecar_of(const client::client& api,
                                const std::string& instance);
 
+status register_proxy(const client::client& api,
+                      const boost::json::value& what);
+
+inline bool is_any_address(std::string_view address) {
+  return address.empty() || address == "0.0.0.0" || address == "::";
+}
+
 /// A variable of the environment, or "".
 std::string environment_text(const char* name);
 

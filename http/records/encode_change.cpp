@@ -5,6 +5,7 @@
 #include "protocol/model/change_types.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace praetor::http {
 namespace {
@@ -56,6 +57,17 @@ void write_shown(json_writer& json, const model::intention& x) {
 }
 void write_shown(json_writer& json, const model::autopilot_config& x) {
   write(json, x);
+}
+
+void write_shown(json_writer& json, const model::raft_server& x) {
+  json.begin_object();
+  json.field("ID", x.id);
+  json.field("Node", x.name);
+  json.field("Address", x.address);
+  json.field("Voter", x.is_voter);
+  if (x.in_term != 0)
+    json.field("Term", x.in_term);
+  json.end_object();
 }
 
 // Of access control: who may do what, never with which secret.
@@ -162,6 +174,29 @@ void write(json_writer& json, const model::change& one) {
   json.end_object();
 }
 
+void write_removed(json_writer& json, const model::read_answer& answer) {
+  if (!answer.delta)
+    return json.raw("[]");
+  std::set<std::pair<std::string_view, std::string_view>> listed;
+  if (auto* entries = std::get_if<model::entry_list>(&answer.records))
+    for (auto& one : *entries)
+      listed.emplace(one.service->node, one.service->id);
+  json.begin_array();
+  for (auto& one : answer.delta->touched) {
+    if (one.kind == model::change_kind::key) {
+      if (!one.after)
+        json.string(name_of(one));
+    } else if (auto& instance = one.any<model::service>();
+               !listed.contains({instance.node, instance.id})) {
+      json.begin_object();
+      json.field("Node", instance.node);
+      json.field("ServiceID", instance.id);
+      json.end_object();
+    }
+  }
+  json.end_array();
+}
+
 std::string events_of(const model::change_answer& found, modify_index index) {
   std::string out;
   for (std::size_t i = 0; i < found.changes.size(); ++i) {
@@ -172,10 +207,14 @@ std::string events_of(const model::change_answer& found, modify_index index) {
     // Whoever comes back with an id goes on behind all changes of that index.
     bool is_last = i + 1 == found.changes.size() ||
                    found.changes[i + 1].index != one.index;
-    if (is_last)
+    // A snapshot that breaks off has to be read again.
+    if (is_last && !found.is_snapshot)
       out += "\nid: " + std::to_string(one.index);
     out += "\n\n";
   }
+  if (found.is_snapshot)
+    out +=
+        "event: snapshot\ndata: " + std::to_string(found.changes.size()) + "\n";
   // An id alone is no event, but keeps the connection open and its client up
   // to date.
   out += "id: " + std::to_string(index) + "\n\n";

@@ -11,6 +11,9 @@ namespace praetor::http {
 /// output of checks is cut.
 void write(json_writer& json, const model::change& one);
 
+/// The names of what a difference lacks, for the member `Removed`.
+void write_removed(json_writer& json, const model::read_answer& answer);
+
 /// The type of server-sent events (HTML, section 9.2).
 inline constexpr const char* event_stream = "text/event-stream";
 

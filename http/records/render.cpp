@@ -275,6 +275,7 @@ bool may_be_cached(model::query_kind kind) {
   case model::query_kind::health_service:
   case model::query_kind::health_connect:
   case model::query_kind::ingress_service:
+  case model::query_kind::discovery_chain:
   case model::query_kind::mesh_authority:
     return true;
   default:
@@ -294,7 +295,8 @@ rendered_ptr render(const read_action& asked,
   auto* queries = std::get_if<model::prepared_list>(&answer.records);
   if (asked.query.kind == model::query_kind::prepared_get && queries->empty())
     return error_reply(404, "Query not found");
-  if (is_missing(asked, answer)) {
+  bool is_delta = asked.query.delta_after.has_value();
+  if (!is_delta && is_missing(asked, answer)) {
     auto missing = std::make_shared<rendered>(*empty_reply(404));
     missing->index = answer.index;
     return missing;
@@ -308,11 +310,20 @@ rendered_ptr render(const read_action& asked,
   auto out = std::make_shared<rendered>();
   std::string body;
   json_writer json(body, asked.pretty);
+  if (is_delta) {
+    json.begin_object();
+    json.field("Complete", answer.delta == nullptr);
+    json.key("Removed");
+    write_removed(json, answer);
+    json.key("Changed");
+  }
   if (asked.shows_wan_addresses)
     std::visit(record_writer{json, asked, answer},
                with_wan_addresses(answer).records);
   else
     std::visit(record_writer{json, asked, answer}, answer.records);
+  if (is_delta)
+    json.end_object();
   if (asked.pretty)
     body += '\n';
   out->content_type = "application/json";

@@ -27,4 +27,7 @@ constexpr route acl_row(std::string_view pattern, action (*handle)(const call&),
   return out;
 }
 
+/// The routes below /v1/acl/, sorted by pattern.
+std::span<const route> acl_routes();
+
 } // namespace praetor::http::routes

@@ -5,6 +5,7 @@
 #include "http/routes/reads.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/duration.hpp"
 #include "protocol/model/change.hpp"
 
 namespace praetor::http::routes {
@@ -15,26 +16,44 @@ rendered_ptr bad_selector(const std::string& name, const std::string& value,
   return error_reply(400, "Invalid " + name + " \"" + value + "\": " + wanted);
 }
 
-// An index, or a time.
-rendered_ptr read_since(const std::string& text, read_action& to) {
+// An index, a time, or how long ago.
+rendered_ptr read_since(const call& c, const std::string& text,
+                        read_action& to) {
   if (auto index = parse_uint(text)) {
     to.query.options.push_back({"since", text});
     return nullptr;
   }
   auto time = parse_rfc3339(text);
+  if (auto ago = parse_duration(text); ago && *ago > span{})
+    time = std::max<wall_ns>(c.node.wall_time() - ago->count(), 1);
   if (!time)
     return bad_selector("since", text,
                         "neither an index nor a time such as "
-                        "2026-01-31T15:04:05Z");
+                        "2026-01-31T15:04:05Z or 15m");
   to.query.options.push_back({"since-time", std::to_string(*time)});
   return nullptr;
 }
 
 // The parameters that may come several times.
-rendered_ptr read_selector(const std::string& name, const std::string& value,
-                           read_action& to) {
+rendered_ptr read_selector(const call& c, const std::string& name,
+                           const std::string& value, read_action& to) {
   if (name == "since")
-    return read_since(value, to);
+    return read_since(c, value, to);
+  if (name == "last") {
+    auto many = parse_uint(value);
+    if (!many || *many == 0 || *many > model::answer_changes_max)
+      return bad_selector(name, value,
+                          "a number from 1 to " +
+                              std::to_string(model::answer_changes_max));
+    to.query.options.push_back({name, value});
+  }
+  if (name == "snapshot") {
+    auto is_on = value.empty() ? std::optional(true) : parse_bool(value);
+    if (!is_on)
+      return bad_selector(name, value, "neither true nor false");
+    if (*is_on)
+      to.query.options.push_back({name, "1"});
+  }
   if (name == "kind" && !model::change_kind_named(value))
     return bad_selector("kind", value, "known are " + model::change_kinds());
   if (name == "kind" || name == "prefix" || name == "service" || name == "node")
@@ -53,6 +72,12 @@ bool wants_events(const request& from) {
   return accepts && accepts->find(event_stream) != std::string_view::npos;
 }
 
+// Whether the parameter says where a stream begins.
+bool names_start(std::string_view name) {
+  return name.starts_with("since") || name == "snapshot" || name == "last" ||
+         name == "index";
+}
+
 // A client that comes back says where it was.
 rendered_ptr follow(const call& c, read_action& to) {
   to.form = read_form::events;
@@ -60,10 +85,10 @@ rendered_ptr follow(const call& c, read_action& to) {
     to.options.wait = heartbeat;
   if (auto* id = c.from.find_header(last_event); id && !id->empty()) {
     std::erase_if(to.query.options,
-                  [](auto& one) { return one.first.starts_with("since"); });
-    return read_since(std::string(*id), to);
+                  [](auto& one) { return names_start(one.first); });
+    return read_since(c, std::string(*id), to);
   }
-  if (!c.from.has_query("since"))
+  if (!c.from.has_query("since") && !c.from.has_query("last"))
     to.query.options.push_back({"since", "now"});
   return nullptr;
 }
@@ -73,7 +98,7 @@ rendered_ptr follow(const call& c, read_action& to) {
 request next_round(request asked, modify_index since) {
   std::string query = "since=" + std::to_string(since);
   for (auto& [name, value] : asked.query)
-    if (name != "since" && name != "snapshot")
+    if (!names_start(name))
       query += "&" + encode_query(name) + "=" + encode_query(value);
   std::erase_if(asked.headers, [](auto& one) {
     return equals_ignoring_case(one.name, last_event);
@@ -92,14 +117,21 @@ action changes(const call& c) {
   if (!out)
     return asked;
   for (auto& [name, value] : c.from.query)
-    if (auto refused = read_selector(name, value, *out))
+    if (auto refused = read_selector(c, name, value, *out))
       return reply(refused);
-  if (c.from.has_query("snapshot"))
-    out->query.options.push_back({"snapshot", "1"});
   bool follows = wants_events(c.from);
   if (follows)
     if (auto refused = follow(c, *out))
       return reply(refused);
+  if (out->options.level != consistency::stale) {
+    out->query.options.push_back({"fresh", "1"});
+    out->cache_key += "&fresh";
+  }
+  // Headers and the clock choose an answer as well.
+  out->cache_key += follows ? "&events" : "&list";
+  for (auto& [name, value] : out->query.options)
+    if (names_start(name))
+      out->cache_key.append("&").append(name).append("=").append(value);
   // Whoever names a time to wait for waits for more than was asked for.
   if ((follows || c.from.has_query("wait")) && out->options.index == 0)
     if (auto since = parse_uint(out->query.option("since")))

@@ -29,9 +29,11 @@ action health_service(const call& c) {
                     {.missing = "Missing service name", .passing = true});
   // Later releases of Consul add to proxies what configuration entries say.
   constexpr const char* merges = "merge-central-config";
-  if (auto* wanted = std::get_if<read_action>(&asked))
+  if (auto* wanted = std::get_if<read_action>(&asked)) {
     if (c.from.has_query(merges))
       wanted->query.options.emplace_back(merges, "");
+    read_delta(c, *wanted);
+  }
   return asked;
 }
 

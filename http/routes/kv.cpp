@@ -1,6 +1,6 @@
 // /v1/kv/
 
-#include "http/routes/routes.hpp"
+#include "http/routes/reads.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/duration.hpp"
 
@@ -40,6 +40,9 @@ action get(const call& c, const parsed_options& options) {
   if (auto other = other_datacenter(options.datacenter, c.node))
     return *other;
   read.cache_key = cache_key(c.from, read.pretty);
+  read_delta(c, read);
+  if (read.query.delta_after && read.query.kind != model::query_kind::kv_list)
+    return refuse(400, "delta needs recurse, without keys, history and at");
   return read;
 }
 

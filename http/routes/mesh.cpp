@@ -156,6 +156,26 @@ action connect_authorize(const call& c) {
   return agent_action{*std::move(wanted), pretty(c)};
 }
 
+action connect_agent_proxies(const call& c) {
+  return agent_action{agent::list_proxies{}, pretty(c)};
+}
+
+action connect_proxies(const call& c) {
+  if (auto other = other_datacenter(c.from, c.node))
+    return *other;
+  return agent_action{agent::list_proxies{true}, pretty(c)};
+}
+
+action connect_topology(const call& c) {
+  auto asked = read(c, query_kind::service_dump, {});
+  if (auto* wanted = std::get_if<read_action>(&asked)) {
+    wanted->form = read_form::topology;
+    wanted->query.options = {
+        {"default", c.node.denies_by_default ? "deny" : "allow"}};
+  }
+  return asked;
+}
+
 action discovery_chain(const call& c) {
   auto options = parse_options_any_namespace(c.from, c.node);
   if (auto* refused = std::get_if<rendered_ptr>(&options))

@@ -180,6 +180,10 @@ void write_schemas(json_writer& json) {
                    : R"({"Index":1,"Time":null,"Kind":"","Name":"",)"
                      R"("Action":"","By":null,"Before":null,"After":null})");
   });
+  json.key("Delta");
+  json.raw(R"({"type":"object","properties":{"Complete":{"type":"boolean"},)"
+           R"("Removed":{"type":"array"},"Changed":{"type":"array"}},)"
+           R"("required":["Complete","Removed","Changed"]})");
   write_schema(json, "Node", full_node(), {}, show);
   write_schema(json, "HealthCheck", full_check(), {}, show);
   write_schema(json, "Session", full_session(), {},

@@ -165,6 +165,17 @@ action operator_servers(const call& c) {
                                                 : agent::health_form::reports});
 }
 
+action operator_watchers(const call& c) {
+  agent::list_watchers asked;
+  asked.is_service = c.from.has_query("service");
+  if (asked.is_service == c.from.has_query("key"))
+    return refuse(400, "One of key and service is required");
+  asked.name = c.from.query_value(asked.is_service ? "service" : "key");
+  asked.local_only =
+      parse_bool(c.from.query_value("local-only")).value_or(false);
+  return ask_leader(c, std::move(asked));
+}
+
 action operator_usage(const call& c) {
   auto asked = read(c, model::query_kind::usage, {.tells_consistency = false});
   if (auto* read = std::get_if<read_action>(&asked))

@@ -38,6 +38,14 @@ inline action failed_read(forward_action other) {
   return other;
 }
 
+/// With `?delta`, the answer is the difference to the one of `?index`.
+inline void read_delta(const call& c, read_action& to) {
+  if (!c.from.has_query("delta"))
+    return;
+  to.query.delta_after = to.options.index;
+  to.cache_key += "&after=" + std::to_string(to.options.index);
+}
+
 inline action read(const call& c, model::query_kind kind,
                    const read_rules& rules) {
   if (rules.namespaces == namespace_rule::first)

@@ -130,6 +130,9 @@ action connect_leaf(const call& c);
 action connect_configuration(const call& c);
 action connect_sign_intermediate(const call& c);
 action connect_authorize(const call& c);
+action connect_agent_proxies(const call& c);
+action connect_proxies(const call& c);
+action connect_topology(const call& c);
 action discovery_chain(const call& c);
 action peerings(const call& c);
 action peering(const call& c);
@@ -156,7 +159,14 @@ action operator_autopilot_health(const call& c);
 action operator_autopilot_state(const call& c);
 action operator_servers(const call& c);
 action operator_usage(const call& c);
+action operator_watchers(const call& c);
 action operator_keyring(const call& c);
+
+// orders.cpp
+action order_deregister(const call& c);
+action order_maintenance(const call& c);
+action order_weights(const call& c);
+action internal_order(const call& c);
 
 // internal.cpp
 action internal_ui_nodes(const call& c);

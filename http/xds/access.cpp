@@ -1,5 +1,6 @@
 #include "http/xds/access.hpp"
 
+#include "http/uri.hpp"
 #include "http/xds/parts.hpp"
 
 #include <set>
@@ -33,7 +34,8 @@ message none_of(const std::vector<message>& some) {
 message client_named(const std::string& trust_domain,
                      const std::string& service) {
   auto pattern = "^spiffe://" + quoted(trust_domain) +
-                 "/ns/default/dc/[^/]+/svc/" + quoted(service) + "$";
+                 "/ns/default/dc/[^/]+/svc/" + quoted(encode_path(service)) +
+                 "$";
   auto name = message().put(5, regex(pattern));
   return message().put(4, message().put(2, name));
 }

@@ -23,6 +23,7 @@ public:
 
   /// What it wants by name.
   const std::set<std::string>& names(kind what) const { return at(what).names; }
+  bool has_offer() const { return offered_ != nullptr; }
   /// The client has taken everything there is for it.
   bool is_up_to_date() const;
   /// Why the client did not take the latest response of that kind, or "".

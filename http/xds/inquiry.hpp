@@ -1,33 +1,116 @@
 #pragma once
 
-// What an agent finds out for one client of xDS. It asks its own HTTP API, with
-// the client's token: so a client is told what its token may read, on any
-// agent. Each answer may lead to further questions.
+// What is found out for one proxy. The questions go to the agent's HTTP API
+// with the proxy's token, so a proxy is told what its token may read, on any
+// agent. Whoever plans a configuration just asks; a plan that met questions
+// without an answer is dropped, and made again when they have one.
 
-#include "http/xds/requests.hpp"
+#include "protocol/base/result.hpp"
+#include "protocol/base/time.hpp"
 
+#include <any>
+#include <map>
 #include <memory>
+#include <vector>
 
 namespace praetor::http::xds {
 
+/// How often a question is repeated whose answer cannot be waited for.
+inline constexpr span look_interval = std::chrono::seconds(10);
+/// After a failure a question is repeated; the n-th time in a row n times as
+/// late.
+inline constexpr span retry_step = std::chrono::seconds(1);
+inline constexpr span retry_max = std::chrono::seconds(30);
+/// From so many failures on, a proxy is configured without that answer.
+inline constexpr std::uint64_t failures_borne = 4;
+
+/// An answer of the API. The proxies of one thread share it, and what has been
+/// read from it.
+class answer {
+public:
+  /// Status 0: there has been none for a while.
+  answer(int status, std::string body)
+      : status_(status), body_(std::move(body)) {}
+
+  int status() const { return status_; }
+  const std::string& body() const { return body_; }
+
+  /// What `read` makes of the body, once for each `way`; null if it fails.
+  template <class T, class Read>
+  const T* as(int way, Read read) const {
+    auto [found, is_new] = read_.try_emplace(way);
+    if (is_new && status_ == 200)
+      if (result<T> made = read(body_))
+        found->second = *std::move(made);
+    return std::any_cast<T>(&found->second);
+  }
+
+private:
+  int status_;
+  std::string body_;
+  mutable std::map<int, std::any> read_;
+};
+using answer_ptr = std::shared_ptr<const answer>;
+
+/// Decides when and how one question is asked again.
+class follower {
+public:
+  struct step {
+    answer_ptr news; // null: nothing has changed
+    span pause{};    // before the next question
+    bool has_failed = false;
+  };
+
+  explicit follower(std::string question) : question_(std::move(question)) {}
+
+  const std::string& question() const { return question_; }
+  /// The question, so that it waits for a change.
+  std::string target() const;
+  bool waits() const { return !seen_.empty(); }
+  /// The next question is answered at once.
+  void begin_anew() { seen_.clear(); }
+  /// Status 0: the API was not reached.
+  step take(int status, const std::string& index, const std::string& hash,
+            std::string body);
+  const answer_ptr& newest() const { return newest_; }
+
+private:
+  std::string question_;
+  std::string seen_;           // "index=5" or "hash=ab"
+  std::uint64_t failures_ = 0; // in a row
+  answer_ptr newest_;
+};
+
 class inquiry {
 public:
-  virtual ~inquiry() = default;
+  /// Without an answer to a vital question, the client gets nothing at all.
+  enum class need { optional, vital };
 
-  /// Paths with queries. They are to be asked again whenever their answer
-  /// changes; those that are no longer here, no more.
-  virtual std::vector<std::string> questions() const = 0;
-  /// The answer to one of them. After an error the older answer counts, if
-  /// there was one.
-  virtual status learn(const std::string& question, std::string_view body) = 0;
-  /// There is no answer for a while. If it is not vital, the others no longer
-  /// wait for it.
-  virtual void miss(const std::string& question) = 0;
-  /// Whether the client gets nothing at all if this is refused.
-  virtual bool is_vital(const std::string& question) const = 0;
-  /// What the client is to have; null until there is an answer to every
-  /// question.
-  virtual std::shared_ptr<const resource_set> resources() const = 0;
+  struct outcome {
+    std::vector<std::string> begun; // questions that are to be followed
+    std::vector<std::string> ended;
+    bool is_complete = true; // the plan may be used
+    answer_ptr refusal;      // of a vital question
+  };
+
+  /// Ignores a question that nobody asks any more.
+  void learn(const std::string& question, answer_ptr now);
+
+  /// For planners. Until there is an answer, it has status 0.
+  const answer& ask(const std::string& question, need how = need::optional);
+  /// Ends a round of planning.
+  outcome conclude();
+
+  std::vector<std::string> questions() const;
+
+private:
+  struct entry {
+    answer_ptr known;
+    bool is_asked = false; // in this round
+  };
+
+  std::map<std::string, entry> all_;
+  outcome round_;
 };
 
 } // namespace praetor::http::xds

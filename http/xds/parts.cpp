@@ -41,6 +41,8 @@ message same_stream() {
 }
 
 message address_of(const std::string& address, int port) {
+  if (address.starts_with('/'))
+    return message().put(2, message().text(1, address));
   return message().put(
       1, message().text(2, address).number(3, static_cast<unsigned>(port)));
 }

@@ -21,7 +21,7 @@ inline constexpr const char* access_filter = "envoy.filters.http.rbac";
 /// "On the same stream as this": where other resources come from.
 message same_stream();
 
-/// config.core.v3.Address.
+/// config.core.v3.Address; an absolute path is that of a socket.
 message address_of(const std::string& address, int port);
 
 /// config.endpoint.v3.ClusterLoadAssignment: where a cluster leads to. Later

@@ -1,5 +1,7 @@
 #include "http/xds/protobuf.hpp"
 
+#include <bit>
+
 namespace praetor::http::xds {
 namespace {
 
@@ -26,8 +28,22 @@ message& message::text(int field, std::string_view value) {
 }
 
 message& message::number(int field, std::uint64_t value) {
-  if (value == 0)
-    return *this;
+  return value == 0 ? *this : choice(field, value);
+}
+
+message& message::real(int field, double value) {
+  varint(key_of(field, fixed64_form));
+  for (unsigned shift = 0; shift < 64; shift += 8)
+    bytes_ += static_cast<char>(std::bit_cast<std::uint64_t>(value) >> shift);
+  return *this;
+}
+
+message& message::merge(const message& more) {
+  bytes_ += more.bytes_;
+  return *this;
+}
+
+message& message::choice(int field, std::uint64_t value) {
   varint(key_of(field, varint_form));
   varint(value);
   return *this;

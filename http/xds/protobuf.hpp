@@ -19,6 +19,11 @@ public:
   message& text(int field, std::string_view value);
   message& number(int field, std::uint64_t value);
   message& flag(int field, bool value) { return number(field, value ? 1 : 0); }
+  /// A number that is written even if it is 0: one of a choice or a list.
+  message& choice(int field, std::uint64_t value);
+  message& real(int field, double value);
+  /// The fields of another message of this type, after those that are here.
+  message& merge(const message& more);
   /// A message is written even if it is empty: being there may mean something.
   message& put(int field, const message& value);
   /// The same for bytes of a message, and for text in a list or a choice.

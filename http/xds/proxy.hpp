@@ -1,7 +1,7 @@
 #pragma once
 
-// What an agent knows about one of its sidecar proxies and everything that it
-// has to do with: enough to compute the proxy's configuration.
+// What proxies need of the API's answers: certificates, intentions, discovery
+// chains and instances.
 
 #include "protocol/base/result.hpp"
 
@@ -14,31 +14,6 @@
 
 namespace praetor::http::xds {
 
-/// A local port that leads to another service.
-struct upstream {
-  std::string service; // or the name of a prepared query
-  bool is_query = false;
-  std::string datacenter; // empty: that of the proxy
-  std::string address;
-  int port = 0;
-  std::uint64_t connect_timeout_ms = 0; // 0: that of the service
-  friend bool operator==(const upstream&, const upstream&) = default;
-};
-
-/// The proxy's own registration.
-struct definition {
-  std::string service; // for which it stands
-  std::string address; // where others reach the service by it
-  int port = 0;
-  std::string local_address; // where the service itself listens
-  int local_port = 0;
-  std::uint64_t local_timeout_ms = 5000; // to connect there; as Consul
-  std::uint64_t request_timeout_ms = 0;  // 0: Envoy's default
-  std::string protocol;                  // of the service
-  std::vector<upstream> upstreams;
-  friend bool operator==(const definition&, const definition&) = default;
-};
-
 /// Whom the mesh trusts.
 struct authority {
   std::string trust_domain;
@@ -49,6 +24,7 @@ struct authority {
 struct identity {
   std::string certificate; // PEM, with those that vouch for it
   std::string key;
+  std::string uri;
 };
 
 /// How a text has to look; `any` is for whatever is there.
@@ -97,7 +73,8 @@ struct instance {
   /// Its checks have not run since its agent started. It was most likely up
   /// before, so it serves where no healthy one is left.
   bool is_unproven = false;
-  friend bool operator==(const instance&, const instance&) = default;
+  bool is_gateway = false; // it tells services apart by the name in TLS
+  friend auto operator<=>(const instance&, const instance&) = default;
 };
 
 /// A set of instances to which connections go.
@@ -108,6 +85,7 @@ struct destination {
   std::string datacenter;
   std::string filter; // that instances must match
   bool only_passing = false;
+  std::string gateway_mode = {}; // of the way to another datacenter
 };
 
 /// A destination, and those that are used if all before them are down.
@@ -138,6 +116,7 @@ using chain_node =
 
 /// Where connections and requests to an upstream go.
 struct chain {
+  std::string service;
   std::string protocol; // "tcp", "http", "http2" or "grpc"
   std::string start;    // the name of a node
   std::map<std::string, chain_node> nodes;
@@ -154,14 +133,13 @@ inline bool is_http2(std::string_view protocol) {
 
 // Each reads what the agent's HTTP API answers.
 
-result<definition> read_definition(std::string_view body);
 result<authority> read_authority(std::string_view body);
 result<identity> read_identity(std::string_view body);
 result<std::vector<permission>> read_permissions(std::string_view body);
 result<chain> read_chain(std::string_view body);
 /// The result of a prepared query: a chain to its one destination.
 result<chain> read_query(const std::string& name, std::string_view body);
-/// The instances in a list of them, or in the result of a query.
+/// The instances in a list, in the result of a query, or of mesh gateways.
 /// `from_afar`: by the addresses for other datacenters, if there are such.
 result<std::vector<instance>> read_instances(std::string_view body,
                                              bool only_passing, bool from_afar);

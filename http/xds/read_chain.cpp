@@ -13,7 +13,7 @@ namespace json = boost::json;
 
 std::vector<std::string> read_texts(const json::value& all) {
   std::vector<std::string> out;
-  for (auto& one : items_of(all))
+  for (auto& one : elements_of(all))
     if (one.is_string())
       out.emplace_back(one.get_string());
   return out;
@@ -33,7 +33,7 @@ text_pattern read_pattern(const json::value& from, const std::string& before) {
 
 std::vector<field_pattern> read_fields(const json::value& all) {
   std::vector<field_pattern> out;
-  for (auto& one : items_of(all))
+  for (auto& one : elements_of(all))
     out.push_back(
         {text_of(one, "Name"), read_pattern(one, ""), truth_of(one, "Invert")});
   return out;
@@ -56,7 +56,7 @@ permission read_permission(const json::value& given) {
   if (wants_token(given))
     return out;
   out.is_allowed = text_of(given, "Action") == "allow";
-  for (auto& one : items_of(member_of(given, "Permissions")))
+  for (auto& one : elements_of(member_of(given, "Permissions")))
     out.rules.push_back(
         {read_request_pattern(member_of(one, "HTTP")),
          text_of(one, "Action") == "allow" && !wants_token(one)});
@@ -86,7 +86,7 @@ route read_route(const json::value& given) {
   out.timeout_ms = milliseconds_of(to, "RequestTimeout");
   out.retries = number_of(to, "NumRetries");
   out.retries_connecting = truth_of(to, "RetryOnConnectFailure");
-  for (auto& one : items_of(member_of(to, "RetryOnStatusCodes")))
+  for (auto& one : elements_of(member_of(to, "RetryOnStatusCodes")))
     if (auto code = whole_number(one); code > 0)
       out.retried_codes.push_back(static_cast<std::uint64_t>(code));
   return out;
@@ -97,21 +97,25 @@ chain_node read_node(const json::value& given) {
     return read_resolver(found);
   if (auto& found = member_of(given, "Splits"); found.is_array()) {
     std::vector<share> out;
-    for (auto& one : items_of(found))
+    for (auto& one : elements_of(found))
       out.push_back(read_share(one));
     return out;
   }
   std::vector<route> out;
-  for (auto& one : items_of(member_of(given, "Routes")))
+  for (auto& one : elements_of(member_of(given, "Routes")))
     out.push_back(read_route(one));
   return out;
 }
 
 destination read_destination(const json::value& given) {
   auto& subset = member_of(given, "Subset");
-  return {text_of(given, "Name"),    text_of(given, "SNI"),
-          text_of(given, "Service"), text_of(given, "Datacenter"),
-          text_of(subset, "Filter"), truth_of(subset, "OnlyPassing")};
+  return {text_of(given, "Name"),
+          text_of(given, "SNI"),
+          text_of(given, "Service"),
+          text_of(given, "Datacenter"),
+          text_of(subset, "Filter"),
+          truth_of(subset, "OnlyPassing"),
+          text_of(member_of(given, "MeshGateway"), "Mode")};
 }
 
 // Whether what a node names is there.
@@ -137,7 +141,7 @@ result<std::vector<permission>> read_permissions(std::string_view body) {
   std::vector<permission> out;
   if (given->is_object())
     for (auto& [service, all] : given->get_object())
-      for (auto& one : items_of(all))
+      for (auto& one : elements_of(all))
         out.push_back(read_permission(one));
   return out;
 }
@@ -148,6 +152,7 @@ result<chain> read_chain(std::string_view body) {
     return given.failure();
   auto& whole = member_of(*given, "Chain");
   chain out;
+  out.service = text_of(whole, "ServiceName");
   out.protocol = text_of(whole, "Protocol");
   out.start = text_of(whole, "StartNode");
   if (auto& all = member_of(whole, "Targets"); all.is_object())
@@ -172,7 +177,7 @@ result<chain> read_query(const std::string& name, std::string_view body) {
   destination to;
   to.service = text_of(*given, "Service");
   to.datacenter = text_of(*given, "Datacenter");
-  to.name = to.sni = name + ".default." + to.datacenter + ".query";
+  to.name = name + ".default." + to.datacenter + ".query";
   chain out;
   out.protocol = "tcp";
   out.start = name;

@@ -6,8 +6,16 @@
 #include "http/json/read.hpp"
 
 #include <chrono>
+#include <span>
 
 namespace praetor::http::xds {
+
+/// The elements of an array, none of anything else. They are not copied.
+inline std::span<const boost::json::value>
+elements_of(const boost::json::value& from) {
+  auto* all = from.if_array();
+  return {all ? all->data() : nullptr, all ? all->size() : 0};
+}
 
 inline std::string text_of(const boost::json::value& from,
                            std::string_view name) {

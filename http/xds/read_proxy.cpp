@@ -10,9 +10,6 @@ namespace {
 
 namespace json = boost::json;
 
-/// A local service that no registration describes in more detail.
-constexpr const char* local_host = "127.0.0.1";
-
 int port_of(const json::value& from, std::string_view name) {
   return static_cast<int>(
       std::min<std::uint64_t>(number_of(from, name), 65535));
@@ -22,26 +19,16 @@ std::string or_else(std::string text, const char* fallback) {
   return text.empty() ? fallback : text;
 }
 
-upstream read_upstream(const json::value& given) {
-  upstream out;
-  out.service = text_of(given, "DestinationName");
-  out.is_query = text_of(given, "DestinationType") == "prepared_query";
-  out.datacenter = text_of(given, "Datacenter");
-  out.address = or_else(text_of(given, "LocalBindAddress"), local_host);
-  out.port = port_of(given, "LocalBindPort");
-  out.connect_timeout_ms =
-      number_of(member_of(given, "Config"), "connect_timeout_ms");
-  return out;
-}
-
 // A check that has not run yet is critical and says nothing. Nor may somebody
-// who reports a failure by TTL.
+// who reports a failure by TTL or to the catalogue, or begins maintenance.
 bool has_run(const json::value& check) {
-  return !text_of(check, "Output").empty() || text_of(check, "Type") == "ttl";
+  auto type = text_of(check, "Type");
+  return !text_of(check, "Output").empty() || type.empty() || type == "ttl" ||
+         type == "maintenance";
 }
 
 void judge(const json::value& checks, bool only_passing, instance& out) {
-  for (auto& one : items_of(checks)) {
+  for (auto& one : elements_of(checks)) {
     auto status = text_of(one, "Status");
     if (status == "critical" && !has_run(one))
       out.is_unproven = true;
@@ -51,7 +38,7 @@ void judge(const json::value& checks, bool only_passing, instance& out) {
 }
 
 bool has_warning(const json::value& checks) {
-  auto all = items_of(checks);
+  auto all = elements_of(checks);
   return std::any_of(all.begin(), all.end(), [](auto& one) {
     return text_of(one, "Status") == "warning";
   });
@@ -65,6 +52,7 @@ instance read_instance(const json::value& entry, bool only_passing,
   out.address =
       or_else(text_of(service, "Address"), text_of(node, "Address").c_str());
   out.port = port_of(service, "Port");
+  out.is_gateway = text_of(service, "Kind").ends_with("-gateway");
   if (from_afar) {
     auto& wan = member_of(member_of(service, "TaggedAddresses"), "wan");
     auto of_node = text_of(member_of(node, "TaggedAddresses"), "wan");
@@ -86,42 +74,12 @@ instance read_instance(const json::value& entry, bool only_passing,
 
 } // namespace
 
-result<definition> read_definition(std::string_view body) {
-  auto given = parse_json(body);
-  if (!given)
-    return given.failure();
-  if (auto kind = text_of(*given, "Kind"); kind != "connect-proxy")
-    return bad_input("the service " + text_of(*given, "ID") + " is " +
-                     (kind.empty() ? "no proxy" : "a " + kind) +
-                     "; only sidecar proxies are configured");
-  auto& proxy = member_of(*given, "Proxy");
-  auto& config = member_of(proxy, "Config");
-  definition out;
-  out.service = text_of(proxy, "DestinationServiceName");
-  out.address = or_else(text_of(config, "bind_address"),
-                        or_else(text_of(*given, "Address"), "0.0.0.0").c_str());
-  out.port = port_of(config, "bind_port");
-  if (out.port == 0)
-    out.port = port_of(*given, "Port");
-  out.local_address =
-      or_else(text_of(proxy, "LocalServiceAddress"), local_host);
-  out.local_port = port_of(proxy, "LocalServicePort");
-  if (auto timeout = number_of(config, "local_connect_timeout_ms"))
-    out.local_timeout_ms = timeout;
-  out.request_timeout_ms = number_of(config, "local_request_timeout_ms");
-  out.protocol = text_of(config, "protocol");
-  for (auto& one : items_of(member_of(proxy, "Upstreams")))
-    if (auto read = read_upstream(one); read.port != 0)
-      out.upstreams.push_back(std::move(read));
-  return out;
-}
-
 result<authority> read_authority(std::string_view body) {
   auto given = parse_json(body);
   if (!given)
     return given.failure();
   authority out{text_of(*given, "TrustDomain"), {}};
-  for (auto& one : items_of(member_of(*given, "Roots")))
+  for (auto& one : elements_of(member_of(*given, "Roots")))
     out.certificates += text_of(one, "RootCert");
   if (out.certificates.empty())
     return fail(errc::unavailable, "the mesh has no authority yet");
@@ -132,7 +90,8 @@ result<identity> read_identity(std::string_view body) {
   auto given = parse_json(body);
   if (!given)
     return given.failure();
-  identity out{text_of(*given, "CertPEM"), text_of(*given, "PrivateKeyPEM")};
+  identity out{text_of(*given, "CertPEM"), text_of(*given, "PrivateKeyPEM"),
+               text_of(*given, "ServiceURI")};
   if (out.certificate.empty() || out.key.empty())
     return fail(errc::corrupt, "a certificate without its key");
   return out;
@@ -144,9 +103,13 @@ read_instances(std::string_view body, bool only_passing, bool from_afar) {
   if (!given)
     return given.failure();
   std::vector<instance> out;
-  auto& all = given->is_object() ? member_of(*given, "Nodes") : *given;
-  for (auto& one : items_of(all))
+  const json::value* all = &*given;
+  if (auto* object = given->if_object())
+    all = object->size() == 1 ? &object->begin()->value() // of a datacenter
+                              : &member_of(*given, "Nodes");
+  for (auto& one : elements_of(*all))
     out.push_back(read_instance(one, only_passing, from_afar));
+  std::ranges::sort(out); // queries shuffle them
   return out;
 }
 

@@ -1,23 +1,29 @@
 #pragma once
 
-// Where requests go: config.route.v3.RouteConfiguration.
+// Where requests go: the parts of config.route.v3.RouteConfiguration.
 
+#include "http/xds/mesh.hpp"
 #include "http/xds/protobuf.hpp"
-#include "http/xds/proxy.hpp"
 
 namespace praetor::http::xds {
 
-/// Of requests to an upstream: as its discovery chain says.
-message upstream_routes(const std::string& name, const chain& by);
+// The first two are the routes of a virtual host.
 
-/// Of requests to the proxy's own service, as far as `access` permits them.
-struct local_route {
-  std::string name;
-  std::string cluster;
-  std::string protocol;
-  std::uint64_t timeout_ms = 0; // 0: Envoy's default
-  message access;               // config.rbac.v3.RBAC
-};
-message local_routes(const local_route& of);
+/// To an upstream, as its discovery chain and the entries behind it say.
+message upstream_routes(mesh& all, const chain& by, std::string_view protocol);
+message one_route(const request_pattern& what, const message& action);
+
+/// A route configuration's field with one virtual host. `how` may change the
+/// headers of all its requests and responses.
+message virtual_host(const std::string& name,
+                     const std::vector<std::string>& domains, message routes,
+                     const settings& how = {});
+
+/// Without a time, Envoy's 15 seconds hold, but not for streams of gRPC; 0 is
+/// no limit.
+void add_timeout(message& action, std::string_view protocol,
+                 std::optional<std::uint64_t> timeout_ms);
+/// What a `LoadBalancer` hashes to choose an instance.
+void add_hash_policies(message& action, const settings& balancer);
 
 } // namespace praetor::http::xds

@@ -1,7 +1,9 @@
-#include "http/xds/sidecar.hpp"
+// The configuration of a sidecar: a listener for clients of its service, which
+// have to show a certificate of the mesh and be permitted, and a listener for
+// each upstream, whose connections are encrypted and go to its instances.
 
-#include "http/xds/access.hpp"
-#include "http/xds/parts.hpp"
+#include "http/xds/from_json.hpp"
+#include "http/xds/plan.hpp"
 #include "http/xds/routes.hpp"
 
 namespace praetor::http::xds {
@@ -9,222 +11,146 @@ namespace {
 
 constexpr const char* local_cluster = "local_app";
 constexpr const char* public_name = "public_listener";
-constexpr const char* own_certificate = "leaf";
-constexpr const char* trusted_roots = "roots";
 
-// Destinations without a limit of their own, as in Consul.
-constexpr std::uint64_t connect_timeout_ms = 5000;
-
-enum class direction { inbound = 1, outbound = 2 };
-
-resources& of(resource_set& all, kind what) {
-  return all[static_cast<std::size_t>(what)];
+std::string public_address(const plan& to) {
+  return to.own.text("bind_address",
+                     settings{&to.registration}.text("Address", "0.0.0.0"));
 }
 
-void add(resources& to, const std::string& name, const message& what) {
-  to[name] = make_resource(what);
+message with_balance(message listener, const settings& how, const char* key) {
+  if (how.text(key) == "exact_balance")
+    listener.put(20, message().put(1, message()));
+  return listener;
 }
 
-// -- TLS ----------------------------------------------------------------------
-
-message secret_named(const char* name) {
-  return message().text(1, name).put(2, same_stream());
-}
-
-std::string uri_of(const sidecar& in, const destination& where) {
-  return "spiffe://" + in.authority.trust_domain + "/ns/default/dc/" +
-         where.datacenter + "/svc/" + where.service;
-}
-
-// Our certificate, and the roots by which the other side is judged. With names,
-// it also has to be one of those.
-message certificates(const std::vector<std::string>& peers) {
-  message out;
-  out.put(6, secret_named(own_certificate));
-  if (peers.empty())
-    return out.put(7, secret_named(trusted_roots));
-  message named;
-  for (auto& one : peers)
-    named.put(15, message().number(1, 3).put(2, message().text(1, one)));
-  return out.put(8,
-                 message().put(1, named).put(2, secret_named(trusted_roots)));
-}
-
-message secure(const char* context, const message& how) {
-  return message()
-      .text(1, "envoy.transport_sockets.tls")
-      .any(3, type_name("transport_sockets.tls.v3." + std::string(context)),
-           how);
-}
-
-void add_secrets(const sidecar& in, resource_set& out) {
-  auto text = [](const std::string& given) { return message().text(3, given); };
-  auto& own = in.identity;
-  add(of(out, kind::secret), own_certificate,
-      message()
-          .text(1, own_certificate)
-          .put(2,
-               message().put(1, text(own.certificate)).put(2, text(own.key))));
-  add(of(out, kind::secret), trusted_roots,
-      message()
-          .text(1, trusted_roots)
-          .put(4, message().put(1, text(in.authority.certificates))));
-}
-
-// -- clusters -----------------------------------------------------------------
-
-void choose_protocol(message& cluster, std::string_view protocol) {
-  if (!is_http2(protocol))
-    return;
-  auto http2 = message().put(3, message().put(2, message()));
-  std::string name = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
-  cluster.entry(36, name,
-                message().text(1, "type.googleapis.com/" + name).put(2, http2));
-}
-
-void add_local_cluster(const sidecar& in, resource_set& out) {
-  auto& own = in.definition;
-  auto where = message().put(
-      1, message().put(1, address_of(own.local_address, own.local_port)));
+// Each filter chain of the user's listener gets mutual TLS and the intentions:
+// no setting opens the service.
+void add_given_listener(plan& to, const escape_hatch& hatch,
+                        const std::vector<permission>& permissions) {
+  constexpr int chains = 3, default_chain = 25, transport_socket = 6;
   message made;
-  made.text(1, local_cluster)
-      .milliseconds(4, own.local_timeout_ms)
-      .put(33,
-           message().text(1, local_cluster).put(2, message().put(2, where)));
-  choose_protocol(made, own.protocol);
-  add(of(out, kind::cluster), local_cluster, made);
-}
-
-void add_cluster(const sidecar& in, const sidecar::route& from,
-                 const resolver& to, resource_set& out) {
-  auto& chain = *from.chain;
-  auto& first = chain.destinations.at(to.target);
-  std::vector<std::string> peers = {uri_of(in, first)};
-  std::vector<const std::vector<instance>*> places = {
-      in.instances.at(first.name)};
-  for (auto& id : to.failover) {
-    auto& next = chain.destinations.at(id);
-    peers.push_back(uri_of(in, next));
-    places.push_back(in.instances.at(next.name));
+  message_reader fields(hatch.made.bytes());
+  while (auto one = fields.next()) {
+    if (!one->is_text) {
+      made.choice(one->number, one->value);
+    } else if (one->number != chains && one->number != default_chain) {
+      made.put(one->number, one->text);
+    } else {
+      auto chain = guard_connections(to, permissions);
+      message_reader parts(one->text);
+      while (auto part = parts.next())
+        if (part->number != transport_socket)
+          chain.put(part->number, part->text);
+      made.put(one->number,
+               chain.put(transport_socket, mutual_tls_server(own_certificate)));
+    }
   }
-  add(of(out, kind::endpoints), first.name,
-      load_assignment(first.name, places));
-  auto limit = from.from->connect_timeout_ms;
-  if (limit == 0)
-    limit =
-        to.connect_timeout_ms > 0 ? to.connect_timeout_ms : connect_timeout_ms;
-  message made;
-  made.text(1, first.name)
-      .number(2, 3) // its endpoints are told apart from it
-      .put(3, message().put(1, same_stream()))
-      .milliseconds(4, limit)
-      .put(19, message()) // instances that fail are left out for a while
-      .put(24, secure("UpstreamTlsContext",
-                      message().put(1, certificates(peers)).text(2, first.sni)))
-      // Nobody is asked whom the checks say to be down.
-      .put(27, message().put(1, message()));
-  choose_protocol(made, chain.protocol);
-  add(of(out, kind::cluster), first.name, made);
+  auto name = settings{&hatch.given}.text("name", public_name);
+  to.add(kind::listener, name, made.text(1, name));
 }
 
-// -- listeners ----------------------------------------------------------------
-
-message forward_to(const std::string& cluster, const std::string& statistics) {
-  return filter("envoy.filters.network.tcp_proxy",
-                "filters.network.tcp_proxy.v3.TcpProxy",
-                message().text(1, statistics).text(2, cluster));
+void add_inbound(plan& to, const std::vector<permission>& permissions) {
+  auto& own = to.own;
+  auto address = own.text("LocalServiceSocketPath",
+                          own.text("LocalServiceAddress", local_host));
+  if (auto given = to.hatch(own, "envoy_local_cluster_json", "Cluster"))
+    to.add(kind::cluster, local_cluster, given->made.text(1, local_cluster));
+  else
+    add_local_cluster(to, local_cluster,
+                      address_of(address, own.port("LocalServicePort")),
+                      own.text("protocol"));
+  if (auto given = to.hatch(own, "envoy_public_listener_json", "Listener"))
+    return add_given_listener(to, *given, permissions);
+  auto chain = guard_service(
+      to, {public_name, local_cluster, own_certificate, permissions, own});
+  auto port = own.port("bind_port");
+  add_listener(to, public_name, public_address(to),
+               port != 0 ? port : settings{&to.registration}.port("Port"),
+               direction::inbound,
+               with_balance(message().put(3, chain), own,
+                            "balance_inbound_connections"));
 }
 
-// Looks at single requests. Where they go is told apart from it, so that a
-// change takes no connection down.
-message forward_requests(const std::string& routes,
-                         const std::string& statistics, direction where) {
-  message made;
-  made.text(2, statistics)
-      .put(3, message().put(1, same_stream()).text(2, routes));
-  if (where == direction::inbound) {
-    // Nobody is permitted anything but by the routes.
-    made.put(5, filter(access_filter, "filters.http.rbac.v3.RBAC",
-                       message().put(1, message())));
-    // The service is told who asks, and believes nobody else about it.
-    made.number(16, 3).put(17, message().flag(5, true));
+message range_of(const std::string& address, unsigned bits) {
+  return message().text(1, address).wrapped(2, bits);
+}
+
+// Single paths of the service, without TLS. Those of checks are for the agent
+// alone.
+void add_exposed_paths(plan& to) {
+  std::map<int, std::pair<message, bool>> by_port;
+  for (auto& given : elements_of(to.own.part("Expose").value("Paths"))) {
+    settings one{&given};
+    auto port = one.port("LocalPathPort");
+    auto protocol = one.text("Protocol", "http");
+    auto cluster = "exposed_" + protocol + "_" + std::to_string(port);
+    add_local_cluster(
+        to, cluster,
+        address_of(to.own.text("LocalServiceAddress", local_host), port),
+        protocol);
+    auto& [routes, is_check] = by_port[one.port("ListenerPort")];
+    routes.merge(one_route({{text_pattern::form::exact, one.text("Path")}},
+                           message().text(1, cluster)));
+    is_check = one.flag("ParsedFromCheck");
   }
-  made.put(5, filter("envoy.filters.http.router",
-                     "filters.http.router.v3.Router", message()));
-  return filter("envoy.filters.network.http_connection_manager",
-                "filters.network.http_connection_manager.v3."
-                "HttpConnectionManager",
-                made);
-}
-
-void add_listener(resource_set& out, const std::string& name,
-                  const std::string& address, int port, direction where,
-                  const message& filters) {
-  auto whole = name + ":" + address + ":" + std::to_string(port);
-  add(of(out, kind::listener), whole,
-      message()
-          .text(1, whole)
-          .put(2, address_of(address, port))
-          .put(3, filters)
-          .number(16, static_cast<unsigned>(where)));
-}
-
-void add_public_listener(const sidecar& in, resource_set& out) {
-  auto& own = in.definition;
-  bool sees_requests = has_requests(own.protocol);
-  auto rules = access_rules({in.authority.trust_domain, &in.permissions,
-                             in.allows_by_default, sees_requests});
-  message filters;
-  if (sees_requests) {
-    add(of(out, kind::route), public_name,
-        local_routes({public_name, local_cluster, own.protocol,
-                      own.request_timeout_ms, rules}));
-    filters.put(3,
-                forward_requests(public_name, public_name, direction::inbound));
-  } else {
-    filters.put(3, filter("envoy.filters.network.rbac",
-                          "filters.network.rbac.v3.RBAC",
-                          message().put(1, rules).text(3, "connect_authz")));
-    filters.put(3, forward_to(local_cluster, public_name));
+  for (auto& [port, one] : by_port) {
+    auto name = "exposed_path_" + std::to_string(port);
+    auto chain =
+        forward_requests(to, name, virtual_host(name, {"*"}, one.first), name);
+    auto near =
+        message().put(6, range_of("127.0.0.0", 8)).put(6, range_of("::1", 128));
+    if (auto& agent = to.mesh.agent.address; !agent.empty() && agent != "::1")
+      near.put(6, range_of(agent, agent.find(':') == agent.npos ? 32 : 128));
+    if (one.second)
+      chain.put(1, near);
+    add_listener(to, name, public_address(to), port, direction::inbound,
+                 message().put(3, chain));
   }
-  filters.put(6, secure("DownstreamTlsContext",
-                        message().put(1, certificates({})).wrapped(2, 1)));
-  add_listener(out, public_name, own.address, own.port, direction::inbound,
-               filters);
 }
 
-void add_upstream(const sidecar& in, const sidecar::route& one,
-                  resource_set& out) {
+void add_outbound(plan& to, const upstream& one) {
   auto& chain = *one.chain;
-  for (auto& [name, node] : chain.nodes)
-    if (auto* end = std::get_if<resolver>(&node))
-      add_cluster(in, one, *end, out);
-  auto& from = *one.from;
-  auto name =
-      from.service + (from.datacenter.empty() ? "" : "?dc=" + from.datacenter);
-  auto statistics = "upstream." + name;
-  message filters;
-  if (has_requests(chain.protocol)) {
-    add(of(out, kind::route), name, upstream_routes(name, chain));
-    filters.put(3, forward_requests(name, statistics, direction::outbound));
-  } else if (auto* end = std::get_if<resolver>(&chain.nodes.at(chain.start))) {
-    filters.put(
-        3, forward_to(chain.destinations.at(end->target).name, statistics));
+  auto* only = std::get_if<resolver>(&chain.nodes.at(chain.start));
+  // Routers and splitters need requests, whatever the upstream says.
+  auto protocol = one.how.text("protocol", chain.protocol);
+  if (!only && !has_requests(protocol))
+    protocol = chain.protocol;
+  add_clusters(to, one, protocol);
+  if (auto given = to.hatch(one.how, "envoy_listener_json", "Listener")) {
+    auto name = settings{&given->given}.text("name", one.name);
+    return to.add(kind::listener, name, given->made.text(1, name));
   }
-  add_listener(out, name, from.address, from.port, direction::outbound,
-               filters);
+  auto statistics = "upstream." + one.name;
+  auto filters =
+      only && !has_requests(protocol)
+          ? forward_connections(to, chain.destinations.at(only->target).name,
+                                statistics)
+          : forward_requests(
+                to, one.name,
+                virtual_host(one.name, {"*"},
+                             upstream_routes(to.mesh, chain, protocol)),
+                statistics);
+  auto socket = one.how.text("LocalBindSocketPath");
+  auto port = one.how.port("LocalBindPort");
+  if (port != 0 || !socket.empty())
+    add_listener(to, one.name,
+                 port == 0 ? socket
+                           : one.how.text("LocalBindAddress", local_host),
+                 port, direction::outbound,
+                 with_balance(message().put(3, filters), one.how,
+                              "balance_outbound_connections"));
 }
 
 } // namespace
 
-resource_set configure(const sidecar& given) {
-  resource_set out;
-  add_local_cluster(given, out);
-  add_secrets(given, out);
-  add_public_listener(given, out);
-  for (auto& one : given.routes)
-    add_upstream(given, one, out);
-  return out;
+void plan_sidecar(plan& to) {
+  if (auto* rules = to.mesh.permissions_of(to.service, mesh::need::vital))
+    add_inbound(to, *rules);
+  add_exposed_paths(to);
+  auto& proxy = member_of(to.registration, "Proxy");
+  for (auto& given : elements_of(member_of(proxy, "Upstreams")))
+    if (auto one = to.mesh.upstream_of(given, to.own); one.chain)
+      add_outbound(to, one);
 }
 
 } // namespace praetor::http::xds

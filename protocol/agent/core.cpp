@@ -151,6 +151,21 @@ bool core::remove_service(const std::string& id, waiter whose) {
   return true;
 }
 
+status core::set_weights(const std::string& id, model::service_weights weights,
+                         waiter whose) {
+  PRAETOR_ASSERT(weights.passing > 0);
+  PRAETOR_ASSERT(weights.warning >= 0);
+  auto found = local_.services.find(id);
+  if (found == local_.services.end())
+    return fail(errc::not_found, "Unknown service ID \"" + id + "\"");
+  found->second.definition.service.weights = weights;
+  hold(whose);
+  tell(task_kind::service, id, whose);
+  keep_service(id, whose);
+  settle(whose);
+  return {};
+}
+
 status core::add_check(model::check_definition definition,
                        const std::string& type, waiter whose) {
   auto id = definition.id.empty() ? definition.name : definition.id;

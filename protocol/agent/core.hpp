@@ -94,6 +94,9 @@ public:
   status add_service(model::service_definition definition, bool replace_checks,
                      waiter whose = 0);
   bool remove_service(const std::string& id, waiter whose = 0);
+  /// Those of a file hold again when it is read the next time.
+  status set_weights(const std::string& id, model::service_weights weights,
+                     waiter whose = 0);
   /// `type` is that of the record, if the definition does not say it.
   status add_check(model::check_definition definition, const std::string& type,
                    waiter whose = 0);

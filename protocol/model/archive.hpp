@@ -146,4 +146,28 @@ void fields(Archive& a, T& x) {
 
 inline constexpr auto as_fields = [](auto& a, auto& x) { fields(a, x); };
 
+template <class Archive, is_a<raft_server> T>
+void fields(Archive& a, T& x) {
+  auto& [id, name, address, is_voter, in_term] = x;
+  a.text(id);
+  a.text(name);
+  a.text(address);
+  a.flag(is_voter);
+  a.number(in_term);
+}
+
+template <class Archive, is_a<roster> T>
+void fields(Archive& a, T& x) {
+  auto& [leader, servers] = x;
+  fields(a, leader);
+  a.list(servers, as_fields);
+}
+
+template <class Archive, is_a<journal_note> T>
+void fields(Archive& a, T& x) {
+  auto& [now, is_kept] = x;
+  fields(a, now);
+  a.flag(is_kept);
+}
+
 } // namespace praetor::model::archive

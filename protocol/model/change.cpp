@@ -10,9 +10,9 @@ namespace praetor::model {
 namespace {
 
 constexpr std::array kind_names = {
-    "key",   "node",         "service",     "check",     "session",
-    "query", "config",       "intention",   "token",     "policy",
-    "role",  "binding-rule", "auth-method", "autopilot", "restore",
+    "key",         "node",      "service", "check",  "session", "query",
+    "config",      "intention", "token",   "policy", "role",    "binding-rule",
+    "auth-method", "autopilot", "leader",  "server", "restore",
 };
 static_assert(kind_names.size() ==
               static_cast<std::size_t>(change_kind_last) + 1);
@@ -55,6 +55,9 @@ std::string name_of(const acl_binding_rule& x) {
 }
 std::string name_of(const acl_auth_method& x) {
   return x.name;
+}
+std::string name_of(const raft_server& x) {
+  return x.name.empty() ? x.id : x.name;
 }
 std::string name_of(const autopilot_config&) {
   return "";
@@ -101,6 +104,10 @@ change_filter filter_of(const read_query& query) {
       out.nodes.push_back(fold(value));
     else if (name == "snapshot")
       out.snapshot = true;
+    else if (name == "fresh")
+      out.is_fresh = true;
+    else if (name == "last")
+      std::from_chars(value.data(), value.data() + value.size(), out.last);
   }
   return out;
 }
@@ -126,7 +133,9 @@ bool matches(const change_filter& by, const change& one) {
     return has(by.nodes, fold(one.any<node>().name));
   case change_kind::service: {
     auto& found = one.any<service>();
+    auto* old = one.old<service>(); // an id may pass to another service
     return has(by.services, fold(found.name)) ||
+           (old && has(by.services, fold(old->name))) ||
            has(by.nodes, fold(found.node));
   }
   case change_kind::check: {
@@ -136,6 +145,9 @@ bool matches(const change_filter& by, const change& one) {
   }
   case change_kind::session:
     return has(by.nodes, fold(one.any<session>().node));
+  case change_kind::leader:
+  case change_kind::server:
+    return has(by.nodes, fold(one.any<raft_server>().name));
   default:
     return false;
   }

@@ -24,6 +24,8 @@ enum class change_kind : std::uint8_t {
   binding_rule,
   auth_method,
   autopilot,
+  leader,
+  server,  // a member of Raft
   restore, // of the whole state: there are no records
 };
 inline constexpr auto change_kind_last = change_kind::restore;
@@ -65,6 +67,10 @@ struct change_filter {
   std::vector<std::string> nodes;
   /// Begin with a change for everything that there is.
   bool snapshot = false;
+  /// Only so many of the newest changes; 0: all, from the oldest on.
+  std::size_t last = 0;
+  /// The state is as new as the leader's: a later index is of another history.
+  bool is_fresh = false;
 };
 
 /// The most changes in one answer. A client asks again after it.
@@ -80,7 +86,15 @@ struct change_answer {
   /// index are.
   bool is_cut = false;
   modify_index begins_after = 0;
-  bool is_kept = true; // false: this cluster remembers no changes
+  bool is_kept = true;      // false: this cluster remembers no changes
+  bool is_snapshot = false; // what there is, in no order of indexes
+};
+
+/// Makes a list of keys or instances the difference to an earlier answer.
+struct list_delta {
+  /// The records that changed since. One that the list lacks is gone, or is no
+  /// longer selected.
+  std::vector<change> touched;
 };
 
 /// The name of a kind in the API, such as "key" and "config-entry".

@@ -43,6 +43,9 @@ decltype(auto) with_type(change_kind kind, F&& f) {
     return f(type_tag<acl_binding_rule>());
   case change_kind::auth_method:
     return f(type_tag<acl_auth_method>());
+  case change_kind::leader:
+  case change_kind::server:
+    return f(type_tag<raft_server>());
   case change_kind::autopilot:
   case change_kind::restore:
     break;

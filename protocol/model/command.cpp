@@ -37,6 +37,7 @@ enum class tag : std::uint8_t {
   coordinate_update = 14,
   acl_change = 20,
   keys_restore = 30,
+  journal_note = 31,
   mesh_command = 40,
   // With a time to live; servers of the first release do not know it.
   limited_kv = 50,
@@ -312,6 +313,9 @@ tag tag_of(const session_renew&) {
 tag tag_of(const end_overdue&) {
   return tag::end_overdue;
 }
+tag tag_of(const journal_note&) {
+  return tag::journal_note;
+}
 tag tag_of(const keys_restore&) {
   return tag::keys_restore;
 }
@@ -420,6 +424,8 @@ result<command> decode_command(std::string_view bytes) {
     return decode_as<session_renew>(in);
   case tag::end_overdue:
     return decode_as<end_overdue>(in);
+  case tag::journal_note:
+    return decode_as<journal_note>(in);
   case tag::keys_restore:
     return decode_as<keys_restore>(in);
   case tag::mixed_transaction:

@@ -13,6 +13,7 @@
 #include "protocol/model/coordinate.hpp"
 #include "protocol/model/prepared_query.hpp"
 #include "protocol/model/records.hpp"
+#include "protocol/model/roster.hpp"
 
 #include <string_view>
 #include <variant>
@@ -272,12 +273,11 @@ struct keys_restore {
   friend bool operator==(const keys_restore&, const keys_restore&) = default;
 };
 
-using any_command =
-    std::variant<kv_operation, transaction, catalog_register,
-                 catalog_deregister, session_create, session_destroy,
-                 reap_tombstones, autopilot_set, query_put, query_remove,
-                 restore_part, restore_abort, coordinate_update, acl_change,
-                 mesh_command, session_renew, end_overdue, keys_restore>;
+using any_command = std::variant<
+    kv_operation, transaction, catalog_register, catalog_deregister,
+    session_create, session_destroy, reap_tombstones, autopilot_set, query_put,
+    query_remove, restore_part, restore_abort, coordinate_update, acl_change,
+    mesh_command, session_renew, end_overdue, keys_restore, journal_note>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);

@@ -387,4 +387,21 @@ local_state::set_definitions(std::vector<service_definition> wanted_services,
   return changes;
 }
 
+check_definition maintenance_check(const std::string& service_id,
+                                   const std::string& reason) {
+  bool of_node = service_id.empty();
+  check_definition out;
+  out.id = of_node ? std::string(node_maintenance_id)
+                   : service_maintenance_prefix + service_id;
+  out.name = of_node ? "Node Maintenance Mode" : "Service Maintenance Mode";
+  out.notes = reason;
+  if (reason.empty())
+    out.notes = std::string("Maintenance mode is enabled for this ") +
+                (of_node ? "node" : "service") +
+                ", but no reason was provided. This is a default message.";
+  out.service_id = service_id;
+  out.status = check_status::critical;
+  return out;
+}
+
 } // namespace praetor::model

@@ -92,4 +92,8 @@ std::vector<std::string> proxy_faults(const service& what);
 /// "2 errors occurred:\n\t* a\n\t* b\n\n".
 std::string joined_faults(const std::vector<std::string>& faults);
 
+/// The check that marks an instance as in maintenance; without an id, the node.
+check_definition maintenance_check(const std::string& service_id,
+                                   const std::string& reason);
+
 } // namespace praetor::model

@@ -122,7 +122,8 @@ bool may_see(const authorizer& who, const change& one) {
     return reads(who, resource::node, one.any<node>().name);
   case change_kind::service:
     return reads(who, resource::node, one.any<service>().node) &&
-           sees_service(who, one.any<service>().name);
+           sees_service(who, one.any<service>().name) &&
+           (!one.before || sees_service(who, one.old<service>()->name));
   case change_kind::check:
     return may_see(who, one.any<check>());
   case change_kind::session:
@@ -135,6 +136,8 @@ bool may_see(const authorizer& who, const change& one) {
   case change_kind::config_entry:
   case change_kind::intention:
   case change_kind::autopilot:
+  case change_kind::leader:
+  case change_kind::server:
     return who.allows(resource::operators, access::read);
   case change_kind::token:
   case change_kind::policy:
@@ -258,6 +261,12 @@ result<read_answer> permitted(const authorizer& who, read_answer answer,
         if (auto ok = may_explain(who, *one); !ok)
           return ok.failure();
   std::visit(by_rights{who, query}, answer.records);
+  if (answer.delta) {
+    PRAETOR_ASSERT(query.delta_after);
+    auto seen = *answer.delta;
+    std::erase_if(seen.touched, [&](auto& one) { return !may_see(who, one); });
+    answer.delta = std::make_shared<const list_delta>(std::move(seen));
+  }
   if (auto* mesh = std::get_if<mesh_answer_ptr>(&answer.records)) {
     auto shown = permitted_mesh(who, *mesh, query);
     if (!shown)

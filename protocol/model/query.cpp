@@ -4,6 +4,8 @@
 #include "protocol/model/change.hpp"
 #include "protocol/model/config_entry.hpp"
 
+#include <algorithm>
+
 namespace praetor::model {
 namespace {
 
@@ -83,12 +85,13 @@ std::vector<std::string> topics_of(const read_query& query) {
   case query_kind::prepared_get:
   case query_kind::prepared_list:
     return {topic::all_queries};
-  case query_kind::node_dump:
-  case query_kind::usage:
-    return {topic::all_nodes, topic::all_services, topic::all_checks};
   case query_kind::node_info:
     return {topic::node(name), topic::node_checks(name)};
+  case query_kind::node_dump:
+  case query_kind::usage:
   case query_kind::service_dump:
+    if (!query.option("default").empty()) // the topology of the mesh
+      return {topic::all_services, topic::intentions, topic::all_config};
     return {topic::all_nodes, topic::all_services, topic::all_checks};
   case query_kind::autopilot:
     return {topic::autopilot};
@@ -147,6 +150,33 @@ interest watched_by(const read_query& query) {
     return {interest::shape::key_prefix, query.name, {}};
   default:
     return {interest::shape::topics, {}, topics_of(query)};
+  }
+}
+
+bool reads_key(const read_query& query, std::string_view key) {
+  if (query.kind == query_kind::changes)
+    return std::ranges::any_of(query.options, [&](auto& one) {
+      return one.first == "prefix" && key.starts_with(one.second);
+    });
+  if (query.kind == query_kind::kv_list || query.kind == query_kind::kv_keys)
+    return key.starts_with(query.name);
+  return query.kind == query_kind::kv_get && key == query.name;
+}
+
+bool reads_service(const read_query& query, std::string_view service) {
+  switch (query.kind) {
+  case query_kind::changes:
+    return std::ranges::any_of(query.options, [&](auto& one) {
+      return one.first == "service" && equal_folded(one.second, service);
+    });
+  case query_kind::catalog_service:
+  case query_kind::catalog_connect:
+  case query_kind::health_checks:
+  case query_kind::health_service:
+  case query_kind::health_connect:
+    return equal_folded(query.name, service);
+  default:
+    return false;
   }
 }
 

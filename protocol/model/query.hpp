@@ -83,6 +83,9 @@ struct read_query {
   acl_selector linked = acl_selector::any; // to the record `name`
   /// Named parameters that some queries about the mesh need.
   std::vector<std::pair<std::string, std::string>> options;
+  /// kv_list, health_service: the client has the answer of this index, and
+  /// wants the difference.
+  std::optional<modify_index> delta_after;
 
   /// The value of that option, or "".
   const std::string& option(std::string_view wanted) const;
@@ -103,6 +106,7 @@ struct mesh_answer;
 using mesh_answer_ptr = std::shared_ptr<const mesh_answer>;
 struct change_answer;
 using change_answer_ptr = std::shared_ptr<const change_answer>;
+struct list_delta;
 
 /// A node and its services, sorted by id. Without a node, it is unknown.
 struct node_services {
@@ -144,6 +148,8 @@ struct read_answer {
   /// Of those keys or sessions in the answer that end by themselves; null: of
   /// none.
   std::shared_ptr<const time_limits> limits = {};
+  /// Null: the records are the whole answer.
+  std::shared_ptr<const list_delta> delta = {};
 };
 
 /// The names of changes, for blocking queries. Topics are `kind:name`. Keys of
@@ -214,6 +220,12 @@ struct interest {
 };
 
 interest watched_by(const read_query& query);
+
+/// Whether the query names that key or a prefix of it.
+bool reads_key(const read_query& query, std::string_view key);
+/// Whether it asks for the instances, the checks or the changes of that
+/// service.
+bool reads_service(const read_query& query, std::string_view service);
 
 /// Converts ASCII letters to lower case. Names of nodes and services are
 /// compared this way.

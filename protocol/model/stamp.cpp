@@ -69,6 +69,16 @@ stamped(const std::shared_ptr<const std::string>& command, wall_ns now) {
   return corrected;
 }
 
+std::shared_ptr<const std::string>
+unstamped(const std::shared_ptr<const std::string>& command) {
+  PRAETOR_ASSERT(command);
+  if (stamped_at(*command) == 0)
+    return command;
+  auto read = decode_logged(*command);
+  return read ? std::make_shared<const std::string>(encode(read->what))
+              : command;
+}
+
 result<logged_command> decode_logged(std::string_view entry) {
   logged_command out;
   if (entry.starts_with(stamp_tag)) {

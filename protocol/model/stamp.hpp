@@ -20,7 +20,7 @@ struct author {
   std::string accessor; // of the token
   std::string node;     // the agent that was asked
   std::string address;  // of the client, without its port
-  friend bool operator==(const author&, const author&) = default;
+  friend auto operator<=>(const author&, const author&) = default;
 };
 using author_ptr = std::shared_ptr<const author>;
 
@@ -49,6 +49,10 @@ inline constexpr span clock_skew_max = std::chrono::seconds(5);
 /// far from `now`.
 std::shared_ptr<const std::string>
 stamped(const std::shared_ptr<const std::string>& command, wall_ns now);
+
+/// The same command without a stamp.
+std::shared_ptr<const std::string>
+unstamped(const std::shared_ptr<const std::string>& command);
 
 struct logged_command {
   stamp when;

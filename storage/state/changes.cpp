@@ -73,13 +73,18 @@ private:
   std::vector<change> found_;
 };
 
-// The index after which changes are wanted.
-modify_index start_of(const state& from, const model::change_filter& by) {
-  if (by.since_time != 0)
-    return from.journal.index_before(by.since_time);
-  if (by.is_new)
-    return newest_index(from);
-  return by.since.value_or(from.journal.begins_after());
+// The newest changes that match, oldest first.
+std::vector<change> last_changes(const journal& from,
+                                 const model::change_filter& by,
+                                 modify_index since) {
+  PRAETOR_ASSERT(by.last > 0);
+  std::vector<change> found;
+  auto first = from.position_after(since);
+  for (auto i = from.size(); i > first && found.size() < by.last; --i)
+    if (matches(by, from.at(i - 1)))
+      found.push_back(from.at(i - 1));
+  std::ranges::reverse(found);
+  return found;
 }
 
 model::read_answer changes(const state& from, const model::read_query& query) {
@@ -94,11 +99,17 @@ model::read_answer changes(const state& from, const model::read_query& query) {
   if (by.snapshot) {
     out.changes = inventory(from, by).take();
     PRAETOR_ASSERT(out.changes.empty() || out.changes[0].after);
-    return answer_of(newest, std::move(out));
+    out.is_snapshot = true;
+    return answer_of(newest_index(from), std::move(out));
   }
-  out.is_cut = since < journal.begins_after();
+  out.is_cut = since < journal.begins_after() ||
+               (by.is_fresh && since > newest_index(from));
   if (out.is_cut || !out.is_kept)
     return answer_of(newest, std::move(out));
+  if (by.last > 0) {
+    out.changes = last_changes(journal, by, since);
+    return answer_of(newest, std::move(out));
+  }
   for (auto i = journal.position_after(since); i < journal.size(); ++i) {
     auto& one = journal.at(i);
     // The changes of one index stay together.
@@ -168,7 +179,8 @@ keys_at(const state& from, std::string_view prefix, modify_index at) {
   for (auto& one : all)
     then.emplace(one->key, one);
   // Undoes the changes since, newest first.
-  for (auto i = journal.size(); i > journal.position_after(at); --i) {
+  auto first = journal.position_after(at);
+  for (auto i = journal.size(); i > first; --i) {
     auto& one = journal.at(i - 1);
     if (one.kind != change_kind::key)
       continue;
@@ -223,19 +235,38 @@ model::read_answer evaluate_journal(const state& from,
   return out;
 }
 
-modify_index journal_index(const state& from, const model::read_query& query) {
+modify_index start_of(const state& from, const model::change_filter& by) {
+  if (by.since_time != 0)
+    return from.journal.index_before(by.since_time);
+  if (by.is_new)
+    return newest_index(from);
+  return by.since.value_or(from.journal.begins_after());
+}
+
+modify_index journal_index(const state& from, const model::read_query& query,
+                           modify_index known) {
   auto newest = std::max<modify_index>(newest_index(from), 1);
   if (query.kind != query_kind::changes)
     return index_of(from, {.kind = query_kind::kv_get, .name = query.name});
   auto by = filter_of(query);
   auto since = start_of(from, by);
   auto& journal = from.journal;
+  if (by.is_fresh && since > newest)
+    return UINT64_MAX; // refused at once
   if (by.snapshot || !journal.is_kept() || since < journal.begins_after())
     return newest;
-  auto first = journal.position_after(since);
-  PRAETOR_ASSERT(first <= journal.size());
-  for (auto i = journal.size(); i > first; --i)
-    if (matches(by, journal.at(i - 1)))
+  return newest_match(from, by, since, known);
+}
+
+modify_index newest_match(const state& from, const model::change_filter& by,
+                          modify_index since, modify_index known) {
+  auto& journal = from.journal;
+  PRAETOR_ASSERT(journal.is_kept());
+  PRAETOR_ASSERT(since >= journal.begins_after());
+  known = std::max(known, since);
+  for (auto i = journal.size(); i > 0 && journal.at(i - 1).index > known; --i)
+    if (journal.size() - i >= searched_changes_max ||
+        matches(by, journal.at(i - 1)))
       return journal.at(i - 1).index;
   return std::max<modify_index>(since, 1);
 }

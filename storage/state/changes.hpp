@@ -13,8 +13,21 @@ bool is_of_journal(const model::read_query& query);
 model::read_answer evaluate_journal(const state& from,
                                     const model::read_query& query);
 
-/// The index of the newest change that the query is about.
-modify_index journal_index(const state& from, const model::read_query& query);
+/// The most changes that are looked through to tell whether a follower has
+/// news. Beyond them it is answered, perhaps with nothing but a newer index.
+inline constexpr std::size_t searched_changes_max = 16'384;
+
+/// The index of the newest change that the query is about. Changes up to
+/// `known` are not looked at again.
+modify_index journal_index(const state& from, const model::read_query& query,
+                           modify_index known = 0);
+
+/// The index after which the filter wants changes.
+modify_index start_of(const state& from, const model::change_filter& by);
+
+/// The index of the newest change after `since` that matches, or else `since`.
+modify_index newest_match(const state& from, const model::change_filter& by,
+                          modify_index since, modify_index known = 0);
 
 /// The entries below a prefix as they were after the change at an index.
 /// Nothing if the journal does not reach back so far.

@@ -111,6 +111,10 @@ void state_encoder::advance() {
 
 void state_encoder::add_begin() {
   begin_fields begin;
+  auto lasts = [](const kv_table& shard) { return shard.limits().empty(); };
+  if (!what_.journal.is_kept() && what_.session_limits.empty() &&
+      std::ranges::all_of(what_.shards, lasts))
+    begin.version = released_stream_version;
   begin.applied = what_.applied;
   begin.keys_changed = newest_change(what_);
   begin.catalog = what_.catalog.indexes();

@@ -10,8 +10,11 @@ namespace praetor::storage {
 namespace archive = model::archive;
 
 /// The version of the stream, in its first record. Version 1 had no prepared
-/// queries and no restores, version 2 no coordinates; both can still be read.
-inline constexpr std::uint64_t stream_version = 3;
+/// queries and no restores, version 2 no coordinates, version 3 no journal and
+/// nothing that ends exactly; all can still be read.
+inline constexpr std::uint64_t stream_version = 4;
+/// A state that needs no more is written so that the first release reads it.
+inline constexpr std::uint64_t released_stream_version = 3;
 
 struct begin_fields {
   std::uint64_t version = stream_version;

@@ -46,10 +46,24 @@ std::uint64_t bytes_of(model::change_kind kind, const void* record) {
   });
 }
 
-void journal::begin(modify_index after) {
+const model::roster& journal::roster() const {
+  static const model::roster nobody;
+  return roster_ ? *roster_ : nobody;
+}
+
+void journal::set_roster(model::roster now) {
+  PRAETOR_ASSERT(is_kept_);
+  roster_ = std::make_shared<const model::roster>(std::move(now));
+}
+
+void journal::end() {
   auto bounds = bounds_;
   *this = {};
   bounds_ = bounds;
+}
+
+void journal::begin(modify_index after) {
+  end();
   is_kept_ = true;
   begins_after_ = after;
 }

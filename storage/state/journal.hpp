@@ -40,8 +40,14 @@ public:
 
   /// Begins to remember what comes after an index, and nothing before it.
   void begin(modify_index after);
+  /// Forgets everything, and remembers no more.
+  void end();
   /// Changes come in the order of their indexes.
   void append(model::change one);
+
+  /// The servers as a leader told them last.
+  const model::roster& roster() const;
+  void set_roster(model::roster now);
 
   /// The change at a position from 0, the oldest, to `size() - 1`.
   const model::change& at(std::size_t position) const {
@@ -80,6 +86,7 @@ private:
   void drop_older();
 
   journal_bounds bounds_;
+  std::shared_ptr<const model::roster> roster_; // null: nobody has told one
   bool is_kept_ = false;
   modify_index begins_after_ = 0;
   append_log<model::change> recent_;

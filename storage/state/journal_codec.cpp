@@ -133,6 +133,8 @@ std::shared_ptr<const void> find(const state& in, change_kind kind,
     return in.acl.auth_method(first);
   case change_kind::autopilot:
     return in.autopilot;
+  case change_kind::leader:
+  case change_kind::server:
   case change_kind::restore:
     break;
   }
@@ -156,9 +158,10 @@ journal_encoder::journal_encoder(const journal& what) {
 
 std::string journal_encoder::begin(const journal& what) {
   std::string bytes;
-  byte_writer out(bytes);
-  out.u8(static_cast<std::uint8_t>(part::begin));
-  out.varint(what.begins_after());
+  archive::writer out{byte_writer(bytes)};
+  out.out.u8(static_cast<std::uint8_t>(part::begin));
+  out.number(what.begins_after());
+  fields(out, what.roster());
   return bytes;
 }
 
@@ -203,7 +206,7 @@ std::string journal_encoder::write(const model::change& one, const state& from,
   if (!one.by) {
     out.number(0);
   } else {
-    auto [known, is_new] = authors_.emplace(one.by.get(), authors_.size() + 1);
+    auto [known, is_new] = authors_.try_emplace(*one.by, authors_.size() + 1);
     out.number(known->second);
     if (is_new)
       for (auto* text : {&one.by->accessor, &one.by->node, &one.by->address})
@@ -240,11 +243,14 @@ status journal_decoder::take(state& into, std::string_view body) {
     return corrupt_journal("a record out of its order");
   if (which == part::begin) {
     auto after = in.in.varint();
+    model::roster servers;
+    fields(in, servers);
     if (in.failed() || !in.in.at_end() || after > newest_index(into))
       return corrupt_journal("its beginning cannot be read");
     // Whoever takes the state over has bounds of his own.
     journal.set_bounds({UINT64_MAX, span::max(), UINT64_MAX});
     journal.begin(after);
+    journal.set_roster(std::move(servers));
     return {};
   }
   model::change one;

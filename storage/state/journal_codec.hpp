@@ -29,7 +29,7 @@ private:
   std::size_t at_ = 0;               // in `older_`, then in the journal
   // The numbers of what was written.
   std::unordered_map<const void*, std::uint64_t> records_;
-  std::unordered_map<const void*, std::uint64_t> authors_;
+  std::map<model::author, std::uint64_t> authors_;
 };
 
 class journal_decoder {

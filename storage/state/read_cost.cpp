@@ -1,5 +1,7 @@
 #include "storage/state/read_cost.hpp"
 
+#include "storage/state/changes.hpp"
+#include "storage/state/deltas.hpp"
 #include "storage/state/mesh_table.hpp"
 
 namespace praetor::storage {
@@ -31,11 +33,28 @@ bool has_many_keys(const state& from, std::string_view prefix) {
   return false;
 }
 
+bool has_many_changes(const journal& in, modify_index after) {
+  std::size_t bytes = 0;
+  for (auto i = in.size(); i > 0 && in.at(i - 1).index > after; --i) {
+    auto& one = in.at(i - 1);
+    bytes += bytes_of(one.kind, one.before.get()) +
+             bytes_of(one.kind, one.after.get());
+    if (in.size() - i >= quick_records_max || bytes > quick_bytes_max)
+      return true;
+  }
+  return false;
+}
+
 } // namespace
 
 bool takes_long(const state& from, const model::read_query& query) {
   using model::query_kind;
   auto& catalog = from.catalog;
+  if (has_delta(from, query)) {
+    bool is_far = has_many_changes(from.journal, *query.delta_after);
+    if (is_far || query.kind == query_kind::kv_list)
+      return is_far;
+  }
   switch (query.kind) {
   case query_kind::kv_list:
   case query_kind::kv_keys:
@@ -62,7 +81,10 @@ bool takes_long(const state& from, const model::read_query& query) {
   case query_kind::coordinate_list:
   case query_kind::gateway_dump:
     return catalog.size() > quick_records_max;
-  case query_kind::changes:
+  case query_kind::changes: {
+    auto by = filter_of(query);
+    return by.snapshot || has_many_changes(from.journal, start_of(from, by));
+  }
   case query_kind::key_history:
   case query_kind::keys_at:
     return from.journal.size() > quick_records_max ||

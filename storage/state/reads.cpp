@@ -1,6 +1,7 @@
 // Evaluates queries on the whole state.
 
 #include "storage/state/changes.hpp"
+#include "storage/state/deltas.hpp"
 #include "storage/state/distance_sort.hpp"
 #include "storage/state/key_reads.hpp"
 #include "storage/state/mesh_reads.hpp"
@@ -305,6 +306,8 @@ bool has_meta(const model::node& node,
 namespace {
 
 modify_index kv_index_of(const state& from, const read_query& query) {
+  if (has_delta(from, query))
+    return changed_keys_index(from, query);
   auto& name = query.name;
   return query.kind == query_kind::kv_get ? key_changed(from, name)
                                           : prefix_changed(from, name);
@@ -317,6 +320,16 @@ modify_index health_changed(const state& from, const read_query& query) {
   return query.options.empty()
              ? index
              : std::max(index, mesh_of(from).entries_changed());
+}
+
+modify_index dump_changed(const state& from, const read_query& query) {
+  auto& catalog = from.catalog;
+  if (!query.option("default").empty()) // the topology of the mesh
+    return std::max({catalog.services_changed(),
+                     mesh_of(from).intentions_changed(),
+                     mesh_of(from).entries_changed()});
+  return std::max({catalog.nodes_changed(), catalog.services_changed(),
+                   catalog.checks_changed()});
 }
 
 // For queries that are neither about keys nor about the catalogue.
@@ -384,8 +397,7 @@ modify_index index_of(const state& from, const read_query& query) {
   case query_kind::node_info:
   case query_kind::service_dump:
   case query_kind::usage:
-    index = std::max({catalog.nodes_changed(), catalog.services_changed(),
-                      catalog.checks_changed()});
+    index = dump_changed(from, query);
     break;
   case query_kind::autopilot:
     index = from.autopilot ? from.autopilot->modified : 0;
@@ -401,6 +413,8 @@ modify_index index_of(const state& from, const read_query& query) {
 }
 
 modify_index version_of(const state& of, const read_query& query) {
+  if (query.delta_after)
+    return newest_index(of);
   auto& catalog = of.catalog;
   auto nearest = query.near.empty() ? 0 : catalog.coordinates_changed();
   switch (query.kind) {
@@ -422,13 +436,16 @@ modify_index version_of(const state& of, const read_query& query) {
     return at_least(of, authority ? authority->modified : 0);
   }
   case query_kind::changes:
+  case query_kind::keys_at:
     return newest_index(of); // the answer tells how far it reaches
   default:
     return std::max(index_of(of, query), nearest);
   }
 }
 
-read_answer evaluate(const state& from, const read_query& query) {
+namespace {
+
+read_answer whole_answer(const state& from, const read_query& query) {
   if (query.kind == query_kind::kv_get)
     return read_key(from, query.name);
   read_answer answer;
@@ -451,6 +468,22 @@ read_answer evaluate(const state& from, const read_query& query) {
   if (!query.near.empty())
     std::visit(by_distance{from.catalog, query.near}, answer.records);
   answer.index = index_of(from, query);
+  return answer;
+}
+
+} // namespace
+
+read_answer evaluate(const state& from, const read_query& query) {
+  if (!query.delta_after)
+    return whole_answer(from, query);
+  bool is_part = has_delta(from, query);
+  bool of_keys = query.kind == query_kind::kv_list;
+  auto answer = is_part && of_keys ? changed_keys(from, query)
+                                   : whole_answer(from, query);
+  if (is_part && !of_keys)
+    keep_changed_instances(from, query, answer);
+  // The newest index keeps a quiet client within reach of the journal.
+  answer.index = at_least(from, newest_index(from));
   return answer;
 }
 

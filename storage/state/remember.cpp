@@ -2,6 +2,8 @@
 
 #include "storage/state/mesh_table.hpp"
 
+#include <algorithm>
+
 namespace praetor::storage {
 namespace {
 
@@ -48,6 +50,8 @@ memory::memory(state& on, modify_index at, const model::command& command,
   when_.at = time_of(on.journal, when);
   bounds_ = on.journal.bounds();
   restored_ = on.restored;
+  if (std::holds_alternative<model::journal_note>(command))
+    roster_ = on.journal.roster();
   compares_ = !changes_keys_only(command);
   if (!compares_)
     return;
@@ -100,6 +104,30 @@ void memory::compare_tables(const state& now) {
     add(change_kind::autopilot, autopilot_, now.autopilot);
 }
 
+void memory::compare_roster(const model::roster& before,
+                            const model::roster& now) {
+  using model::change_kind;
+  using model::raft_server;
+  auto find = [](const model::roster& in, const raft_server& wanted) {
+    auto found = std::ranges::find(in.servers, wanted.id, &raft_server::id);
+    return found == in.servers.end() ? raft_server() : *found;
+  };
+  auto record = [](const raft_server& one) {
+    return one.id.empty() ? nullptr : std::make_shared<const raft_server>(one);
+  };
+  auto note = [&](change_kind kind, const raft_server& old,
+                  const raft_server& next) {
+    if (old != next && !(old.id.empty() && next.id.empty()))
+      add(kind, record(old), record(next));
+  };
+  for (auto& one : before.servers)
+    if (find(now, one).id.empty())
+      note(change_kind::server, one, {});
+  for (auto& one : now.servers)
+    note(change_kind::server, find(before, one), one);
+  note(change_kind::leader, before.leader, now.leader);
+}
+
 // What a restore has replaced is of another history.
 void memory::begin_anew(state& on) {
   PRAETOR_ASSERT(on.restored > restored_);
@@ -116,6 +144,10 @@ void memory::note(state& on, model::change_set& changes) {
     return;
   if (on.restored != restored_)
     return begin_anew(on);
+  if (!on.journal.is_kept())
+    return; // the command has ended it
+  if (roster_)
+    compare_roster(*roster_, on.journal.roster());
   if (compares_)
     compare_tables(on);
   for (auto& one : found_)

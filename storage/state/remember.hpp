@@ -35,6 +35,7 @@ private:
   template <class Tree>
   void compare(const Tree& before, const Tree& now, model::change_kind kind);
   void compare_tables(const state& now);
+  void compare_roster(const model::roster& before, const model::roster& now);
   void begin_anew(state& on);
   void add(model::change_kind kind, std::shared_ptr<const void> before,
            std::shared_ptr<const void> after);
@@ -49,6 +50,7 @@ private:
   std::shared_ptr<const mesh_table> mesh_;
   model::autopilot_ptr autopilot_;
   journal_bounds bounds_;
+  std::optional<model::roster> roster_; // if the command may change it
   modify_index restored_ = 0;
   std::vector<model::change> found_;
 };

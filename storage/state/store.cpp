@@ -39,6 +39,14 @@ public:
     restore_keys(on_, at_, command, changes_, out_);
   }
 
+  void operator()(const model::journal_note& command) {
+    if (!command.is_kept)
+      on_.journal.end();
+    else if (on_.journal.is_kept())
+      on_.journal.set_roster(command.now);
+    changes_.topics.push_back(model::topic::changes);
+  }
+
   void operator()(const model::transaction& transaction) {
     // The copy is cheap, because it shares all nodes; it undoes a failure.
     auto before = on_;

@@ -12,7 +12,7 @@ import time
 
 from cluster import Cluster
 from node import (check, clean_environment, contains, dns_question, equal,
-                  main, Node, test, until)
+                  LIBC, main, Node, test, until)
 
 SECONDS = float(os.environ.get("PRAETOR_CHURN_SECONDS", "15"))
 NAMES = 20  # few, so that questions meet changes
@@ -140,7 +140,9 @@ def crash(binary, home):
         return  # the sanitizer tells of crashes itself
     log_file = home / "agent.log"
     node = Node(binary, config={"log_file": str(log_file)}).start()
-    node.send(signal.SIGSEGV)
+    # To the main thread: while that starts another one, it blocks all signals,
+    # and one for the process goes to the new thread, whose stack is empty.
+    LIBC.tgkill(node.process.pid, node.process.pid, signal.SIGSEGV)
     equal(node.wait(), -signal.SIGSEGV, "status")
     for text in (node.log(), log_file.read_text(encoding="utf-8")):
         contains(text, "this process crashed: signal=11", "the log")

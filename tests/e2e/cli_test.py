@@ -261,16 +261,6 @@ def arguments(binary):
         contains(got.err, said)
 
 
-@test("the built-in proxy, which this version lacks, is refused")
-def proxies(binary):
-    node = Node(binary).start()
-    node.put("/v1/agent/service/register", {
-        "Name": "web", "Port": 80, "Connect": {"SidecarService": {}}})
-    got = node.cli("connect", "proxy", "-sidecar-for", "web")
-    equal(got.code, 1, "the exit code")
-    contains(got.err, "praetor ")
-
-
 @test("keygen draws 32 bytes, others each time")
 def keygen(binary):
     keys = {run(binary, "keygen").ok().out.strip() for _ in range(3)}

@@ -39,12 +39,15 @@ class Events:
         self.reader.start()
 
     def read(self):
+        kind = None
         try:
             for line in self.answer:
                 name, _, value = line.decode().rstrip("\n").partition(": ")
                 if name == "id":
                     self.last_id = value
-                elif name == "data":
+                elif name == "event":
+                    kind = value
+                elif name == "data" and kind == "change":
                     self.seen.append(json.loads(value))
         except (OSError, ValueError, http.client.HTTPException,
                 AttributeError):
@@ -183,6 +186,91 @@ def _(binary, home):
     answer = node.http("GET", "/v1/changes")
     equal(answer.status, 410)
     contains(answer.text, "journal.enabled")
+    equal(node.get("/v1/kv/?recurse&delta&index=1")["Complete"], True)
+
+
+@test("a journal that is switched off later is forgotten")
+def _(binary, home):
+    node = Node(binary, "-server", "-bootstrap", data_dir=home).start()
+    node.put("/v1/kv/x", b"1")
+    equal(len(changes(node, "kind=key")), 1)
+    node.define("off", {"journal": {"enabled": False}})
+    node.restart()
+    node.put("/v1/agent/service/register", {"Name": "web"})
+    until("it has ended", lambda: node.http("GET", "/v1/changes").status == 410)
+
+
+@test("elections and Raft's members are in the journal")
+def _(binary, home):
+    cluster = Cluster(binary, home)
+    old = cluster.leader()
+    name = old.get("/v1/agent/self")["Config"]["NodeName"]
+    until("the first leader", lambda: [
+        one["Name"] for one in changes(old, "kind=leader&last=1")] == [name])
+    old.kill()
+    new = cluster.leader(cluster.others(old))
+    until("it has left", lambda: [
+        one for one in changes(new, f"kind=server&node={name}")
+        if one["Action"] == "delete"], 60)
+    last = changes(new, "kind=leader&since=15m")[-1]
+    equal(last["After"]["Address"], f"{new.address}:8300")
+    check(last["After"]["Term"] > last["Before"]["Term"], "a later term")
+    contains(new.cli("changes", "-kind=leader").ok().out, f", after {name}")
+
+
+@test("streams of one address go on where each was, also after a snapshot")
+def _(binary, home):
+    node = Node(binary).start()
+    indexes = []
+    for name in "cba":
+        node.put(f"/v1/kv/{name}", b"1")
+        indexes.append(str(node.http("GET", f"/v1/kv/{name}").index))
+    query = "kind=key&snapshot=true"
+    for _ in range(6):  # until the answer is kept
+        equal(len(changes(node, query)), 3)
+    streams = [Events(node, query, last) for last in (None, *indexes) * 3]
+    node.put("/v1/kv/z", b"1")
+    until("all are told", lambda: all("z" in one.names() for one in streams))
+    equal(["".join(one.names()) for one in streams],
+          ["abcz", "baz", "az", "z"] * 3)
+    equal(node.http("GET", "/v1/changes?since=9999&wait=60s").status, 410,
+          "an index of another cluster")
+
+
+@test("delta tells only the keys and the instances that changed")
+def _(binary, home):
+    node = Node(binary).start()
+    for name in "abc":
+        node.put(f"/v1/kv/app/{name}", b"1")
+        node.put("/v1/agent/service/register", {
+            "Name": "web", "ID": name,
+            "Check": {"CheckID": name, "TTL": "1h", "Status": "passing"}})
+
+    def after(path, change):
+        first = node.http("GET", path).ok()
+        equal((first.json()["Complete"], len(first.json()["Changed"])),
+              (True, 3))
+        told = []
+        waits = threading.Thread(target=lambda: told.append(
+            node.get(f"{path}&index={first.index}")))
+        waits.start()
+        node.put("/v1/kv/other", str(first.index))
+        change()
+        waits.join(20)
+        equal(told[0]["Complete"], False)
+        return told[0]["Changed"], told[0]["Removed"]
+
+    changed, removed = after("/v1/kv/app/?recurse&delta", lambda: node.put(
+        "/v1/txn", [{"KV": {"Verb": "delete", "Key": "app/a"}},
+                    {"KV": {"Verb": "set", "Key": "app/b", "Value": "Mg=="}}]))
+    equal(([value_of(one) for one in changed], removed), (["2"], ["app/a"]))
+    changed, removed = after("/v1/health/service/web?passing&delta",
+                             lambda: node.put("/v1/agent/check/fail/b"))
+    equal((changed, [one["ServiceID"] for one in removed]), ([], ["b"]))
+    changed, removed = after("/v1/health/service/web?delta",
+                             lambda: node.put("/v1/agent/check/warn/c"))
+    equal(([one["Service"]["ID"] for one in changed], removed), (["c"], []))
+    equal(node.http("GET", "/v1/kv/app/b?delta").status, 400)
 
 
 main()

@@ -126,6 +126,13 @@ def run(binary, *args, stdin="", seconds=DEADLINE, **environment):
     return Output(done.returncode, done.stdout, done.stderr)
 
 
+def resident_bytes(pid):
+    for line in pathlib.Path(f"/proc/{pid}/status").read_text().splitlines():
+        if line.startswith("VmRSS:"):
+            return int(line.split()[1]) * 1024
+    raise AssertionError("the process has no memory")
+
+
 made = []  # all agents of the running test
 
 
@@ -235,16 +242,12 @@ class Node:
 
     def rss(self):
         """Resident memory in bytes."""
-        status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
-        for line in status.splitlines():
-            if line.startswith("VmRSS:"):
-                return int(line.split()[1]) * 1024
-        raise AssertionError("the process has no memory")
+        return resident_bytes(self.process.pid)
 
     def cpu_seconds(self):
-        stat = pathlib.Path(f"/proc/{self.process.pid}/stat").read_text()
-        fields = stat.rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+        clock = ctypes.c_int()
+        LIBC.clock_getcpuclockid(self.process.pid, ctypes.byref(clock))
+        return time.clock_gettime(clock.value)
 
     def open_files(self):
         return len(os.listdir(f"/proc/{self.process.pid}/fd"))

@@ -1,7 +1,10 @@
-// Any bytes as requests of a proxy, in both dialects, and as its connection.
+// Any bytes as requests of a proxy, in both dialects, as its connection, and as
+// the JSON of an escape hatch.
 
 #include "http/grpc_connection.hpp"
+#include "http/json/read.hpp"
 #include "http/xds/conversation.hpp"
+#include "http/xds/from_json.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <cstddef>
@@ -28,6 +31,19 @@ void talk(xds::dialect spoken, std::string_view bytes) {
     PRAETOR_ASSERT(!one.empty());
 }
 
+void convert(std::string_view bytes) {
+  auto given = parse_json(bytes);
+  if (!given)
+    return;
+  for (auto* type : {"Listener", "Cluster", "Tracing"})
+    if (auto made = xds::from_json(type, *given)) {
+      xds::message_reader fields(made->bytes());
+      while (fields.next()) {
+      }
+      PRAETOR_ASSERT(!fields.failed());
+    }
+}
+
 } // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
@@ -35,6 +51,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   std::string_view bytes(reinterpret_cast<const char*>(data), size);
   talk(xds::dialect::world, bytes);
   talk(xds::dialect::delta, bytes);
+  convert(bytes);
   grpc_connection connection;
   if (auto events = connection.receive(bytes))
     for (auto& one : *events)

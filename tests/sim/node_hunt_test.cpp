@@ -103,7 +103,7 @@ TEST_CASE("a run is the same in every build") {
   auto done = run(chosen);
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1");
-  CHECK(done.hash == 0xE23AE5EAFAA48EA7ull);
+  CHECK(done.hash == 0x6F7C2768A004E496ull);
 }
 
 TEST_CASE("a run with members is the same in every build") {
@@ -117,7 +117,7 @@ TEST_CASE("a run with members is the same in every build") {
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1 "
        "--profile members");
-  CHECK(done.hash == 0xC9102A83ED374726ull);
+  CHECK(done.hash == 0xA3C7E2FD2B35E094ull);
 }
 
 } // namespace node_hunt_test

@@ -144,6 +144,48 @@ void forget_registrations(storage::simulated_disk& disk) {
       (void)disk.remove(path);
 }
 
+/// Mutant: a snapshot lacks the changes of its own index.
+model::read_answer skip_at_snapshot(const raft::core& core,
+                                    const storage::state& state,
+                                    const model::read_query& query) {
+  auto answer = storage::evaluate(state, query);
+  auto told = *std::get<model::change_answer_ptr>(answer.records);
+  std::erase_if(told.changes, [&](auto& one) {
+    return one.index == core.newest_snapshot().last.index.value;
+  });
+  answer.records = std::make_shared<const model::change_answer>(told);
+  return answer;
+}
+
+/// Mutant: after a failover, a follower goes on with its last index instead of
+/// after it.
+model::read_answer repeat_after_failover(const raft::core& core,
+                                         const storage::state& state,
+                                         model::read_query query) {
+  auto since = filter_of(query).since.value_or(0);
+  auto then = core.entries().term_at(log_index{since});
+  if (since > state.journal.begins_after() && then &&
+      *then < core.current_term())
+    query.options.push_back({"since", std::to_string(since - 1)});
+  return storage::evaluate(state, query);
+}
+
+/// Mutant: a leader tells what is in its log before a majority has saved it.
+model::read_answer tell_before_durable(const raft::core& core,
+                                       storage::state state,
+                                       const model::read_query& query) {
+  auto& log = core.entries();
+  for (log_index at{state.applied + 1};
+       core.is_leader() && at > log.base_index() && at <= core.last_index();
+       at = at.next()) {
+    model::change_set changes;
+    if (log.at(at).kind == raft::entry_kind::command)
+      if (auto one = model::decode_logged(log.at(at).bytes()))
+        storage::apply(state, at.value, one->what, changes, one->when);
+  }
+  return storage::evaluate(state, query);
+}
+
 } // namespace
 
 std::vector<node_mutant> node_mutants() {
@@ -171,6 +213,9 @@ std::vector<node_mutant> node_mutants() {
       // An agent leaves in the catalogue what was never its own.
       {"suffers_strangers", registrar(false), "members"},
       {"keeps_nothing", store, "members"},
+      {"skips_at_snapshot", {.changes = skip_at_snapshot}, nullptr},
+      {"repeats_after_failover", {.changes = repeat_after_failover}, nullptr},
+      {"tells_before_durable", {.changes = tell_before_durable}, nullptr},
   };
 }
 

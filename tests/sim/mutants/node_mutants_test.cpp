@@ -53,7 +53,7 @@ TEST_CASE("the hunt catches servers with a mutant of the Raft core" *
   }
 }
 
-TEST_CASE("the hunt catches mutants of recovery, members and agents" *
+TEST_CASE("the hunt catches mutants of recovery, members, agents and journal" *
           doctest::skip(tests::mutants_are_slow)) {
   for (auto& one : tests::node_mutants()) {
     if (!tests::is_wanted(one.name))

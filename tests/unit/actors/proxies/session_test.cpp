@@ -26,6 +26,8 @@ struct proxy_trial {
   /// Where the answers go, by path.
   std::map<std::string, std::shared_ptr<std::unique_ptr<io::byte_stream>>> by;
   int dropped = 0;
+  std::shared_ptr<proxy_session_parts> parts =
+      std::make_shared<proxy_session_parts>();
   proxy_session_actor session;
 
   http_session_actor open_api() {
@@ -45,18 +47,23 @@ struct proxy_trial {
   }
 
   proxy_trial() {
-    auto made = std::make_shared<proxy_session_parts>();
-    made->time = &world.time;
-    made->datacenter = "dc1";
-    made->open_api = [this] { return open_api(); };
+    parts->time = &world.time;
+    parts->agent.datacenter = "dc1";
+    parts->feeds =
+        world.spawn(proxy_feeds,
+                    std::make_shared<const proxy_feeds_parts>(proxy_feeds_parts{
+                        &world.time, [this] { return open_api(); }}));
     session = world.spawn(proxy_session,
-                          std::shared_ptr<const proxy_session_parts>(made));
+                          std::shared_ptr<const proxy_session_parts>(parts));
     auto stream = std::make_shared<std::unique_ptr<io::byte_stream>>(
         std::make_unique<tests::fake_stream>(side));
     caf::anon_send(session, at::adopt::value, stream_handover{stream});
     world.settle();
   }
-  ~proxy_trial() { world.kill(session); }
+  ~proxy_trial() {
+    world.kill(session);
+    world.kill(parts->feeds);
+  }
 
   std::vector<std::string> talk() {
     caf::anon_send(session, at::received::value,
@@ -68,8 +75,8 @@ struct proxy_trial {
   std::vector<std::string> hear() {
     return client.receive(std::exchange(side->got, {}));
   }
-  void begin() {
-    client.open(delta, {{"x-consul-token", "secret"}});
+  void begin(const std::string& token = "secret") {
+    client.open(delta, {{"x-consul-token", token}});
     client.send(xds::message()
                     .put(1, xds::message().text(1, "web-proxy"))
                     .text(2, type_of(xds::kind::cluster))
@@ -96,8 +103,8 @@ struct proxy_trial {
     answer("/v1/agent/connect/ca/leaf/web",
            R"({"CertPEM":"c","PrivateKeyPEM":"k"})");
     answer("/v1/connect/intentions/match", R"({"web":[]})");
-    answer("/v1/discovery-chain/web", R"({"Chain":{"StartNode":"a",
-      "Nodes":{"a":{"Splits":[]}}}})");
+    answer("/v1/config/proxy-defaults/global", "", "404 Not Found");
+    answer("/v1/config/service-defaults/web", "", "404 Not Found");
   }
 };
 
@@ -105,7 +112,7 @@ TEST_CASE_FIXTURE(proxy_trial, "a proxy is configured once our API has "
                                "answered, with the proxy's token") {
   begin();
   REQUIRE(asked.size() == 2);
-  CHECK(asked[1] == "GET /v1/agent/service/web-proxy?index=0 HTTP/1.1\r\n"
+  CHECK(asked[0] == "GET /v1/agent/service/web-proxy?index=0 HTTP/1.1\r\n"
                     "Host: 127.0.0.1\r\nX-Consul-Token: secret\r\n\r\n");
   CHECK(hear().empty());
   answer_all();
@@ -114,6 +121,28 @@ TEST_CASE_FIXTURE(proxy_trial, "a proxy is configured once our API has "
   CHECK(told[0].find("local_app") != std::string::npos);
   // It waits for what is newer.
   CHECK(asked.back().find("?index=5 ") != std::string::npos);
+  CHECK(!parts->board->by_id().at("web-proxy").is_up_to_date);
+}
+
+TEST_CASE_FIXTURE(proxy_trial, "proxies share a question only if they have "
+                               "the same token") {
+  begin();
+  begin();
+  CHECK(asked.size() == 2);
+  begin("other");
+  CHECK(asked.size() == 4);
+}
+
+TEST_CASE_FIXTURE(proxy_trial, "a proxy that comes later is not told what its "
+                               "token was allowed before") {
+  begin();
+  answer_all();
+  REQUIRE(hear().size() == 1);
+  begin();
+  answer("/v1/agent/service/web-proxy", "ACL not found", "403 Forbidden");
+  CHECK(hear().empty());
+  CHECK(client.told["grpc-status"] == "7");
+  CHECK(parts->board->by_id().empty());
 }
 
 TEST_CASE_FIXTURE(proxy_trial, "a token that may not speak for the service "
@@ -125,7 +154,7 @@ TEST_CASE_FIXTURE(proxy_trial, "a token that may not speak for the service "
   CHECK(hear().empty());
   CHECK(client.told["grpc-status"] == "7");
   CHECK(client.told["grpc-message"] == "Permission denied");
-  CHECK(dropped == 5); // nobody asks any more
+  CHECK(dropped == 3); // nobody asks any more
 }
 
 TEST_CASE_FIXTURE(proxy_trial, "an unknown proxy is told so") {
@@ -142,7 +171,7 @@ TEST_CASE_FIXTURE(proxy_trial, "after a failure the question is repeated") {
   answer("/v1/agent/connect/ca/roots", "No cluster leader",
          "500 Internal Server Error");
   CHECK(asked.size() == before);
-  world.pass(proxy_retry);
+  world.pass(xds::retry_step);
   CHECK(asked.size() == before + 1);
   CHECK(asked.back().starts_with("GET /v1/agent/connect/ca/roots?index=0 "));
 }
@@ -177,6 +206,7 @@ TEST_CASE_FIXTURE(proxy_trial, "a program that names services is led to their "
     "a":{"Resolver":{"Target":"t"}}},"Targets":{"t":{"Name":"to-web",
     "Service":"web","Datacenter":"dc1"}}}})");
   CHECK(hear().empty());
+  answer("/v1/config/service-resolver/web", "", "404 Not Found");
   answer("/v1/health/service/web", R"([{"Service":{"Address":"10.0.0.1",
     "Port":80}}])");
   auto told = hear();

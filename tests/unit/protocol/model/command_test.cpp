@@ -144,6 +144,8 @@ std::vector<command> examples() {
           session_create{full_session().session, span(5), 6},
           session_renew{"s", 7},
           end_overdue{8},
+          journal_note{{{"a", "b", "c:1", true, 2}, {{"d", "e", "f:1", true}}},
+                       false},
           keys_restore{},
           keys_restore{"a/", true, true, true, 5, {{"a/b", "v", 6}}, {"a/c"}}};
 }

@@ -237,6 +237,25 @@ TEST_SUITE("journal") {
     CHECK(!run(on, both, 2).accepted);
     CHECK(told(on) == std::vector<std::string>{"key a 1"});
   }
+
+  TEST_CASE("elections and members are told once, also after a snapshot") {
+    model::raft_server a{"1", "a", "a:1", true}, b{"2", "b", "b:1", true};
+    auto led_by = [](model::raft_server leader, std::uint64_t in_term,
+                     std::vector<model::raft_server> all) {
+      leader.in_term = in_term;
+      return model::journal_note{{leader, std::move(all)}};
+    };
+    state on;
+    run(on, led_by(a, 2, {a, b}), 1);
+    on = decoded(encoded(on));
+    run(on, led_by(a, 2, {a, b}), 2);
+    run(on, led_by(b, 3, {b}), 3);
+    CHECK(told(on) == std::vector<std::string>{"server a 1", "server b 1",
+                                               "leader a 1", "server a 3",
+                                               "leader b 3"});
+    run(on, model::journal_note{{}, false}, 4);
+    CHECK(!on.journal.is_kept());
+  }
 }
 
 } // namespace journal_test

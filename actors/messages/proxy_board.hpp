@@ -1,0 +1,46 @@
+#pragma once
+
+// How far each connected proxy is with its configuration. Sessions of all loops
+// write here, and the agent reads.
+
+#include <map>
+#include <mutex>
+#include <string>
+
+namespace praetor::actors {
+
+struct proxy_report {
+  std::string id; // of its registration
+  std::string address;
+  bool is_up_to_date = false;
+  std::string refusal; // why it cannot use its newest configuration
+  friend bool operator==(const proxy_report&, const proxy_report&) = default;
+};
+
+class proxy_board {
+public:
+  /// `stream` is any address that stands for one stream while it lasts.
+  void set(const void* stream, proxy_report now) {
+    std::lock_guard guard(mutex_);
+    all_[stream] = std::move(now);
+  }
+  void erase(const void* stream) {
+    std::lock_guard guard(mutex_);
+    all_.erase(stream);
+  }
+  /// Of two streams with one id, the one that has trouble counts.
+  std::map<std::string, proxy_report> by_id() const {
+    std::lock_guard guard(mutex_);
+    std::map<std::string, proxy_report> out;
+    for (auto& [stream, one] : all_)
+      if (!out.contains(one.id) || !one.refusal.empty())
+        out[one.id] = one;
+    return out;
+  }
+
+private:
+  mutable std::mutex mutex_;
+  std::map<const void*, proxy_report> all_;
+};
+
+} // namespace praetor::actors

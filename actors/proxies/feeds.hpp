@@ -1,0 +1,82 @@
+#pragma once
+
+// Follows questions to our own HTTP API for the proxies of one loop. Proxies
+// with the same token share a question, its blocking query and its answers.
+
+#include "actors/io/loop.hpp"
+#include "actors/serving/own_api.hpp"
+#include "http/xds/inquiry.hpp"
+
+#include <set>
+
+namespace praetor::actors {
+
+/// One answer of our API; that is 10,000 instances.
+inline constexpr std::size_t proxy_answer_bytes_max = 16 << 20;
+
+/// Local.
+struct feed_news {
+  std::int32_t call = 0;
+  std::string question;
+  http::xds::answer_ptr answer;
+};
+
+using feed_reader_actor =
+    caf::typed_actor<caf::reacts_to<at::report, feed_news>>;
+
+/// The questions of one stream that begin and end. Local.
+struct feed_wishes {
+  feed_reader_actor who;
+  std::int32_t call = 0;
+  std::string token;
+  std::vector<std::string> begun;
+  std::vector<std::string> ended;
+};
+
+using proxy_feeds_actor = caf::typed_actor<
+    caf::reacts_to<at::watch, feed_wishes>,
+    /// Part of an answer of our API, to the question of that number.
+    caf::reacts_to<at::received, std::uint64_t, received_bytes>,
+    caf::reacts_to<at::closed, std::uint64_t>,
+    /// Ask the question of that number again.
+    caf::reacts_to<at::tick, std::uint64_t>>;
+
+struct proxy_feeds_parts {
+  clock* time = nullptr;
+  own_api::opener open_api;
+};
+
+struct proxy_feeds_state {
+  proxy_feeds_state() = default;
+  static inline const char* name = "proxy_feeds";
+
+  using reader = std::pair<feed_reader_actor, std::int32_t>;
+  struct feed {
+    std::string token;
+    http::xds::follower follows;
+    std::uint64_t number = 0; // of its connection to the API
+    own_api api = {};
+    bool is_asking = false;
+    timer_id timer = {};
+    std::set<reader> readers = {};
+    std::set<reader> newcomers = {}; // of these, who has no answer yet
+  };
+
+  std::shared_ptr<const proxy_feeds_parts> parts;
+  std::map<std::pair<std::string, std::string>, feed> feeds; // token, question
+  std::map<std::uint64_t, feed*> by_number;
+  std::uint64_t next_number = 1;
+};
+
+using proxy_feeds_ptr = io::pinned_ptr<proxy_feeds_actor, proxy_feeds_state>;
+
+proxy_feeds_actor::behavior_type
+proxy_feeds(proxy_feeds_ptr self,
+            std::shared_ptr<const proxy_feeds_parts> parts);
+
+} // namespace praetor::actors
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::feed_news)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::feed_wishes)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(
+    std::shared_ptr<const praetor::actors::proxy_feeds_parts>)

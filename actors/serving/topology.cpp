@@ -1,0 +1,82 @@
+#include "actors/serving/topology.hpp"
+
+#include "http/json/members.hpp"
+#include "http/json/read.hpp"
+#include "http/json/write.hpp"
+#include "http/replies.hpp"
+#include "storage/state/mesh_reads.hpp"
+
+namespace praetor::actors {
+namespace {
+
+struct mesh_call {
+  std::string source;
+  std::string destination;
+  std::string datacenter; // empty: ours
+  friend auto operator<=>(const mesh_call&, const mesh_call&) = default;
+};
+
+std::set<mesh_call> calls_of(const storage::state& state,
+                             const model::service& proxy) {
+  std::set<mesh_call> out;
+  if (proxy.kind == "ingress-gateway") {
+    auto links = storage::mesh_records(
+        state, {model::query_kind::gateway_services, proxy.name});
+    for (auto& one : std::get<model::gateway_link_list>(links->what))
+      out.insert({proxy.name, one.service, {}});
+  }
+  if (proxy.proxy.upstreams_json.empty())
+    return out;
+  auto upstreams = http::parse_json(proxy.proxy.upstreams_json);
+  for (auto& one : http::items_of(upstreams ? *upstreams : nullptr)) {
+    if (!one.is_object())
+      continue;
+    auto text = [&](auto* name) {
+      return http::text_at(one.get_object(), name);
+    };
+    auto name = text("DestinationName");
+    if (text("DestinationType") == "prepared_query")
+      for (auto& query : state.queries.all())
+        if (query->name == name) {
+          name = query->wanted.service;
+          break;
+        }
+    out.insert({proxy.proxy.destination_name, name, text("Datacenter")});
+  }
+  return out;
+}
+
+} // namespace
+
+http::rendered_ptr render_topology(const http::read_action& asked,
+                                   const storage::state& state,
+                                   const model::read_answer& found) {
+  std::map<mesh_call, std::uint64_t> proxies;
+  for (auto& one : std::get<model::entry_list>(found.records))
+    for (auto& call : calls_of(state, *one.service))
+      ++proxies[call];
+  std::string body;
+  http::json_writer json(body, asked.pretty);
+  json.begin_array();
+  for (auto& [call, count] : proxies) {
+    auto rule = storage::decisive_intention(
+        state, {model::default_namespace, call.source},
+        {model::default_namespace, call.destination});
+    json.begin_object();
+    json.field("Source", call.source);
+    json.field("Destination", call.destination);
+    json.field("Datacenter", call.datacenter);
+    json.field("Proxies", count);
+    json.field("Decision", !rule ? asked.query.option("default")
+                           : rule->action.empty() ? "by-request"
+                                                  : rule->action);
+    json.field("Intention",
+               rule ? rule->source.name + " => " + rule->destination.name : "");
+    json.end_object();
+  }
+  json.end_array();
+  return http::with_index(http::json_reply(std::move(body), asked.pretty),
+                          found.index);
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,69 @@
+#include "http/xds/configure.hpp"
+
+#include "http/xds/from_json.hpp"
+#include "http/xds/plan.hpp"
+
+namespace praetor::http::xds {
+
+void plan::add(kind what, const std::string& name, const message& made) {
+  out.resources[static_cast<std::size_t>(what)][name] = make_resource(made);
+}
+
+void plan::complain(const std::string& why) {
+  if (out.fault.empty())
+    out.fault = why;
+}
+
+std::optional<escape_hatch> plan::hatch(const settings& in, const char* key,
+                                        const char* type) {
+  auto text = in.text(key);
+  if (text.empty())
+    return {};
+  auto given = parse_json(text);
+  auto made = given ? from_json(type, *given) : given.failure();
+  if (made)
+    return escape_hatch{*std::move(given), *std::move(made)};
+  complain(named(key, made.failure()).text);
+  return {};
+}
+
+result<configuration> configure_proxy(mesh& all, const std::string& id) {
+  auto waits = fail(errc::unavailable, "not known yet");
+  auto& given = all.registration(id);
+  auto* trust = all.trust();
+  if (given.is_null())
+    return waits;
+  auto kind = text_of(given, "Kind");
+  auto* planner = kind == "connect-proxy"         ? plan_sidecar
+                  : kind == "ingress-gateway"     ? plan_ingress_gateway
+                  : kind == "terminating-gateway" ? plan_terminating_gateway
+                  : kind == "mesh-gateway"        ? plan_mesh_gateway
+                                                  : nullptr;
+  if (!planner)
+    return bad_input("the service " + id + " is " +
+                     (kind.empty() ? "no proxy" : "of the kind " + kind) +
+                     "; sidecars and ingress, terminating and mesh gateways "
+                     "are configured");
+  auto& proxy = member_of(given, "Proxy");
+  auto service = planner == plan_sidecar
+                     ? text_of(proxy, "DestinationServiceName")
+                     : text_of(given, "Service");
+  // Only a token that may write the service gets its certificate, and so any
+  // configuration.
+  auto* own = all.identity_of(service, mesh::need::vital);
+  if (!own || !trust)
+    return waits;
+  plan made{all, given, service,
+            all.settings_of(service, {&member_of(proxy, "Config"), &proxy})};
+  add_roots(made, *trust);
+  add_certificate(made, own_certificate, *own);
+  if (made.own.text("Mode") == "transparent")
+    made.complain("Mode: transparent is not supported; name the upstreams");
+  for (auto* key : {"EnvoyExtensions", "RateLimits"})
+    if (!made.own.value(key).is_null())
+      made.complain(std::string(key) + ": not supported");
+  planner(made);
+  return std::move(made.out);
+}
+
+} // namespace praetor::http::xds

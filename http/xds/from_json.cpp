@@ -1,0 +1,147 @@
+#include "http/xds/from_json.hpp"
+
+#include "http/xds/read_json.hpp"
+#include "http/xds/schema.hpp"
+#include "http/xds/settings.hpp"
+
+#include <charconv>
+
+namespace praetor::http::xds {
+namespace {
+
+namespace json = boost::json;
+
+// google.protobuf.Value.
+message any_value(const json::value& given) {
+  if (given.is_number())
+    return message().real(2, given.to_number<double>());
+  if (given.is_string())
+    return message().put(3, std::string_view(given.get_string()));
+  if (given.is_bool())
+    return message().choice(4, given.get_bool());
+  if (given.is_object())
+    return message().put(5, struct_of(given.get_object()));
+  if (given.is_null())
+    return message().choice(1, 0);
+  message list;
+  for (auto& one : given.get_array())
+    list.put(1, any_value(one));
+  return message().put(6, list);
+}
+
+const schema_field* field_named(const schema_type& in, std::string_view name) {
+  for (auto& one : in)
+    if (is_same_key(one.name, name))
+      return &one;
+  return nullptr;
+}
+
+// Protobuf's JSON may have numbers as text.
+std::optional<std::uint64_t> whole_of(const json::value& given) {
+  if (given.is_bool())
+    return given.get_bool();
+  if (given.is_int64())
+    return static_cast<std::uint64_t>(given.get_int64());
+  if (given.is_uint64())
+    return given.get_uint64();
+  std::uint64_t out = 0;
+  auto* text = given.if_string();
+  if (text && !text->empty() &&
+      std::from_chars(text->begin(), text->end(), out).ptr == text->end())
+    return out;
+  return {};
+}
+
+status put_extension(message& to, int number, const json::value& given) {
+  auto type = text_of(given, "@type");
+  if (type.empty())
+    return bad_input("@type is missing");
+  auto rest = given.get_object();
+  rest.erase("@type");
+  to.any(number, "type.googleapis.com/xds.type.v3.TypedStruct",
+         message().text(1, type).put(2, struct_of(rest)));
+  return {};
+}
+
+status put_named_type(message& to, int number, const std::string& type,
+                      const json::value& given) {
+  auto& fields = schema_of(type);
+  if (fields.empty() || !fields.front().type.empty()) {
+    auto made = from_json(type, given);
+    if (!made)
+      return made.failure();
+    to.put(number, *made);
+    return {};
+  }
+  auto* found =
+      given.is_string() ? field_named(fields, given.get_string()) : nullptr;
+  if (!found)
+    return bad_input("wanted is a name such as " + fields.front().name);
+  to.choice(number, static_cast<std::uint64_t>(found->number));
+  return {};
+}
+
+status put_json(message& to, int number, const std::string& type,
+                const json::value& given) {
+  if (type.front() >= 'A' && type.front() <= 'Z')
+    return put_named_type(to, number, type, given);
+  if (type == "any")
+    return put_extension(to, number, given);
+  auto whole = whole_of(given);
+  span time{};
+  if (type.front() == '*' && given.is_object()) {
+    for (auto& [key, value] : given.get_object()) {
+      auto entry = message().text(1, key);
+      if (auto ok = put_json(entry, 2, type.substr(1), value); !ok)
+        return named(std::string(key), ok.failure());
+      to.put(number, entry);
+    }
+  } else if (type == "text" && given.is_string()) {
+    to.put(number, std::string_view(given.get_string()));
+  } else if (type == "whole" && whole) {
+    to.choice(number, *whole);
+  } else if (type == "boxed" && whole) {
+    to.wrapped(number, *whole);
+  } else if (type == "real" && given.is_number()) {
+    to.real(number, given.to_number<double>());
+  } else if (type == "struct" && given.is_object()) {
+    to.put(number, struct_of(given.get_object()));
+  } else if (type == "duration" && given.is_string() &&
+             read_duration(given, time) && time >= span{}) {
+    to.milliseconds(number, static_cast<std::uint64_t>(
+                                time / std::chrono::milliseconds(1)));
+  } else {
+    return bad_input("the value has the wrong type");
+  }
+  return {};
+}
+
+} // namespace
+
+message struct_of(const json::object& given) {
+  message out;
+  for (auto& [key, value] : given)
+    out.entry(1, key, any_value(value));
+  return out;
+}
+
+result<message> from_json(const std::string& type, const json::value& given) {
+  if (!given.is_object())
+    return bad_input("wanted is an object");
+  message out;
+  for (auto& [key, value] : given.get_object()) {
+    if (key == "@type" || value.is_null())
+      continue;
+    auto* field = field_named(schema_of(type), key);
+    if (!field)
+      return bad_input(std::string(key) + ": praetor knows no such field of " +
+                       type);
+    for (auto& one :
+         value.is_array() ? elements_of(value) : std::span(&value, 1))
+      if (auto ok = put_json(out, field->number, field->type, one); !ok)
+        return named(field->name, ok.failure());
+  }
+  return out;
+}
+
+} // namespace praetor::http::xds

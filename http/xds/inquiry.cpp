@@ -1,0 +1,77 @@
+#include "http/xds/inquiry.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace praetor::http::xds {
+
+std::string follower::target() const {
+  // Some answers have an index only if the question has.
+  return question_ + (question_.find('?') == question_.npos ? "?" : "&") +
+         (seen_.empty() ? "index=0" : seen_);
+}
+
+follower::step follower::take(int status, const std::string& index,
+                              const std::string& hash, std::string body) {
+  step out;
+  seen_.clear();
+  out.has_failed = status != 200 && status != 404;
+  if (out.has_failed) {
+    out.pause = std::min<span>(retry_step * ++failures_, retry_max);
+    // What was known holds while servers are away, but not once it is refused.
+    if (status != 403 && (newest_ || failures_ < failures_borne))
+      return out;
+    status = status == 403 ? status : 0;
+  } else {
+    failures_ = 0;
+    if (!hash.empty())
+      seen_ = "hash=" + hash;
+    else if (!index.empty() && index != "0" &&
+             !question_.starts_with("/v1/query/"))
+      seen_ = "index=" + index;
+    else
+      out.pause = look_interval;
+  }
+  if (!newest_ || newest_->status() != status || newest_->body() != body)
+    out.news = newest_ =
+        std::make_shared<const answer>(status, std::move(body));
+  return out;
+}
+
+void inquiry::learn(const std::string& question, answer_ptr now) {
+  if (auto found = all_.find(question); found != all_.end())
+    found->second.known = std::move(now);
+}
+
+const answer& inquiry::ask(const std::string& question, need how) {
+  thread_local const answer none(0, {});
+  auto [found, is_new] = all_.try_emplace(question);
+  auto& known = found->second.known;
+  found->second.is_asked = true;
+  if (is_new)
+    round_.begun.push_back(question);
+  bool is_lacking = !known || (how == need::vital && known->status() != 200);
+  if (is_lacking)
+    round_.is_complete = false;
+  if (is_lacking && known && known->status() != 0)
+    round_.refusal = known;
+  return known ? *known : none;
+}
+
+inquiry::outcome inquiry::conclude() {
+  for (auto& [question, one] : all_)
+    if (!std::exchange(one.is_asked, false))
+      round_.ended.push_back(question);
+  for (auto& question : round_.ended)
+    all_.erase(question);
+  return std::exchange(round_, {});
+}
+
+std::vector<std::string> inquiry::questions() const {
+  std::vector<std::string> out;
+  for (auto& [question, one] : all_)
+    out.push_back(question);
+  return out;
+}
+
+} // namespace praetor::http::xds

@@ -1,0 +1,190 @@
+#include "http/xds/mesh.hpp"
+
+#include "http/uri.hpp"
+#include "http/xds/read_json.hpp"
+
+#include <algorithm>
+
+namespace praetor::http::xds {
+namespace {
+
+// The ways in which one answer is read; instances have the numbers below.
+constexpr int as_json = 4;
+constexpr int as_record = 5;
+
+std::string health_question(const char* path, const destination& of) {
+  return path + encode_path(of.service) + "?dc=" + encode_query(of.datacenter) +
+         (of.filter.empty() ? "" : "&filter=" + encode_query(of.filter));
+}
+
+} // namespace
+
+bool way::is_up() const {
+  return std::ranges::any_of(places, &instance::is_healthy);
+}
+
+bool way::has_gateway() const {
+  return std::ranges::any_of(places, &instance::is_gateway);
+}
+
+const boost::json::value& mesh::json(const std::string& question, need how) {
+  static const boost::json::value none;
+  auto* found =
+      known_.ask(question, how).as<boost::json::value>(as_json, [](auto& body) {
+        return parse_json(body);
+      });
+  return found ? *found : none;
+}
+
+const boost::json::value& mesh::registration(const std::string& proxy) {
+  return json("/v1/agent/service/" + encode_path(proxy), need::vital);
+}
+
+const boost::json::value& mesh::entry(const char* kind,
+                                      const std::string& name) {
+  return json(std::string("/v1/config/") + kind + "/" + encode_path(name));
+}
+
+settings mesh::settings_of(const std::string& service, settings first) {
+  auto& all = entry("proxy-defaults", "global");
+  first.add(entry("service-defaults", service));
+  first.add(member_of(all, "Config"));
+  first.add(all);
+  return first;
+}
+
+const authority* mesh::trust() {
+  return known_.ask("/v1/agent/connect/ca/roots", need::vital)
+      .as<authority>(as_record, read_authority);
+}
+
+const identity* mesh::identity_of(const std::string& service, need how) {
+  return known_.ask("/v1/agent/connect/ca/leaf/" + encode_path(service), how)
+      .as<identity>(as_record, read_identity);
+}
+
+const std::vector<permission>* mesh::permissions_of(const std::string& service,
+                                                    need how) {
+  auto question = "/v1/connect/intentions/match?by=destination&name=" +
+                  encode_query(service);
+  return known_.ask(question, how)
+      .as<std::vector<permission>>(as_record, read_permissions);
+}
+
+const chain* mesh::chain_of(const std::string& service,
+                            const std::string& datacenter) {
+  auto question = "/v1/discovery-chain/" + encode_path(service);
+  if (!datacenter.empty())
+    question += "?compile-dc=" + encode_query(datacenter);
+  return known_.ask(question).as<chain>(as_record, read_chain);
+}
+
+const instances& mesh::places(const std::string& question,
+                              const destination& of) {
+  static const instances none;
+  bool from_afar = of.datacenter != agent.datacenter;
+  auto* found = known_.ask(question).as<instances>(
+      (of.only_passing ? 1 : 0) + (from_afar ? 2 : 0), [&](auto& body) {
+        return read_instances(body, of.only_passing, from_afar);
+      });
+  return found ? *found : none;
+}
+
+const instances& mesh::proxies_of(const destination& where) {
+  return places(health_question("/v1/health/connect/", where), where);
+}
+
+const instances& mesh::instances_of(const destination& where) {
+  return places(health_question("/v1/health/service/", where), where);
+}
+
+const instances& mesh::gateways_of(const std::string& datacenter) {
+  return places("/v1/internal/federation-states/mesh-gateways?dc=" +
+                    encode_query(datacenter),
+                {.datacenter = datacenter});
+}
+
+std::string mesh::sni_of(const std::string& datacenter) {
+  auto* all = trust();
+  return datacenter + ".internal." + (all ? all->trust_domain : "");
+}
+
+std::string mesh::sni_of(const std::string& datacenter,
+                         const std::string& service) {
+  return service + ".default." + sni_of(datacenter);
+}
+
+upstream mesh::upstream_of(const boost::json::value& given,
+                           const settings& own) {
+  auto service = text_of(given, "DestinationName");
+  auto datacenter = text_of(given, "Datacenter");
+  upstream out;
+  out.name = service + (datacenter.empty() ? "" : "?dc=" + datacenter);
+  out.how = {&member_of(given, "Config"), &given};
+  auto& central = own.value("UpstreamConfig");
+  for (auto& one : elements_of(member_of(central, "Overrides")))
+    if (text_of(one, "Name") == service)
+      out.how.add(one);
+  out.how.add(member_of(central, "Defaults"));
+  if (text_of(given, "DestinationType") != "prepared_query") {
+    out.chain = chain_of(service, datacenter);
+    return out;
+  }
+  out.name = "prepared_query:" + out.name;
+  auto question = "/v1/query/" + encode_path(service) +
+                  "/execute?connect=true&dc=" + encode_query(datacenter);
+  out.chain = known_.ask(question).as<chain>(
+      as_record, [&](auto& body) { return read_query(service, body); });
+  if (out.chain)
+    out.found = &places(question, out.chain->destinations.begin()->second);
+  return out;
+}
+
+std::vector<way> mesh::ways_of(const upstream& from, const resolver& to,
+                               const settings& own) {
+  auto* all = trust();
+  auto ids = to.failover;
+  ids.insert(ids.begin(), to.target);
+  std::vector<way> out;
+  for (auto& id : ids) {
+    auto& where = from.chain->destinations.at(id);
+    auto& one = out.emplace_back();
+    one.sni = from.found ? sni_of(where.datacenter, where.service) : where.sni;
+    one.uri = "spiffe://" + (all ? all->trust_domain : "") + "/ns/default/dc/" +
+              where.datacenter + "/svc/" + encode_path(where.service);
+    one.places = from.found ? *from.found : proxies_of(where);
+    if (where.datacenter == agent.datacenter)
+      continue;
+    auto mode =
+        from.how.part("MeshGateway")
+            .text("Mode",
+                  own.part("MeshGateway").text("Mode", where.gateway_mode));
+    if (mode != "local" && mode != "remote")
+      continue;
+    auto& gateways =
+        gateways_of(mode == "local" ? agent.datacenter : where.datacenter);
+    // A gateway is of no use while nothing is up behind it.
+    bool is_up = one.is_up();
+    one.places = gateways;
+    for (auto& each : one.places)
+      each.is_healthy = each.is_healthy && is_up;
+  }
+  return out;
+}
+
+std::vector<std::pair<const resolver*, double>>
+shares_of(const chain& in, const chain_node& from) {
+  if (auto* end = std::get_if<resolver>(&from))
+    return {{end, 1.}};
+  std::vector<std::pair<const resolver*, double>> out;
+  if (auto* routes = std::get_if<std::vector<route>>(&from))
+    return routes->empty() ? out
+                           : shares_of(in, in.nodes.at(routes->back().next));
+  for (auto& one : std::get<std::vector<share>>(from))
+    for (auto [end, part] : shares_of(in, in.nodes.at(one.next)))
+      out.emplace_back(end,
+                       part * static_cast<double>(one.hundredths) / 10'000);
+  return out;
+}
+
+} // namespace praetor::http::xds

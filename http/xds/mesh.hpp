@@ -1,0 +1,94 @@
+#pragma once
+
+// The mesh as one proxy sees it: typed questions, and where the connections of
+// an upstream go. Envoy and the built-in proxy are both planned from this.
+// Results point into answers, and last for one round of planning.
+
+#include "http/xds/inquiry.hpp"
+#include "http/xds/proxy.hpp"
+#include "http/xds/settings.hpp"
+
+namespace praetor::http::xds {
+
+/// The time to connect where nobody names another, as in Consul.
+inline constexpr std::uint64_t usual_connect_ms = 5000;
+/// Where a service listens unless its registration says otherwise.
+inline constexpr const char* local_host = "127.0.0.1";
+
+struct agent_facts {
+  std::string datacenter;
+  std::string address;
+  bool allows_by_default = true; // where no intention matches
+};
+
+using instances = std::vector<instance>;
+
+/// A service that a proxy calls.
+struct upstream {
+  std::string name; // of its listener and its routes
+  settings how;
+  const xds::chain* chain = nullptr; // null: not known
+  const instances* found = nullptr;  // by a prepared query
+};
+
+/// One destination of a resolver, as the proxy reaches it.
+struct way {
+  std::string sni;
+  std::string uri; // that the other end has to prove
+  instances places;
+  bool is_up() const;
+  bool has_gateway() const;
+};
+
+class mesh {
+public:
+  using need = inquiry::need;
+
+  mesh(inquiry& known, agent_facts here)
+      : agent(std::move(here)), known_(known) {}
+
+  /// JSON's null until there is an answer.
+  const boost::json::value& json(const std::string& question,
+                                 need how = need::optional);
+  const boost::json::value& registration(const std::string& proxy);
+  const boost::json::value& entry(const char* kind, const std::string& name);
+  /// `first` counts most, then the defaults of the service, then those of all.
+  settings settings_of(const std::string& service, settings first = {});
+
+  // Null until there is an answer.
+  const authority* trust();
+  const identity* identity_of(const std::string& service, need how);
+  const std::vector<permission>* permissions_of(const std::string& service,
+                                                need how);
+  const chain* chain_of(const std::string& service,
+                        const std::string& datacenter = {});
+
+  /// The proxies of a destination, or its instances themselves.
+  const instances& proxies_of(const destination& where);
+  const instances& instances_of(const destination& where);
+  const instances& gateways_of(const std::string& datacenter);
+
+  /// `given` is an element of `Upstreams`; `own` are the proxy's settings.
+  upstream upstream_of(const boost::json::value& given, const settings& own);
+  /// The first destination, then those that it fails over to.
+  std::vector<way> ways_of(const upstream& from, const resolver& to,
+                           const settings& own);
+
+  /// The name in TLS of a datacenter, and of a service there.
+  std::string sni_of(const std::string& datacenter);
+  std::string sni_of(const std::string& datacenter, const std::string& service);
+
+  agent_facts agent;
+
+private:
+  const instances& places(const std::string& question, const destination& of);
+
+  inquiry& known_;
+};
+
+/// The parts of the traffic that end at each resolver. Shares of shares
+/// multiply; of routes, the last one counts, which takes every request.
+std::vector<std::pair<const resolver*, double>>
+shares_of(const chain& in, const chain_node& from);
+
+} // namespace praetor::http::xds

@@ -1,0 +1,100 @@
+#pragma once
+
+// The configuration of one Envoy while it is made, and the parts that sidecars
+// and gateways share.
+
+#include "http/xds/configure.hpp"
+#include "http/xds/parts.hpp"
+#include "http/xds/read_json.hpp"
+
+namespace praetor::http::xds {
+
+/// A resource that the user has written.
+struct escape_hatch {
+  boost::json::value given;
+  message made;
+};
+
+struct plan {
+  xds::mesh& mesh;
+  const boost::json::value& registration;
+  std::string service; // for which the proxy stands; of a gateway, its own name
+  settings own;
+  configuration out = {};
+
+  void add(kind what, const std::string& name, const message& made);
+  void complain(const std::string& why);
+  /// Nothing if the key is not set, or after a complaint.
+  std::optional<escape_hatch> hatch(const settings& in, const char* key,
+                                    const char* type);
+};
+
+void plan_sidecar(plan& to);
+void plan_ingress_gateway(plan& to);
+void plan_terminating_gateway(plan& to);
+void plan_mesh_gateway(plan& to);
+
+// -- secrets.cpp: certificates, and transport sockets that use them -----------
+
+inline constexpr const char* own_certificate = "leaf";
+
+void add_roots(plan& to, const authority& trust);
+void add_certificate(plan& to, const std::string& name, const identity& own);
+/// Takes clients with a certificate of the mesh.
+message mutual_tls_server(const std::string& certificate);
+/// Takes any client; `how` may bound the versions and name ciphers.
+message public_tls_server(const settings& how, std::string_view protocol);
+/// The server has to prove one of these names.
+message mutual_tls_client(const std::string& sni,
+                          const std::vector<std::string>& uris);
+/// To a service outside the mesh, by the files that its link names.
+message outside_tls_client(const settings& link);
+
+// -- clusters.cpp -------------------------------------------------------------
+
+struct cluster {
+  std::string name;
+  std::vector<const instances*> places; // later ones when all before are down
+  std::string protocol = {};
+  std::uint64_t connect_ms = 0; // unless `how` names a time
+  settings how = {};            // limits, passive checks
+  settings balancer = {};
+  std::optional<message> tls = {};
+};
+void add_cluster(plan& to, const cluster& wanted);
+/// Leads to the proxy's own service.
+void add_local_cluster(plan& to, const std::string& name,
+                       const message& address, std::string_view protocol);
+/// One for each resolver of its chain.
+void add_clusters(plan& to, const upstream& of, const std::string& protocol);
+
+// -- listeners.cpp ------------------------------------------------------------
+
+enum class direction { inbound = 1, outbound = 2 };
+
+/// `rest` has the listener's filter chains.
+void add_listener(plan& to, const std::string& name, const std::string& address,
+                  int port, direction where, const message& rest);
+
+// Each of these is a filter chain.
+
+message forward_connections(plan& to, const std::string& cluster,
+                            const std::string& statistics);
+/// `hosts` has the virtual hosts, as the fields of a route configuration.
+message forward_requests(plan& to, const std::string& name,
+                         const message& hosts, const std::string& statistics);
+/// Lets in whom intentions allow every connection, and leads nowhere yet.
+message guard_connections(plan& to, const std::vector<permission>& permissions);
+
+struct guarded_service {
+  std::string name; // of its routes and statistics
+  std::string cluster;
+  std::string certificate;
+  const std::vector<permission>& permissions;
+  const settings& how;
+  message action = {}; // more of the route's
+};
+/// Ends mutual TLS, keeps intentions, and leads to the cluster.
+message guard_service(plan& to, const guarded_service& wanted);
+
+} // namespace praetor::http::xds

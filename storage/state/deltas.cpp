@@ -1,0 +1,127 @@
+#include "storage/state/deltas.hpp"
+
+#include "storage/state/changes.hpp"
+#include "storage/state/mesh_table.hpp"
+
+namespace praetor::storage {
+namespace {
+
+// Finds the instances of one service whose node, record or checks changed.
+class touched_instances {
+public:
+  touched_instances(const catalog_table& now, const std::string& service)
+      : now_(now), service_(service) {}
+
+  void look_at(const model::change& one) {
+    if (one.kind == model::change_kind::node) {
+      add_node(one.any<model::node>().name);
+    } else if (one.kind == model::change_kind::service) {
+      add(std::static_pointer_cast<const model::service>(one.before));
+      add(std::static_pointer_cast<const model::service>(one.after));
+    } else if (one.kind == model::change_kind::check) {
+      add_owner(one.old<model::check>());
+      add_owner(one.now<model::check>());
+    }
+  }
+
+  bool has(const model::service& one) const {
+    return found_.contains({model::fold(one.node), one.id});
+  }
+
+  model::list_delta delta() const {
+    model::list_delta out;
+    for (auto& [key, one] : found_)
+      out.touched.push_back(
+          {.after = one, .kind = model::change_kind::service});
+    return out;
+  }
+
+private:
+  void add(const catalog_table::service_ptr& one) {
+    if (one && model::equal_folded(one->name, service_))
+      found_.try_emplace({model::fold(one->node), one->id}, one);
+  }
+  void add_node(const std::string& name) {
+    for (auto& one : now_.services_of_node(name))
+      add(one);
+  }
+  void add_owner(const model::check* of) {
+    if (of && of->service_id.empty())
+      add_node(of->node);
+    else if (of)
+      add(now_.service(of->node, of->service_id));
+  }
+
+  const catalog_table& now_;
+  const std::string& service_;
+  /// By node and id.
+  std::map<std::pair<std::string, std::string>, catalog_table::service_ptr>
+      found_;
+};
+
+} // namespace
+
+bool has_delta(const state& from, const model::read_query& query) {
+  auto after = query.delta_after.value_or(0);
+  if (after == 0 || after > newest_index(from) || !from.journal.is_kept())
+    return false;
+  // Defaults that are merged into proxies change all of them.
+  if (!query.options.empty() && mesh_of(from).entries_changed() > after)
+    return false;
+  return after >= from.journal.begins_after() && after >= from.restored;
+}
+
+model::read_answer changed_keys(const state& from,
+                                const model::read_query& query) {
+  PRAETOR_ASSERT(query.kind == model::query_kind::kv_list);
+  PRAETOR_ASSERT(has_delta(from, query));
+  auto& journal = from.journal;
+  std::map<std::string_view, const model::change*> last;
+  for (auto i = journal.position_after(*query.delta_after); i < journal.size();
+       ++i)
+    if (auto& one = journal.at(i); one.kind == model::change_kind::key)
+      if (auto& key = one.any<model::kv_entry>().key;
+          key.starts_with(query.name))
+        last[key] = &one;
+  model::kv_list entries;
+  auto limits = std::make_shared<model::time_limits>();
+  auto delta = std::make_shared<model::list_delta>();
+  for (auto& [key, one] : last) {
+    delta->touched.push_back(*one);
+    auto& shard = from.shards[shard_of(key, from.shards.size())];
+    auto entry = shard.get(key);
+    if (!entry)
+      continue;
+    if (auto* limit = shard.limits().find(entry->key))
+      limits->emplace(entry->key, *limit);
+    entries.push_back(std::move(entry));
+  }
+  PRAETOR_ASSERT(entries.size() <= delta->touched.size());
+  model::read_answer out;
+  out.records = std::move(entries);
+  out.limits = std::move(limits);
+  out.delta = std::move(delta);
+  return out;
+}
+
+modify_index changed_keys_index(const state& from,
+                                const model::read_query& query) {
+  PRAETOR_ASSERT(query.delta_after);
+  return newest_match(from, {.prefixes = {query.name}}, *query.delta_after);
+}
+
+void keep_changed_instances(const state& from, const model::read_query& query,
+                            model::read_answer& answer) {
+  PRAETOR_ASSERT(query.kind == model::query_kind::health_service);
+  PRAETOR_ASSERT(has_delta(from, query));
+  auto& journal = from.journal;
+  touched_instances touched(from.catalog, query.name);
+  for (auto i = journal.position_after(*query.delta_after); i < journal.size();
+       ++i)
+    touched.look_at(journal.at(i));
+  std::erase_if(std::get<model::entry_list>(answer.records),
+                [&](auto& one) { return !touched.has(*one.service); });
+  answer.delta = std::make_shared<const model::list_delta>(touched.delta());
+}
+
+} // namespace praetor::storage

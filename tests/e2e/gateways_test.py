@@ -1,0 +1,124 @@
+#!/usr/bin/env python3
+"""Gateways that are real Envoys: into the mesh, out of it, and between two
+datacenters."""
+
+import ssl
+
+from cluster import certificates
+from node import contains, equal, main, Node, read_answer, test, until
+from proxies import (answers, ask, define, intend, Proxy, register, Service,
+                     Sidecar)
+
+
+def gateway(node, kind, number):
+    return Sidecar(node, None, number, f"-gateway={kind}", "-register",
+                   f"-address={node.address}:8443")
+
+
+@test("an ingress gateway leads to services by port and by host, with TLS")
+def ingress(binary):
+    node = Node(binary).start()
+    define(node, "service-defaults", "web", Protocol="http")
+    register(node, "db", 8080, 21000)
+    register(node, "web", 8081, 21001)
+    define(node, "ingress-gateway", "ingress-gateway", Listeners=[
+        {"Port": 9000, "Protocol": "tcp", "Services": [{"Name": "db"}]},
+        {"Port": 9001, "Protocol": "http", "Services": [{"Name": "*"}]},
+        {"Port": 9002, "Protocol": "http", "TLS": {"Enabled": True},
+         "Services": [{"Name": "web", "Hosts": ["shop.example"]}]}])
+    contains(node.cli("connect", "envoy", "-gateway=ingress", "-bootstrap").err,
+             "add -register")
+    with Service(node, "db", 8080), Service(node, "web", 8081), \
+            Sidecar(node, "db", 0), Sidecar(node, "web", 1), \
+            gateway(node, "ingress", 2):
+        until("by port", lambda: answers(node, 9000) == "db /")
+        until("by host", lambda: answers(
+            node, 9001, Host="web.ingress.consul:9001") == "web /")
+        equal(ask(node, 9001, Host="db.ingress.consul")[0], 404)
+        until("it is ready", lambda: answers(node, 8443, "/ready"))
+        trust = ssl.create_default_context(
+            cadata=node.http("GET", "/v1/connect/ca/roots?pem=true").text)
+        with trust.wrap_socket(node.connect(9002),
+                               server_hostname="shop.example") as client:
+            client.sendall(b"GET / HTTP/1.1\r\nHost: shop.example:9002\r\n\r\n")
+            equal(read_answer(client), (200, b"web /"))
+        intend(node, "ingress-gateway", "db", "deny")
+        until("it is denied", lambda: not answers(node, 9000))
+        equal({one["Destination"]: one["Decision"]
+               for one in node.get("/v1/connect/topology")},
+              {"db": "deny", "web": "allow"})
+
+
+@test("a terminating gateway stands for services outside the mesh, each with "
+      "its own intentions and TLS")
+def terminating(binary, home):
+    node = Node(binary).start()
+    files = certificates(binary, home)["server"]
+    secure = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    secure.load_cert_chain(files["cert_file"], files["key_file"])
+    define(node, "service-defaults", "bank", Protocol="http")
+    for name, address, port in (("old", node.address, 8080),
+                                ("bank", node.address, 8081),
+                                ("named", "localhost", 8082)):
+        node.put("/v1/catalog/register", {
+            "Node": name, "Address": address,
+            "Service": {"Service": name, "Port": port}})
+    define(node, "terminating-gateway", "terminating-gateway", Services=[
+        {"Name": "old"}, {"Name": "named"},
+        {"Name": "bank", "CAFile": files["ca_file"],
+         "SNI": "server.dc1.consul"}])
+    register(node, "web", 8083, 21000, [("old", 9191), ("bank", 9192)])
+    with Service(node, "old", 8080), Service(node, "bank", 8081, tls=secure), \
+            Sidecar(node, "web", 0), gateway(node, "terminating", 1) as end:
+        until("plain", lambda: answers(node, 9191) == "old /", 40)
+        until("with TLS", lambda: answers(node, 9192) == "bank /", 40)
+        contains(end.ask_admin("/clusters"), "127.0.0.1:8082")
+        intend(node, "web", "bank", "deny")
+        until("it is denied", lambda: ask(node, 9192)[0] == 403)
+        equal(answers(node, 9191), "old /")
+
+
+@test("a service fails over to another datacenter, directly and by mesh "
+      "gateways")
+def between_datacenters(binary):
+    primary = {"primary_datacenter": "dc1"}
+    one = Node(binary, "-node=one", config=primary).start()
+    two = Node(binary, "-node=two", "-datacenter=dc2",
+               f"-retry-join-wan={one.address}", config=primary).start()
+    for node in one, two:
+        until("both are known",
+              lambda: len(node.get("/v1/catalog/datacenters")) == 2)
+        register(node, "db", 8080, 21000)
+    define(one, "service-resolver", "db",
+           Failover={"*": {"Datacenters": ["dc2"]}})
+    register(one, "web", 8081, 21001, [("db", 9191)])
+    register(one, "cli", 8082, 21002, [("db", 9192, {"Datacenter": "dc2"})],
+             {"MeshGateway": {"Mode": "local"}})
+    with Service(one, "near", 8080), Service(two, "far", 8080), \
+            Sidecar(one, "db", 0), Sidecar(two, "db", 0), \
+            Sidecar(one, "web", 1), Proxy(one, "proxy", "-sidecar-for=cli"), \
+            gateway(one, "mesh", 2) as near, gateway(two, "mesh", 2) as far:
+
+        def passed():
+            return [each.count(f"tcp.mesh_gateway_{name}.downstream_cx_total")
+                    for each, name in ((near, "remote.dc2"), (far, "local"))]
+
+        def way():
+            before, body, after = passed(), answers(one, 9191), passed()
+            return body, [a < b for a, b in zip(before, after)]
+
+        for mode, gateways in (("none", [False, False]),
+                               ("remote", [False, True]),
+                               ("local", [True, True])):
+            define(one, "proxy-defaults", "global", MeshGateway={"Mode": mode})
+            one.put("/v1/agent/check/pass/service:db-sidecar-proxy")
+            until("the near one", lambda: answers(one, 9191) == "near /", 60)
+            one.put("/v1/agent/check/fail/service:db-sidecar-proxy")
+            until(mode, lambda: way() == ("far /", gateways), 60)
+        until("the built-in proxy", lambda: answers(one, 9192) == "far /")
+        intend(one, "web", "db", "deny")
+        until("it is denied there", lambda: not answers(one, 9191))
+
+
+if __name__ == "__main__":
+    main()
