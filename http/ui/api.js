@@ -16,7 +16,10 @@ const MISSING_APART_MS = 2_000;
 const LEADER_APART_MS = 2_000;
 
 // The datacenter that is shown, and the agent's own.
-export const place = { datacenter: '', own: '' };
+export const place = { datacenter: '', own: '', clock_ahead_ms: 0 };
+
+// The name of this view among the clients that wait.
+export const CLIENT = 'web-view';
 
 // The name of the agent's node, if the datacenter that is shown is its own.
 export const own_node = () =>
@@ -67,6 +70,8 @@ export function explain(error) {
   if (error.status === 403)
     return { title: 'Not allowed',
              text: `${text || 'Permission denied'}. A token can be set at the top right.` };
+  if (error.status === 410)
+    return { title: 'Not remembered', text: text.replace(/ Begin anew.*/, '') };
   if (error.status === 501) return { title: 'Not available', text };
   if (error.status === 404)
     return { title: 'Not found', text: text || 'There is nothing of this name.' };
@@ -98,6 +103,7 @@ export async function ask(path, { query, method = 'GET', body, signal, raw, as }
   const answer = await fetch(with_query(path, query),
     { method, body, headers, signal, cache: 'no-store', redirect: 'error' });
   const index = Number(answer.headers.get('X-Consul-Index')) || 0;
+  place.clock_ahead_ms = Date.parse(answer.headers.get('Date')) - Date.now() || 0;
   access.policy = answer.headers.get('X-Consul-Default-ACL-Policy') || '';
   access.filtered ||= answer.headers.get('X-Consul-Results-Filtered-By-ACLs') === 'true';
   if (!answer.ok) throw new Refusal(answer.status, (await answer.text()).trim(), index);
@@ -113,8 +119,13 @@ export const put = (path, query, body) => send('PUT', path, query, body);
 
 export const pause = (ms, signal) => new Promise(done => {
   if (signal?.aborted) return done();
-  const timer = setTimeout(done, ms);
-  signal?.addEventListener('abort', () => { clearTimeout(timer); done(); }, { once: true });
+  const end = () => {
+    clearTimeout(timer);
+    signal?.removeEventListener('abort', end);
+    done();
+  };
+  const timer = setTimeout(end, ms);
+  signal?.addEventListener('abort', end);
 });
 
 // Elections have no index to wait for, so the leader is asked for again and
@@ -134,6 +145,7 @@ const until_visible = signal => new Promise(done => {
   const look = () => {
     if (document.hidden && !signal.aborted) return;
     document.removeEventListener('visibilitychange', look);
+    signal.removeEventListener('abort', look);
     done();
   };
   document.addEventListener('visibilitychange', look);
@@ -156,7 +168,8 @@ function while_visible(signal) {
 
 // Reads once. With an index, waits for an answer that is newer.
 async function ask_newer(path, query, index, signal) {
-  const waiting = index ? { index, wait: WAIT } : {};
+  const waiting = index ? { index, wait: WAIT, client: CLIENT } : {};
+  if (typeof query === 'function') query = query(index);
   try {
     return await ask(path, { query: { ...query, ...waiting }, signal });
   } catch (error) {
@@ -166,7 +179,8 @@ async function ask_newer(path, query, index, signal) {
 }
 
 // Follows a read until the signal aborts: one blocking query after the other,
-// and none while the page is hidden. Missing data arrives as null.
+// and none while the page is hidden. Missing data arrives as null. The query
+// may be a function of the last index.
 export async function follow(path, query, signal, { on_answer, on_error, on_state }) {
   let index = 0, failures = 0, answered = 0;
   while (!signal.aborted) {

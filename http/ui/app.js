@@ -6,11 +6,16 @@ import {
   button, dialog, field, form, has_typed, heading, link, notice, root, row, submit_row, url,
 } from './parts.js';
 import { access_view } from './access.js';
+import { changes } from './changes.js';
 import { cluster } from './cluster.js';
+import { compare } from './compare.js';
 import { coordination } from './coordination.js';
 import { folder } from './folder.js';
+import { history_view } from './history.js';
 import { key } from './key.js';
+import { is_folder } from './kv.js';
 import { lookup } from './lookup.js';
+import { mesh } from './mesh.js';
 import { moved, section_of } from './moved.js';
 import { node, nodes } from './nodes.js';
 import { search } from './search.js';
@@ -21,9 +26,8 @@ import { density } from './table.js';
 const SEQUENCE_MS = 1500; // between the two keys of "g s"
 const SAID_MS = 8000; // how long a message stays, for slow readers
 
-// Shows a key, and opens a folder; `?key` shows a folder's own value.
-const kv_view = (name, query) => query.has('find') ? search
-  : name && (!name.endsWith('/') || query.has('key')) ? key : folder;
+const kv_view = (name, query) => query.has('find') ? search : query.has('compare') ? compare
+  : query.has('history') ? history_view : is_folder({ name, query }) ? folder : key;
 
 // The sections in the order of the menu: address, key after "g", and the view
 // for a name in it.
@@ -31,8 +35,10 @@ const sections = [
   { at: 'services', key: 's', title: 'Services', view: name => name ? service : services },
   { at: 'nodes', key: 'n', title: 'Nodes', view: name => name ? node : nodes },
   { at: 'kv', key: 'k', title: 'Keys', view: kv_view },
+  { at: 'changes', key: 'h', title: 'Changes', view: () => changes },
   { at: 'lookup', key: 'l', title: 'Look up', view: () => lookup },
   { at: 'coordination', key: 'o', title: 'Coordination', view: () => coordination },
+  { at: 'mesh', key: 'm', title: 'Mesh', view: () => mesh },
   { at: 'access', key: 'a', title: 'Access', view: () => access_view },
   { at: 'cluster', key: 'c', title: 'Cluster', view: () => cluster },
 ];

@@ -6,7 +6,7 @@ import {
   explain, follow_leader, get, is_missing, is_unavailable, pause, place,
 } from './api.js';
 import { coordinates, matrix } from './coordinates.js';
-import { clock, count, number } from './format.js';
+import { clock, count, duration, moment, number, size } from './format.js';
 import { members_table } from './members.js';
 import { busy_shares, has_loops, metrics_section } from './metrics.js';
 import {
@@ -25,6 +25,7 @@ const PATHS = {
   raft: '/v1/operator/raft/configuration',
   health: '/v1/operator/autopilot/health',
   autopilot: '/v1/operator/autopilot/configuration',
+  backups: '/v1/snapshot/backups',
   members: '/v1/agent/members',
   self: '/v1/agent/self',
   metrics: '/v1/agent/metrics',
@@ -188,6 +189,17 @@ function members_section(view) {
     h('h3', null, 'Round trips'), matrix(places));
 }
 
+function backup_section({ backups }) {
+  if (!backups.is) return null; // for operators alone
+  const { Enabled, Last, Failure } = backups.is;
+  return h('section', { key: 'backups' }, h('h2', null, 'Backups'),
+    Failure && notice('bad', `The backup of ${moment(Failure.Time)} failed`, shown(Failure.Reason)),
+    Last ? facts(['Last good backup', `${duration(Math.max(Last.AgeSeconds, 1))} ago`],
+      ['Size', size(Last.Size)], ['File', shown(Last.File)])
+      : quiet(Enabled ? 'There is no good backup yet.'
+        : 'The leader makes no backups: snapshot.path is not set.'));
+}
+
 function draw(view) {
   const waiting = not_yet(view);
   if (waiting) return [heading(view, 'Cluster'), waiting];
@@ -200,7 +212,8 @@ function draw(view) {
     row(h('span', { class: 'quiet' },
       `Members and the leader are live; numbers are of ${clock(view.data.at)}.`),
       button('Look again', again)),
-    raft_section(view), autopilot_section(view.data), members_section(view),
+    raft_section(view), autopilot_section(view.data), backup_section(view.data),
+    members_section(view),
     metrics_section(view, view.data.metrics, view.data.busy)];
 }
 

@@ -7,6 +7,7 @@ import {
   button, crumbs, dialog, field, filter_box, form, heading, link, matches, none, not_yet, notice,
   row, shown, submit_row, url,
 } from './parts.js';
+import { history_links } from './history.js';
 import { delete_below, keys_below, kv_path, write_key } from './kv.js';
 import { table } from './table.js';
 import { ask_to_export, ask_to_import } from './transfer.js';
@@ -152,6 +153,7 @@ function draw(view) {
       count(view.data.length, 'entry', 'entries'), ' on this level'),
     row(button('New key …', () => ask_for_key(view), { class: 'main' }),
       view.is_key && link(url('kv', view.name, { key: '' }), 'The folder’s own value'),
+      history_links(view),
       button('Import …', () => ask_to_import(view)),
       button('Export …', () => ask_to_export(view)),
       view.data.length > 0

@@ -59,6 +59,10 @@ export function size(bytes) {
 export const number = value => Number(value).toLocaleString('en').replaceAll(',', '\u202f');
 export const count = (many, one, more = one + 's') => `${number(many)} ${many === 1 ? one : more}`;
 export const clock = time => new Date(time).toLocaleTimeString();
+// With its day, unless that is today.
+export const moment = time => !time ? '–'
+  : new Date(time).toDateString() === new Date().toDateString() ? clock(time)
+    : new Date(time).toLocaleString([], { dateStyle: 'short', timeStyle: 'short' });
 
 export function duration(seconds) {
   if (seconds < 1e-3) return `${(seconds * 1e6).toFixed(0)} µs`;

@@ -5,13 +5,17 @@ import { h } from './view.js';
 import { explain, fits_a_path, get, path_of } from './api.js';
 import { bytes_of_base64, bytes_of_text, size, text_of_bytes } from './format.js';
 import {
-  button, dialog, facts, field, form, heading, link_to, none, not_yet, notice, quiet, row,
+  button, dialog, facts, field, form, heading, link_to, none, not_yet, notice, row,
   shown, submit_row, url,
 } from './parts.js';
-import { difference, merge } from './diff.js';
+import { merge } from './diff.js';
+import { text_difference } from './differences.js';
 import { key_crumbs } from './folder.js';
+import { history_links, read_versions, version_strip } from './history.js';
 import { delete_key, kv_path, read_key, write_key } from './kv.js';
+import { ask_to_end } from './sessions.js';
 import { kind_of_value, may_save, value_box } from './value.js';
+import { read_watchers, watcher_section } from './watchers.js';
 
 const session_of = async id => (await get(path_of('session', 'info', id)))?.[0] || { ID: id };
 
@@ -22,9 +26,11 @@ async function on_entry(view, entry) {
   const holder = entry?.Session;
   if (holder !== view.holder?.ID)
     view.holder = holder ? await session_of(holder) : null;
+  await read_versions(view);
 }
 
 function open(view) {
+  read_watchers(view, { key: view.name });
   view.is_dirty = () => view.edit
     && (view.edit.text !== view.edit.start || view.edit.flags !== String(view.edit.base?.Flags));
   if (fits_a_path(view.name))
@@ -92,18 +98,6 @@ async function save(view, over = view.edit.base) {
   view.redraw();
 }
 
-const MARKS = { in: '+', out: '−', same: ' ', skip: '⋯' };
-
-const changes = (title, before, after) => {
-  const lines = difference(before, after);
-  return h('section', { class: 'diff', 'aria-label': title, key: title }, h('h2', null, title),
-    lines.length ? h('pre', { tabindex: '0', role: 'group', 'aria-label': title },
-      lines.map((line, i) => h('span', { key: i, class: 'diff-' + line.kind },
-        MARKS[line.kind], ' ', shown_line(line.text), '\n')))
-      : quiet('no change'));
-};
-const shown_line = text => shown(text.replaceAll('\r', '').replaceAll('\t', '    '));
-
 // A conflict: what each side has changed in the common text, and all ways out.
 function conflict_box(view) {
   const { edit } = view;
@@ -130,9 +124,9 @@ function conflict_box(view) {
       theirs ? `what is stored now has index ${theirs.ModifyIndex}. ` : 'now there is nothing. ',
       'Your text was not saved.'),
     h('div', { class: 'sides' },
-      theirs && (readable ? changes('What they did', base_text, unix(their_text))
+      theirs && (readable ? text_difference('What they did', base_text, unix(their_text))
         : h('p', null, `They stored ${size(bytes.length)} that are not text.`)),
-      changes('What you did', base_text, edit.text)),
+      text_difference('What you did', base_text, edit.text)),
     theirs && String(theirs.Flags) !== String(edit.base?.Flags)
       && h('p', null, `They also set the flags to ${theirs.Flags}.`),
     row(both !== null && button('Take both changes', take_both, { class: 'main' }),
@@ -225,6 +219,8 @@ function reader(view) {
     row(kind !== 'binary' && button('Edit', () => begin(view), { class: 'main', 'data-key': 'e' }),
       kind === 'JSON' && button(view.raw ? 'Formatted' : 'As stored',
         () => { view.raw = !view.raw; view.redraw(); }),
+      history_links(view),
+      view.holder && button('Release the lock …', () => ask_to_end(view, view.holder, entry)),
       button('Download', () => download(view)),
       button('Replace by file …', () => replace_by_file(view)),
       button('Delete …', () => ask_to_delete(view), { class: 'danger' })),
@@ -235,7 +231,8 @@ function draw(view) {
   const head = [key_crumbs(view.name), heading(view, shown(view.name.replace(/.*\/(?=.)/, '')))];
   if (view.edit) return [head, editor(view)];
   const missing = notice('quiet', none('No such key'), 'The page shows it as soon as it exists.');
-  return [head, not_yet(view, missing) || reader(view)];
+  return [head, not_yet(view, missing) || reader(view), version_strip(view),
+    view.data !== undefined && watcher_section(view)];
 }
 
 export const key = { title: view => view.name, open, draw };

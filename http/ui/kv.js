@@ -27,6 +27,14 @@ export async function read_key(key, signal) {
   }
 }
 
+// Whether a page is about a folder; `?key` means the folder's own value.
+export const is_folder = ({ name, query }) => !name || (name.endsWith('/') && !query.has('key'));
+
+// The entries of a key or a tree. The query may name an index and a datacenter.
+export const read_at = (name, is_tree, query, signal) =>
+  get(kv_path(name), { ...query, recurse: is_tree ? '' : null }, signal)
+    .catch(error => is_missing(error) ? [] : Promise.reject(error));
+
 // Writes if the key still has this index (0: if there is none); else returns
 // false.
 export async function write_key(key, bytes, flags, index) {
@@ -40,9 +48,13 @@ export async function delete_key(key, index) {
   return guarded({ Verb: 'delete-cas', Key: key, Index: index });
 }
 
-async function guarded(operation) {
+// Keeps the value. Returns false if the key has changed since it was read.
+export const release_key = ({ Key, Value, Flags, Session, ModifyIndex }) => guarded(
+  { Verb: 'check-index', Key, Index: ModifyIndex }, { Verb: 'unlock', Key, Value, Flags, Session });
+
+async function guarded(...operations) {
   try {
-    await transaction([operation]);
+    await transaction(operations);
     return true;
   } catch (error) {
     if (is_conflict(error)) return false;

@@ -6,11 +6,13 @@ import { explain } from './api.js';
 import { clock, count } from './format.js';
 import { button, link_to, none, notice, quiet, row, shown } from './parts.js';
 import { keys_below, read_all } from './kv.js';
+import { ask_to_end } from './sessions.js';
 import { table } from './table.js';
 
 const FEW_KEYS_MAX = 2000;
 
 export async function find_locks(view, even_many) {
+  view.after_release = () => find_locks(view, even_many);
   const { locks } = view;
   try {
     const keys = await keys_below('', view.signal);
@@ -32,14 +34,18 @@ export async function find_locks(view, even_many) {
   }
 }
 
-function columns(sessions) {
-  const named = new Map(sessions.map(one => [one.ID, one]));
+function columns(view) {
+  const named = new Map(view.data.map(one => [one.ID, one]));
   const holder = one => named.get(one.Session);
   return [
     { title: 'Key', class: 'name', sort: one => one.Key, cell: one => link_to('kv', one.Key) },
     { title: 'Held by', cell: one => shown(holder(one)?.Name || one.Session) },
-    { title: 'On node', cell: one => holder(one) ? link_to('nodes', holder(one).Node) : '–' },
-    { title: 'Locked', class: 'number', cell: one => count(one.LockIndex, 'time') },
+    { title: 'On node', class: 'second',
+      cell: one => holder(one) ? link_to('nodes', holder(one).Node) : '–' },
+    { title: 'Locked', class: 'number second', cell: one => count(one.LockIndex, 'time') },
+    { title: 'Action', class: 'action', cell: one => button('Release …',
+      () => ask_to_end(view, holder(one) || { ID: one.Session }, one),
+      { 'aria-label': `Release ${one.Key}` }) },
   ];
 }
 
@@ -56,6 +62,6 @@ export function locks_tab(view) {
         clock(locks.at)}`)]),
     locks.problem && notice('bad', 'Not complete', locks.problem),
     locks.held?.length
-      ? table(view, 'locks', 'Locks held', columns(view.data), locks.held, one => one.Key)
+      ? table(view, 'locks', 'Locks held', columns(view), locks.held, one => one.Key)
       : !locks.running && !waits && quiet(none('No lock'), ' is held.')];
 }

@@ -2,10 +2,12 @@
 
 import { h } from './view.js';
 import { follow_leader, own_node, path_of } from './api.js';
-import { check_list, maintenance } from './checks.js';
+import { change_strip, follow_strip } from './changes.js';
+import { check_list } from './checks.js';
 import { coordinates, round_trip } from './coordinates.js';
 import { by, count, duration } from './format.js';
 import { Witness } from './health.js';
+import { order_buttons } from './orders.js';
 import {
   chips, counts_of, crumbs, facts, filter_box, heading, link, link_to, matches, none, not_yet,
   notice, quiet, row, shown, status, tally, troubles, url, worst, worst_first,
@@ -68,6 +70,7 @@ export const nodes = { title: 'Nodes', open: open_all, draw: draw_all, trouble }
 
 function open_one(view) {
   view.witness = new Witness();
+  follow_strip(view, { node: view.name });
   view.follow(path_of('internal', 'ui', 'node', view.name), {}, async (node, index, signal) => {
     if (node) view.witness.look(node.Checks);
     view.data = node;
@@ -110,14 +113,14 @@ function draw_one(view) {
                         view.data ? status(worst(view.data.Checks)) : null)];
   const waiting = not_yet(view,
     notice('quiet', none('No such node'), 'It has left, or never was here.'));
-  if (waiting) return [head, waiting];
+  if (waiting) return [head, waiting, view.data === null && change_strip(view)];
   const node = view.data;
   return [head,
     facts(['Address', shown(node.Address)], ['ID', node.ID && h('code', null, node.ID)],
       ...Object.entries(node.TaggedAddresses || {}).map(([name, value]) =>
         [`Address (${name})`, shown(value)]),
       ...Object.entries(node.Meta || {}).map(([name, value]) => [name, value && shown(value)])),
-    row(maintenance(view, node.Node, node.Checks)),
+    row(order_buttons(view, node.Node, node.Checks)),
     h('h2', null, 'Checks of the node'),
     check_list(node.Checks.filter(check => !check.ServiceID), view.witness),
     h('h2', null, count(node.Services.length, 'service')),
@@ -127,6 +130,7 @@ function draw_one(view) {
       : quiet(none('No services'), '.'),
     h('h2', null, 'Sessions'),
     session_table(view, view.sessions || []),
+    change_strip(view),
     h('h2', null, 'Round trips'), round_trips(view)];
 }
 

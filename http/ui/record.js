@@ -3,6 +3,7 @@
 
 import { h } from './view.js';
 import { ask, explain, get, put, send } from './api.js';
+import { form_fields, FORMS } from './entry_forms.js';
 import { parse_json, write_json } from './format.js';
 import {
   button, dialog, facts, field, form, heading, link, none, not_yet, notice, row, settle, shown,
@@ -63,7 +64,7 @@ function changed(kind, base, elements) {
 async function save(view, kind, id, of) {
   view.problem = null;
   try {
-    const record = changed(kind, view.base, of.elements);
+    const record = view.draft || changed(kind, view.base, of.elements);
     const now = id ? await get(path_to(kind, id)) : null;
     if (now && now.ModifyIndex !== view.base.ModifyIndex
         && !confirm('Somebody else changed this record meanwhile. Overwrite that change?')) return;
@@ -74,7 +75,8 @@ async function save(view, kind, id, of) {
     if (saved === false) throw new Error('There is another entry of this name, or it was changed.');
     view.say('Saved.');
     settle(of);
-    view.go(url('access', `${kind.at}/${id || kind.id(is_entry ? record : saved)}`),
+    view.is_dirty = null;
+    view.go(url('access', `${kind.at}/${is_entry ? kind.id(record) : id || kind.id(saved)}`),
       { replace: Boolean(id) });
   } catch (error) {
     view.problem = error.status ? explain(error).text : error.message;
@@ -149,6 +151,30 @@ function json_fault(text) {
 
 const as_text = { name: 'text', label: 'As JSON', is_long: true, fault: json_fault };
 
+// An entry is edited in its form (`view.draft`) or as text, and keeps its
+// changes from one to the other.
+function entry_editor(view, base) {
+  if (view.draft === undefined) view.draft = FORMS[base.Kind] ? structuredClone(base) : null;
+  const text = view.typed ?? write_json(base, '  ');
+  const typed = !view.draft && !json_fault(text) && parse_json(text);
+  const edited = moves => {
+    view.is_dirty = () => true;
+    view.layout = (view.layout || 0) + (moves ? 1 : 0);
+    view.redraw();
+  };
+  const turn = () => {
+    if (write_json(view.draft || typed) !== write_json(base)) edited();
+    view.typed = view.draft && write_json(view.draft, '  ');
+    view.draft = view.draft ? null : typed;
+    view.redraw();
+  };
+  return [
+    FORMS[base.Kind] && row(button(view.draft ? 'Edit as text' : 'Edit in the form', turn,
+      { disabled: !view.draft && typed?.Kind !== base.Kind })),
+    h('div', { key: `${base.Kind} ${view.layout || 0}` }, view.draft
+      ? form_fields(view.draft, FORMS[base.Kind], edited) : text_field(view, { text }, as_text))];
+}
+
 export function draw_record(view, kind, id) {
   const title = id ? view.data?.Name || view.data?.Description || id : `New ${kind.one}`;
   const waiting = not_yet(view, notice('quiet', none(`No such ${kind.one}`)));
@@ -162,7 +188,8 @@ export function draw_record(view, kind, id) {
       ['Expires', base.ExpirationTime], ['Of this datacenter only', base.Local ? 'yes' : 'no']),
     !id && kind.at === 'configuration' && entry_kinds(view),
     form(of => save(view, kind, id, of),
-      (kind.fields || [as_text]).map(one => text_field(view, source, one)),
+      kind.at === 'configuration' ? entry_editor(view, base)
+        : (kind.fields || [as_text]).map(one => text_field(view, source, one)),
       view.problem && notice('bad', 'Not saved', view.problem),
       submit_row(id ? 'Save' : 'Create', () => view.go(url('access', kind.at)))),
     id && row(link(url('access', kind.at, { new: '', copy: id }), 'Make a copy'),

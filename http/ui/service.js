@@ -4,12 +4,15 @@
 import { h } from './view.js';
 import { path_of, place } from './api.js';
 import { by, count } from './format.js';
-import { check_list, maintenance } from './checks.js';
+import { change_strip, follow_strip } from './changes.js';
+import { check_list } from './checks.js';
 import { returned_by, Witness } from './health.js';
+import { order_buttons } from './orders.js';
 import {
   button, chips, counts_of, crumbs, facts, filter_box, heading, link, link_to, matches, none,
-  not_yet, notice, shown, status, tally, troubles, url, worst,
+  not_yet, notice, row, shown, status, tally, troubles, url, worst,
 } from './parts.js';
+import { read_watchers, watcher_section } from './watchers.js';
 
 const CARDS_MAX = 100; // shown at first; the filter finds the others
 const OPEN_MAX = 4; // of more instances, each has one line until it is opened
@@ -22,6 +25,8 @@ function open(view) {
   view.witness = new Witness();
   view.many = CARDS_MAX;
   view.unfolded = new Map();
+  follow_strip(view, { service: view.name });
+  read_watchers(view, { service: view.name });
   view.follow(path_of('health', 'service', view.name), {}, instances => {
     view.witness.look(instances.flatMap(one => one.Checks));
     view.data = instances.sort(by(one => `${RANK[worst(one.Checks)]} ${id_of(one)}`));
@@ -53,7 +58,7 @@ function card(view, one) {
       h('h2', null, shown(Service.ID)),
       !is_open && h('span', { class: 'quiet' }, shown(Node.Node), ' ', shown(address(one)), ':',
         Service.Port, returned.passing.yes ? '' : [', ', shown(returned.passing.why)])),
-    is_open && [maintenance(view, Node.Node, Checks, Service.ID),
+    is_open && [row(order_buttons(view, Node.Node, Checks, Service)),
     facts(['Node', link_to('nodes', Node.Node)],
       ['Address', h('span', { class: 'mono' }, shown(address(one)), ':', Service.Port)],
       ['Kind', Service.Kind],
@@ -78,7 +83,8 @@ function draw(view) {
   if (waiting) return [head, waiting];
   if (!view.data.length)
     return [head, notice('quiet', none('No instances'), 'Nothing is registered under this name. '
-      + 'The page shows an instance as soon as there is one.')];
+      + 'The page shows an instance as soon as there is one.'), change_strip(view),
+    watcher_section(view)];
   const some = view.data.filter(one => matches(view, one.Service.ID, one.Node.Node, address(one),
     one.Service.Tags || [], troubles(counts_of(one.Checks)), one.Checks.map(check => check.Name)));
   return [head,
@@ -89,7 +95,8 @@ function draw(view) {
     some.slice(0, view.many).map(one => card(view, one)),
     some.length > view.many && button(`Show ${count(some.length - view.many, 'more instance')}`,
       () => { view.many = Infinity; view.redraw(); }),
-    !some.length && notice('quiet', 'No instance matches', 'Clear the filter to see all.')];
+    !some.length && notice('quiet', 'No instance matches', 'Clear the filter to see all.'),
+    change_strip(view), watcher_section(view)];
 }
 
 const trouble = view => {

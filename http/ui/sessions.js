@@ -2,26 +2,58 @@
 
 import { h } from './view.js';
 import { explain, path_of, put } from './api.js';
+import { count } from './format.js';
+import { keys_below, read_all, release_key } from './kv.js';
 import { button, chips, dialog, link_to, none, quiet, row, shown } from './parts.js';
 import { table } from './table.js';
 
 const seconds = nanoseconds => nanoseconds ? `${nanoseconds / 1e9} s` : '–';
 
-function ask_to_end(view, session) {
-  const close = () => view.ask_user(null);
-  view.ask_user(() => dialog('End this session?', close,
-    h('p', null, h('code', null, session.ID), ' ', shown(session.Name || '')),
-    h('p', null, session.Behavior === 'delete'
-      ? 'All keys that it holds are deleted.' : 'All keys that it holds are released.'),
-    row(button('End the session', async () => {
-      try {
-        await put(path_of('session', 'destroy', session.ID));
-        view.say('The session has ended.');
-      } catch (error) {
-        view.say(explain(error).text);
-      }
-      close();
-    }, { class: 'danger' }), button('Cancel', close))));
+// The API has no list of a session's locks, so all keys are read.
+async function find_held(view, session, found, signal) {
+  try {
+    for await (const { entries } of read_all(await keys_below('', signal), signal))
+      found.keys.push(...entries.filter(one => one.Session === session.ID).map(one => one.Key));
+  } catch (error) {
+    found.error = error;
+  }
+  found.is_done = true;
+  view.redraw();
+}
+
+const held_keys = ({ keys, is_done, error }) => !is_done ? quiet('Looking for its locks')
+  : error ? quiet(`Its locks are not known: ${explain(error).text}`)
+    : [h('p', null, none(`It holds ${count(keys.length, 'key')}`), keys.length ? ':' : '.'),
+      keys.length > 0 && h('ul', { class: 'preview', tabindex: '0', 'aria-label': 'Its keys' },
+        keys.map(key => h('li', { key }, shown(key))))];
+
+// With an entry, that lock alone may be released instead.
+export function ask_to_end(view, session, entry) {
+  const search = new AbortController();
+  const found = { keys: [] };
+  const close = () => { search.abort(); view.ask_user(null); };
+  const act = what => () =>
+    what().then(view.say, error => view.say(explain(error).text)).then(close);
+  const end = act(() =>
+    put(path_of('session', 'destroy', session.ID)).then(() => 'The session has ended.'));
+  const release = act(async () => {
+    const is_done = await release_key(entry);
+    view.after_release?.();
+    return is_done ? 'The lock is released.' : 'Not released: the key was changed meanwhile.';
+  });
+  find_held(view, session, found, search.signal);
+  view.ask_user(() => dialog(entry ? 'Release this lock?' : 'End this session?', close,
+    h('p', null, 'Session ', h('code', null, session.ID), ' ', shown(session.Name || '')),
+    h('div', { key: 'held' }, held_keys(found)),
+    session.Behavior && h('p', null, 'If the session ends, all keys that it holds are ',
+      session.Behavior === 'delete' ? 'deleted' : 'released', session.LockDelay
+        ? `, and nobody can lock them during its lock delay of ${seconds(session.LockDelay)}.`
+        : '. It has no lock delay.'),
+    entry && h('p', null, 'A key that is released alone can be locked at once, even while its '
+      + 'holder is still at work.'),
+    row(button('End the session', end, { class: 'danger' }),
+      entry && button('Release only this key', release, { class: 'danger' }),
+      button('Cancel', close))));
 }
 
 const columns = view => [

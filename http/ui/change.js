@@ -1,0 +1,74 @@
+// One change of the journal in words.
+
+import { bytes_of_base64, size, text_of_bytes } from './format.js';
+import { url } from './parts.js';
+
+const SHORT_MAX = 40; // longer values are told by their size
+const BOOKKEEPING = ['CreateIndex', 'ModifyIndex', 'Hash', 'UpdatedAt'];
+
+export function short_value(entry) {
+  const bytes = bytes_of_base64(entry.Value);
+  const text = bytes.length <= SHORT_MAX ? text_of_bytes(bytes) : null;
+  return text === null || text.includes('\n') ? size(bytes.length) : `“${text}”`;
+}
+
+function key_words(before, after) {
+  if (!after) return before.ModifyIndex ? `deleted, was ${short_value(before)}` : 'deleted';
+  const lock = (before?.Session || '') === (after.Session || '') ? ''
+    : after.Session ? `locked by session ${after.Session.slice(0, 8)}` : 'unlocked';
+  const value = !before ? `set to ${short_value(after)}`
+    : before.Value !== after.Value ? `${short_value(before)} → ${short_value(after)}`
+      : before.Flags !== after.Flags ? `flags ${before.Flags} → ${after.Flags}` : '';
+  return [value, lock].filter(Boolean).join(', ') || 'written again';
+}
+
+function differences(before, after) {
+  const text = value => JSON.stringify(value ?? null).replaceAll('"', '') || '“”';
+  return Object.keys({ ...before, ...after })
+    .filter(name => !BOOKKEEPING.includes(name) && text(before[name]) !== text(after[name]))
+    .map(name => [before, after].some(one => text(one[name]).length > SHORT_MAX) ? name
+      : `${name} ${text(before[name])} → ${text(after[name])}`).join(', ') || 'written again';
+}
+
+function check_words(before, after) {
+  if ((after || before).Type === 'maintenance')
+    return after ? `maintenance began: ${after.Notes}` : 'maintenance ended';
+  if (!after) return 'removed';
+  if (before?.Status === after.Status) return differences(before, after);
+  const output = after.Output.trim().split('\n')[0];
+  return `${before ? before.Status + ' →' : 'added,'} ${after.Status}${output && ': ' + output}`;
+}
+
+const BEGIN_AND_END = {
+  service: ['registered', 'deregistered'], node: ['joined', 'left'],
+  session: ['began', 'ended'], server: ['joined Raft', 'left Raft'],
+};
+
+export function change_words({ Kind, Before, After }) {
+  if (Kind === 'restore') return 'the whole state was restored from an archive';
+  if (Kind === 'key') return key_words(Before, After);
+  if (Kind === 'check') return check_words(Before, After);
+  if (Kind === 'leader')
+    return `leads in term ${After.Term}${Before ? ', after ' + Before.Node : ''}`;
+  if (Before && After) return differences(Before, After);
+  const word = (BEGIN_AND_END[Kind] || ['created', 'deleted'])[After ? 0 : 1];
+  const { Service, Name, Action } = After || Before;
+  const more = { service: Service, session: Name, intention: Action }[Kind];
+  return more ? `${word}: ${more}` : word;
+}
+
+export const author = ({ By }) => !By ? 'the servers' : [
+  By.AccessorID && `token ${By.AccessorID.slice(0, 8)},`,
+  By.Address ? `${By.Address} at` : 'the agent', By.Node].filter(Boolean).join(' ');
+
+// The address of the page that shows what changed, or nothing.
+export function subject_of({ Kind, Name, Before, After }) {
+  const one = After || Before;
+  if (Kind === 'key') return url('kv', Name, { history: '', key: '' });
+  if (Kind === 'service') return url('services', one.Service);
+  if (Kind === 'check' && one.ServiceName) return url('services', one.ServiceName);
+  if (['check', 'node', 'session'].includes(Kind)) return url('nodes', one.Node);
+  if (['leader', 'server'].includes(Kind)) return url('cluster');
+  if (Kind === 'config') return url('access', `configuration/${Name}`);
+  return Kind === 'intention' ? url('access', 'intentions') : null;
+}

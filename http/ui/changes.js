@@ -1,0 +1,125 @@
+// What changed: a live page of the journal, and a strip of it for the pages of
+// services, nodes and keys.
+
+import { h } from './view.js';
+import { explain, follow, place } from './api.js';
+import { author, change_words, subject_of } from './change.js';
+import { count, moment } from './format.js';
+import {
+  filter_box, heading, link, matches, none, not_yet, notice, quiet, shown, tabs, url,
+} from './parts.js';
+import { table } from './table.js';
+
+const ANSWER_MAX = 1000; // the API's limit
+const KEPT_MAX = 5000; // rows of a page that stays open
+const STRIP_MAX = 5;
+const MINUTES = ['5', '15', '60'];
+const SCOPES = ['service', 'node', 'prefix'];
+
+let serial = 0; // one index may have many changes
+
+// Only the words are kept: a change has both of its values.
+const row_of = change => ({
+  id: ++serial, index: change.Index, time: Date.parse(change.Time), kind: change.Kind,
+  name: change.Name, to: subject_of(change), words: change_words(change), by: author(change) });
+
+// Asks for the newest changes, and then for those after each answer. `into.rows`
+// has the newest first, and never a gap.
+function follower(into, scope, since, most) {
+  const last = Math.min(most, ANSWER_MAX);
+  let is_first;
+  const query = index => {
+    is_first = !index;
+    return { ...scope, last, since: index || since };
+  };
+  return [query, list => {
+    const is_full = list.length === last;
+    const rows = [...list.map(row_of).reverse(), ...is_first || is_full ? [] : into.rows];
+    into.is_cut = is_full || rows.length > most || (!is_first && into.is_cut);
+    into.rows = rows.slice(0, most);
+  }];
+}
+
+const columns = [
+  { title: 'What', class: 'name',
+    cell: one => one.to ? link(one.to, shown(one.name)) : shown(one.name || one.kind) },
+  { title: 'Kind', class: 'kind second', cell: one => one.kind },
+  { title: 'Change', cell: one => h('span', { title: one.words }, shown(one.words)) },
+  { title: 'By', class: 'by second', cell: one => h('span', { title: one.by }, shown(one.by)) },
+  { title: 'When', class: 'when',
+    cell: one => h('span', { title: `index ${one.index}` }, moment(one.time)) },
+];
+
+const change_table = (view, rows) =>
+  table(view, 'changes', 'Changes, the newest first', columns, rows, one => one.id);
+
+// -- the strip
+
+// The page goes on without it if there is no journal.
+export function follow_strip(view, scope) {
+  const strip = view.strip = { scope };
+  const [query, told] = follower(strip, scope, null, STRIP_MAX);
+  follow('/v1/changes', query, view.signal, {
+    on_answer: list => { strip.error = null; told(list || []); view.redraw(); },
+    on_error: error => { strip.error = error; view.redraw(); },
+    on_state: () => {},
+  });
+}
+
+export const change_strip = view => {
+  const { rows, error, scope } = view.strip;
+  return h('section', { key: 'changes', class: 'strip' }, h('h2', null, 'What changed'),
+    error ? quiet(explain(error).text)
+      : rows?.length ? [change_table(view, rows),
+        quiet(link(url('changes', '', { ...scope, minutes: '60' }), 'All of the last hour'))]
+        : rows && quiet(none('No changes'), '.'));
+};
+
+// -- the page
+
+const minutes_of = view => MINUTES.find(one => one === view.query.get('minutes')) || '15';
+const scope_of = view => Object.fromEntries([...view.query].filter(([key]) =>
+  SCOPES.includes(key) || key === 'kind'));
+
+function open(view) {
+  const log = {};
+  const [query, told] = follower(log, scope_of(view), `${minutes_of(view)}m`, KEPT_MAX);
+  view.follow('/v1/changes', query, list => { told(list || []); view.data = log; });
+  const aging = setInterval(view.redraw, 10_000);
+  view.signal.addEventListener('abort', () => clearInterval(aging));
+}
+
+const KINDS = { '': 'All kinds', key: 'Keys', service: 'Services', check: 'Checks', node: 'Nodes',
+                session: 'Sessions', leader: 'Elections', server: 'Servers' };
+
+function menus(view) {
+  const leads_to = (key, value) => url('changes', '', Object.fromEntries(
+    Object.entries({ ...Object.fromEntries(view.query), [key]: value })
+      .filter(([name, text]) => text || name === 'prefix')));
+  return h('div', { class: 'line' },
+    tabs('How far back', MINUTES.map(one =>
+      [leads_to('minutes', one), `${one} minutes`, one === minutes_of(view)])),
+    tabs('Kinds', Object.entries(KINDS).map(([kind, text]) =>
+      [leads_to('kind', kind), text, kind === (view.query.get('kind') || '')])));
+}
+
+function draw(view) {
+  const head = [heading(view, 'What changed'), menus(view)];
+  const waiting = not_yet(view);
+  if (waiting) return [head, waiting];
+  const from = Date.now() + place.clock_ahead_ms - minutes_of(view) * 60_000;
+  const rows = view.data.rows.filter(one => !(one.time < from));
+  const some = rows.filter(one => matches(view, one.kind, one.name, one.words, one.by));
+  const is_cut = view.data.is_cut && rows.length === view.data.rows.length;
+  return [head,
+    h('p', { class: 'summary' }, is_cut ? 'The newest ' : '', count(rows.length, 'change'),
+      SCOPES.filter(key => view.query.get(key)).map(key =>
+        [` of the ${key} `, shown(view.query.get(key))]),
+      is_cut ? '; there are more. A single kind reaches further back.' : ''),
+    filter_box(view, 'Filter by name, kind, value or author'),
+    some.length ? change_table(view, some)
+      : rows.length ? notice('quiet', 'No change matches', 'Clear the filter to see all.')
+        : notice('quiet', none('No changes'), 'The page shows one as soon as it happens.')];
+}
+
+export const changes = { title: 'What changed', open, draw };

@@ -1,0 +1,87 @@
+// The service mesh: who calls whom, what intentions say of it, and how far the
+// proxies are with their configuration.
+
+import { h } from './view.js';
+import { explain, get } from './api.js';
+import { by, clock } from './format.js';
+import {
+  button, filter_box, heading, link, link_to, matches, none, not_yet, notice, quiet, row, shown,
+  status, url,
+} from './parts.js';
+import { allowed } from './records.js';
+import { table } from './table.js';
+
+// The worst first.
+const STATES = {
+  refused: ['critical', 'refused'], behind: ['warning', 'behind'], unknown: ['warning', 'unknown'],
+  disconnected: ['none', 'no Envoy'], 'up-to-date': ['passing', 'up to date'],
+};
+
+// Every agent with a proxy is asked, so this is not repeated by itself.
+async function read_proxies(view) {
+  const rank = one => `${Object.keys(STATES).indexOf(one.Status)} ${one.Service}`;
+  view.proxies = await get('/v1/connect/proxies', {}, view.signal).then(
+    list => ({ list: list.sort(by(rank)), at: Date.now() }), error => ({ error }));
+  view.redraw();
+}
+
+function open(view) {
+  view.follow('/v1/connect/topology', {}, list => {
+    view.data = (list || []).sort(by(one => one.Decision !== 'deny'));
+  });
+  read_proxies(view);
+}
+
+const call_columns = [
+  { title: 'From', class: 'name', sort: one => one.Source,
+    cell: one => link_to('services', one.Source) },
+  { title: 'To', sort: one => one.Destination, cell: one => one.Datacenter
+    ? shown(`${one.Destination} in ${one.Datacenter}`) : link_to('services', one.Destination) },
+  { title: 'Decision', sort: one => one.Decision,
+    cell: one => one.Decision === 'by-request' ? 'by request' : allowed(one.Decision === 'allow') },
+  { title: 'Decided by', class: 'second', cell: one => one.Intention
+    ? link(url('access', 'intentions'), shown(one.Intention)) : 'the default policy' },
+  { title: 'Proxies', class: 'number second', cell: one => one.Proxies },
+];
+
+const proxy_columns = [
+  { title: 'Proxy', class: 'name', sort: one => one.ID, cell: one => shown(one.ID) },
+  { title: 'Configuration', cell: one => status(...STATES[one.Status]) },
+  { title: 'Service', class: 'second', cell: one => link_to('services', one.Service) },
+  { title: 'Kind', class: 'second', cell: one => one.Kind.replace('connect-proxy', 'sidecar') },
+  { title: 'Node', sort: one => one.Node, cell: one => link_to('nodes', one.Node) },
+];
+
+function proxy_section(view) {
+  const { list, error, at } = view.proxies || {};
+  if (!list) return quiet(error ? explain(error).text : 'Asking the agents');
+  const some = list.filter(one => matches(view, one.ID, one.Service, one.Node, one.Status));
+  return [
+    some.filter(one => one.Error).slice(0, 10).map(one =>
+      notice(one.Status === 'refused' ? 'bad' : 'care', `${one.ID} on ${one.Node}`,
+        shown(one.Error))),
+    some.length
+      ? table(view, 'proxies', 'Proxies', proxy_columns, some, one => `${one.Node}\n${one.ID}`)
+      : quiet(list.length ? 'No proxy matches.' : 'No proxy is registered.'),
+    row(button('Look again', () => read_proxies(view)),
+      h('span', { class: 'quiet' }, `as of ${clock(at)}`))];
+}
+
+function draw(view) {
+  const waiting = not_yet(view);
+  if (waiting) return [heading(view, 'Mesh'), waiting];
+  const some = view.data.filter(one => matches(view, one.Source, one.Destination, one.Decision));
+  return [heading(view, 'Mesh'), filter_box(view, 'Filter by service, node or state'),
+    h('h2', null, 'Who calls whom'),
+    some.length ? table(view, 'calls', 'Calls between services', call_columns, some,
+      one => [one.Source, one.Destination, one.Datacenter].join('\n'))
+      : quiet(view.data.length ? 'No call matches' : none('No proxy has an upstream'), '.'),
+    h('h2', null, 'Proxies'), proxy_section(view)];
+}
+
+const trouble = view => {
+  const bad = view.proxies?.list?.filter(one => one.Status === 'refused').length;
+  return bad && `${bad} refused`;
+};
+
+export const mesh = { title: 'Mesh', open, draw, trouble };
