@@ -115,13 +115,11 @@ subdir('fuzz')
 # Everything that the suites `unit` and `fuzz` run.
 alias_target('test_programs', test_programs)
 
-# The end-to-end tests start the real binary. A script gets it as --bin PATH,
-# a doctest executable as the environment's PRAETOR_BIN.
+# The end-to-end tests start the real binary. A script gets it as --bin PATH.
 binary = is_variable('praetor_exe') ? praetor_exe.full_path() : (
   meson.project_build_root() / 'praetor')
 e2e_depends = is_variable('praetor_exe') ? [praetor_exe] : []
 e2e_environment = environment({
-  'PRAETOR_BIN': binary,
   # Where clients that others wrote are built.
   'PRAETOR_CLIENTS': meson.project_build_root() / 'clients',
 })
@@ -139,10 +137,10 @@ endforeach
 if e2e_sources.length() > 0
   test('e2e_cpp',
     executable('e2e_cpp', e2e_sources,
-      include_directories: root_include, link_with: test_libs,
-      dependencies: all_deps, override_options: test_options),
-    env: e2e_environment, depends: e2e_depends,
-    suite: 'e2e', is_parallel: false, timeout: 900)
+      include_directories: root_include, link_with: main_lib,
+      dependencies: lower_deps, override_options: test_options,
+      build_by_default: false),
+    suite: 'e2e', timeout: 900)
 endif
 e2e_scripts = run_command('sh', '-c',
   'find . -path "./e2e/*_test.py" | LC_ALL=C sort',

@@ -15,7 +15,8 @@ namespace {
 
 void add_defaults(agent_ptr self, const model::entry_source& entries) {
   bool changed = false;
-  for (auto& [id, one] : self->state.local.services) {
+  for (auto& id : self->state.local.proxies) {
+    auto& one = self->state.local.services.at(id);
     if (!http::takes_defaults(one.definition.service))
       continue;
     auto service = one.definition.service;

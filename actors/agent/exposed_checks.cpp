@@ -43,12 +43,14 @@ path_of_check(const model::check_definition& check) {
 
 std::map<std::string, exposed_check> wanted_checks(const agent_state& state) {
   std::map<std::string, const model::service*> sidecars; // by their instance
-  for (auto& [id, one] : state.local.services)
+  for (auto& id : state.local.proxies) {
+    auto& one = state.local.services.at(id);
     if (auto& proxy = one.definition.service.proxy; !proxy.expose_json.empty())
       if (auto read = http::parse_json(proxy.expose_json);
           read && http::member_of(*read, "Checks") == true &&
           !proxy.destination_id.empty())
         sidecars[proxy.destination_id] = &one.definition.service;
+  }
   std::map<std::string, exposed_check> out;
   if (sidecars.empty())
     return out;

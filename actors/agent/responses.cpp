@@ -34,16 +34,14 @@ model::check shown(const model::check& record) {
 
 struct aggregate {
   std::string status = model::check_status::passing;
-  std::vector<const model::local_check*> checks; // of the node, then its own
+  std::vector<const model::local_check*> checks; // of the node and its own
 };
 
 // The worst of the service's checks and of the node's.
 aggregate aggregate_of(const model::local_state& local,
                        const std::string& service) {
   aggregate all;
-  for (auto& [id, one] : local.checks)
-    if (one.record.service_id.empty() || one.record.service_id == service)
-      all.checks.push_back(&one);
+  all.checks = local.checks_around({service});
   for (auto* one : all.checks) {
     auto& record = one->record;
     bool maintenance = record.id == model::node_maintenance_id ||
@@ -194,12 +192,10 @@ rendered_ptr render_health(const agent_state& state,
   std::string worst = model::check_status::passing;
   bool any = false;
   json.begin_array();
-  for (auto& [id, one] : state.local.services) {
-    if (one.definition.service.name != asked.name)
-      continue;
+  for (auto* one : state.local.instances_of(asked.name)) {
     any = true;
-    write_health(json, state.local, one);
-    auto status = aggregate_of(state.local, id).status;
+    write_health(json, state.local, *one);
+    auto status = aggregate_of(state.local, one->definition.service.id).status;
     auto both = worse(code, status_code(status));
     auto merged = both == 201 ? 429 : both;
     if (merged != code)

@@ -61,10 +61,10 @@ health::change look_here(const model::local_state& local,
   if (local.services.contains(service))
     target.services.push_back(service);
   std::list<model::check> behind;
-  for (auto& [id, one] : local.checks) {
+  for (auto* each : local.checks_around(counted)) {
+    auto& one = *each;
     auto& owner = one.record.service_id;
-    bool is_meant = owner.empty() || counted.contains(owner);
-    if (!is_meant || id == definition.id ||
+    if (one.record.id == definition.id ||
         counted.contains(repeated_service(local, one)))
       continue;
     if (owner.empty() || owner == service) {
@@ -91,13 +91,10 @@ health::change look_there(const sight& last,
 } // namespace
 
 void core::follow_aliases() {
-  aliases_.clear();
   std::set<std::string> wanted;
-  for (auto& [id, one] : local_.checks) {
-    if (one.definition.kind() != "alias")
-      continue;
-    aliases_.push_back(id);
-    if (auto node = other_node(local_, one.definition.open()); !node.empty())
+  for (auto& id : local_.aliases) {
+    auto definition = local_.checks.at(id).definition.open();
+    if (auto node = other_node(local_, definition); !node.empty())
       wanted.insert(node);
   }
   std::erase_if(new_aliases_,
@@ -116,7 +113,7 @@ void core::follow_aliases() {
 
 void core::repeat_aliases() {
   // One alias may repeat another. None repeats itself, so this ends.
-  for (std::size_t i = 0; i < aliases_.size(); ++i)
+  for (std::size_t i = 0; i < local_.aliases.size(); ++i)
     if (!repeat_once())
       return;
 }
@@ -124,11 +121,8 @@ void core::repeat_aliases() {
 // True if any has changed.
 bool core::repeat_once() {
   bool changed = false;
-  for (auto& id : aliases_) {
-    auto found = local_.checks.find(id);
-    if (found == local_.checks.end())
-      continue;
-    auto definition = found->second.definition.open();
+  for (auto& id : local_.aliases) {
+    auto definition = local_.checks.at(id).definition.open();
     auto node = other_node(local_, definition);
     auto source = sources_.find(node);
     if (!node.empty() &&
@@ -147,12 +141,9 @@ bool core::repeat_once() {
 
 // The node is read on behalf of an alias that names it.
 std::string core::token_for_node(const std::string& node) const {
-  for (auto& id : aliases_) {
-    auto found = local_.checks.find(id);
-    if (found != local_.checks.end() &&
-        fold(found->second.definition.open().alias_node) == node)
+  for (auto& id : local_.aliases)
+    if (fold(local_.checks.at(id).definition.open().alias_node) == node)
       return token_of_check(id);
-  }
   return tokens_.user;
 }
 

@@ -238,7 +238,6 @@ private:
   };
   std::map<waiter, waiting> waiting_;
 
-  std::vector<std::string> aliases_; // ids: few among thousands of checks
   /// Aliases that the catalogue gets with their service or the next
   /// comparison, and not before.
   std::set<std::string> new_aliases_;

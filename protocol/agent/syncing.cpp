@@ -53,9 +53,9 @@ void core::on_catalog(const repairs& wrong, instant now) {
     if (is_on_its_way(id))
       continue; // our tags are newer
     local_.services.at(id).definition.service.tags = tags;
-    for (auto& [check, one] : local_.checks)
-      if (one.record.service_id == id)
-        one.record.service_tags = tags; // as the catalogue fills them in
+    // As the catalogue fills them in.
+    for (auto* one : local_.checks_of(id))
+      local_.checks.at(one->record.id).record.service_tags = tags;
   }
   // Also if its command is still under way: the answer may be lost.
   if (!wrong.node)

@@ -126,18 +126,16 @@ check make_record(const check_definition& definition, const std::string& node,
   return record;
 }
 
-void put_check(local_state& state, const check_definition& definition,
-               const service* owner, bool from_files, probe_changes& changes) {
-  auto record = make_record(definition, state.node, owner);
-  auto old = state.checks.find(definition.id);
-  if (old != state.checks.end()) {
-    record.status = old->second.record.status;
-    record.output = old->second.record.output;
-  }
-  changes.start.push_back(definition.id);
-  state.checks.insert_or_assign(
-      definition.id, local_check{std::move(record),
-                                 packed_definition(definition), from_files});
+// The records of the ids that the list has under that name.
+template <class Record>
+std::vector<const Record*>
+listed(const std::set<std::pair<std::string, std::string>>& list,
+       const std::string& name, const std::map<std::string, Record>& records) {
+  std::vector<const Record*> found;
+  for (auto at = list.lower_bound({name, ""});
+       at != list.end() && at->first == name; ++at)
+    found.push_back(&records.at(at->second));
+  return found;
 }
 
 } // namespace
@@ -233,6 +231,40 @@ std::string fault_of(const service_definition& definition) {
   return {};
 }
 
+void local_state::put_check(const check_definition& definition,
+                            const service* owner, bool from_files,
+                            probe_changes& changes) {
+  auto record = make_record(definition, node, owner);
+  if (auto old = checks.find(definition.id); old != checks.end()) {
+    record.status = old->second.record.status;
+    record.output = old->second.record.output;
+    erase_check(definition.id);
+  }
+  changes.start.push_back(definition.id);
+  checks_by_service_.emplace(record.service_id, definition.id);
+  local_check made{std::move(record), packed_definition(definition),
+                   from_files};
+  if (made.definition.kind() == "alias")
+    aliases.insert(definition.id);
+  checks.emplace(definition.id, std::move(made));
+}
+
+bool local_state::erase_check(const std::string& id) {
+  auto found = checks.find(id);
+  if (found == checks.end())
+    return false;
+  checks_by_service_.erase({found->second.record.service_id, id});
+  aliases.erase(id);
+  checks.erase(found);
+  return true;
+}
+
+void local_state::unlist_service(const std::string& id) {
+  if (auto old = services.find(id); old != services.end())
+    services_by_name_.erase({old->second.definition.service.name, id});
+  proxies.erase(id);
+}
+
 result<probe_changes> local_state::add_service(service_definition definition,
                                                bool replace_checks,
                                                bool from_files) {
@@ -252,7 +284,7 @@ result<probe_changes> local_state::add_service(service_definition definition,
   std::vector<std::string> kept;
   for (auto& check : definition.checks) {
     kept.push_back(check.id);
-    put_check(*this, check, &definition.service, from_files, changes);
+    put_check(check, &definition.service, from_files, changes);
   }
   for (auto* old : checks_of(id)) {
     auto check_id = old->record.id;
@@ -266,12 +298,17 @@ result<probe_changes> local_state::add_service(service_definition definition,
       record.service_tags = definition.service.tags;
     }
   }
+  unlist_service(id);
+  services_by_name_.emplace(definition.service.name, id);
+  if (!definition.service.kind.empty())
+    proxies.insert(id);
   services[id] = {std::move(definition), from_files};
   return changes;
 }
 
 bool local_state::remove_service(const std::string& id,
                                  probe_changes& changes) {
+  unlist_service(id);
   if (services.erase(id) == 0)
     return false;
   std::vector<std::string> doomed;
@@ -299,13 +336,13 @@ result<probe_changes> local_state::add_check(check_definition definition,
     return limit_error("checks", local_checks_max);
   probe_changes changes;
   // A check that is registered on its own starts with a new status.
-  checks.erase(definition.id);
-  put_check(*this, definition, owner, from_files, changes);
+  erase_check(definition.id);
+  put_check(definition, owner, from_files, changes);
   return changes;
 }
 
 bool local_state::remove_check(const std::string& id, probe_changes& changes) {
-  if (checks.erase(id) == 0)
+  if (!erase_check(id))
     return false;
   changes.stop.push_back(id);
   return true;
@@ -326,11 +363,23 @@ bool local_state::set_status(const std::string& id, const std::string& status,
 
 std::vector<const local_check*>
 local_state::checks_of(const std::string& service) const {
-  std::vector<const local_check*> found;
-  for (auto& [id, one] : checks)
-    if (one.record.service_id == service)
-      found.push_back(&one);
+  return listed(checks_by_service_, service, checks);
+}
+
+std::vector<const local_check*>
+local_state::checks_around(const std::set<std::string>& ids) const {
+  auto found = checks_of({});
+  for (auto& id : ids)
+    if (!id.empty())
+      std::ranges::copy(checks_of(id), std::back_inserter(found));
+  std::ranges::sort(
+      found, {}, [](auto* one) -> auto& { return one->record.id; });
   return found;
+}
+
+std::vector<const local_service*>
+local_state::instances_of(const std::string& name) const {
+  return listed(services_by_name_, name, services);
 }
 
 result<probe_changes>
@@ -347,23 +396,21 @@ local_state::set_definitions(std::vector<service_definition> wanted_services,
                         more->stop.end());
     return {};
   };
-  std::vector<std::string> named;
+  std::set<std::string> named;
   for (auto& one : wanted_services)
-    named.push_back(one.service.id.empty() ? one.service.name : one.service.id);
+    named.insert(one.service.id.empty() ? one.service.name : one.service.id);
   std::vector<std::string> gone;
   for (auto& [id, one] : services)
-    if (one.from_files &&
-        std::find(named.begin(), named.end(), id) == named.end())
+    if (one.from_files && !named.contains(id))
       gone.push_back(id);
   for (auto& id : gone)
     remove_service(id, changes);
   named.clear();
   for (auto& one : wanted_checks)
-    named.push_back(one.id.empty() ? one.name : one.id);
+    named.insert(one.id.empty() ? one.name : one.id);
   gone.clear();
   for (auto& [id, one] : checks)
-    if (one.from_files && one.record.service_id.empty() &&
-        std::find(named.begin(), named.end(), id) == named.end())
+    if (one.from_files && one.record.service_id.empty() && !named.contains(id))
       gone.push_back(id);
   for (auto& id : gone)
     remove_check(id, changes);

@@ -10,6 +10,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 
 namespace praetor::model {
 
@@ -45,6 +46,9 @@ struct local_state {
   bool discards_output = false; // do not store the outputs of checks
   std::map<std::string, local_service> services; // by id
   std::map<std::string, local_check> checks;     // by id
+  /// Ids of the few among thousands that others depend on.
+  std::set<std::string> aliases; // checks that repeat others
+  std::set<std::string> proxies; // services that have a kind
 
   /// Adds or replaces a service with the checks that came with it. Its other
   /// checks stay, unless `replace_checks`. A check that is registered again
@@ -67,7 +71,21 @@ struct local_state {
   set_definitions(std::vector<service_definition> services,
                   std::vector<check_definition> checks);
 
+  /// Sorted by id, as the next two are. Those of the node have no service.
   std::vector<const local_check*> checks_of(const std::string& service) const;
+  /// The checks of these services and of the node.
+  std::vector<const local_check*>
+  checks_around(const std::set<std::string>& ids) const;
+  std::vector<const local_service*> instances_of(const std::string& name) const;
+
+private:
+  void put_check(const check_definition& definition, const service* owner,
+                 bool from_files, probe_changes& changes);
+  bool erase_check(const std::string& id);
+  void unlist_service(const std::string& id);
+
+  std::set<std::pair<std::string, std::string>> checks_by_service_;
+  std::set<std::pair<std::string, std::string>> services_by_name_;
 };
 
 /// The ids of the checks that represent maintenance mode.

@@ -34,6 +34,12 @@ void count_below(const radix_tree<Value>& tree, const std::string& prefix,
   tree.each(prefix, [&](auto&, auto&) { return ++count <= limit; });
 }
 
+void add_new_tags(const model::service& of, std::vector<std::string>& to) {
+  for (auto& tag : of.tags)
+    if (std::find(to.begin(), to.end(), tag) == to.end())
+      to.push_back(tag);
+}
+
 } // namespace
 
 bool has_meta(const model::node& node,
@@ -146,20 +152,32 @@ catalog_table::sessions_of_node(std::string_view node) const {
   return all_below(node_sessions_, joined({fold(node)}));
 }
 
+std::vector<std::string> catalog_table::tags_of(const std::string& name,
+                                                std::size_t count) const {
+  std::vector<std::string> tags;
+  by_name_.each(joined({fold(name)}), [&](auto&, const service_ptr& one) {
+    if (one->name == name)
+      add_new_tags(*one, tags);
+    return tags.size() < count;
+  });
+  PRAETOR_ASSERT(tags.size() == count);
+  return tags;
+}
+
 model::tags_by_service catalog_table::service_tags(
     const std::vector<std::pair<std::string, std::string>>& node_meta) const {
   model::tags_by_service found;
+  if (node_meta.empty()) {
+    census_.each([&](const std::string& name, std::size_t tags) {
+      found[name] = tags_of(name, tags);
+    });
+    return found;
+  }
   services_.each("", [&](const std::string&, const service_ptr& one) {
-    if (!node_meta.empty()) {
-      auto owner = node(one->node);
-      PRAETOR_ASSERT(owner);
-      if (!has_meta(*owner, node_meta))
-        return true;
-    }
-    auto& tags = found[one->name];
-    for (auto& tag : one->tags)
-      if (std::find(tags.begin(), tags.end(), tag) == tags.end())
-        tags.push_back(tag);
+    auto owner = node(one->node);
+    PRAETOR_ASSERT(owner);
+    if (has_meta(*owner, node_meta))
+      add_new_tags(*one, found[one->name]);
     return true;
   });
   return found;

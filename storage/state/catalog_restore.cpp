@@ -81,6 +81,7 @@ status catalog_table::restore(model::service record) {
   if (!services_.put(record_key({node, shared->id}), shared))
     return twice("service", shared->id);
   by_name_.put(record_key({name, node, shared->id}), shared);
+  census_.add(*shared);
   if (is_connect(*shared))
     by_connect_.put(
         record_key({fold(connect_target(*shared)), node, shared->id}), shared);

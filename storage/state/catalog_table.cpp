@@ -166,7 +166,7 @@ void catalog_table::transition::unlink_service(const std::string& folded_node,
     table.by_connect_.erase(
         record_key({fold(connect_target(instance)), folded_node, instance.id}));
   touch_instance(instance);
-  if (!all_below(table.by_name_, joined({name})).empty())
+  if (table.by_name_.has_prefix(joined({name})))
     return;
   table.service_changed_.erase(name);
   table.indexes_.last_extinction = at;
@@ -193,6 +193,9 @@ status catalog_table::transition::put_service(const std::string& folded_node,
               fold(connect_target(*old)) != fold(connect_target(given))))
     unlink_service(folded_node, *old);
   service_ptr shared = std::move(record);
+  table.census_.add(*shared);
+  if (old)
+    table.census_.remove(*old);
   table.services_.put(key, shared);
   table.by_name_.put(record_key({fold(given.name), folded_node, given.id}),
                      shared);
@@ -295,6 +298,7 @@ void catalog_table::transition::remove_service(const std::string& folded_node,
   for (auto& one : all_below(table.service_checks_, joined({folded_node, id})))
     remove_check(folded_node, one->id);
   table.services_.erase(record_key({folded_node, id}));
+  table.census_.remove(*old);
   table.indexes_.services = at;
   tell(model::topic::all_services);
   tell_node(folded_node);

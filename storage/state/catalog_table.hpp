@@ -8,6 +8,7 @@
 #include "protocol/model/command.hpp"
 #include "protocol/model/query.hpp"
 #include "storage/state/radix_tree.hpp"
+#include "storage/state/tag_census.hpp"
 
 namespace praetor::storage {
 
@@ -167,6 +168,9 @@ private:
   friend struct transition;
 
   bool remove_coordinates(const std::string& folded_node);
+  /// The tags of the instances with exactly that name, as they first occur.
+  std::vector<std::string> tags_of(const std::string& name,
+                                   std::size_t count) const;
 
   radix_tree<node_ptr> nodes_;             // folded name
   radix_tree<std::string> node_ids_;       // folded id -> folded name
@@ -181,6 +185,7 @@ private:
   radix_tree<coordinate_ptr> coordinates_; // folded node \0 folded segment
   radix_tree<modify_index> service_changed_; // folded name
   radix_tree<modify_index> connect_changed_; // folded target
+  tag_census census_;
   table_indexes indexes_;
 };
 

@@ -4,21 +4,6 @@
 
 namespace praetor::storage {
 
-namespace {
-
-// The index of the newest change below a prefix, of whose entries the newest is
-// given. Deleted keys count by their tombstones.
-modify_index with_deletions(const state& from, std::string_view prefix,
-                            modify_index newest) {
-  for (auto& shard : from.shards)
-    newest = std::max(newest, shard.newest_tombstone(prefix));
-  // Without keys and tombstones, the last change of any key counts, so that
-  // the index does not fall to 0.
-  return newest == 0 ? kv_changed(from) : newest;
-}
-
-} // namespace
-
 modify_index kv_changed(const state& from) {
   modify_index newest = 0;
   for (auto& shard : from.shards)
@@ -48,11 +33,9 @@ limits_below(const state& from, std::string_view prefix) {
 
 merged_entries merge(const state& from, std::string_view prefix) {
   model::kv_list all;
-  modify_index newest = 0;
   for (auto& shard : from.shards) {
     auto middle = all.size();
     shard.each(prefix, [&](const kv_table::entry_ptr& entry) {
-      newest = std::max(newest, entry->modified);
       all.push_back(entry);
       return true;
     });
@@ -60,33 +43,32 @@ merged_entries merge(const state& from, std::string_view prefix) {
         all.begin(), all.begin() + static_cast<std::ptrdiff_t>(middle),
         all.end(), [](auto& a, auto& b) { return a->key < b->key; });
   }
-  return {std::move(all), with_deletions(from, prefix, newest)};
+  return {std::move(all), prefix_changed(from, prefix)};
 }
 
 modify_index prefix_changed(const state& from, std::string_view prefix) {
   modify_index newest = 0;
   for (auto& shard : from.shards)
-    shard.each(prefix, [&](const kv_table::entry_ptr& entry) {
-      newest = std::max(newest, entry->modified);
-      return true;
-    });
-  return with_deletions(from, prefix, newest);
+    newest = std::max(
+        {newest, shard.newest_entry(prefix), shard.newest_tombstone(prefix)});
+  // Without keys and tombstones, the last change of any key counts, so that
+  // the index does not fall to 0.
+  return newest == 0 ? kv_changed(from) : newest;
 }
 
-model::key_list fold_keys(const model::kv_list& entries,
-                          const std::string& prefix,
-                          const std::string& separator) {
+model::key_list fold_keys(const state& from, std::string_view prefix,
+                          std::string_view separator) {
   model::key_list keys;
-  for (auto& entry : entries) {
-    auto key = entry->key;
-    if (!separator.empty()) {
-      auto at = key.find(separator, prefix.size());
-      if (at != std::string::npos)
-        key.resize(at + separator.size());
-    }
-    if (keys.empty() || keys.back() != key)
-      keys.push_back(std::move(key));
+  for (auto& shard : from.shards) {
+    auto middle = static_cast<std::ptrdiff_t>(keys.size());
+    shard.each_key(prefix, separator, [&](std::string_view key) {
+      PRAETOR_ASSERT(key.starts_with(prefix));
+      keys.emplace_back(key);
+      return true;
+    });
+    std::inplace_merge(keys.begin(), keys.begin() + middle, keys.end());
   }
+  keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
   return keys;
 }
 

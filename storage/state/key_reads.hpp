@@ -27,10 +27,9 @@ modify_index kv_or_limit_changed(const state& from);
 /// The index of the newest change there, without a list of the entries.
 modify_index prefix_changed(const state& from, std::string_view prefix);
 
-/// Cuts keys after the first separator that follows the prefix, and removes
-/// duplicates.
-model::key_list fold_keys(const model::kv_list& entries,
-                          const std::string& prefix,
-                          const std::string& separator);
+/// The keys with a prefix, cut after the first separator that follows it, and
+/// each once.
+model::key_list fold_keys(const state& from, std::string_view prefix,
+                          std::string_view separator);
 
 } // namespace praetor::storage

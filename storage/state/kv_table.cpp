@@ -26,15 +26,6 @@ kv_table::entry_ptr kv_table::get(std::string_view key) const {
   return found ? *found : nullptr;
 }
 
-modify_index kv_table::newest_tombstone(std::string_view prefix) const {
-  modify_index newest = 0;
-  tombstones_.each(prefix, [&](const std::string&, modify_index at) {
-    newest = std::max(newest, at);
-    return true;
-  });
-  return newest;
-}
-
 result<bool> kv_table::apply(modify_index at,
                              const model::kv_operation& operation,
                              bool session_lives, model::change_set& changes) {
@@ -282,8 +273,9 @@ status kv_table::restore_tombstone(const std::string& key, modify_index at) {
     return fail(errc::corrupt, "tombstone of \"" + key + "\": index " +
                                    std::to_string(at) + " of " +
                                    std::to_string(last_changed_));
-  if (!tombstones_.put(key, at))
+  if (tombstones_.find(key))
     return fail(errc::corrupt, "tombstone of \"" + key + "\" occurs twice");
+  tombstones_.put(key, at);
   return {};
 }
 

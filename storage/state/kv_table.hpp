@@ -25,8 +25,24 @@ public:
     });
   }
 
+  /// Visits the keys with that prefix as `radix_tree::each_folded` does;
+  /// without a separator each of them.
+  template <class Visitor>
+  void each_key(std::string_view prefix, std::string_view separator,
+                Visitor&& visit) const {
+    if (!separator.empty())
+      return entries_.each_folded(prefix, separator, visit);
+    entries_.each(prefix, [&](auto& key, auto&) { return visit(key); });
+  }
+
   /// The index of the newest tombstone with that prefix, or 0.
-  modify_index newest_tombstone(std::string_view prefix) const;
+  modify_index newest_tombstone(std::string_view prefix) const {
+    return tombstones_.highest_stamp(prefix);
+  }
+  /// The same of the entries.
+  modify_index newest_entry(std::string_view prefix) const {
+    return entries_.highest_stamp(prefix);
+  }
 
   /// The index of the last change of any key of this shard.
   modify_index last_changed() const { return last_changed_; }
@@ -91,8 +107,13 @@ private:
   void remove_tree(modify_index at, const std::string& prefix,
                    model::change_set& changes);
 
-  radix_tree<entry_ptr> entries_;
-  radix_tree<modify_index> tombstones_;
+  struct last_change {
+    modify_index operator()(const entry_ptr& of) const { return of->modified; }
+    modify_index operator()(modify_index tombstone) const { return tombstone; }
+  };
+
+  radix_tree<entry_ptr, last_change> entries_;
+  radix_tree<modify_index, last_change> tombstones_;
   radix_tree<bool> held_; // "session\0key"
   limit_table limits_;
   modify_index last_changed_ = 0;

@@ -14,16 +14,22 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 namespace praetor::storage {
 
 /// Values must be cheap to copy (a shared pointer, a number) and have a
-/// default. Keys are sorted by their bytes.
-template <class Value>
+/// default. Keys are sorted by their bytes. `Stamp`, if given, is a function
+/// object that tells a number of each value, and nodes know the highest one
+/// below them.
+template <class Value, class Stamp = void>
 class radix_tree {
   struct node;
+
+  static constexpr bool has_stamps = !std::is_void_v<Stamp>;
+  struct no_stamp {};
 
   // A shared owner of a node. If it finds a count of one, nobody else sees the
   // node.
@@ -64,12 +70,13 @@ class radix_tree {
   struct node {
     node() = default;
     node(const node& other)
-        : prefix(other.prefix), occupied(other.occupied), value(other.value),
-          children(other.children) {}
+        : occupied(other.occupied), highest(other.highest),
+          prefix(other.prefix), value(other.value), children(other.children) {}
 
     std::atomic<std::uint32_t> owners{1};
-    std::string prefix; // the bytes between the parent and here
     bool occupied = false;
+    std::conditional_t<has_stamps, std::uint64_t, no_stamp> highest{};
+    std::string prefix; // the bytes between the parent and here
     Value value{};
     std::vector<ref> children; // ordered by the first byte of their prefix
   };
@@ -93,7 +100,8 @@ public:
     }
   }
 
-  /// Sets the value at the key; true if the key is new.
+  /// Sets the value at the key; true if the key is new. The stamp of a key
+  /// never falls.
   bool put(std::string_view key, Value value) {
     bool added = insert(root_, key, std::move(value));
     size_ += added ? 1 : 0;
@@ -114,24 +122,33 @@ public:
   /// visitor returns false.
   template <class Visitor>
   void each(std::string_view prefix, Visitor&& visit) const {
-    auto* at = &root_;
-    std::string key;
-    auto rest = prefix;
-    while (*at) {
-      auto& part = (*at)->prefix;
-      if (rest.size() <= part.size()) {
-        if (part.starts_with(rest))
-          walk(**at, key, visit);
-        return;
-      }
-      if (!rest.starts_with(part))
-        return;
-      key += part;
-      rest.remove_prefix(part.size());
-      at = child(**at, rest[0]);
-      if (!at)
-        return;
+    if (auto [top, above] = subtree(prefix); top) {
+      std::string key(prefix.substr(0, above));
+      walk(*top, key, visit);
     }
+  }
+
+  /// Visits the keys with that prefix, in order, until the visitor returns
+  /// false. Those with the separator after the prefix end with it, and are
+  /// visited once, however many they are.
+  template <class Visitor>
+  void each_folded(std::string_view prefix, std::string_view separator,
+                   Visitor&& visit) const {
+    PRAETOR_ASSERT(!separator.empty());
+    if (auto [top, above] = subtree(prefix); top) {
+      auto key = std::string(prefix.substr(0, above)) + top->prefix;
+      walk_folded(*top, key, prefix.size(), separator, visit);
+    }
+  }
+
+  bool has_prefix(std::string_view prefix) const {
+    return subtree(prefix).first != nullptr;
+  }
+
+  /// The highest stamp of the keys with that prefix, or 0.
+  std::uint64_t highest_stamp(std::string_view prefix) const {
+    auto* top = subtree(prefix).first;
+    return top ? top->highest : 0;
   }
 
   /// Visits (key, value) in order, starting with the first key that is not
@@ -165,6 +182,21 @@ private:
                                                                     : nullptr;
   }
 
+  // The node that has exactly the keys with that prefix, and the number of
+  // their bytes that are above it.
+  std::pair<const node*, std::size_t> subtree(std::string_view prefix) const {
+    auto rest = prefix;
+    for (auto* at = &root_; at && *at; at = child(**at, rest[0])) {
+      auto& part = (*at)->prefix;
+      if (part.starts_with(rest))
+        return {&**at, prefix.size() - rest.size()};
+      if (!rest.starts_with(part))
+        break;
+      rest.remove_prefix(part.size());
+    }
+    return {};
+  }
+
   static auto position(const node& parent, char first) {
     return std::lower_bound(parent.children.begin(), parent.children.end(),
                             first, [](const ref& one, char c) {
@@ -178,6 +210,8 @@ private:
     ref leaf{new node};
     leaf->prefix = prefix;
     leaf->occupied = true;
+    if constexpr (has_stamps)
+      leaf->highest = Stamp()(value);
     leaf->value = std::move(value);
     return leaf;
   }
@@ -188,6 +222,7 @@ private:
     auto& lower = at.own();
     ref upper{new node};
     upper->prefix = lower.prefix.substr(0, length);
+    upper->highest = lower.highest;
     lower.prefix.erase(0, length);
     upper->children.reserve(2);
     upper->children.push_back(std::move(at));
@@ -207,8 +242,12 @@ private:
     if (common < at->prefix.size())
       split(at, common);
     auto& here = at.own();
+    if constexpr (has_stamps)
+      here.highest = std::max(here.highest, Stamp()(value));
     key.remove_prefix(common);
     if (key.empty()) {
+      if constexpr (has_stamps)
+        PRAETOR_ASSERT(!here.occupied || Stamp()(here.value) <= Stamp()(value));
       bool added = !here.occupied;
       here.occupied = true;
       here.value = std::move(value);
@@ -242,6 +281,11 @@ private:
         here.children.erase(here.children.begin() +
                             static_cast<std::ptrdiff_t>(offset));
     }
+    if constexpr (has_stamps) {
+      here.highest = here.occupied ? Stamp()(here.value) : 0;
+      for (auto& one : here.children)
+        here.highest = std::max(here.highest, one->highest);
+    }
     if (here.occupied)
       return;
     if (here.children.empty()) {
@@ -254,6 +298,24 @@ private:
       merged.prefix.insert(0, here.prefix);
       at = std::move(only);
     }
+  }
+
+  // `key` ends with the node's prefix, and has no separator before `from`.
+  template <class Visitor>
+  static bool walk_folded(const node& at, std::string& key, std::size_t from,
+                          std::string_view separator, Visitor& visit) {
+    if (auto found = key.find(separator, from); found != std::string::npos)
+      return visit(std::string_view(key).substr(0, found + separator.size()));
+    bool go_on = !at.occupied || visit(std::string_view(key));
+    auto length = key.size();
+    from = std::max(from, length - std::min(length, separator.size()));
+    for (auto one = at.children.begin(); go_on && one != at.children.end();
+         ++one) {
+      key += (*one)->prefix;
+      go_on = walk_folded(**one, key, from, separator, visit);
+      key.resize(length);
+    }
+    return go_on;
   }
 
   template <class Visitor>

@@ -33,6 +33,15 @@ bool has_many_keys(const state& from, std::string_view prefix) {
   return false;
 }
 
+bool has_many_names(const state& from, const model::read_query& query) {
+  std::size_t count = 0;
+  for (auto& shard : from.shards)
+    shard.each_key(query.name, query.separator, [&](std::string_view) {
+      return ++count <= quick_records_max;
+    });
+  return count > quick_records_max;
+}
+
 bool has_many_changes(const journal& in, modify_index after) {
   std::size_t bytes = 0;
   for (auto i = in.size(); i > 0 && in.at(i - 1).index > after; --i) {
@@ -57,8 +66,9 @@ bool takes_long(const state& from, const model::read_query& query) {
   }
   switch (query.kind) {
   case query_kind::kv_list:
-  case query_kind::kv_keys:
     return has_many_keys(from, query.name);
+  case query_kind::kv_keys:
+    return has_many_names(from, query);
   case query_kind::catalog_service:
   case query_kind::catalog_connect:
   case query_kind::health_checks:

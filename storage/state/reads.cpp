@@ -449,13 +449,14 @@ read_answer whole_answer(const state& from, const read_query& query) {
   if (query.kind == query_kind::kv_get)
     return read_key(from, query.name);
   read_answer answer;
-  if (query.kind == query_kind::kv_list || query.kind == query_kind::kv_keys) {
+  if (query.kind == query_kind::kv_keys) {
+    answer.index = at_least(from, prefix_changed(from, query.name));
+    answer.records = fold_keys(from, query.name, query.separator);
+    return answer;
+  }
+  if (query.kind == query_kind::kv_list) {
     auto all = merge(from, query.name);
     answer.index = at_least(from, all.changed);
-    if (query.kind == query_kind::kv_keys) {
-      answer.records = fold_keys(all.entries, query.name, query.separator);
-      return answer;
-    }
     answer.records = std::move(all.entries);
     answer.limits = limits_below(from, query.name);
     return answer;

@@ -370,6 +370,31 @@ TEST_CASE("a fault in the definitions refuses all of them") {
   CHECK(check_ids(state) == texts{"c"});
 }
 
+TEST_CASE("instances and checks are found after they changed name or owner") {
+  local_state state;
+  auto service = service_named("web", {ttl_check("c", "c")});
+  service.service.id = "one";
+  service.service.kind = "mesh-gateway";
+  add(state, service);
+  CHECK(state.proxies.contains("one"));
+  service.service.name = "api";
+  service.service.kind.clear();
+  add(state, service);
+  CHECK(state.proxies.empty());
+  CHECK(state.instances_of("web").empty());
+  CHECK(state.instances_of("api").size() == 1);
+  add(state, service_named("db", {ttl_check("c", "c")}));
+  REQUIRE(state.add_check(ttl_check("d", "of the node"), false));
+  CHECK(state.checks_of("one").empty());
+  auto around = state.checks_around({"db"});
+  REQUIRE(around.size() == 2);
+  CHECK(around[0]->record.id == "c");
+  probe_changes changes;
+  CHECK(state.remove_service("db", changes));
+  CHECK(state.instances_of("db").empty());
+  CHECK(state.checks_around({"db"}).size() == 1);
+}
+
 TEST_CASE("an agent has at most so many services and checks") {
   local_state state;
   auto service = service_named("x");

@@ -172,4 +172,55 @@ TEST_CASE("an emptied tree is as good as new") {
   CHECK(made.same(tree{}));
 }
 
+struct own_number {
+  std::uint64_t operator()(int value) const {
+    return static_cast<std::uint64_t>(value);
+  }
+};
+
+TEST_CASE("a tree knows the highest stamp below each prefix") {
+  prng random(tests::seed() + 4171);
+  storage::radix_tree<int, own_number> made, copy;
+  reference expected;
+  for (int step = 1; step < 3000; ++step) {
+    auto key = random_key(random);
+    if (random.below(2) == 0) {
+      made.put(key, expected[key] = step);
+    } else if (auto at = expected.lower_bound(key); at != expected.end()) {
+      made.erase(at->first);
+      expected.erase(at);
+    }
+    if (step % 7 == 0)
+      copy = made;
+    auto prefix = random_key(random).substr(0, 3);
+    int highest = 0;
+    for (auto& [name, value] : below(expected, prefix))
+      highest = std::max(highest, value);
+    REQUIRE(made.highest_stamp(prefix) == own_number()(highest));
+    REQUIRE(made.has_prefix(prefix) == (highest > 0));
+  }
+}
+
+TEST_CASE("folding a tree gives what cutting each of its keys gives") {
+  prng random(tests::seed() + 4172);
+  tree made;
+  for (int step = 0; step < 400; ++step) {
+    made.put(random_key(random), step);
+    auto prefix = random_key(random).substr(0, 2);
+    auto separator = (random_key(random) + "b").substr(0, 1 + random.below(3));
+    std::vector<std::string> cut, folded;
+    for (auto [key, value] : below(made, prefix)) {
+      if (auto at = key.find(separator, prefix.size()); at != key.npos)
+        key.resize(at + separator.size());
+      if (cut.empty() || cut.back() != key)
+        cut.push_back(key);
+    }
+    made.each_folded(prefix, separator, [&](std::string_view key) {
+      folded.emplace_back(key);
+      return true;
+    });
+    REQUIRE(folded == cut);
+  }
+}
+
 } // namespace radix_tree_test

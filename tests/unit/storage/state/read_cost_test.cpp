@@ -52,6 +52,17 @@ TEST_CASE_FIXTURE(cost_fixture, "many keys take long, and so do long values") {
   CHECK(is_long(query_kind::kv_list, "long"));
 }
 
+TEST_CASE_FIXTURE(cost_fixture, "many keys in one folder are listed quickly") {
+  for (std::size_t i = 0; i <= storage::quick_records_max; ++i)
+    set("many/" + std::to_string(i), 1);
+  model::read_query query;
+  query.kind = query_kind::kv_keys;
+  query.separator = "/";
+  CHECK_FALSE(storage::takes_long(state, query));
+  query.name = "many/";
+  CHECK(storage::takes_long(state, query));
+}
+
 TEST_CASE_FIXTURE(cost_fixture, "a service with many instances takes long, and "
                                 "one beside it does not") {
   add_service("db", "db");
