@@ -11,6 +11,7 @@
 #include "actors/config/runnable.hpp"
 #include "actors/config/template.hpp"
 #include "actors/config/validate.hpp"
+#include "actors/lab/command.hpp"
 #include "actors/node/builtin_proxy.hpp"
 #include "actors/node/node.hpp"
 #include "actors/node/trim_memory.hpp"
@@ -307,6 +308,9 @@ int main(int argc, char** argv) {
   if (!args.empty() && args[0] == "sim")
     return praetor::actors::sim::command({args.begin() + 1, args.end()},
                                          std::cout, std::cerr);
+  if (!args.empty() && args[0] == "lab")
+    return praetor::actors::lab::command({args.begin() + 1, args.end()},
+                                         console);
   // For scripts/openapi: no command for users.
   if (args == std::vector<std::string>{"openapi"}) {
     std::cout << praetor::http::openapi_document(true) << '\n';

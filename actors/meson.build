@@ -231,6 +231,7 @@ actors_lib = static_library('praetor_actors', files(
   'serving/topology.cpp',
   'serving/unsent_answers.cpp',
   'serving/writes.cpp',
+  'sim/coverage.cpp',
   'sim/follows.cpp',
   'sim/history.cpp',
   'sim/history_check.cpp',
@@ -245,6 +246,7 @@ actors_lib = static_library('praetor_actors', files(
   'sim/script.cpp',
   'sim/script_steps.cpp',
   'sim/script_words.cpp',
+  'sim/traffic.cpp',
   'sim/watches.cpp',
 ), include_directories: root_include, cpp_args: actors_args,
   override_options: ['unity_size=' + (is_instrumented ? '24' : '12')],
@@ -288,9 +290,13 @@ sim_lib = static_library('praetor_sim', files(
   'sim/node_clock.cpp',
   'sim/play.cpp',
   'sim/play_expect.cpp',
+  'sim/play_faults.cpp',
+  'sim/raft_traffic.cpp',
   'sim/recording.cpp',
   'sim/remote.cpp',
   'sim/run.cpp',
+  'sim/shrink.cpp',
+  'sim/simulated_testbed.cpp',
   'sim/trace.cpp',
   'sim/workload.cpp',
   'sim/world.cpp',
@@ -299,5 +305,19 @@ sim_lib = static_library('praetor_sim', files(
   dependencies: actors_dep)
 sim_dep = declare_dependency(link_with: sim_lib, dependencies: actors_dep)
 
-praetor_exe = executable('praetor', 'main.cpp',
+# The lab: clusters that other programs are tested against.
+lab_lib = static_library('praetor_lab', files(
+  'lab/agent_process.cpp',
+  'lab/command.cpp',
+  'lab/control.cpp',
+  'lab/front.cpp',
+  'lab/pacer.cpp',
+  'lab/processes.cpp',
+  'lab/relay.cpp',
+  'lab/remote.cpp',
+  'lab/simulated.cpp',
+), cpp_args: actors_args, override_options: ['unity_size=12'],
+  dependencies: sim_dep)
+
+praetor_exe = executable('praetor', 'main.cpp', link_with: lab_lib,
   dependencies: [sim_dep, actors_dep], install: true)

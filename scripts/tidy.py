@@ -24,7 +24,7 @@ MAY_INCLUDE = {
 ROOMS = {
     "actors": ["base", "messages", "config", "acl", "io", "certificates",
                "metrics", "profile", "raft", "serving", "gossip", "agent",
-               "proxies", "offline", "node", "sim", ""],
+               "proxies", "offline", "node", "sim", "lab", ""],
     "http": ["ui", "", "json", "xds", "certificates", "records",
              "routes", "client", "cli"],
     "storage": ["state", "disk", "consul"],
@@ -305,7 +305,7 @@ def check_lines(path, text):
     for number, line in enumerate(text.split("\n"), 1):
         if len(line) > most:
             report(path, number, f"{len(line)} columns, at most {most}")
-        if "\t" in line:
+        if "\t" in line and not path.endswith(".go"):
             report(path, number, "a tab")
         if line != line.rstrip():
             report(path, number, "blanks at the end of the line")

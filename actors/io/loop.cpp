@@ -58,6 +58,8 @@ loop::loop(caf::actor_system& system)
   PRAETOR_ASSERT(ok == 0);
   timer_.data = this;
   uv_unref(reinterpret_cast<uv_handle_t*>(&timer_));
+  ok = uv_timer_init(&uv_, &deadline_);
+  PRAETOR_ASSERT(ok == 0);
   ok = uv_loop_configure(&uv_, UV_METRICS_IDLE_TIME);
   PRAETOR_ASSERT(ok == 0);
   ok = uv_prepare_init(&uv_, &turn_);
@@ -97,6 +99,24 @@ void loop::run() {
   pthread_setname_np(pthread_self(), loop_thread_name);
   on_wake(); // runs actors that were spawned here before the start
   uv_run(&uv_, UV_RUN_DEFAULT);
+}
+
+void loop::turn(span wait_max) {
+  PRAETOR_ASSERT(!thread_.joinable());
+  thread_id_ = std::this_thread::get_id();
+  auto milliseconds =
+      std::chrono::ceil<std::chrono::milliseconds>(wait_max).count();
+  if (milliseconds <= 0) {
+    uv_run(&uv_, UV_RUN_NOWAIT);
+    return;
+  }
+  uv_update_time(&uv_);
+  // It repeats, as it may be due before libuv begins to wait.
+  uv_timer_start(
+      &deadline_, [](uv_timer_t*) {}, static_cast<std::uint64_t>(milliseconds),
+      1);
+  uv_run(&uv_, UV_RUN_ONCE);
+  uv_timer_stop(&deadline_);
 }
 
 void loop::stop() {

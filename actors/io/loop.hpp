@@ -53,6 +53,9 @@ public:
   /// Ends the thread after its current turn; waiting messages are dropped. Not
   /// to be called on the loop's own thread.
   void stop();
+  /// Instead of `start`, for a thread with other work: serves what is ready,
+  /// and waits at most so long for it.
+  void turn(span wait_max);
 
   uv_loop_t* raw() { return &uv_; }
   bool on_thread() const { return std::this_thread::get_id() == thread_id_; }
@@ -102,6 +105,7 @@ private:
   uv_loop_t uv_{};
   uv_async_t wake_{};
   uv_timer_t timer_{};
+  uv_timer_t deadline_{}; // of `turn`
   uv_prepare_t turn_{};
   timer_wheel<due> wheel_;
   std::optional<instant> armed_;

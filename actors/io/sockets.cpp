@@ -183,16 +183,18 @@ void listener::pause() {
 }
 
 void listener::start(loop& on) {
-  on.post([this, &on] {
-    rest_ = new uv_timer_t;
-    rest_->data = this;
-    uv_timer_init(on.raw(), rest_);
-    poll_ = new uv_poll_t;
-    poll_->data = this;
-    [[maybe_unused]] auto ok = uv_poll_init(on.raw(), poll_, socket_);
-    PRAETOR_ASSERT(ok == 0);
-    uv_poll_start(poll_, UV_READABLE, on_readable);
-  });
+  on.post([this, &on] { start_here(on); });
+}
+
+void listener::start_here(loop& on) {
+  rest_ = new uv_timer_t;
+  rest_->data = this;
+  uv_timer_init(on.raw(), rest_);
+  poll_ = new uv_poll_t;
+  poll_->data = this;
+  [[maybe_unused]] auto ok = uv_poll_init(on.raw(), poll_, socket_);
+  PRAETOR_ASSERT(ok == 0);
+  uv_poll_start(poll_, UV_READABLE, on_readable);
 }
 
 void listener::stop() {

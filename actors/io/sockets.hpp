@@ -58,6 +58,8 @@ public:
 
   /// Starts to accept on the loop.
   void start(loop& on);
+  /// The same at once; on the loop's thread.
+  void start_here(loop& on);
   /// Stops accepting; on the loop's thread.
   void stop();
   int port() const { return port_; }

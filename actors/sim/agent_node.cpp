@@ -40,9 +40,14 @@ status agent_node::start() {
   parts.disk = &disk;
   parts.kept = *std::move(kept);
   parts.core.cluster = cluster_;
-  parts.core.readers = std::move(readers);
+  parts.core.readers = readers;
   parts.seed = chance_.next();
   member_ = std::make_unique<member>(std::move(parts));
+  serving_parts with;
+  with.time = &clock;
+  with.cluster = cluster_;
+  with.agent = member_->agent();
+  rules_.on_start(number_, with, std::move(readers));
   return {};
 }
 
@@ -50,6 +55,7 @@ void agent_node::crash(storage::simulated_disk::crash_options how) {
   PRAETOR_ASSERT(is_up());
   net_.stop(number_);
   member_->end();
+  rules_.on_stop(number_);
   caf::anon_send_exit(cluster_, caf::exit_reason::kill);
   member_.reset();
   cluster_ = cluster_client_actor{};

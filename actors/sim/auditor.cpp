@@ -2,11 +2,18 @@
 
 #include "protocol/raft/invariants.hpp"
 
+#include <bit>
+
 namespace praetor::actors::sim {
 namespace {
 
-// Servers' whole states are compared each so many entries.
-constexpr modify_index digest_stride = 32;
+// Servers' whole states are compared each 32 entries, and less often as they
+// grow: all comparisons together take a time in proportion to the run's.
+bool is_compared(modify_index at) {
+  return at > 0 && at % std::max<modify_index>(32, std::bit_floor(at) / 4) == 0;
+}
+
+constexpr modify_index lock_check_stride = 32;
 
 // The invariants of a core are checked each so many steps, and when its role
 // changes.
@@ -84,10 +91,10 @@ void auditor::learn(const raft::entry& one, term in_term) {
   entries_.push_back({one, in_term});
   apply(entries_.back());
   auto at = one.index.value;
-  if (at % digest_stride == 0) {
+  if (is_compared(at))
     digests_[at] = digest(reference_);
+  if (at % lock_check_stride == 0)
     check_locks();
-  }
 }
 
 void auditor::apply(known& one) {
@@ -171,7 +178,7 @@ void auditor::check_leader(std::size_t which, const raft::core& core) {
 void auditor::check_state(std::size_t which, const state_ptr& state) {
   auto at = state->applied;
   servers_[which].looked_at = at;
-  if (at % digest_stride != 0 || at == 0)
+  if (!is_compared(at))
     return;
   auto known = digests_.find(at);
   if (known == digests_.end() || known->second != digest(*state))

@@ -1,7 +1,8 @@
 #include "actors/sim/command.hpp"
 
+#include "actors/sim/fault_sequences.hpp"
 #include "actors/sim/hunt.hpp"
-#include "actors/sim/play.hpp"
+#include "actors/sim/shrink.hpp"
 #include "protocol/base/duration.hpp"
 
 #include <spdlog/sinks/base_sink.h>
@@ -35,7 +36,9 @@ struct wishes {
   std::string trace_file;
   std::string script;
   std::string picture;
+  std::string coverage_file;
   picture_options closer;
+  bool shrinks = false;
   bool help = false;
 };
 
@@ -59,6 +62,11 @@ void print_help(std::ostream& out) {
          "default\n"
          "  --script FILE   plays a story from a file instead; see "
          "tests/sim/scripts\n"
+         "  --shrink        prints the shortest story that fails as the seed "
+         "or "
+         "script does\n"
+         "  --coverage FILE writes which faults of a hunt met which states, as "
+         "Markdown\n"
          "  --picture FILE  draws what happened: FILE.svg to print, FILE.html "
          "to explore;\n"
          "                  a hunt draws the run that failed, in any case\n"
@@ -133,7 +141,8 @@ std::string read_option(const std::string& name, const std::string& value,
     return number(1, 1024, into.jobs);
   for (auto& [known, to] : {std::pair("trace", &into.trace_file),
                             {"script", &into.script},
-                            {"picture", &into.picture}})
+                            {"picture", &into.picture},
+                            {"coverage", &into.coverage_file}})
     if (name == known) {
       *to = value;
       return {};
@@ -163,6 +172,10 @@ std::string read_options(const std::vector<std::string>& args, wishes& into) {
     if (!name.starts_with("-"))
       return "unexpected argument \"" + name + "\"";
     name.erase(0, name.starts_with("--") ? 2 : 1);
+    if (name == "shrink") {
+      into.shrinks = true;
+      continue;
+    }
     std::string value;
     if (auto at = name.find('='); at != std::string::npos) {
       value = name.substr(at + 1);
@@ -175,6 +188,11 @@ std::string read_options(const std::vector<std::string>& args, wishes& into) {
     if (auto why = read_option(name, value, into); !why.empty())
       return why;
   }
+  if (into.shrinks &&
+      (into.hunt > 0 || !into.picture.empty() || !into.trace_file.empty()))
+    return "--shrink takes one --seed or --script, and only prints a story";
+  if (!into.coverage_file.empty() && into.hunt == 0)
+    return "--coverage needs --hunt";
   return {};
 }
 
@@ -314,22 +332,13 @@ int run_one(const wishes& from, std::ostream& out, std::ostream& err) {
 }
 
 int run_script(const wishes& from, std::ostream& out, std::ostream& err) {
-  std::ifstream file(from.script, std::ios::binary);
-  std::string text(std::istreambuf_iterator<char>(file), {});
-  if (!file && !file.eof()) {
-    err << "cannot read " << from.script << "\n";
-    return 1;
-  }
-  auto story = parse_script(text);
+  auto story = read_script(from.script);
   if (!story) {
-    err << from.script << ": " << story.failure().text << "\n";
+    err << story.failure().text << "\n";
     return 1;
   }
-  std::size_t count = nodes_step{}.count;
-  for (auto& one : *story)
-    if (auto* size = std::get_if<nodes_step>(&one.what))
-      count = size->count;
-  auto nodes = server_names(count, true);
+  auto setup = setup_of(*story);
+  auto nodes = server_names(setup.nodes, !setup.has_storm);
   if (auto why = check_picture(from, nodes); !why.empty()) {
     err << "praetor sim: " << why << "\n";
     return 1;
@@ -353,6 +362,39 @@ int run_script(const wishes& from, std::ostream& out, std::ostream& err) {
   return done.passed() ? 0 : 1;
 }
 
+int run_shrink(const wishes& from, std::ostream& out, std::ostream& err) {
+  auto story = from.script.empty() ? parse_script(story_of(to_run(from)))
+                                   : read_script(from.script);
+  auto found = story ? shrink(*story) : shrunk();
+  if (found.failure.empty()) {
+    err << (story ? "nothing fails, so there is nothing to shrink"
+                  : story.failure().text)
+        << "\n";
+    return 1;
+  }
+  out << "# " << found.failure.substr(0, found.failure.find('\n')) << "\n"
+      << found.story;
+  err << story->size() << " steps are now "
+      << std::ranges::count(found.story, '\n') << ", after " << found.tries
+      << " runs\n";
+  return 0;
+}
+
+bool write_coverage(const wishes& from, const coverage& covered,
+                    std::uint64_t seeds, span time) {
+  auto& faults = from.faults ? *from.faults : profiles()[0];
+  std::vector<std::string> possible;
+  for (auto kind : faults.kinds)
+    possible.emplace_back(name_of(kind));
+  for (auto* one : sequences_of(faults))
+    possible.emplace_back(one->name);
+  auto title = "`" + replay_command(from, from.seed) + " --hunt " +
+               std::to_string(seeds) + "` ran for " +
+               std::to_string(time / 1min) + " virtual minutes.";
+  std::ofstream file(from.coverage_file);
+  return !(file << covered.page(title, possible) << std::flush).fail();
+}
+
 int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
   hunt_options chosen;
   chosen.each = to_run(from);
@@ -363,10 +405,12 @@ int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
                     : std::max(1u, std::thread::hardware_concurrency());
   std::uint64_t done = 0;
   span time{};
+  coverage covered;
   auto began = std::chrono::steady_clock::now();
   auto failed = hunt(chosen, [&](const hunted& one) {
     ++done;
     time += one.time;
+    covered.add(one.covered);
     // Progress is for terminals; a file gets only the last line.
     if (done < from.hunt && ::isatty(STDERR_FILENO) == 0)
       return;
@@ -379,9 +423,13 @@ int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
         << std::flush;
   });
   err << "\n";
+  bool is_written =
+      from.coverage_file.empty() || write_coverage(from, covered, done, time);
+  if (!is_written)
+    err << "cannot write " << from.coverage_file << "\n";
   if (!failed) {
     out << from.hunt << " seeds passed\n";
-    return 0;
+    return is_written ? 0 : 1;
   }
   out << "seed " << failed->seed << " FAILED: " << failed->why << "\n"
       << "replay it: " << replay_command(from, failed->seed) << "\n";
@@ -417,6 +465,8 @@ int command(const std::vector<std::string>& args, std::ostream& out,
   }
   // The servers' logs would disturb the output.
   spdlog::set_level(spdlog::level::off);
+  if (from.shrinks)
+    return run_shrink(from, out, err);
   if (!from.script.empty())
     return run_script(from, out, err);
   if (auto why = check_picture(from, server_names(from.nodes, false));

@@ -224,8 +224,7 @@ const std::vector<fault_sequence>& fault_sequences() {
   return all;
 }
 
-const fault_sequence* draw_sequence(const profile& from, std::uint64_t seed) {
-  prng chance(seed);
+std::vector<const fault_sequence*> sequences_of(const profile& from) {
   auto has = [&](fault_kind kind) {
     return std::find(from.kinds.begin(), from.kinds.end(), kind) !=
            from.kinds.end();
@@ -234,6 +233,12 @@ const fault_sequence* draw_sequence(const profile& from, std::uint64_t seed) {
   for (auto& one : fault_sequences())
     if (std::all_of(one.needs.begin(), one.needs.end(), has))
       fit.push_back(&one);
+  return fit;
+}
+
+const fault_sequence* draw_sequence(const profile& from, std::uint64_t seed) {
+  prng chance(seed);
+  auto fit = sequences_of(from);
   // A quarter of the runs have no sequence, and all their time for other
   // faults.
   if (fit.empty() || chance.below(4) == 0)

@@ -20,6 +20,9 @@ struct fault_sequence {
 
 const std::vector<fault_sequence>& fault_sequences();
 
+/// Those whose faults the profile has.
+std::vector<const fault_sequence*> sequences_of(const profile& from);
+
 /// The sequence that the run with this seed repeats; null for none.
 const fault_sequence* draw_sequence(const profile& from, std::uint64_t seed);
 

@@ -1,6 +1,7 @@
 #include "actors/sim/faults.hpp"
 
 #include "actors/sim/fault_sequences.hpp"
+#include "protocol/base/duration.hpp"
 
 namespace praetor::actors::sim {
 namespace {
@@ -23,6 +24,14 @@ constexpr std::int64_t drift_max = 5'000;
 
 // One in so many faults is the sequence instead.
 constexpr std::uint64_t sequence_odds = 5;
+
+constexpr std::array fault_names = {
+    "cut",       "split",      "isolate",      "bridge",       "one_way",
+    "flap",      "clog",       "crash",        "crash_leader", "crash_in_save",
+    "crash_all", "pause",      "pause_leader", "leap",         "drift",
+    "transfer",  "sync_error", "call_error",   "read_error",   "full_disk",
+    "slow_disk", "bit_rot",    "stray_write",  "crash_agent",  "pause_agent"};
+static_assert(fault_names.size() == static_cast<std::size_t>(pause_agent) + 1);
 
 // The files of Raft: term, vote, log and snapshots.
 constexpr const char* data_prefix = "/data/raft/";
@@ -58,6 +67,10 @@ const std::vector<fault_kind>& clock_faults() {
 
 } // namespace
 
+std::string_view name_of(fault_kind kind) {
+  return fault_names.at(static_cast<std::size_t>(kind));
+}
+
 const std::vector<profile>& profiles() {
   static const std::vector<profile> all{
       {"everything", "all of the below together", true,
@@ -89,7 +102,7 @@ const profile* find_profile(std::string_view name) {
 
 storm::storm(world& where, const profile& from, const fault_sequence* repeated,
              std::uint64_t seed)
-    : world_(where), chance_(seed), sequence_(repeated) {
+    : world_(where), first_chance_(seed), chance_(seed), sequence_(repeated) {
   // A run has only some of the kinds, so that those often coincide.
   for (auto kind : from.kinds)
     if (chance_.below(3) != 0)
@@ -138,19 +151,47 @@ fault_kind storm::draw() {
   return odds_.back().kind;
 }
 
-bool storm::rage(span time) {
+void storm::rage(span time, const trace::line_sink& tell) {
   auto end = world_.time.now() + time;
+  auto counted = first_chance_;
+  std::uint64_t draws = 0;
+  auto announce = [&](std::string_view fault) {
+    for (; tell && counted != chance_; ++draws)
+      counted.next();
+    if (tell)
+      tell("strike " + std::string(fault) + " " + std::to_string(draws) + "\n");
+  };
   while (world_.time.now() < end) {
-    auto wait = some(span{}, interval_ * 2);
-    if (!world_.run_for(std::min(wait, end - world_.time.now())))
-      return false;
-    if (sequence_ && chance_.below(sequence_odds) == 0)
+    auto wait = std::min(some(span{}, interval_ * 2), end - world_.time.now());
+    if (tell)
+      tell("wait " + format_duration(wait) + "\n");
+    if (!world_.run_for(wait))
+      return;
+    if (sequence_ && chance_.below(sequence_odds) == 0) {
+      announce(sequence_->name);
       perform_sequence();
-    else if (!odds_.empty())
-      strike(draw());
+    } else if (!odds_.empty()) {
+      auto kind = draw();
+      announce(name_of(kind));
+      strike(kind);
+    }
   }
-  ++scene_;
-  return world_.is_sound();
+}
+
+std::string storm::repeat(const std::string& fault, std::uint64_t draws) {
+  auto known = std::ranges::find(fault_names, fault);
+  bool is_sequence = sequence_ && fault == sequence_->name;
+  if (known == fault_names.end() && !is_sequence)
+    return "this seed's storm has no fault \"" + fault + "\"";
+  chance_ = first_chance_;
+  for (std::uint64_t i = 0; i < draws; ++i)
+    chance_.next();
+  if (is_sequence)
+    perform_sequence();
+  else
+    strike(static_cast<fault_kind>(known - fault_names.begin()));
+  chance_.next(); // the time until the next fault
+  return {};
 }
 
 // The sequence runs in good weather; the storm's returns afterwards.

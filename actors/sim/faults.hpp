@@ -37,6 +37,9 @@ enum class fault_kind : std::uint8_t {
   pause_agent,   // a client node's process is suspended for a while
 };
 
+/// As it is written above.
+std::string_view name_of(fault_kind kind);
+
 struct profile {
   const char* name;
   const char* about;
@@ -59,8 +62,13 @@ public:
   storm(world& where, const profile& from, const fault_sequence* repeated,
         std::uint64_t seed);
 
-  /// Injects faults for this time; false when a check failed.
-  bool rage(span time);
+  /// Injects faults for this time, or until a check fails. `tell` gets the
+  /// steps of a story that does the same, each before it happens.
+  void rage(span time, const trace::line_sink& tell = {});
+  /// Injects one of these faults as it was drawn. Returns why not, or "".
+  std::string repeat(const std::string& fault, std::uint64_t draws);
+  /// Faults that last stay until the cluster is healed.
+  void end() { ++scene_; }
 
 private:
   struct weight {
@@ -92,6 +100,7 @@ private:
   void later(span delay, timeline::work what);
 
   world& world_;
+  prng first_chance_;
   prng chance_;
   std::vector<weight> odds_;
   span interval_; // the mean time between two faults

@@ -3,6 +3,8 @@
 #include <csignal>
 #include <cstdio>
 #include <cstring>
+#include <sstream>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -10,86 +12,79 @@
 namespace praetor::actors::sim {
 namespace {
 
-// The limit of a failed run's output. It fits into a pipe, so the parent may
-// read it after the run has ended.
+// The limit of a failed run's output.
 constexpr std::size_t words_max = 32 * 1024;
 
-struct figures {
-  std::uint64_t hash = 0;
-  std::int64_t time = 0;
-  std::uint64_t messages = 0;
-};
+// A run in a child process. It writes to files in memory, which never make it
+// wait for its parent.
+class child_run {
+public:
+  explicit child_run(const apart_run& work) {
+    PRAETOR_ASSERT(words_ >= 0 && told_ >= 0);
+    std::fflush(nullptr);
+    pid_ = fork();
+    PRAETOR_ASSERT(pid_ >= 0);
+    if (pid_ > 0)
+      return;
+    std::signal(SIGABRT, SIG_DFL);
+    rlimit none{0, 0};
+    setrlimit(RLIMIT_CORE, &none);
+    dup2(words_, STDERR_FILENO);
+    auto failure = work([this](std::string_view text) { write(told_, text); });
+    write(words_, failure);
+    _exit(failure.empty() ? 0 : 1);
+  }
 
-struct worker {
-  std::uint64_t seed = 0;
-  int words = -1;
-  int numbers = -1;
-};
+  // Waits only for this child, as the caller may have others.
+  run_output finish() {
+    int state = 0;
+    PRAETOR_ASSERT(waitpid(pid_, &state, 0) == pid_);
+    run_output out{take(words_).substr(0, words_max), take(told_)};
+    if (WIFSIGNALED(state))
+      out.failure +=
+          std::string("ended by signal: ") + strsignal(WTERMSIG(state));
+    else if (WEXITSTATUS(state) == 0)
+      out.failure.clear();
+    else if (out.failure.empty())
+      out.failure = "ended with " + std::to_string(WEXITSTATUS(state));
+    return out;
+  }
 
-// Runs the seed in the child process.
-[[noreturn]] void work(run_options chosen, std::uint64_t seed, int words,
-                       int numbers) {
-  std::signal(SIGABRT, SIG_DFL);
-  rlimit none{0, 0};
-  setrlimit(RLIMIT_CORE, &none);
-  dup2(words, STDERR_FILENO);
-  chosen.world.seed = seed;
-  auto result = run(chosen);
-  figures told{result.hash, result.time.count(), result.counts.messages};
-  if (::write(numbers, &told, sizeof told) != sizeof told)
-    _exit(3);
-  if (!result.passed()) {
-    auto text = result.violation.substr(0, words_max);
-    if (::write(words, text.data(), text.size()) < 0)
+private:
+  static void write(int file, std::string_view text) {
+    if (::write(file, text.data(), text.size()) < 0)
       _exit(3);
   }
-  _exit(result.passed() ? 0 : 1);
-}
-
-std::string read_all(int from) {
-  std::string text(words_max, '\0');
-  std::size_t have = 0;
-  while (have < text.size()) {
-    auto n = ::read(from, text.data() + have, text.size() - have);
-    if (n <= 0)
-      break;
-    have += static_cast<std::size_t>(n);
+  static std::string take(int file) {
+    std::string text(static_cast<std::size_t>(lseek(file, 0, SEEK_END)), '\0');
+    PRAETOR_ASSERT(pread(file, text.data(), text.size(), 0) >= 0);
+    ::close(file);
+    return text;
   }
-  text.resize(have);
-  return text;
+
+  int words_ = memfd_create("words", 0);
+  int told_ = memfd_create("told", 0);
+  pid_t pid_ = 0;
+};
+
+child_run begin_seed(run_options chosen, std::uint64_t seed) {
+  chosen.world.seed = seed;
+  return child_run([&](const trace::line_sink& tell) {
+    auto result = run(chosen);
+    tell(std::to_string(result.hash) + " " +
+         std::to_string(result.time.count()) + " " +
+         std::to_string(result.counts.messages) + "\n" +
+         result.counts.covered.encode());
+    return result.violation;
+  });
 }
 
-pid_t begin(const run_options& each, std::uint64_t seed, worker& made) {
-  int words[2];
-  int numbers[2];
-  PRAETOR_ASSERT(pipe(words) == 0 && pipe(numbers) == 0);
-  std::fflush(nullptr);
-  auto child = fork();
-  PRAETOR_ASSERT(child >= 0);
-  if (child == 0)
-    work(each, seed, words[1], numbers[1]);
-  ::close(words[1]);
-  ::close(numbers[1]);
-  made = {seed, words[0], numbers[0]};
-  return child;
-}
-
-hunted finish(const worker& of, int state) {
-  hunted found;
-  found.seed = of.seed;
-  found.passed = WIFEXITED(state) && WEXITSTATUS(state) == 0;
-  figures told;
-  if (::read(of.numbers, &told, sizeof told) == sizeof told) {
-    found.hash = told.hash;
-    found.time = span{told.time};
-    found.messages = told.messages;
-  }
-  if (!found.passed)
-    found.why = read_all(of.words);
-  if (WIFSIGNALED(state))
-    found.why += std::string("ended by signal: ") + strsignal(WTERMSIG(state));
-  ::close(of.words);
-  ::close(of.numbers);
+hunted hunted_of(std::uint64_t seed, run_output said) {
+  hunted found{seed, said.failure.empty(), std::move(said.failure)};
+  std::int64_t time = 0;
+  std::istringstream(said.told) >> found.hash >> time >> found.messages;
+  found.time = span{time};
+  found.covered = coverage::decode(said.told.substr(said.told.find('\n') + 1));
   return found;
 }
 
@@ -131,31 +126,30 @@ bool film(run_options chosen, std::function<bool(recorded_run)> draw) {
 
 std::optional<hunted> hunt(const hunt_options& chosen,
                            const std::function<void(const hunted&)>& report) {
-  std::map<pid_t, worker> running;
+  std::map<std::uint64_t, child_run> running; // by seed
   std::optional<hunted> first;
   auto next = chosen.first_seed;
   auto end = chosen.first_seed + chosen.seeds;
   while (next < end || !running.empty()) {
     auto stops = first && !chosen.goes_on;
     if (next < end && running.size() < chosen.jobs && !stops) {
-      worker made;
-      auto child = begin(chosen.each, next++, made);
-      running.emplace(child, made);
+      running.emplace(next, begin_seed(chosen.each, next));
+      ++next;
       continue;
     }
     if (running.empty())
       break;
-    // Waits only for this hunt's children, as the caller may have others.
-    int state = 0;
-    auto child = waitpid(running.begin()->first, &state, 0);
-    PRAETOR_ASSERT(child > 0);
-    auto found = finish(running.begin()->second, state);
-    running.erase(running.begin());
+    auto oldest = running.extract(running.begin());
+    auto found = hunted_of(oldest.key(), oldest.mapped().finish());
     report(found);
-    if (!found.passed && (!first || found.seed < first->seed))
+    if (!found.passed && !first)
       first = found;
   }
   return first;
+}
+
+run_output run_apart(const apart_run& work) {
+  return child_run(work).finish();
 }
 
 } // namespace praetor::actors::sim

@@ -15,6 +15,7 @@ struct hunted {
   std::uint64_t hash = 0;
   span time{};
   std::uint64_t messages = 0;
+  coverage covered;
 };
 
 struct hunt_options {
@@ -28,6 +29,15 @@ struct hunt_options {
 /// Calls `report` after each run. Returns the failed run with the lowest seed.
 std::optional<hunted> hunt(const hunt_options& chosen,
                            const std::function<void(const hunted&)>& report);
+
+struct run_output {
+  std::string failure; // what the run returned, or why its process ended
+  std::string told;
+};
+/// A run tells the sink what its caller is to know even if it is cut short.
+using apart_run = std::function<std::string(const trace::line_sink&)>;
+/// Runs it in a process of its own.
+run_output run_apart(const apart_run& work);
 
 /// Runs a seed again, in a process of its own, and draws it there, even if an
 /// assertion ends the run. Returns what `draw` does.

@@ -5,6 +5,7 @@
 
 #include "actors/messages/interfaces.hpp"
 #include "actors/sim/network.hpp"
+#include "protocol/raft/core.hpp"
 #include "storage/disk/simulated_disk.hpp"
 
 namespace praetor::actors::sim {

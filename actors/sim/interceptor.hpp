@@ -13,7 +13,7 @@
 
 namespace praetor::actors::sim {
 
-class door final : public caf::monitorable_actor {
+class door : public caf::monitorable_actor {
 public:
   using pass = std::function<void(caf::mailbox_element_ptr)>;
   door(caf::actor_config& config, pass what)
@@ -26,10 +26,10 @@ private:
   pass pass_;
 };
 
-template <class Handle>
+template <class Handle, class Door = door>
 Handle make_door(caf::actor_system& system, door::pass what) {
   caf::actor_config config;
-  return caf::actor_cast<Handle>(caf::make_actor<door, caf::strong_actor_ptr>(
+  return caf::actor_cast<Handle>(caf::make_actor<Door, caf::strong_actor_ptr>(
       system.next_actor_id(), system.node(), &system, config, std::move(what)));
 }
 

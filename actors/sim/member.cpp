@@ -33,9 +33,9 @@ std::uint64_t wall_ms(const network& net) {
       std::chrono::duration_cast<std::chrono::milliseconds>(passed).count());
 }
 
-// Gossip is faster than on a LAN: a storm lasts only seconds, in which failures
-// must be detected.
-gossip::settings quick_settings() {
+} // namespace
+
+gossip::settings quick_gossip() {
   auto chosen = gossip::lan_settings();
   chosen.probe_interval = 200ms;
   chosen.probe_timeout = 80ms;
@@ -46,8 +46,6 @@ gossip::settings quick_settings() {
   chosen.stream_timeout = 1s;
   return chosen;
 }
-
-} // namespace
 
 member::member(member_parts parts) : system_(parts.net->system()) {
   prng chance(parts.seed);
@@ -62,7 +60,7 @@ void member::spawn_prober(member_parts& parts, prng& chance) {
   auto self = make_identity(parts.config, parts.id);
   self.incarnation = wall_ms(net);
   made->core = std::make_unique<gossip::core>(
-      quick_settings(), self, prng(chance.next()), parts.time->now());
+      parts.rules->gossip, self, prng(chance.next()), parts.time->now());
   core_ = made->core.get();
   made->port = make_gossip_wire(net, {parts.number, net.at(parts.number).life},
                                 self.at, parts.rules->injected.gossip);
@@ -146,6 +144,8 @@ void member::spawn_agent(member_parts& parts, prng& chance) {
                   });
     return praetor::io::probe();
   };
+  made->carrier = parts.carrier;
+  parts.rules->equip(parts.number, *made);
   agent_ =
       adopt(io::spawn_on(system_, nullptr, actors::agent, std::move(made)));
   caf::anon_send(parts.core.cluster, at::subscribe::value,
@@ -182,21 +182,22 @@ result<model::kept_local> read_kept(storage::disk& from,
   return local_files(borrow(from), data_dir).load();
 }
 
-std::string host_of(std::size_t number) {
-  return "10.0.0." + std::to_string(number + 1);
+std::string host_of(const std::string& subnet, std::size_t number) {
+  return subnet + std::to_string(number + 1);
 }
 
 agent_config make_member_config(agent_config all, const node_id& name,
-                                std::size_t number, std::size_t servers) {
+                                std::size_t number, std::size_t servers,
+                                const std::string& subnet) {
   all.node_name = name;
   all.server = number < servers;
-  all.addresses.advertise = host_of(number);
+  all.addresses.advertise = host_of(subnet, number);
   all.bootstrap_expect = static_cast<int>(servers);
   all.autopilot.server_stabilization_time = 1s;
   all.join.retry_interval = 2s;
   for (std::size_t i = 0; i < servers; ++i)
     if (i != number)
-      all.join.retry_join.push_back(host_of(i));
+      all.join.retry_join.push_back(host_of(subnet, i));
   return all;
 }
 

@@ -8,6 +8,7 @@
 #include "actors/agent/agent.hpp"
 #include "actors/gossip/prober.hpp"
 #include "actors/raft/server.hpp"
+#include "actors/serving/serving.hpp"
 #include "actors/sim/injected_faults.hpp"
 #include "actors/sim/node_clock.hpp"
 
@@ -17,10 +18,22 @@ namespace praetor::actors::sim {
 using target_status =
     std::function<std::string(std::size_t node, const std::string& check)>;
 
+/// Faster than on a LAN: a storm lasts only seconds, in which failures must be
+/// detected.
+gossip::settings quick_gossip();
+
 /// The settings that all members share.
 struct member_settings {
   target_status targets;
   injected_faults injected;
+  gossip::settings gossip = quick_gossip();
+
+  // -- for a lab, which connects nodes to the world outside; each gets a number
+  std::function<void(std::size_t, agent_parts&)> equip = [](auto, auto&) {};
+  std::function<void(std::size_t, serving_parts&,
+                     std::shared_ptr<published_state>)>
+      on_start = [](auto, auto&, auto) {};
+  std::function<void(std::size_t)> on_stop = [](auto) {};
 };
 
 struct member_parts {
@@ -80,9 +93,10 @@ result<model::kept_local> read_kept(storage::disk& from,
 /// The configuration of one node; those with a number below `servers` are
 /// servers.
 agent_config make_member_config(agent_config all, const node_id& name,
-                                std::size_t number, std::size_t servers);
+                                std::size_t number, std::size_t servers,
+                                const std::string& subnet);
 
-/// The address of a node; the first has "10.0.0.1".
-std::string host_of(std::size_t number);
+/// The address of a node; in the subnet "10.0.0." the first has "10.0.0.1".
+std::string host_of(const std::string& subnet, std::size_t number);
 
 } // namespace praetor::actors::sim

@@ -35,7 +35,7 @@ private:
 
 network::network(caf::actor_system& system, timeline& time, trace& kept,
                  std::uint64_t seed, std::vector<std::string> addresses)
-    : system_(system), time_(time), trace_(kept), chance_(seed),
+    : system_(system), time_(time), trace_(kept), seed_(seed), chance_(seed),
       stations_(addresses.size()), paths_(addresses.size() * addresses.size()) {
   for (std::size_t i = 0; i < addresses.size(); ++i) {
     by_address_[addresses[i]] = i;
@@ -210,17 +210,27 @@ void network::submit(sender from, std::size_t to, caf::atom_value name,
   if (one.id > 0 && is_known_lost)
     return fail_later(one.id, time_.now() + some(span{}, 20ms),
                       caf::sec::cannot_connect_to_node);
-  auto when = send(std::move(one), by);
-  if (on_message)
-    on_message(from.server, to, time_.now(), when, what.content());
+  send(std::move(one), by, what.content());
 }
 
-instant network::arrival(const letter& one, io::priority by,
-                         bool may_overtake) {
-  auto takes = some(sky.delay_min, sky.delay_max);
-  if (chance_.below(1000) < sky.straggle)
+weather network::weather_of(const passage& one) {
+  auto now = sky;
+  for (auto& rule : rules)
+    if (rule.chosen.matches(one.from, one.to, one.kind)) {
+      rule.how(now);
+      if (rule.left)
+        --*rule.left;
+    }
+  std::erase_if(rules, [](auto& rule) { return rule.left == 0u; });
+  return now;
+}
+
+instant network::arrival(const passage& one, const weather& now,
+                         io::priority by, bool may_overtake) {
+  auto takes = some(now.delay_min, now.delay_max);
+  if (chance_.below(1000) < now.straggle)
     takes *= 10;
-  auto& path = way(one.from.server, one.to);
+  auto& path = way(one.from, one.to);
   if (time_.now() < path.clogged_until)
     takes += path.clogged_by;
   auto when = time_.now() + takes;
@@ -230,26 +240,44 @@ instant network::arrival(const letter& one, io::priority by,
   return last = std::max(when, last + span{1});
 }
 
-std::optional<instant> network::send(letter one, io::priority by) {
+network::fate network::conclude(passage one, bool is_lost, instant when,
+                                std::optional<instant> again) {
   ++trace_.counts.messages;
-  // Each message takes the same number of draws, whatever becomes of it.
-  bool is_letter = one.kind == io::frame_kind::message;
-  bool lost = chance_.below(1000) < sky.drop;
-  bool twice = chance_.below(1000) < sky.duplicate && is_letter;
-  bool overtakes = chance_.below(1000) < sky.reorder && is_letter;
-  auto when = arrival(one, by, overtakes);
-  auto again = when + some(span{}, sky.delay_max * 4);
-  if (lost || way(one.from.server, one.to).is_cut) {
-    lose(one);
-    return std::nullopt;
-  }
+  one.sent = time_.now();
+  if (!is_lost && !is_cut(one.from, one.to))
+    one.arrives = when;
+  if (on_message)
+    on_message(one);
+  if (!one.arrives)
+    return {};
+  trace_.counts.doubled += again ? 1 : 0;
+  return {when, again};
+}
+
+// Each message takes the same number of draws, whatever becomes of it.
+network::fate network::pass(passage one, io::priority by, bool has_no_answer) {
+  auto now = weather_of(one);
+  bool lost = chance_.below(1000) < now.drop;
+  bool twice = chance_.below(1000) < now.duplicate && has_no_answer;
+  bool overtakes = chance_.below(1000) < now.reorder && has_no_answer;
+  auto when = arrival(one, now, by, overtakes);
+  auto again = when + some(span{}, now.delay_max * 4);
+  return conclude(one, lost, when, twice ? std::optional(again) : std::nullopt);
+}
+
+void network::send(letter one, io::priority by,
+                   const caf::type_erased_tuple& content) {
+  bool is_asked = on_message || !rules.empty(); // hunts do without the kind
+  auto [when, again] =
+      pass({one.from.server, one.to,
+            is_asked ? traffic_of(content) : traffic::forward, &content},
+           by, one.kind == io::frame_kind::message);
+  if (!when)
+    return lose(one);
   note(one, 's');
-  if (twice) {
-    ++trace_.counts.doubled;
-    time_.at(again, [this, one] { arrive(one); });
-  }
-  time_.at(when, [this, one = std::move(one)] { arrive(one); });
-  return when;
+  if (again)
+    time_.at(*again, [this, one] { arrive(one); });
+  time_.at(*when, [this, one = std::move(one)] { arrive(one); });
 }
 
 // A lost message without an answer goes unnoticed. A lost request or answer
@@ -266,17 +294,17 @@ void network::lose(const letter& one) {
 
 void network::carry(std::size_t from, std::size_t to, std::string_view bytes,
                     freight what, timeline::work arrive) {
-  ++trace_.counts.messages;
   trace_.note_bytes(bytes);
+  passage one{from, to, traffic::gossip};
+  auto now = weather_of(one);
   bool is_packet = what == freight::packet;
-  bool lost = chance_.below(1000) < sky.drop && is_packet;
-  bool twice = chance_.below(1000) < sky.duplicate && is_packet;
-  letter one;
-  one.from.server = from;
-  one.to = to;
-  auto when = arrival(one, io::priority::bulk, true);
-  auto again = when + some(span{}, sky.delay_max * 4);
-  if (lost || way(from, to).is_cut) {
+  bool lost = chance_.below(1000) < now.drop && is_packet;
+  bool twice = chance_.below(1000) < now.duplicate && is_packet;
+  auto when = arrival(one, now, io::priority::bulk, true);
+  auto again = when + some(span{}, now.delay_max * 4);
+  auto drawn =
+      conclude(one, lost, when, twice ? std::optional(again) : std::nullopt);
+  if (!drawn.arrives) {
     ++trace_.counts.dropped;
     return;
   }
@@ -286,10 +314,8 @@ void network::carry(std::size_t from, std::size_t to, std::string_view bytes,
     ++trace_.counts.delivered;
     arrive();
   };
-  if (twice) {
-    ++trace_.counts.doubled;
+  if (drawn.again)
     at_server(to, again, there);
-  }
   at_server(to, when, std::move(there));
 }
 
@@ -365,10 +391,7 @@ void network::answer(std::uint64_t id, sender by, caf::mailbox_element& what) {
     one.kind = io::frame_kind::failure;
   trace_.note_bytes({bytes.data(), bytes.size()});
   one.bytes = std::make_shared<const std::vector<char>>(std::move(bytes));
-  auto whom = one.to;
-  auto when = send(std::move(one), io::priority::bulk);
-  if (on_message)
-    on_message(by.server, whom, time_.now(), when, what.content());
+  send(std::move(one), io::priority::bulk, what.content());
 }
 
 void network::deliver_answer(const letter& one) {

@@ -12,6 +12,7 @@
 #include "actors/io/link_codec.hpp"
 #include "actors/sim/timeline.hpp"
 #include "actors/sim/trace.hpp"
+#include "actors/sim/traffic.hpp"
 #include "protocol/base/prng.hpp"
 
 #include <caf/actor_system.hpp>
@@ -37,6 +38,26 @@ struct weather {
   span delay_max = std::chrono::microseconds(700);
 };
 
+/// Another weather for some messages.
+struct weather_rule {
+  using change = std::function<void(weather&)>;
+  message_filter chosen;
+  std::optional<std::uint64_t> left; // messages; none: all until it is healed
+  change how;
+};
+/// Each message is compared with all of them.
+inline constexpr std::size_t weather_rules_max = 256;
+
+/// A message on its way.
+struct passage {
+  std::size_t from = 0;
+  std::size_t to = 0;
+  traffic kind = traffic::forward;
+  const caf::type_erased_tuple* content = nullptr; // null: of gossip
+  instant sent{};
+  std::optional<instant> arrives = {}; // none: it is lost
+};
+
 /// A node as the network sees it.
 struct station {
   std::string address;
@@ -58,7 +79,9 @@ public:
   ~network();
 
   weather sky;
+  std::vector<weather_rule> rules; // a later one counts more
 
+  std::uint64_t seed() const { return seed_; }
   caf::actor_system& system() { return system_; }
   instant now() const { return time_.now(); }
   std::size_t size() const { return stations_.size(); }
@@ -113,11 +136,18 @@ public:
   /// The actor that a node offers under that name; null for none.
   caf::strong_actor_ptr offered(std::size_t by, caf::atom_value name) const;
 
-  /// Called for each message with its sender, recipient, and the times when it
-  /// is sent and arrives, if it does.
-  std::function<void(std::size_t, std::size_t, instant, std::optional<instant>,
-                     const caf::type_erased_tuple&)>
-      on_message;
+  /// Called for each message as it is sent.
+  std::function<void(const passage&)> on_message;
+
+  // -- for those who deliver messages themselves ------------------------------
+
+  struct fate {
+    std::optional<instant> arrives; // none: it is lost
+    std::optional<instant> again = {};
+  };
+  /// Decides what becomes of a message that is sent now. Only one without an
+  /// answer may be doubled, or overtake others of its lane.
+  fate pass(passage one, io::priority by, bool has_no_answer);
 
   // -- for the proxies of remote actors ---------------------------------------
 
@@ -170,8 +200,12 @@ private:
     return paths_[from * stations_.size() + to];
   }
   span some(span least, span most);
-  instant arrival(const letter& one, io::priority by, bool may_overtake);
-  std::optional<instant> send(letter one, io::priority by);
+  weather weather_of(const passage& one);
+  instant arrival(const passage& one, const weather& now, io::priority by,
+                  bool may_overtake);
+  fate conclude(passage one, bool is_lost, instant when,
+                std::optional<instant> again);
+  void send(letter one, io::priority by, const caf::type_erased_tuple& content);
   void lose(const letter& one);
   void arrive(const letter& one);
   void deliver(const letter& one);
@@ -183,6 +217,7 @@ private:
   caf::actor_system& system_;
   timeline& time_;
   trace& trace_;
+  std::uint64_t seed_;
   prng chance_;
   std::vector<station> stations_;
   std::map<std::string, std::size_t> by_address_;

@@ -14,11 +14,8 @@
 namespace praetor::actors::sim {
 namespace {
 
-// When the simulation begins, by the calendar.
-constexpr wall_ns day_one = 1'700'000'000'000'000'000;
-
-// Segments are small, so that short runs create and delete several.
-constexpr std::size_t segment_bytes = 8 * 1024;
+// Only the last batches of a log can be lost unnoticed.
+constexpr std::size_t batches_known_min = 4096;
 
 // Lends the disk to actors that want to own one. It outlives them.
 class borrowed_disk final : public storage::disk {
@@ -81,7 +78,7 @@ status node::start(const server_list& others) {
   means.log = std::make_unique<borrowed_disk>(disk);
   means.snapshots = std::make_unique<borrowed_disk>(disk);
   means.seed = chance_.next();
-  means.log_segment_bytes = segment_bytes;
+  means.log_segment_bytes = chosen_.segment_bytes;
   means.adjust = [this](raft::settings& x) {
     if (chosen_.small_batches)
       x.append_entries_max = 1;
@@ -111,8 +108,9 @@ status node::start(const server_list& others) {
   parts.carrier = carrier_.get();
   parts.own_address = net_.at(chosen_.number).address;
   parts.writers_have_threads = false;
-  parts.wall = [this] {
-    return day_one + clock.now().time_since_epoch().count();
+  parts.own_name = name();
+  parts.time_of_day = parts.wall = [this] {
+    return chosen_.day_one + clock.now().time_since_epoch().count();
   };
   parts.interpose = [this](server& made) { interpose(made); };
   handles_ = spawn_server(std::move(parts));
@@ -207,6 +205,7 @@ void node::spawn_rpc_server() {
   serving_.cluster = handles_.cluster;
   serving_.agent = member_->agent();
   serving_.coordinates = handles_.coordinates;
+  chosen_.members->on_start(chosen_.number, serving_, handles_.readers);
   auto parts = std::make_shared<rpc_server_parts>();
   parts->with = &serving_;
   parts->dns = io::spawn_on(system, nullptr, dns_responder,
@@ -227,8 +226,10 @@ void node::crash(storage::simulated_disk::crash_options how) {
   for (auto& one : ours_)
     caf::anon_send_exit(one, caf::exit_reason::kill);
   ours_.clear();
-  if (member_)
+  if (member_) {
     member_->end();
+    chosen_.members->on_stop(chosen_.number);
+  }
   member_.reset();
   for (auto& some : saves_)
     some.clear();
@@ -282,6 +283,8 @@ void node::note_batch(const caf::type_erased_tuple& request) {
   while (!batches_.empty() && batches_.back() >= first)
     batches_.pop_back();
   batches_.push_back(first);
+  if (batches_.size() > 2 * batches_known_min)
+    batches_.erase(batches_.begin(), batches_.end() - batches_known_min);
 }
 
 node::loss node::lost_of(const raft::core& found) const {

@@ -16,15 +16,15 @@ struct disk_pace {
   span most = std::chrono::milliseconds(2);
 };
 
-/// Observes what servers do.
+/// Observes what servers do; this one notices nothing.
 class witness {
 public:
   virtual ~witness() = default;
-  virtual void on_start(std::size_t which, modify_index applied) = 0;
+  virtual void on_start(std::size_t which, modify_index applied) {}
   /// The server, whose core is in `in_term`, is about to apply this.
   virtual void on_commit(std::size_t which, const committed& what,
-                         term in_term) = 0;
-  virtual void on_adopt(std::size_t which, const state_ptr& what) = 0;
+                         term in_term) {}
+  virtual void on_adopt(std::size_t which, const state_ptr& what) {}
 };
 
 struct node_options {
@@ -35,6 +35,10 @@ struct node_options {
   bool small_batches = false;
   span clock_reads = std::chrono::hours(1);
   std::int64_t drift_ppm = 0;
+  /// The calendar when its clock read zero.
+  wall_ns day_one = 1'700'000'000'000'000'000;
+  /// Segments are small, so that short runs create and delete several.
+  std::size_t segment_bytes = 8 * 1024;
   /// For a server with gossip and an agent; null for one without.
   const member_settings* members = nullptr;
   injected_faults injected;

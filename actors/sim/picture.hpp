@@ -6,6 +6,7 @@
 // with their answers. Time is wide where much happens and folded where nothing
 // does; a picture is about as high as a screen.
 
+#include "actors/sim/traffic.hpp"
 #include "protocol/base/time.hpp"
 
 #include <cstdint>
@@ -14,14 +15,6 @@
 #include <vector>
 
 namespace praetor::actors::sim {
-
-enum class traffic : std::uint8_t {
-  vote,      // votes, pre-votes and their answers
-  heartbeat, // appends without entries and their answers
-  append,
-  snapshot,
-  forward, // writes and reads forwarded to the leader
-};
 
 struct drawn_message {
   instant sent{};

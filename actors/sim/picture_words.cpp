@@ -47,6 +47,8 @@ std::string_view name_of(traffic type) {
     return "snapshot";
   case traffic::forward:
     return "forward";
+  case traffic::gossip:
+    return "gossip";
   }
   PRAETOR_ASSERT(false);
 }

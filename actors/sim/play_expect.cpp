@@ -2,7 +2,7 @@
 
 #include "actors/sim/play.hpp"
 
-#include <memory>
+#include <set>
 
 namespace praetor::actors::sim {
 namespace {
@@ -11,30 +11,6 @@ using namespace std::chrono_literals;
 
 // The time for one try of an expectation that may be tried again.
 constexpr span try_max = 1s;
-
-asked to_asked(const client_step& what) {
-  asked made;
-  if (what.what == client_verb::get || what.what == client_verb::list) {
-    made.is = asked::read;
-    made.query.kind = what.what == client_verb::get
-                          ? model::query_kind::kv_get
-                          : model::query_kind::kv_list;
-    made.query.name = what.key;
-    if (what.is_stale)
-      made.level = http::consistency::stale;
-    return made;
-  }
-  made.is = asked::write;
-  model::kv_operation change;
-  change.key = what.key;
-  change.value = what.value;
-  change.index = what.index;
-  change.verb = what.what == client_verb::put   ? model::kv_verb::set
-                : what.what == client_verb::cas ? model::kv_verb::cas
-                                                : model::kv_verb::remove;
-  made.command = change;
-  return made;
-}
 
 bool is_done(const told& answer) {
   return answer.is == told::done && answer.outcome.accepted &&
@@ -58,15 +34,13 @@ std::string in_words(const told& answer) {
 // Without a node's name the leader gets the request, or, if there is none, the
 // first node that can answer.
 told player::ask(const client_step& what, span at_most) {
-  auto whom = what.on ? find(*what.on) : world_.leader();
-  for (number i = 0; i < world_.size() && !whom; ++i)
-    if (world_.at(i).core() && !world_.at(i).is_paused())
+  auto whom = what.on ? find(*what.on) : leader();
+  for (number i = 0; i < bed_.servers() && !whom; ++i)
+    if (auto seen = bed_.look_at(i); seen.is_up && !seen.is_paused)
       whom = i;
-  auto got = std::make_shared<std::optional<told>>();
-  world_.users().ask(whom.value_or(0), to_asked(what), at_most,
-                     [got](const told& answer) { *got = answer; });
-  world_.run_until([&] { return got->has_value(); }, at_most + try_max);
-  return got->value_or(told{});
+  if (whom >= bed_.servers())
+    return {told::refused, bad_input("steps ask only servers")};
+  return bed_.ask(whom.value_or(0), what, at_most);
 }
 
 std::string player::check_client(const expect_client_step& what) {
@@ -87,18 +61,20 @@ std::string player::check_client(const expect_client_step& what) {
 }
 
 std::string player::check_states() {
-  for (number i = 0; i < world_.size(); ++i) {
-    auto state = world_.at(i).newest();
-    if (!world_.at(i).core())
-      continue;
-    if (state->applied != world_.checks().reached())
+  std::map<number, modify_index> applied;
+  auto reached = bed_.reached();
+  for (number i = 0; i < bed_.servers(); ++i)
+    if (auto seen = bed_.look_at(i); seen.is_up)
+      reached = std::max(reached, applied[i] = seen.applied);
+  std::set<std::uint64_t> digests;
+  for (auto [i, index] : applied) {
+    if (index != reached)
       return "server " + std::string(1, static_cast<char>('a' + i)) +
-             " has applied " + std::to_string(state->applied) + " of " +
-             std::to_string(world_.checks().reached()) + " entries";
-    if (digest(*state) != digest(world_.checks().reference()))
-      return "the states differ";
+             " has applied " + std::to_string(index) + " of " +
+             std::to_string(reached) + " entries";
+    digests.insert(bed_.digest_of(i));
   }
-  return {};
+  return digests.size() > 1 ? "the states differ" : "";
 }
 
 std::string player::check(const expectation& what) {
@@ -106,7 +82,7 @@ std::string player::check(const expectation& what) {
     return check_client(*one);
   if (std::get_if<expect_state_equal_step>(&what))
     return check_states();
-  auto leads = world_.leader();
+  auto leads = leader();
   if (auto* one = std::get_if<expect_leader_step>(&what))
     return leads.has_value() == one->exists ? ""
            : leads                          ? "somebody leads"
@@ -124,25 +100,23 @@ std::string player::check(const expectation& what) {
     return leads && leads == last_leader_ ? "" : "somebody else leads";
   if (auto* one = std::get_if<expect_terms_step>(&what)) {
     std::uint64_t newest = 0;
-    for (number i = 0; i < world_.size(); ++i)
-      if (auto* core = world_.at(i).core())
-        newest = std::max(newest, core->current_term().value);
+    for (number i = 0; i < bed_.servers(); ++i)
+      newest = std::max(newest, bed_.look_at(i).in_term);
     auto begun = newest - std::min(newest, first_term_.value_or(newest));
     return begun <= one->most ? "" : std::to_string(begun) + " terms began";
   }
   auto& one = std::get<expect_up_step>(what);
   auto named = find(one.node);
-  auto is_up = named && world_.at(*named).core();
+  auto is_up = named && bed_.look_at(*named).is_up;
   return is_up == one.is ? "" : is_up ? "it is up" : "it is down";
 }
 
 std::string player::expect(const expect_step& what) {
-  auto until = world_.time.now() + what.within.value_or(span{});
+  auto until = bed_.time().now() + what.within.value_or(span{});
   auto why = check(what.what);
-  while (!why.empty() && world_.is_sound() && world_.time.now() < until) {
-    world_.run_for(5ms);
+  while (!why.empty() && bed_.time().now() < until &&
+         bed_.run_for(expectation_look))
     why = check(what.what);
-  }
   auto is_of_leader = std::get_if<expect_leader_step>(&what.what) ||
                       std::get_if<expect_leader_is_step>(&what.what);
   if (is_of_leader)

@@ -1,28 +1,11 @@
 #include "actors/sim/recording.hpp"
 
 #include "actors/sim/picture_words.hpp"
-#include "protocol/raft/messages.hpp"
 
 #include <set>
 
 namespace praetor::actors::sim {
 namespace {
-
-traffic type_of(const caf::type_erased_tuple& what) {
-  if (what.match_elements<raft::request_vote>() ||
-      what.match_elements<raft::request_vote_reply>())
-    return traffic::vote;
-  if (what.match_elements<raft::append_entries>())
-    return what.get_as<raft::append_entries>(0).entries.empty()
-               ? traffic::heartbeat
-               : traffic::append;
-  if (what.match_elements<raft::append_entries_reply>())
-    return traffic::heartbeat;
-  if (what.match_elements<raft::install_snapshot>() ||
-      what.match_elements<raft::install_snapshot_reply>())
-    return traffic::snapshot;
-  return traffic::forward;
-}
 
 drawn_role role_of(const node& one) {
   auto* core = one.core();
@@ -140,13 +123,11 @@ recording::recording(world& where, std::vector<std::string> names)
   run_.roles = last_;
   cuts_.assign(world_.size(), std::vector<bool>(world_.size()));
   clogs_ = cuts_;
-  world_.net().on_message = [this](std::size_t from, std::size_t to,
-                                   instant sent,
-                                   std::optional<instant> received,
-                                   const caf::type_erased_tuple& what) {
-    auto is_lost = !received || !world_.net().at(to).is_up;
-    run_.messages.push_back(
-        {sent, received.value_or(sent), from, to, type_of(what), is_lost});
+  world_.net().on_message = [this](const passage& one) {
+    auto is_lost = !one.arrives || !world_.net().at(one.to).is_up;
+    if (one.kind != traffic::gossip)
+      run_.messages.push_back({one.sent, one.arrives.value_or(one.sent),
+                               one.from, one.to, one.kind, is_lost});
   };
   world_.on_event = [this] { note_all(); };
   world_.on_fault = [this](const char* name) {

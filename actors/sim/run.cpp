@@ -199,10 +199,14 @@ run_result run(const run_options& chosen) {
     if (programs)
       programs->start();
     storm faults(one, from, repeated, seed);
-    auto held = faults.rage(chosen.storm_time);
+    if (chosen.rage)
+      chosen.rage(one, faults);
+    else
+      faults.rage(chosen.storm_time);
+    faults.end();
     if (programs)
       programs->stop();
-    if (held)
+    if (one.is_sound())
       check_recovery(one);
     if (programs && one.is_sound())
       check_members(one, *programs, prng(seed + 3));

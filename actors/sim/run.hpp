@@ -14,6 +14,8 @@ struct run_options {
   const profile* faults = nullptr;           // null: the default profile
   bool records = false;                      // for a picture
   std::function<void(recording&)> on_record; // gets the recording at the start
+  /// Injects the faults; none: the storm does, for `storm_time`.
+  std::function<void(sim::world&, storm&)> rage;
 };
 
 struct run_result {

@@ -7,14 +7,9 @@
 namespace praetor::actors::sim {
 namespace {
 
-bool is_setup(const step_action& what) {
-  return std::holds_alternative<nodes_step>(what) ||
-         std::holds_alternative<seed_step>(what) ||
-         std::holds_alternative<profile_step>(what);
-}
-
 class script_parser {
 public:
+  explicit script_parser(script_names& known) : names_(known) {}
   result<std::vector<step>> run(std::string_view text);
 
 private:
@@ -32,7 +27,7 @@ private:
   std::string place() const { return "line " + std::to_string(line_) + ": "; }
 
   std::size_t line_ = 0;
-  script_names names_;
+  script_names& names_;
   bool has_begun_ = false; // there was a step that is not part of the setup
   std::vector<block> blocks_{1};
   std::optional<error> failure_;
@@ -79,8 +74,9 @@ void script_parser::keep(script_words& words, std::string_view line) {
   if (failure_)
     return;
   if (is_setup(made.what) && has_begun_) {
-    failure_ = fail(errc::bad_input, place() + "nodes, seed and profile come "
-                                               "before all other steps");
+    failure_ = fail(
+        errc::bad_input,
+        place() + "nodes, seed, profile and storm come before all other steps");
     return;
   }
   has_begun_ = !is_setup(made.what);
@@ -131,8 +127,39 @@ result<std::vector<step>> script_parser::run(std::string_view text) {
 
 } // namespace
 
+bool is_setup(const step_action& what) {
+  return std::holds_alternative<nodes_step>(what) ||
+         std::holds_alternative<seed_step>(what) ||
+         std::holds_alternative<profile_step>(what) ||
+         std::holds_alternative<storm_step>(what);
+}
+
+script_setup setup_of(const std::vector<step>& story) {
+  script_setup out;
+  for (auto& one : story)
+    if (auto* size = std::get_if<nodes_step>(&one.what))
+      out.nodes = size->count;
+    else if (auto* seed = std::get_if<seed_step>(&one.what))
+      out.seed = seed->seed;
+    else if (auto* faults = std::get_if<profile_step>(&one.what))
+      out.profile = faults->name;
+    else if (std::holds_alternative<storm_step>(one.what))
+      out.has_storm = true;
+  return out;
+}
+
 result<std::vector<step>> parse_script(std::string_view text) {
-  return script_parser().run(text);
+  script_names none;
+  return parse_script(text, none);
+}
+
+result<std::vector<step>> parse_script(std::string_view text,
+                                       script_names& known) {
+  auto names = known;
+  auto steps = script_parser(names).run(text);
+  if (steps)
+    known.remembered = std::move(names.remembered);
+  return steps;
 }
 
 } // namespace praetor::actors::sim

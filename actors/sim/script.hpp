@@ -3,11 +3,13 @@
 // Parses scenarios: text with one step per line, words separated by blanks, and
 // comments after `#`. tests/sim/scripts/README.md has the grammar.
 
+#include "actors/sim/traffic.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -15,8 +17,8 @@
 
 namespace praetor::actors::sim {
 
-/// A scenario is a screen or two; a larger file is a mistake.
-inline constexpr std::size_t script_bytes_max = 64 * 1024;
+/// Room for the most steps, as a storm's story has them.
+inline constexpr std::size_t script_bytes_max = 512 * 1024;
 /// The limit after each `repeat` is expanded.
 inline constexpr std::size_t script_steps_max = 10'000;
 inline constexpr std::uint64_t script_repeats_max = 1'000;
@@ -37,13 +39,16 @@ struct seed_step {
   std::uint64_t seed = 1;
 };
 struct profile_step {
-  std::string name;
+  std::string name; // of the storm
 };
+/// The clients and the final checks of the seed's run, without its faults.
+struct storm_step {};
 
 // -- time --------------------------------------------------------------------
 
 struct wait_step {
   span time{};
+  bool is_skipped = false; // a lab does not wait for it
 };
 struct wait_leader_step {
   span time_max = std::chrono::seconds(10);
@@ -68,15 +73,27 @@ struct bridge_step {
   node_name node;
 };
 struct heal_step {};
-struct loss_step {
+
+/// `[next N] [KIND] [from NODE] [to NODE]`; without any of it, all messages.
+struct message_choice {
+  std::optional<std::uint64_t> next;
+  std::optional<traffic> kind;
+  std::optional<node_name> from;
+  std::optional<node_name> to;
+};
+struct chance_step {
   double share = 0; // 0 to 1
+  message_choice of;
 };
-struct duplicate_step {
-  double share = 0;
-};
+struct loss_step : chance_step {};
+struct duplicate_step : chance_step {};
+struct reorder_step : chance_step {};
+/// These messages take ten times as long.
+struct straggle_step : chance_step {};
 struct delay_step {
   span least{};
   span most{};
+  message_choice of;
 };
 struct slow_step {
   node_name from;
@@ -107,14 +124,22 @@ struct drift_step {
   node_name node;
   double share = 0; // 0.05: the clock gains 5%; may be negative
 };
-enum class disk_state : std::uint8_t { ok, full, failing_sync, rot };
+enum class disk_state : std::uint8_t { ok, full, failing_sync, rot, slow };
 struct disk_step {
   node_name node;
   disk_state state = disk_state::ok;
+  span time{}; // of each save on a slow one
 };
 struct transfer_step {
   std::optional<node_name> to;
 };
+/// One fault of the seed's storm, as it was drawn after so many other draws.
+struct strike_step {
+  std::string fault;
+  std::uint64_t draws = 0;
+};
+/// A day's storm has drawn fewer numbers.
+inline constexpr std::uint64_t strike_draws_max = 100'000'000;
 struct remember_step {
   node_name node; // usually leader
   std::string as;
@@ -172,12 +197,13 @@ struct expect_step {
 };
 
 using step_action =
-    std::variant<nodes_step, seed_step, profile_step, wait_step,
+    std::variant<nodes_step, seed_step, profile_step, storm_step, wait_step,
                  wait_leader_step, cut_step, cut_one_way_step, isolate_step,
-                 bridge_step, heal_step, loss_step, duplicate_step, delay_step,
-                 slow_step, crash_step, restart_step, pause_step, resume_step,
-                 clock_step, drift_step, disk_step, transfer_step,
-                 remember_step, client_step, expect_step>;
+                 bridge_step, heal_step, loss_step, duplicate_step,
+                 reorder_step, straggle_step, delay_step, slow_step, crash_step,
+                 restart_step, pause_step, resume_step, clock_step, drift_step,
+                 disk_step, transfer_step, strike_step, remember_step,
+                 client_step, expect_step>;
 
 struct step {
   std::size_t line = 0;
@@ -185,8 +211,27 @@ struct step {
   step_action what;
 };
 
+/// The facts of earlier lines on which later words depend.
+struct script_names {
+  std::uint64_t nodes = nodes_step().count;
+  std::set<std::string> remembered = {};
+};
+
+/// What the first steps say of the cluster.
+struct script_setup {
+  std::uint64_t nodes = nodes_step().count;
+  std::uint64_t seed = seed_step().seed;
+  std::string profile; // empty: the usual one
+  bool has_storm = false;
+};
+bool is_setup(const step_action& what);
+script_setup setup_of(const std::vector<step>& story);
+
 /// The steps in order, with each `repeat` expanded. An error names the line,
 /// the column, the word and what was allowed there.
 result<std::vector<step>> parse_script(std::string_view text);
+/// More steps of a story that has begun.
+result<std::vector<step>> parse_script(std::string_view text,
+                                       script_names& known);
 
 } // namespace praetor::actors::sim

@@ -1,6 +1,7 @@
 // Readers of steps, one for each word that begins a step.
 
 #include "actors/sim/script_words.hpp"
+#include "protocol/base/duration.hpp"
 
 #include <array>
 #include <utility>
@@ -31,12 +32,38 @@ step_action read_cut(script_words& words) {
   return out;
 }
 
+message_choice read_choice(script_words& words) {
+  message_choice out;
+  if (words.take("next"))
+    out.next = words.number("a number of messages", 1, 1'000'000);
+  if ((out.kind = traffic_named(words.peek())))
+    words.text("a kind");
+  if (words.take("from"))
+    out.from = words.node();
+  if (words.take("to"))
+    out.to = words.node();
+  if (!words.at_end())
+    words.refuse("only [next N] [" + all_traffic() + "] [from NODE] [to NODE]");
+  return out;
+}
+
+template <class Step>
+step_action read_chance(script_words& words) {
+  return Step{{words.share(0, 100), read_choice(words)}};
+}
+
+step_action read_strike(script_words& words) {
+  return strike_step{words.text("the name of a fault"),
+                     words.number("a number of draws", 0, strike_draws_max)};
+}
+
 step_action read_delay(script_words& words) {
   delay_step out;
   out.least = words.time("a time");
-  out.most = words.at_end() ? out.least : words.time("a time");
+  out.most = parse_duration(words.peek()) ? words.time("a time") : out.least;
   if (out.most < out.least)
     words.refuse("a time no shorter than the first", true);
+  out.of = read_choice(words);
   return out;
 }
 
@@ -69,8 +96,10 @@ step_action read_drift(script_words& words) {
 step_action read_disk(script_words& words) {
   disk_step out;
   out.node = words.node();
-  auto which = words.choose({"ok", "full", "failing-sync", "rot"});
-  out.state = static_cast<disk_state>(which % 4);
+  auto which = words.choose({"ok", "full", "failing-sync", "rot", "slow"});
+  out.state = static_cast<disk_state>(which % 5);
+  if (out.state == disk_state::slow)
+    out.time = words.time("the time of a save");
   return out;
 }
 
@@ -199,19 +228,26 @@ constexpr std::pair<std::string_view, reader> readers[] = {
        return seed_step{w.number("a number", 0, ~std::uint64_t{0})};
      }},
     {"profile", read_profile},
+    {"storm", [](script_words&) -> step_action { return storm_step{}; }},
     {"wait", read_wait},
+    {"skip",
+     [](script_words& w) -> step_action {
+       return wait_step{w.time("a time"), true};
+     }},
     {"cut", read_cut},
     {"isolate",
      [](script_words& w) -> step_action { return isolate_step{w.node()}; }},
     {"bridge",
      [](script_words& w) -> step_action { return bridge_step{w.node()}; }},
     {"heal", [](script_words&) -> step_action { return heal_step{}; }},
-    {"loss",
-     [](script_words& w) -> step_action { return loss_step{w.share(0, 100)}; }},
-    {"duplicate",
+    {"loss", read_chance<loss_step>},
+    {"drop",
      [](script_words& w) -> step_action {
-       return duplicate_step{w.share(0, 100)};
+       return loss_step{{1, read_choice(w)}};
      }},
+    {"duplicate", read_chance<duplicate_step>},
+    {"reorder", read_chance<reorder_step>},
+    {"straggle", read_chance<straggle_step>},
     {"delay", read_delay},
     {"slow", read_slow},
     {"crash",
@@ -225,6 +261,7 @@ constexpr std::pair<std::string_view, reader> readers[] = {
     {"drift", read_drift},
     {"disk", read_disk},
     {"transfer", read_transfer},
+    {"strike", read_strike},
     {"remember", read_remember},
     {"expect", read_expect},
 };

@@ -6,7 +6,6 @@
 #include "actors/sim/script.hpp"
 
 #include <initializer_list>
-#include <set>
 
 namespace praetor::actors::sim {
 
@@ -14,12 +13,6 @@ struct script_word {
   std::string text;
   std::size_t column = 1;
   bool is_quoted = false; // then it is no keyword
-};
-
-/// The facts of earlier lines on which later words depend.
-struct script_names {
-  std::uint64_t nodes = 3;
-  std::set<std::string> remembered;
 };
 
 class script_words {
@@ -32,6 +25,10 @@ public:
   bool at_end() const { return next_ >= words_.size(); }
   const std::optional<error>& failure() const { return failure_; }
 
+  /// The next word, which stays unread; "" at the end.
+  std::string_view peek() const {
+    return at_end() ? std::string_view() : words_[next_].text;
+  }
   /// Reads the next word if it is this one.
   bool take(std::string_view keyword);
   /// Reads a word that must be one of these, and returns its position.

@@ -13,6 +13,9 @@
 
 namespace praetor::actors::sim {
 
+/// Time begins at one hour, so that zero is never a valid instant.
+inline constexpr instant time_begins{std::chrono::hours(1)};
+
 class timeline {
 public:
   using work = std::function<void()>;
@@ -54,8 +57,7 @@ private:
     return std::tie(a.when, a.order) > std::tie(b.when, b.order);
   }
 
-  // Time begins at one hour, so that zero is never a valid instant.
-  instant now_{std::chrono::hours(1)};
+  instant now_ = time_begins;
   std::uint64_t next_ = 0;
   std::vector<event> events_;
 };

@@ -3,6 +3,7 @@
 // The trace of a run: a hash of all events, which is equal for equal runs,
 // counts for the summary, and on demand the events as text.
 
+#include "actors/sim/coverage.hpp"
 #include "protocol/base/time.hpp"
 
 #include <cstdint>
@@ -23,6 +24,7 @@ struct trace_counts {
   std::uint64_t snapshots_taken = 0;
   std::uint64_t saves = 0;
   std::map<std::string, std::uint64_t> faults; // by name
+  coverage covered;
 };
 
 class trace {

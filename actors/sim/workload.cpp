@@ -140,7 +140,7 @@ void workload::meddle(std::size_t node, const std::string& id) {
   auto& name = world_.name_of(node);
   model::catalog_register put;
   put.node.name = name;
-  put.node.address = host_of(node);
+  put.node.address = host_of(world_.chosen().subnet, node);
   put.skip_node_update = true;
   put.service.emplace();
   put.service->node = name;

@@ -3,6 +3,8 @@
 #include "actors/base/log_line.hpp"
 #include "actors/messages/type_table.hpp"
 
+#include <set>
+
 namespace praetor::actors::sim {
 namespace {
 
@@ -19,17 +21,13 @@ constexpr span restart_max = 1500ms;
 
 constexpr span formation_max = 10s;
 
-std::string address_of(std::size_t number) {
-  return host_of(number) + ":8300";
-}
-
 node_id id_of(std::size_t number) {
   return "node-" + std::to_string(number);
 }
 
 } // namespace
 
-world::system_config::system_config() {
+system_config::system_config() {
   register_messages(*this);
   set("scheduler.policy", caf::atom("testing"));
 }
@@ -47,7 +45,7 @@ world::world(world_options chosen)
   std::vector<std::string> addresses;
   auto stations = chosen_.nodes + (chosen_.has_members ? chosen_.agents : 0);
   for (std::size_t i = 0; i < stations; ++i)
-    addresses.push_back(address_of(i));
+    addresses.push_back(host_of(chosen_.subnet, i) + ":8300");
   net_ = std::make_unique<network>(*system_, time, kept, chance_.next(),
                                    std::move(addresses));
   shuffles_ = chance_.below(2) == 0;
@@ -85,10 +83,13 @@ void world::make_nodes() {
         static_cast<std::int64_t>(chance_.below(width)) - chosen_.drift_ppm_max;
     if (chosen_.has_members) {
       one.members = &member_rules_;
-      one.config = make_member_config(shared, one.id, i, chosen_.nodes);
+      one.config =
+          make_member_config(shared, one.id, i, chosen_.nodes, chosen_.subnet);
       one.config.autopilot.cleanup_dead_servers = cleans_up;
     }
-    nodes_.push_back(std::make_unique<node>(*net_, time, kept, *checks_, one));
+    chosen_.adjust(one);
+    nodes_.push_back(std::make_unique<node>(
+        *net_, time, kept, chosen_.is_audited ? *checks_ : nobody_, one));
     clocks_.push_back(&nodes_.back()->clock);
   }
 }
@@ -98,9 +99,11 @@ void world::make_agents() {
   agent_config shared;
   shared.data_dir = "/data";
   for (auto i = size(); i < stations(); ++i) {
+    node_options one{i, id_of(i)};
+    one.config = make_member_config(shared, one.id, i, size(), chosen_.subnet);
+    chosen_.adjust(one);
     agents_.push_back(std::make_unique<agent_node>(
-        *net_, i, id_of(i), make_member_config(shared, id_of(i), i, size()),
-        member_rules_, chance_.next()));
+        *net_, i, one.id, one.config, member_rules_, chance_.next()));
     clocks_.push_back(&agents_.back()->clock);
   }
 }
@@ -150,7 +153,7 @@ void world::after_event() {
     one->note_saved();
     if (one->has_given_up())
       bury(one->number());
-    else
+    else if (chosen_.is_audited)
       checks_->look_at(*one);
   }
 }
@@ -183,6 +186,8 @@ bool world::run_for(span passing) {
         whose = i;
       }
     }
+    if (reach && !reach(std::min(next, end)))
+      continue;
     if (next > end) {
       time.move_to(end);
       step_clocks();
@@ -218,7 +223,7 @@ server_list world::everybody() const {
     server_record one;
     one.id = nodes_[i]->id();
     one.name = one.id;
-    one.address = address_of(i);
+    one.address = net_->at(i).address;
     all.servers.push_back(std::move(one));
   }
   return all;
@@ -265,8 +270,42 @@ std::optional<std::size_t> world::leader() const {
   return found;
 }
 
+void world::note_situations(const char* fault) {
+  using enum situation;
+  std::set<situation> now = {any};
+  auto note = [&](bool is_so, situation which) {
+    if (is_so)
+      now.insert(which);
+  };
+  std::size_t leaders = 0;
+  for (auto& one : nodes_) {
+    auto* core = one->core();
+    note(!core, server_down);
+    note(one->is_paused(), paused);
+    note(one->disk.room().has_value(), disk_full);
+    for (auto& other : nodes_)
+      note(net_->is_cut(one->number(), other->number()), cut);
+    if (!core)
+      continue;
+    bool leads = core->is_leader();
+    leaders += leads ? 1 : 0;
+    note(!leads && core->current_role() != raft::role::follower, election);
+    note(leads && core->is_transferring(), transfer);
+    note(leads && core->last_index() > core->commit_index(), uncommitted);
+    note(core->last_index() > core->saved_index(), unsaved);
+    note(core->reads_waiting() > 0, reads);
+    for (auto& [id, follower] : core->followers())
+      note(follower.how == raft::sending::snapshot, snapshot);
+  }
+  note(leaders == 0, no_leader);
+  note(leaders > 1, two_leaders);
+  for (auto one : now)
+    kept.counts.covered.count(fault, one);
+}
+
 void world::note_fault(const char* name, const std::string& detail) {
   ++kept.counts.faults[name];
+  note_situations(name);
   if (on_fault)
     on_fault(name);
   kept.note(time.now(), '!', kept.counts.faults[name]);

@@ -28,6 +28,17 @@ struct world_options {
   bool restarts_itself = true;
   /// Gets the trace as text.
   trace::line_sink lines;
+  /// The checks of safety keep the whole log, which a lab has no room for.
+  bool is_audited = true;
+  std::string subnet = "10.0.0.";
+  /// Has the last word on each node. Of a client node, only the id and the
+  /// configuration count.
+  std::function<void(node_options&)> adjust = [](auto&) {};
+};
+
+/// CAF with its test scheduler, which runs actors when it is told to.
+struct system_config : caf::actor_system_config {
+  system_config();
 };
 
 class world final {
@@ -57,6 +68,10 @@ public:
   /// Called after every event and for each fault, for recordings.
   std::function<void()> on_event;
   std::function<void(const char*)> on_fault;
+
+  /// Asked before time moves on. False: not yet, and earlier events may have
+  /// come. None: time moves at once.
+  std::function<bool(instant)> reach;
 
   // -- time ------------------------------------------------------------------
 
@@ -100,13 +115,10 @@ private:
   void step_clocks();
   void settle();
   void after_event();
+  void note_situations(const char* fault);
   void bury(std::size_t which);
   void on_corrupt(std::size_t which, const error& why);
   server_list everybody() const;
-
-  struct system_config : caf::actor_system_config {
-    system_config();
-  };
 
   world_options chosen_;
   prng chance_;
@@ -114,6 +126,7 @@ private:
   std::unique_ptr<caf::actor_system> system_;
   caf::scheduler::test_coordinator* scheduler_ = nullptr;
   std::unique_ptr<auditor> checks_;
+  witness nobody_;
   std::unique_ptr<network> net_;
   member_settings member_rules_;
   std::vector<std::unique_ptr<node>> nodes_;

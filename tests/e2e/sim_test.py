@@ -63,5 +63,31 @@ def _(binary, home):
     check(not (home / "no.svg").exists(), "a picture was drawn all the same")
 
 
+@test("a story shrinks to the steps that its failure needs")
+def shrinks(binary, home):
+    story = home / "long.sim"
+    story.write_text("nodes 3\nwait leader\nput x 1\nput y 1\ncrash c\n"
+                     "wait 1s\nrestart c\nwait leader\nput x 2\nput y 2\n"
+                     "expect get y = nothing\nput z 3\n")
+    short = run(binary, "sim", "--script", str(story), "--shrink",
+                seconds=120).ok().out
+    steps = [one for one in short.splitlines() if not one.startswith("#")]
+    check(len(steps) <= 4, f"more steps than it needs: {short}")
+    story.write_text(short)
+    equal(run(binary, "sim", "--script", str(story)).code, 1, "exit code")
+    sound = run(binary, "sim", "--seed", "3", "--seconds", "2", "--shrink")
+    equal(sound.code, 1, "exit code")
+    contains(sound.err, "nothing fails")
+
+
+@test("a hunt says what it covered, and what never happened")
+def covers(binary, home):
+    page = home / "coverage.md"
+    run(binary, "sim", "--hunt", "3", "--seconds", "3", "--coverage", str(page),
+        seconds=120).ok()
+    for part in ("| fault | all |", "## What never happened", ": at all"):
+        contains(page.read_text(), part)
+
+
 if __name__ == "__main__":
     main()

@@ -2,6 +2,7 @@
 // recovery, of members and of agents. PRAETOR_SIM_FAULT names the only one to
 // hunt for.
 
+#include "actors/sim/shrink.hpp"
 #include "tests/sim/mutants/node_mutants.hpp"
 #include "tests/sim/mutants/planted.hpp"
 #include "tests/sim/short_runs.hpp"
@@ -61,6 +62,28 @@ TEST_CASE("the hunt catches mutants of recovery, members, agents and journal" *
     check_is_caught(one.name, one.faults,
                     one.profile ? find_profile(one.profile) : nullptr);
   }
+}
+
+TEST_CASE("a seed that catches a mutant shrinks to a story that blames it" *
+          doctest::skip(tests::mutants_are_slow)) {
+  auto mutant = std::ranges::find(tests::raft_mutants, "double_vote");
+  REQUIRE(mutant != tests::raft_mutants.end());
+  tests::planted = static_cast<int>(mutant - tests::raft_mutants.begin()) + 1;
+  auto chosen = tests::short_runs();
+  chosen.seeds = seeds_max;
+  auto caught = hunt(chosen, [](auto&) {});
+  REQUIRE(caught);
+  chosen.each.world.seed = caught->seed;
+  auto whole = parse_script(story_of(chosen.each));
+  REQUIRE(whole);
+  auto found = shrink(*whole);
+  tests::planted = 0;
+  std::printf("# %s\n%s", found.failure.c_str(), found.story.c_str());
+  CHECK_FALSE(found.failure.empty());
+  auto shorter = parse_script(found.story);
+  REQUIRE(shorter);
+  CHECK(shorter->size() < whole->size());
+  CHECK(play(*shorter).passed());
 }
 
 } // namespace node_mutants_test

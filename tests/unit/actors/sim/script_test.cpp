@@ -39,7 +39,7 @@ TEST_CASE("a script sets up the cluster first") {
   CHECK(only<seed_step>("seed 7").seed == 7);
   CHECK(only<profile_step>("profile calm").name == "calm");
   CHECK(trouble("heal\nnodes 5") ==
-        "line 2: nodes, seed and profile come before all other steps");
+        "line 2: nodes, seed, profile and storm come before all other steps");
   CHECK(trouble("nodes 10") == "line 1, column 7: \"10\" where a number from "
                                "1 to 9 is allowed");
 }
@@ -85,6 +85,38 @@ TEST_CASE("a network loses, doubles and delays") {
   CHECK_FALSE(trouble("loss 10").empty());
 }
 
+TEST_CASE("a fault of the network may choose its messages") {
+  auto drop = only<loss_step>("drop next 2 appends from a to leader");
+  CHECK(drop.share == 1);
+  CHECK(drop.of.next == 2);
+  CHECK(drop.of.kind == traffic::append);
+  CHECK(drop.of.from == "a");
+  CHECK(drop.of.to == "leader");
+  CHECK(only<reorder_step>("reorder 5% gossip").of.kind == traffic::gossip);
+  CHECK_FALSE(only<straggle_step>("straggle 1%").of.kind.has_value());
+  auto delay = only<delay_step>("delay 5ms votes");
+  CHECK(delay.most == milliseconds(5));
+  CHECK(delay.of.kind == traffic::vote);
+  CHECK(trouble("drop letters").find("appends") != std::string::npos);
+  CHECK_FALSE(trouble("drop next 0").empty());
+  CHECK_FALSE(trouble("drop to a from b").empty());
+}
+
+TEST_CASE("a filter takes what agrees with all of its parts") {
+  message_filter some{.from = 1, .kind = traffic::vote};
+  CHECK(some.matches(1, 2, traffic::vote));
+  CHECK_FALSE(some.matches(2, 1, traffic::vote));
+  CHECK_FALSE(some.matches(1, 2, traffic::append));
+  CHECK(message_filter().matches(0, 4, traffic::gossip));
+}
+
+TEST_CASE("a story that goes on knows the names from before") {
+  script_names known{5};
+  CHECK(parse_script("remember e as old", known));
+  CHECK(parse_script("crash old", known));
+  CHECK_FALSE(parse_script("crash f", known));
+}
+
 TEST_CASE("nodes crash and pause, clocks and disks go wrong") {
   CHECK(only<crash_step>("crash leader").node == "leader");
   CHECK(only<pause_step>("pause b 3s").time == seconds(3));
@@ -100,7 +132,9 @@ TEST_CASE("nodes crash and pause, clocks and disks go wrong") {
   CHECK(only<transfer_step>("transfer to b").to == "b");
   CHECK_FALSE(only<transfer_step>("transfer").to.has_value());
   CHECK(trouble("disk a wet") == "line 1, column 8: \"wet\" where one of ok, "
-                                 "full, failing-sync, rot is allowed");
+                                 "full, failing-sync, rot, slow is allowed");
+  CHECK(only<disk_step>("disk a slow 50ms").time == milliseconds(50));
+  CHECK_FALSE(trouble("disk a slow").empty());
 }
 
 TEST_CASE("a node is a letter of the cluster, leader, or remembered") {
@@ -163,7 +197,7 @@ TEST_CASE("a word that fits nowhere is shown with its place and what was "
   CHECK(trouble("put \"x").starts_with("line 1, column 5: \"\"x\" where a "
                                        "closing quote"));
   CHECK(trouble("dance").find("one of nodes seed") != std::string::npos);
-  CHECK(trouble(std::string(70'000, ' ')).find("at most 65536") !=
+  CHECK(trouble(std::string(600'000, ' ')).find("at most 524288") !=
         std::string::npos);
 }
 

@@ -1,0 +1,194 @@
+#include "actors/lab/command.hpp"
+
+#include "actors/base/log.hpp"
+#include "actors/config/node_settings.hpp"
+#include "actors/lab/control.hpp"
+#include "http/cli/flags.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <charconv>
+#include <csignal>
+#include <ostream>
+#include <unistd.h>
+
+namespace praetor::actors::lab {
+namespace {
+
+// A story that takes time begins at most so much later than it came.
+constexpr span story_look = std::chrono::milliseconds(2);
+
+constexpr double speed_min = 0.01;
+constexpr double speed_max = 1000;
+
+constexpr const char* lab_usage = R"(Usage: praetor lab [options]
+       praetor lab do STEP | nodes | watch
+
+  Runs a whole cluster on this machine, for testing programs against it. Each
+  node has its own address for HTTP and DNS. Faults come on command:
+
+      $ praetor lab do isolate leader
+      $ praetor lab do drop next 2 appends from a to b
+      $ praetor lab do heal
+
+  The steps are those of praetor sim's stories.
+)";
+
+struct lab_wishes {
+  std::uint64_t servers = layout().servers;
+  std::uint64_t clients = 0;
+  std::uint64_t seed = 1;
+  double speed = 1;
+  bool has_processes = false;
+  bool ends_with_input = false;
+  bool asks_help = false;
+  std::string script;
+
+  void declare(http::cli::flag_set& flags) {
+    flags.number("servers", servers, "Servers, named a, b, c; 3 unless given.");
+    flags.number("clients", clients, "Client agents, named on from there.");
+    flags.number("seed", seed, "Draws delays and losses.");
+    flags.boolean("processes", has_processes,
+                  "Run each node as a real agent. Their time, clocks and disks "
+                  "are the machine's, and take no faults.");
+    flags.boolean("until-eof", ends_with_input,
+                  "End when standard input does, as it does when the program "
+                  "that started the lab dies.");
+    flags.text("script", script,
+               "Play the story in this file, which sets up the servers, and "
+               "end.");
+    flags.add("speed", {"How many times as fast as real time the cluster's "
+                        "time runs.",
+                        "number", false, false,
+                        [this](auto& text) { return read_speed(text); }});
+    for (auto* name : {"h", "help"})
+      flags.boolean(name, asks_help, "This text.");
+  }
+
+  status read_speed(const std::string& text) {
+    auto* end = text.data() + text.size();
+    bool is_number = std::from_chars(text.data(), end, speed).ptr == end;
+    if (is_number && speed >= speed_min && speed <= speed_max)
+      return {};
+    return bad_input("must be from 0.01 to 1000");
+  }
+
+  status check() const {
+    if (servers < 1 || servers > sim::script_nodes_max)
+      return bad_input("-servers must be from 1 to " +
+                       std::to_string(sim::script_nodes_max));
+    if (clients > lab_nodes_max - servers)
+      return bad_input("a lab has at most " + std::to_string(lab_nodes_max) +
+                       " nodes, -servers and -clients together");
+    if (has_processes && speed != 1)
+      return bad_input("-speed: " + sim::only_simulated("time"));
+    return {};
+  }
+};
+
+std::atomic<bool> is_to_end = false;
+
+void expect_end(bool with_input) {
+  std::signal(SIGPIPE, SIG_IGN);
+  for (int one : {SIGINT, SIGTERM, SIGHUP})
+    std::signal(one, [](int) { is_to_end = true; });
+  if (with_input)
+    std::thread([] {
+      for (char c = 0; ::read(STDIN_FILENO, &c, 1) > 0;) {
+      }
+      is_to_end = true;
+    }).detach();
+}
+
+// Takes the first addresses that no other lab has.
+result<std::unique_ptr<io::listener>>
+claim_addresses(layout& plan, const io::listener::accepted& on_socket) {
+  for (;; ++plan.number) {
+    auto made = io::listener::tcp(plan.own_host(), http_port, on_socket);
+    if (made || plan.number + 1 == labs_max)
+      return made;
+  }
+}
+
+int refuse(const http::cli::streams& to, const error& why) {
+  to.err << "praetor lab: " << why.text << std::endl;
+  return 1;
+}
+
+// CAF's own shutdown has known races, and nothing of a lab is kept.
+[[noreturn]] void leave(cluster& nodes, int code) {
+  nodes.end();
+  _exit(code);
+}
+
+int run_lab(const lab_wishes& chosen, const std::vector<sim::step>& story,
+            const http::cli::streams& to) {
+  layout plan{chosen.servers, chosen.clients, chosen.seed, chosen.speed};
+  std::optional<control> commands;
+  auto listener = claim_addresses(
+      plan, [&](int socket, std::string) { commands->serve(socket); });
+  if (!listener)
+    return refuse(to, listener.failure());
+  spdlog::set_level(spdlog::level::off); // its lines name no node
+  expect_end(chosen.ends_with_input);
+  auto nodes =
+      chosen.has_processes ? make_processes(plan) : make_simulated(plan);
+  nodes->pace().on_turn = [&] {
+    if (is_to_end)
+      leave(*nodes, chosen.script.empty() ? 0 : 1);
+  };
+  if (auto ok = nodes->begin(); !ok)
+    leave(*nodes, refuse(to, ok.failure()));
+  commands.emplace(*nodes, plan);
+  auto table = table_of_nodes(commands->describe_nodes());
+  (*listener)->start_here(nodes->pace().loop());
+  to.out << "The lab is ready at " << host_and_port(plan.own_host(), http_port)
+         << "\n\n"
+         << table << std::endl;
+  if (!chosen.script.empty()) {
+    auto why = commands->play(story);
+    to.out << chosen.script << ": "
+           << (why.empty() ? "passed" : "FAILED: " + why) << std::endl;
+    leave(*nodes, why.empty() ? 0 : 1);
+  }
+  while (nodes->bed().run_for(story_look))
+    commands->play_waiting();
+  leave(*nodes, refuse(to, fail(errc::corrupt, nodes->bed().violation())));
+}
+
+} // namespace
+
+int command(const std::vector<std::string>& arguments,
+            const http::cli::streams& to) {
+  if (!arguments.empty() && !arguments[0].starts_with('-'))
+    return remote_command(arguments, to);
+  lab_wishes chosen;
+  http::cli::flag_set flags;
+  chosen.declare(flags);
+  if (auto ok = flags.parse(arguments); !ok)
+    return refuse(to, ok.failure());
+  if (chosen.asks_help) {
+    to.out << lab_usage << flags.help();
+    return 0;
+  }
+  if (!flags.arguments().empty())
+    return refuse(to, bad_input("commands such as \"do\" stand before flags"));
+  std::vector<sim::step> story;
+  if (!chosen.script.empty()) {
+    auto read = sim::read_script(chosen.script);
+    if (!read)
+      return refuse(to, read.failure());
+    story = *std::move(read);
+    auto setup = sim::setup_of(story);
+    if (setup.has_storm)
+      return refuse(to, bad_input("a storm is for praetor sim: the clients of "
+                                  "a lab are yours"));
+    chosen.servers = setup.nodes;
+    chosen.seed = setup.seed;
+  }
+  if (auto ok = chosen.check(); !ok)
+    return refuse(to, ok.failure());
+  return run_lab(chosen, story, to);
+}
+
+} // namespace praetor::actors::lab

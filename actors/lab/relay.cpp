@@ -1,0 +1,246 @@
+#include "actors/lab/relay.hpp"
+
+#include "actors/lab/plain_socket.hpp"
+#include "protocol/base/bytes.hpp"
+
+#include <netinet/tcp.h>
+#include <unistd.h>
+
+namespace praetor::actors::lab {
+namespace {
+
+// More than a packet of gossip has.
+constexpr std::size_t packet_bytes_max = 64 * 1024;
+
+struct place {
+  place(const std::string& host, int port) {
+    bool is_address = io::to_socket_address(host, port, storage, size);
+    PRAETOR_ASSERT(is_address);
+  }
+  const sockaddr* get() const {
+    return reinterpret_cast<const sockaddr*>(&storage);
+  }
+  sockaddr_storage storage{};
+  socklen_t size = 0;
+};
+
+// On the loopback network this does not wait. -1: nobody listens.
+int dial(const place& to) {
+  int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  int on = 1;
+  ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  if (::connect(socket, to.get(), to.size) == 0 || errno == EINPROGRESS)
+    return socket;
+  ::close(socket);
+  return -1;
+}
+
+} // namespace
+
+std::string hidden_host_of(const layout& plan, std::size_t node) {
+  return plan.host_of(node + 100);
+}
+
+// The public port of one node for packets. What is sent to the node arrives
+// here, and what it sends leaves from here.
+class relay::datagrams final : public io::fair_poll::guest {
+public:
+  datagrams(relay& owner, std::size_t node, int socket)
+      : owner_(owner), node_(node), socket_(socket) {
+    turns_of(owner.pace_.loop()).clients->change(socket, this, 0, EPOLLIN);
+  }
+
+  void send(const place& to, const std::string& bytes) const {
+    ::sendto(socket_, bytes.data(), bytes.size(), 0, to.get(), to.size);
+  }
+
+private:
+  void on_ready(std::uint32_t) override {
+    char bytes[packet_bytes_max];
+    sockaddr_storage from{};
+    socklen_t size = sizeof from;
+    auto* address = reinterpret_cast<sockaddr*>(&from);
+    auto got = ::recvfrom(socket_, bytes, sizeof bytes, 0, address, &size);
+    for (std::size_t i = 0; got > 0 && i < owner_.plan_.size(); ++i)
+      if (io::address_text(address) == hidden_host_of(owner_.plan_, i))
+        owner_.on_datagram(i, node_, {bytes, static_cast<std::size_t>(got)});
+  }
+
+  relay& owner_;
+  std::size_t node_;
+  int socket_;
+};
+
+// A TCP connection from one node to another: of `link`, which begins with a
+// hello, or of gossip. Both put its length before each message.
+class relay::connection : public std::enable_shared_from_this<connection> {
+public:
+  connection(relay& owner, bool is_link) : owner_(owner), is_link_(is_link) {}
+
+  void attach(int side, std::size_t node, int socket) {
+    auto& one = ends_[side];
+    one.node = node;
+    one.awaits_hello = is_link_;
+    one.socket = std::make_shared<plain_socket>(owner_.pace_.loop(), socket);
+    auto self = shared_from_this();
+    one.socket->begin(
+        [self, side](std::string_view bytes) {
+          self->soon([self, side, more = std::string(bytes)] {
+            self->on_bytes(side, more);
+          });
+        },
+        [self, side] { self->soon([self, side] { self->on_end(side); }); });
+  }
+
+private:
+  struct end {
+    std::size_t node = 0;
+    std::shared_ptr<plain_socket> socket;
+    std::string heard; // less than a message
+    bool awaits_hello = false;
+    instant last{}; // at which something of it arrives at the other end
+  };
+
+  void soon(sim::timeline::work what) {
+    owner_.time_.at(owner_.pace_.arrival(), std::move(what));
+  }
+
+  bool is_cut(int side) const {
+    return owner_.net_.is_cut(ends_[side].node, ends_[1 - side].node);
+  }
+
+  void close() {
+    for (auto& one : ends_)
+      one.socket->end();
+  }
+
+  // Nobody hears through a cut that the other end is gone.
+  void on_end(int side) {
+    if (!is_cut(side))
+      owner_.time_.at(ends_[side].last,
+                      [self = shared_from_this()] { self->close(); });
+  }
+
+  // The size of the first message; 0 while it is not all there.
+  std::size_t whole_size(end& from) {
+    if (from.awaits_hello) {
+      auto hello = io::decode_hello(from.heard);
+      if (hello && *hello)
+        lane_ = (*hello)->hello.by;
+      return hello && *hello ? (*hello)->size : 0;
+    }
+    byte_reader in(from.heard);
+    std::size_t size = io::frame_length_bytes + in.u32();
+    return size <= from.heard.size() ? size : 0;
+  }
+
+  void on_bytes(int side, const std::string& bytes) {
+    auto& from = ends_[side];
+    from.heard += bytes;
+    while (auto size = whole_size(from)) {
+      pass(side, from.heard.substr(0, size));
+      from.awaits_hello = false;
+      from.heard.erase(0, size);
+    }
+    if (from.heard.size() > unread_bytes_max)
+      close();
+  }
+
+  // TCP leaves nothing out. So a connection that has lost more than a message
+  // without an answer is silent until the cut is over, and then ends.
+  void pass(int side, std::string bytes) {
+    if (is_broken_ && !is_cut(0) && !is_cut(1))
+      close();
+    if (is_broken_)
+      return;
+    auto [fate, may_be_lost] = draw_fate(side, bytes);
+    is_broken_ = !fate.arrives && !may_be_lost;
+    auto& last = ends_[side].last;
+    for (auto when : {fate.arrives, fate.again})
+      if (when) {
+        last = std::max(last, *when);
+        owner_.time_.at(*when, [to = ends_[1 - side].socket, bytes] {
+          to->write({{bytes, nullptr}});
+        });
+      }
+  }
+
+  std::pair<sim::network::fate, bool> draw_fate(int side,
+                                                std::string_view bytes) {
+    auto& net = owner_.net_;
+    sim::passage one{ends_[side].node, ends_[1 - side].node,
+                     sim::traffic::gossip};
+    if (!is_link_)
+      return {net.pass(one, lane_, false), false};
+    auto header = io::decode_header(bytes);
+    bool is_hello = ends_[side].awaits_hello;
+    // What only keeps the connection is no message of the nodes.
+    if (is_hello || !header || header->kind == io::frame_kind::ping)
+      return {{is_cut(side) ? std::nullopt : std::optional(net.now())},
+              !is_hello};
+    auto content = io::read_payload(net.system(), header->kind,
+                                    bytes.substr(io::frame_header_bytes));
+    one.content = content ? &content->content() : nullptr;
+    one.kind = content ? sim::traffic_of(*one.content) : sim::traffic::forward;
+    bool has_no_answer = header->kind == io::frame_kind::message;
+    return {net.pass(one, lane_, has_no_answer), has_no_answer};
+  }
+
+  relay& owner_;
+  bool is_link_;
+  bool is_broken_ = false;
+  io::priority lane_ = io::priority::bulk;
+  end ends_[2]; // the caller's, and the other
+};
+
+relay::relay(pacer& pace, sim::timeline& time, sim::network& net, layout plan,
+             finder caller_of)
+    : pace_(pace), time_(time), net_(net), plan_(plan),
+      caller_of_(std::move(caller_of)) {}
+
+relay::~relay() = default;
+
+status relay::open() {
+  for (std::size_t i = 0; i < plan_.size(); ++i) {
+    auto socket = io::bind_udp(plan_.host_of(i), gossip_port);
+    if (!socket)
+      return socket.failure();
+    sockets_.push_back(std::make_unique<datagrams>(*this, i, *socket));
+    for (int port : {server_port, gossip_port}) {
+      auto made = io::listener::tcp(
+          plan_.host_of(i), port,
+          [this, i, port](int one, std::string) { on_socket(one, i, port); });
+      if (!made)
+        return made.failure();
+      listeners_.emplace_back(*std::move(made))->start_here(pace_.loop());
+    }
+  }
+  return {};
+}
+
+void relay::on_socket(int socket, std::size_t to, int port) {
+  auto from = caller_of_(socket);
+  int onward = from ? dial({hidden_host_of(plan_, to), port}) : -1;
+  if (onward < 0) {
+    ::close(socket);
+    return;
+  }
+  auto made = std::make_shared<connection>(*this, port == server_port);
+  made->attach(0, *from, socket);
+  made->attach(1, to, onward);
+}
+
+void relay::on_datagram(std::size_t from, std::size_t to, std::string bytes) {
+  auto deliver = [this, from, to, bytes = std::move(bytes)] {
+    sockets_[from]->send({hidden_host_of(plan_, to), gossip_port}, bytes);
+  };
+  time_.at(pace_.arrival(), [this, from, to, deliver] {
+    auto fate =
+        net_.pass({from, to, sim::traffic::gossip}, io::priority::bulk, true);
+    for (auto when : {fate.arrives, fate.again})
+      if (when)
+        time_.at(*when, deliver);
+  });
+}
+
+} // namespace praetor::actors::lab

@@ -1,0 +1,47 @@
+#pragma once
+
+// The network between real agents. Each listens at a hidden address and tells
+// the others its public one, where the relay listens instead. The relay splits
+// what passes into messages, and the simulator's network decides their fate.
+
+#include "actors/io/sockets.hpp"
+#include "actors/lab/layout.hpp"
+#include "actors/lab/pacer.hpp"
+#include "actors/sim/network.hpp"
+
+namespace praetor::actors::lab {
+
+inline constexpr int server_port = 18300;
+inline constexpr int gossip_port = 18301;
+
+/// Where an agent really listens for other nodes.
+std::string hidden_host_of(const layout& plan, std::size_t node);
+
+class relay {
+public:
+  /// Finds the node that has opened an accepted connection.
+  using finder = std::function<std::optional<std::size_t>(int socket)>;
+
+  relay(pacer& pace, sim::timeline& time, sim::network& net, layout plan,
+        finder caller_of);
+  ~relay();
+
+  status open();
+
+private:
+  class datagrams;
+  class connection;
+
+  void on_socket(int socket, std::size_t to, int port);
+  void on_datagram(std::size_t from, std::size_t to, std::string bytes);
+
+  pacer& pace_;
+  sim::timeline& time_;
+  sim::network& net_;
+  layout plan_;
+  finder caller_of_;
+  std::vector<std::unique_ptr<io::listener>> listeners_;
+  std::vector<std::unique_ptr<datagrams>> sockets_; // by node
+};
+
+} // namespace praetor::actors::lab

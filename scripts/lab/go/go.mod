@@ -1,0 +1,3 @@
+module praetorlab
+
+go 1.19
