@@ -6,6 +6,8 @@
 
 #include <doctest/doctest.h>
 
+#include <set>
+
 namespace raft_hunt_test {
 
 using namespace praetor;
@@ -33,6 +35,26 @@ TEST_CASE("no lost disk breaks a promise of Raft") {
     CAPTURE(seed);
     REQUIRE(!tests::breaks_replacement(seed, false));
   }
+}
+
+TEST_CASE("the formal model allows each step that the cores take") {
+  if (!tests::has_spin()) {
+    MESSAGE("skipped: there is no spin");
+    return;
+  }
+  auto first = tests::seed();
+  auto seeds = first == 1 ? seeds_by_default / 10 : 1;
+  std::set<tests::model_step> taken;
+  for (auto seed = first; seed < first + seeds; ++seed) {
+    CAPTURE(seed);
+    tests::model_trace trace;
+    tests::trace_raft(seed, trace);
+    REQUIRE(trace.check() == "");
+    for (auto& [step, count] : trace.counts())
+      taken.insert(step);
+  }
+  if (seeds >= 50)
+    CHECK(taken.size() == tests::model_steps);
 }
 
 } // namespace raft_hunt_test

@@ -29,6 +29,8 @@ cluster::cluster(cluster_options chosen)
     chosen_.voters = chosen_.servers;
   for (std::size_t i = 0; i < chosen_.servers; ++i)
     ids_.push_back(std::string(1, static_cast<char>('a' + i)));
+  if (chosen_.trace)
+    chosen_.trace->begin(chosen_.servers, chosen_.voters, now_);
   for (auto& id : ids_) {
     auto& made = servers_[id];
     made.id = id;
@@ -61,6 +63,8 @@ void cluster::step(server& who, const std::function<void(server&)>& what) {
   what(who);
   if (who.lives != life || !who.core)
     return;
+  if (chosen_.trace)
+    chosen_.trace->on_step(*who.core);
   perform(who);
   raft::check_step(before, *who.core);
   check(who);
@@ -155,7 +159,9 @@ void cluster::start(const node_id& id) {
   if (!ok)
     stop(id + " cannot recover: " + ok.failure().text);
   who.clock_ahead = static_cast<std::int64_t>(chance_.below(1'000'000'000));
-  who.clock_rate = 960 + static_cast<std::int64_t>(chance_.below(81));
+  who.clock_rate =
+      1000 - clock_drift_max +
+      static_cast<std::int64_t>(chance_.below(2 * clock_drift_max + 1));
   who.core.emplace(settings_of(who), who.durable.state, *std::move(log),
                    base.index, prng(chance_.next()));
   at_server(who, between(0ms, tick_every), [this](server& s) { tick(s); });
@@ -169,18 +175,22 @@ void cluster::crash(const node_id& id) {
     return;
   auto done = chance_.below(who.work.size() + 1);
   for (std::size_t i = 0; i < done; ++i)
-    to_disk(who.durable, who.work[i]);
+    to_disk(who, who.work[i]);
   if (done < who.work.size() && !who.work[done].entries.empty()) {
     auto& torn = who.work[done];
     disk_work part;
     part.state = torn.state;
+    part.asked_in = torn.asked_in;
+    part.base = torn.base;
     auto some = chance_.below(torn.entries.size() + 1);
     part.entries.assign(torn.entries.begin(),
                         torn.entries.begin() +
                             static_cast<std::ptrdiff_t>(some));
     if (chance_.below(2) == 0)
-      to_disk(who.durable, part);
+      to_disk(who, part);
   }
+  if (chosen_.trace)
+    chosen_.trace->on_crash(id);
   who.work.clear();
   who.disk_busy = false;
   who.core.reset();
@@ -268,6 +278,8 @@ void cluster::perform(server& who) {
 void cluster::ask_disk(server& who, raft::output& out) {
   disk_work asked;
   asked.state = out.save_state;
+  asked.asked_in = who.core->current_term();
+  asked.base = who.core->entries().base_index();
   asked.entries = std::move(out.save);
   if (out.install)
     asked.install = {out.install->mark, who.arriving};
@@ -301,7 +313,7 @@ void cluster::finish_work(server& who) {
   PRAETOR_ASSERT(!who.work.empty());
   auto done = std::move(who.work.front());
   who.work.pop_front();
-  to_disk(who.durable, done);
+  to_disk(who, done);
   if (!done.entries.empty())
     who.core->saved(done.entries.back().index, done.entries.back().in_term);
   if (auto& mine = done.own_snapshot) {
@@ -328,7 +340,15 @@ void cluster::finish_work(server& who) {
     send(who, std::move(one));
 }
 
-void cluster::to_disk(disk& durable, const disk_work& done) {
+void cluster::to_disk(server& who, const disk_work& done) {
+  if (auto* trace = chosen_.trace) {
+    trace->on_save(who.id, {done.asked_in, done.base, done.state,
+                            done.entries.empty() ? log_index{}
+                                                 : done.entries.back().index});
+    if (done.install)
+      trace->on_install(who.id, done.install->mark.last);
+  }
+  auto& durable = who.durable;
   if (done.state)
     durable.state = *done.state;
   if (!done.entries.empty()) {
@@ -358,6 +378,8 @@ void cluster::send(server& who, raft::message one) {
         piece->offset + piece->bytes.size() == file->second.size();
   }
   ++messages_sent_;
+  if (chosen_.trace)
+    chosen_.trace->on_send(one);
   if (on_send)
     on_send(one);
   auto copies = chance_.below(1000) < sky.duplicate ? 2 : 1;
@@ -377,14 +399,19 @@ void cluster::carry(const raft::message& one) {
   // A message is lost when the receiver is down on its arrival, not when it is
   // sent.
   after(delay, [this, &to, one] {
-    at_server(to, 0ms,
-              [this, one](server& s) { s.core->step(one, clock_of(s)); });
+    at_server(to, 0ms, [this, one](server& s) {
+      s.core->step(one, clock_of(s));
+      if (chosen_.trace)
+        chosen_.trace->on_receipt(*s.core, one);
+    });
   });
 }
 
 void cluster::apply(server& who, const raft::entry& one) {
   if (one.index != who.state.applied.next())
     stop(who.id + " applied an entry out of order");
+  if (chosen_.trace)
+    chosen_.trace->on_apply(one);
   auto& state = who.state;
   auto head = std::to_string(one.index.value) + "/" +
               std::to_string(one.in_term.value) + ":";
@@ -430,6 +457,8 @@ void cluster::read(const node_id& at, bool by_lease) {
       index = s.core->lease_read(clock_of(s));
       if (!index)
         return;
+      if (chosen_.trace)
+        chosen_.trace->on_lease_read(*s.core);
     } else if (!s.core->read(ticket, clock_of(s))) {
       return;
     }

@@ -13,6 +13,7 @@
 
 #include "protocol/base/prng.hpp"
 #include "protocol/raft/core.hpp"
+#include "tests/support/model_trace.hpp"
 
 #include <deque>
 #include <functional>
@@ -34,6 +35,8 @@ struct cluster_options {
   std::size_t chunk_bytes = 16;
   /// Changes the settings of each server.
   std::function<void(raft::settings&)> adjust = {};
+  /// Is told all that the formal model speaks of.
+  model_trace* trace = nullptr;
 };
 
 /// The state of network and disks. Chances are out of 1000.
@@ -144,6 +147,9 @@ private:
     std::optional<snapshot_file> own_snapshot;
     std::optional<snapshot_file> install;
     std::vector<raft::message> messages;
+    /// The server's term, and the start of its log, when it asked.
+    term asked_in;
+    log_index base;
   };
 
   /// A read without an answer yet. `floor` is the last index that was
@@ -188,7 +194,7 @@ private:
   void ask_disk(server& who, raft::output& out);
   void serve_disk(server& who);
   void finish_work(server& who);
-  static void to_disk(disk& durable, const disk_work& done);
+  void to_disk(server& who, const disk_work& done);
   void send(server& who, raft::message one);
   void carry(const raft::message& one);
   void apply(server& who, const raft::entry& one);

@@ -424,8 +424,7 @@ void check_calm(cluster& all, prng& chance, std::uint64_t seed) {
   all.mend();
 }
 
-void hunt(std::uint64_t seed) {
-  prng chance(seed * 7919);
+cluster_options draw_options(std::uint64_t seed, prng& chance) {
   cluster_options chosen;
   chosen.seed = seed;
   chosen.servers = 3 + chance.below(3);
@@ -438,7 +437,12 @@ void hunt(std::uint64_t seed) {
     x.trailing_entries = trailing;
   };
   chosen.chunk_bytes = chance.below(2) ? 16 : 64;
-  cluster all(chosen);
+  return chosen;
+}
+
+void hunt(std::uint64_t seed) {
+  prng chance(seed * 7919);
+  cluster all(draw_options(seed, chance));
   storm faults(all, chance.next());
   faults.rage(250);
   all.heal();
@@ -563,6 +567,14 @@ bool breaks(void (*run)(std::uint64_t), std::uint64_t seed, bool is_mutant) {
 
 bool breaks_raft(std::uint64_t seed, bool is_mutant) {
   return breaks(hunt, seed, is_mutant);
+}
+
+void trace_raft(std::uint64_t seed, model_trace& into) {
+  prng chance(seed * 7919);
+  auto chosen = draw_options(seed, chance);
+  chosen.trace = &into;
+  cluster all(chosen);
+  storm(all, chance.next()).rage(250);
 }
 
 bool breaks_replacement(std::uint64_t seed, bool is_mutant) {

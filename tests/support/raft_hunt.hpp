@@ -5,6 +5,8 @@
 // checks safety after every step. Then all faults end: the cluster must serve
 // again, and a server that comes back must not depose a healthy leader.
 
+#include "tests/support/model_trace.hpp"
+
 #include <cstdint>
 
 namespace praetor::tests {
@@ -17,5 +19,8 @@ bool breaks_raft(std::uint64_t seed, bool is_mutant);
 /// partitions. Each is back with a new id and an empty log, and autopilot lets
 /// it replace the old one.
 bool breaks_replacement(std::uint64_t seed, bool is_mutant);
+
+/// Runs the storm of `breaks_raft` in this process, and tells its steps.
+void trace_raft(std::uint64_t seed, model_trace& into);
 
 } // namespace praetor::tests

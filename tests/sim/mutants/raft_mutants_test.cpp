@@ -5,7 +5,10 @@
 
 #include <doctest/doctest.h>
 
+#include <csignal>
 #include <cstdio>
+#include <sys/wait.h>
+#include <unistd.h>
 
 namespace raft_mutants_test {
 
@@ -13,6 +16,7 @@ using namespace praetor;
 
 /// A mutant that survives more seeds counts as unnoticed.
 constexpr std::uint64_t seeds_max = 1000;
+constexpr std::uint64_t traced_seeds_max = 40;
 
 /// The hunt that is for this mutant.
 auto hunt_for(const std::string& name) {
@@ -42,6 +46,47 @@ TEST_CASE("the hunt catches every mutant of the Raft core" *
     std::fflush(stdout);
     CHECK_MESSAGE(seed != 0, name, " went unnoticed");
     CHECK_MESSAGE(!hunt_for(name)(seed, false), name, " is not to blame");
+  }
+}
+
+/// The run may end in a failed assertion; the steps up to there count.
+bool is_refused_by_model(std::uint64_t seed) {
+  static tests::model_trace trace;
+  auto judge = [](int) {
+    ::_exit(trace.check().find("violated") != std::string::npos);
+  };
+  std::fflush(nullptr);
+  auto child = ::fork();
+  if (child == 0) {
+    ::close(STDERR_FILENO);
+    std::signal(SIGABRT, judge);
+    tests::trace_raft(seed, trace);
+    judge(0);
+  }
+  int how = 0;
+  return ::waitpid(child, &how, 0) == child && WIFEXITED(how) &&
+         WEXITSTATUS(how) == 1;
+}
+
+TEST_CASE("the formal model refuses the steps of mutants" *
+          doctest::skip(tests::mutants_are_slow || !tests::has_spin())) {
+  for (std::string name :
+       {"commit_older_term", "acknowledge_unsaved", "leader_counts_unsaved",
+        "apply_uncommitted", "snapshot_without_members", "vote_for_shorter_log",
+        "votes_after_restart", "change_before_noop", "lease_from_receipt",
+        "lease_after_transfer"}) {
+    if (!tests::is_wanted(name))
+      continue;
+    auto& all = tests::raft_mutants;
+    tests::planted =
+        static_cast<int>(std::ranges::find(all, name) - all.begin()) + 1;
+    std::uint64_t seed = 1;
+    while (seed <= traced_seeds_max && !is_refused_by_model(seed))
+      ++seed;
+    tests::planted = 0;
+    std::printf("%-26s refused by the model in seed %llu\n", name.c_str(),
+                static_cast<unsigned long long>(seed));
+    CHECK_MESSAGE(seed <= traced_seeds_max, name, " went unnoticed");
   }
 }
 
