@@ -4,6 +4,7 @@ import { bytes_of_base64, size, text_of_bytes } from './format.js';
 import { url } from './parts.js';
 
 const SHORT_MAX = 40; // longer values are told by their size
+const COMPARED_MAX = 16384; // of a value in base 64, whose lines are compared
 const BOOKKEEPING = ['CreateIndex', 'ModifyIndex', 'Hash', 'UpdatedAt'];
 
 export function short_value(entry) {
@@ -12,12 +13,23 @@ export function short_value(entry) {
   return text === null || text.includes('\n') ? size(bytes.length) : `“${text}”`;
 }
 
+// Of two texts, the line that differs, if it is one short line.
+function value_change(before, after) {
+  const [old, now] = [before, after].map(one => one.Value?.length > COMPARED_MAX ? []
+    : text_of_bytes(bytes_of_base64(one.Value))?.split('\n') || []);
+  const lines = now.length > 1 && old.length === now.length
+    ? now.flatMap((line, i) => line === old[i] ? [] : [[old[i].trim(), line.trim()]]) : [];
+  return lines.length === 1 && lines[0].every(line => line.length <= SHORT_MAX)
+    ? `one line: “${lines[0][0]}” → “${lines[0][1]}”`
+    : `${short_value(before)} → ${short_value(after)}`;
+}
+
 function key_words(before, after) {
   if (!after) return before.ModifyIndex ? `deleted, was ${short_value(before)}` : 'deleted';
   const lock = (before?.Session || '') === (after.Session || '') ? ''
     : after.Session ? `locked by session ${after.Session.slice(0, 8)}` : 'unlocked';
   const value = !before ? `set to ${short_value(after)}`
-    : before.Value !== after.Value ? `${short_value(before)} → ${short_value(after)}`
+    : before.Value !== after.Value ? value_change(before, after)
       : before.Flags !== after.Flags ? `flags ${before.Flags} → ${after.Flags}` : '';
   return [value, lock].filter(Boolean).join(', ') || 'written again';
 }
@@ -26,8 +38,10 @@ function differences(before, after) {
   const text = value => JSON.stringify(value ?? null).replaceAll('"', '') || '“”';
   return Object.keys({ ...before, ...after })
     .filter(name => !BOOKKEEPING.includes(name) && text(before[name]) !== text(after[name]))
-    .map(name => [before, after].some(one => text(one[name]).length > SHORT_MAX) ? name
-      : `${name} ${text(before[name])} → ${text(after[name])}`).join(', ') || 'written again';
+    .map(name => [before, after].every(one => one[name]?.constructor === Object)
+      ? `${name} (${differences(before[name], after[name])})`
+      : [before, after].some(one => text(one[name]).length > SHORT_MAX) ? name
+        : `${name} ${text(before[name])} → ${text(after[name])}`).join(', ') || 'written again';
 }
 
 function check_words(before, after) {

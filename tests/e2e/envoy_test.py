@@ -7,7 +7,7 @@ import socket
 import subprocess
 import sys
 
-from builds import SOURCES
+from builds import go_build, SOURCES
 from cluster import certificates
 from node import (check, clean_environment, contains, equal, main, Node, test,
                   until)
@@ -134,15 +134,17 @@ def tokens(binary):
             "listener_manager.total_listeners_active") == 1)
 
 
-@test("a gRPC client finds healthy instances by xds:///name, without a proxy")
-def without_proxy(binary):
+def finds_healthy(binary, *program, **environment):
+    """The program serves at two ports, and tells which ones its calls reach."""
     node = Node(binary).start()
-    program = [sys.executable, "-B", SOURCES / "python" / "xds.py",
-               node.address]
+    bootstrap = {"node": {"id": "test"}, "xds_servers": [{
+        "server_uri": f"{node.address}:8502", "server_features": ["xds_v3"],
+        "channel_creds": [{"type": "insecure"}]}]}
     with subprocess.Popen(
-            [str(one) for one in program], stdin=subprocess.PIPE,
+            [*map(str, program), node.address], stdin=subprocess.PIPE,
             stdout=subprocess.PIPE, text=True, env=clean_environment(
-                PYTHONPATH=str(from_pypi("grpcio")))) as client:
+                GRPC_XDS_BOOTSTRAP_CONFIG=json.dumps(bootstrap),
+                **environment)) as client:
         try:
             for port in client.stdout.readline().split():
                 node.put("/v1/agent/service/register", {
@@ -160,6 +162,17 @@ def without_proxy(binary):
             until("the healthy one", lambda: reached() == [second])
         finally:
             client.kill()
+
+
+@test("Python's gRPC finds healthy instances by xds:///name, without a proxy")
+def python_without_proxy(binary):
+    finds_healthy(binary, sys.executable, "-B", SOURCES / "python" / "xds.py",
+                  PYTHONPATH=str(from_pypi("grpcio")))
+
+
+@test("Go's gRPC finds healthy instances by xds:///name, without a proxy")
+def go_without_proxy(binary, home):
+    finds_healthy(binary, go_build(home, "./xds", "build"))
 
 
 @test("what Envoy is started with can be printed, and says what is wrong")
@@ -283,7 +296,8 @@ def grpc_calls(binary, home):
 def observed(binary, home):
     node = Node(binary).start()
     log = home / "access.log"
-    node.put("/v1/query", {"Name": "near", "Service": {"Service": "db"}})
+    node.http("POST", "/v1/query",
+              {"Name": "near", "Service": {"Service": "db"}}).ok()
     define(node, "proxy-defaults", "global", AccessLogs={
         "Enabled": True, "Type": "file", "Path": str(log)}, Config={
         "envoy_prometheus_bind_addr": f"{node.address}:9102",

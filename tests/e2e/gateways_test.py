@@ -10,9 +10,9 @@ from proxies import (answers, ask, define, intend, Proxy, register, Service,
                      Sidecar)
 
 
-def gateway(node, kind, number):
+def gateway(node, kind, number, token=""):
     return Sidecar(node, None, number, f"-gateway={kind}", "-register",
-                   f"-address={node.address}:8443")
+                   f"-address={node.address}:8443", token=token)
 
 
 @test("an ingress gateway leads to services by port and by host, with TLS")
@@ -76,6 +76,39 @@ def terminating(binary, home):
         intend(node, "web", "bank", "deny")
         until("it is denied", lambda: ask(node, 9192)[0] == 403)
         equal(answers(node, 9191), "old /")
+
+
+@test("gateways work with the least rights that the manual names")
+def with_tokens(binary):
+    node = Node(binary, config={"acl": {
+        "enabled": True, "default_policy": "deny",
+        "tokens": {"master": "root", "default": "root"}}}).start()
+
+    def token(*names):
+        rules = "".join(f'service "{one}" {{ policy = "write" }}\n'
+                        for one in names)
+        node.put("/v1/acl/policy", {"Name": names[0], "Rules": rules + """
+            service_prefix "" { policy = "read" }
+            node_prefix "" { policy = "read" }"""})
+        return node.put("/v1/acl/token",
+                        {"Policies": [{"Name": names[0]}]}).json()["SecretID"]
+
+    node.put("/v1/catalog/register", {
+        "Node": "old", "Address": node.address,
+        "Service": {"Service": "old", "Port": 8080}})
+    define(node, "terminating-gateway", "terminating-gateway",
+           Services=[{"Name": "old"}])
+    define(node, "ingress-gateway", "ingress-gateway", Listeners=[
+        {"Port": 9000, "Protocol": "tcp", "Services": [{"Name": "old"}]}])
+    way_in = token("ingress-gateway")
+    way_out = token("terminating-gateway", "old")
+    with Service(node, "old", 8080), gateway(node, "terminating", 0, way_out), \
+            Sidecar(node, None, 1, "-gateway=ingress", "-register",
+                    f"-address={node.address}:8444", token=way_in):
+        until("it is ready", lambda: answers(node, 8444, "/ready"))
+        equal(answers(node, 9000), "", "an answer without an intention")
+        intend(node, "ingress-gateway", "old", "allow")
+        until("it is allowed", lambda: answers(node, 9000) == "old /", 40)
 
 
 @test("a service fails over to another datacenter, directly and by mesh "

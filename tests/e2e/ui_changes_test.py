@@ -68,6 +68,7 @@ def history(binary):
     node.put("/v1/kv/app/b", "kept")
     node.put("/v1/kv/app/a", "pool = 0\nname = x")
     tab = see(node, "dc1/kv/app/a", "Go back")
+    contains(tab.text(".strip"), "one line: “pool = 5” → “pool = 0”")
     look_at(tab, "key")
     tab.click(".strip button")
     tab.until_text("+ pool = 5", "dialog")

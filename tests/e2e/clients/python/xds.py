@@ -1,20 +1,12 @@
 """Serves gRPC at two ports and prints them. Then, for each line of input, calls
-xds:///web some times, as the agent at the given address says, and prints the
-ports that were reached."""
+xds:///web some times, and prints the ports that were reached."""
 
 import concurrent.futures
-import json
-import os
 import sys
 
-address = sys.argv[1]
-os.environ["GRPC_XDS_BOOTSTRAP_CONFIG"] = json.dumps({
-    "xds_servers": [{"server_uri": f"{address}:8502",
-                     "channel_creds": [{"type": "insecure"}],
-                     "server_features": ["xds_v3"]}],
-    "node": {"id": "test"}})
+import grpc
 
-import grpc  # pylint: disable=wrong-import-position
+address = sys.argv[1]
 
 
 class Named(grpc.GenericRpcHandler):
