@@ -8,7 +8,11 @@ namespace praetor::storage {
 namespace {
 
 // A shared record has a counter beside it, and texts have memory of their own.
-constexpr std::uint64_t allocation_bytes = 32;
+constexpr std::uint64_t allocation_bytes = 40;
+// A leaf of a radix tree, and its share of the forks above it.
+constexpr std::uint64_t tree_place_bytes = 160;
+// Among so many of the last changes, one with the same author is looked for.
+constexpr std::size_t authors_near = 8;
 
 std::uint64_t texts_of(const model::kv_entry& x) {
   return x.key.size() + x.value.size();
@@ -26,8 +30,21 @@ std::uint64_t cost_of(const model::change& one) {
   return sizeof(one) + bytes_of(one.kind, one.before.get());
 }
 
-std::uint64_t cost_of_version(const model::change& one) {
-  return sizeof(one) + bytes_of(one.kind, one.after.get());
+// With the key's places in two trees, and a record that names a deleted key.
+std::uint64_t cost_of(const std::string& key, const journal::versions& all) {
+  auto bytes = sizeof(all) + 2 * (tree_place_bytes + key.size());
+  for (auto& one : all)
+    bytes += cost_of(one) + bytes_of(one.kind, one.after.get());
+  return bytes;
+}
+
+// Sorts by the oldest version.
+std::string order_of(const std::string& key, const journal::versions& all) {
+  PRAETOR_ASSERT(!all.empty());
+  std::string text;
+  for (auto byte = sizeof(modify_index); byte > 0; --byte)
+    text += static_cast<char>(all.front().index >> (8 * (byte - 1)));
+  return text + key;
 }
 
 const std::string& key_of(const model::change& one) {
@@ -72,6 +89,11 @@ void journal::append(model::change one) {
   // The first changes of a large command may have left before its last come.
   PRAETOR_ASSERT(is_kept_ && one.index >= begins_after_);
   PRAETOR_ASSERT(size() == 0 || one.index >= at(size() - 1).index);
+  for (std::size_t i = 1; one.by && i <= std::min(size(), authors_near); ++i)
+    if (auto& known = at(size() - i).by; known && *known == *one.by) {
+      one.by = known;
+      break;
+    }
   bytes_ += cost_of(one);
   recent_.append(std::move(one));
   trim();
@@ -114,9 +136,10 @@ void journal::trim() {
   auto newest = at(size() - 1).at;
   auto last = at(chunk::chunk_size - 1).at;
   bool is_old = newest - last > bounds_.age.count();
-  if (is_old || bytes_ > bounds_.bytes / 3 * 2)
+  if (is_old || bytes_ > bounds_.bytes / 4 * 3)
     drop_recent();
-  if (older_bytes_ > bounds_.bytes / 3 && older_order_.has_full_chunk())
+  for (std::size_t i = 0;
+       i < chunk::chunk_size && older_bytes_ > bounds_.bytes / 4; ++i)
     drop_older();
 }
 
@@ -132,42 +155,49 @@ void journal::drop_recent() {
   recent_.drop_chunk();
 }
 
+void journal::set_older(const std::string& key, versions kept) {
+  if (auto known = older_versions(key)) {
+    older_bytes_ -= cost_of(key, *known);
+    older_order_.erase(order_of(key, *known));
+  }
+  if (kept.empty()) {
+    older_.erase(key);
+    return;
+  }
+  older_bytes_ += cost_of(key, kept);
+  older_order_.put(order_of(key, kept), true);
+  older_.put(key, std::make_shared<const versions>(std::move(kept)));
+}
+
 void journal::add_older(const model::change& version) {
   PRAETOR_ASSERT(version.kind == model::change_kind::key);
   auto& key = key_of(version);
-  auto known = older_versions(key);
-  auto next =
-      known ? std::make_shared<versions>(*known) : std::make_shared<versions>();
-  auto& added = next->emplace_back(version);
+  versions next;
+  if (auto known = older_versions(key)) {
+    auto count = std::min<std::size_t>(
+        known->size(), std::max<std::uint64_t>(bounds_.versions, 1) - 1);
+    next.reserve(count + 1);
+    next.assign(known->end() - static_cast<std::ptrdiff_t>(count),
+                known->end());
+  }
+  auto& added = next.emplace_back(version);
   // The version before it is the one that was added before.
   added.before = nullptr;
   if (!added.after)
     added.before =
         std::make_shared<const model::kv_entry>(model::kv_entry{.key = key});
-  older_bytes_ += cost_of_version(added);
-  while (next->size() > bounds_.versions) {
-    older_bytes_ -= cost_of_version(next->front());
-    next->erase(next->begin());
-  }
-  older_order_.append({version.index, key});
-  older_.put(key, std::move(next));
+  set_older(key, std::move(next));
 }
 
 void journal::drop_older() {
-  PRAETOR_ASSERT(older_order_.has_full_chunk());
-  for (std::size_t i = 0; i < older_order_.chunk_size; ++i) {
-    auto& [index, key] = older_order_.at(i);
-    auto known = older_versions(key);
-    if (!known || known->front().index > index)
-      continue; // newer versions took its place
-    older_bytes_ -= cost_of_version(known->front());
-    if (known->size() == 1)
-      older_.erase(key);
-    else
-      older_.put(key, std::make_shared<const versions>(known->begin() + 1,
-                                                       known->end()));
-  }
-  older_order_.drop_chunk();
+  std::string key;
+  older_order_.each("", [&](const std::string& first, bool) {
+    key = first.substr(sizeof(modify_index));
+    return false;
+  });
+  auto known = older_versions(key);
+  PRAETOR_ASSERT(known);
+  set_older(key, {known->begin() + 1, known->end()});
 }
 
 void journal::restore_older(model::change version) {
@@ -191,13 +221,14 @@ void journal::check_invariants() const {
   std::uint64_t older = 0;
   older_.each("", [&](const std::string& key, const versions_ptr& known) {
     PRAETOR_ASSERT(known && !known->empty());
-    for (auto& one : *known) {
+    for (auto& one : *known)
       PRAETOR_ASSERT(key_of(one) == key && one.index <= begins_after_);
-      older += cost_of_version(one);
-    }
+    PRAETOR_ASSERT(older_order_.find(order_of(key, *known)));
+    older += cost_of(key, *known);
     return true;
   });
   PRAETOR_ASSERT(older == older_bytes_);
+  PRAETOR_ASSERT(older_order_.size() == older_.size());
 }
 
 } // namespace praetor::storage

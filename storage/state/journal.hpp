@@ -12,8 +12,8 @@
 namespace praetor::storage {
 
 struct journal_bounds {
-  /// Room for an hour with 100 changes a second of values of 100 bytes. A third
-  /// of it is for the older versions of keys.
+  /// Room for an hour with 100 changes a second of values of 100 bytes. A
+  /// quarter of it is for the older versions of keys.
   std::uint64_t bytes = std::uint64_t{200} << 20;
   span age = std::chrono::hours(24 * 7);
   /// How many versions of each key stay, whatever their age.
@@ -73,17 +73,13 @@ public:
   void check_invariants() const;
 
 private:
-  struct place {
-    modify_index index = 0;
-    std::string key;
-  };
-
   template <class Test>
   std::size_t first_where(Test test) const;
   void trim();
   void drop_recent();
   void add_older(const model::change& version);
   void drop_older();
+  void set_older(const std::string& key, versions kept);
 
   journal_bounds bounds_;
   std::shared_ptr<const model::roster> roster_; // null: nobody has told one
@@ -92,7 +88,7 @@ private:
   append_log<model::change> recent_;
   std::uint64_t bytes_ = 0;
   radix_tree<versions_ptr> older_; // by key
-  append_log<place> older_order_;  // oldest first; some have left `older_`
+  radix_tree<bool> older_order_;   // the same keys, by their oldest version
   std::uint64_t older_bytes_ = 0;
 };
 

@@ -1,6 +1,7 @@
 // A small answer, or a small change, takes about as many instructions beside
 // a hundred thousand records as beside a thousand. The processor counts them by
-// stopping after each, so other load on the machine changes nothing.
+// stopping after each, so other load on the machine changes nothing. Memory is
+// counted by its allocator.
 
 #include "protocol/agent/core.hpp"
 #include "storage/state/store.hpp"
@@ -9,6 +10,7 @@
 
 #include <csignal>
 #include <cstdio>
+#include <malloc.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -157,6 +159,27 @@ TEST_CASE("one service costs an agent the same among many") {
              [&](auto n) { add("s" + std::to_string(n)); },
              {{"register with an agent", [&] { add("one more"); }},
               {"an agent's health of a service", find}});
+}
+
+TEST_CASE("the journal takes no more memory than its bound") {
+  constexpr std::uint64_t bound = 4 << 20;
+  for (std::uint64_t keys : {1, 1'000, 1'000'000}) {
+    CAPTURE(keys);
+    auto before = ::mallinfo2().uordblks;
+    storage::journal kept;
+    kept.set_bounds({.bytes = bound});
+    kept.begin(0);
+    for (modify_index at = 1; at < 200'000; at += 2) {
+      auto entry = std::make_shared<const model::kv_entry>(
+          model::kv_entry{"some/longer/name/" + std::to_string(at / 2 % keys),
+                          std::string(200, 'x')});
+      auto by = [] { return std::make_shared<const model::author>(); };
+      kept.append({at, 0, by(), nullptr, entry});
+      kept.append({at + 1, 0, by(), entry, nullptr});
+    }
+    kept.check_invariants();
+    CHECK(::mallinfo2().uordblks < before + bound);
+  }
 }
 
 } // namespace growth_test

@@ -30,8 +30,10 @@ const header wants_events{"Accept", "text/event-stream"};
 TEST_CASE("who names a time to wait for waits for more than was asked for") {
   auto now = asked(get("/v1/changes?since=7&prefix=a/&prefix=b/"));
   CHECK(now.options.index == 0);
-  CHECK(now.query.options ==
-        query_pairs{{"since", "7"}, {"prefix", "a/"}, {"prefix", "b/"}});
+  CHECK(now.query.options == query_pairs{{"since", "7"},
+                                         {"prefix", "a/"},
+                                         {"prefix", "b/"},
+                                         {"fresh", "1"}});
   CHECK(asked(get("/v1/changes?since=7&wait=1s")).options.index == 7);
 }
 

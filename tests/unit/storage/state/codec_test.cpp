@@ -217,7 +217,7 @@ TEST_CASE("records of unknown kind, and a newer version, are refused") {
   CHECK(decode(framed("\x0b")).failure().code == errc::corrupt);
   CHECK(decode(framed("\x0e")).failure().code == errc::corrupt);
   CHECK(decode(framed("\x02")).failure().code == errc::corrupt);
-  CHECK(decode(framed("\x01\x04")).failure().code == errc::unsupported);
+  CHECK(decode(framed("\x01\x05")).failure().code == errc::unsupported);
 }
 
 TEST_CASE("damaged bytes are survived, and what is accepted can be used") {
