@@ -5,6 +5,8 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
+#include <map>
+#include <mutex>
 #include <netinet/tcp.h>
 #include <unistd.h>
 #include <utility>
@@ -14,15 +16,92 @@ namespace {
 
 // Read at once: four records of TLS.
 constexpr std::size_t tunnel_read_bytes = 64 * 1024;
+// For so long after a proxy has proven its certificate, its connections resume
+// that session. New roots or an own new certificate end all sessions.
+constexpr long session_seconds = 300;
+constexpr std::size_t sessions_max = 1024;
+
+// The newest session with each proxy that was called. It belongs to a context.
+class known_sessions {
+public:
+  static int slot() {
+    static int own = SSL_CTX_get_ex_new_index(
+        0, nullptr, nullptr, nullptr,
+        [](void*, void* kept, CRYPTO_EX_DATA*, int, long, void*) {
+          delete static_cast<known_sessions*>(kept);
+        });
+    return own;
+  }
+  static known_sessions& of(SSL& tls) {
+    return *static_cast<known_sessions*>(
+        SSL_CTX_get_ex_data(SSL_get_SSL_CTX(&tls), slot()));
+  }
+
+  // OpenSSL marks a session as spent, so each connection has a copy.
+  void keep(SSL& from, const SSL_SESSION& session) {
+    std::lock_guard guard(mutex_);
+    if (by_peer_.size() >= sessions_max)
+      by_peer_.clear();
+    by_peer_[peer_of(from)] = copy_of(session);
+  }
+  void offer(SSL& to) {
+    std::lock_guard guard(mutex_);
+    if (auto found = by_peer_.find(peer_of(to));
+        found != by_peer_.end() && found->second)
+      SSL_set_session(&to, copy_of(*found->second).get());
+  }
+
+private:
+  using session_ptr = std::shared_ptr<SSL_SESSION>;
+
+  static session_ptr copy_of(const SSL_SESSION& session) {
+    return {SSL_SESSION_dup(&session), SSL_SESSION_free};
+  }
+  static std::string peer_of(SSL& tls) {
+    sockaddr_storage at{};
+    socklen_t size = sizeof at;
+    ::getpeername(SSL_get_fd(&tls), reinterpret_cast<sockaddr*>(&at), &size);
+    auto* name = SSL_get_servername(&tls, TLSEXT_NAMETYPE_host_name);
+    return std::string(reinterpret_cast<char*>(&at), size) + (name ? name : "");
+  }
+
+  std::mutex mutex_; // the loops share a context
+  std::map<std::string, session_ptr> by_peer_;
+};
+
+// A resumed session would otherwise be good for a new time, and so for ever.
+int on_session(SSL* tls, SSL_SESSION* session) {
+  if (SSL_is_server(tls) == 0 && SSL_session_reused(tls) == 0)
+    known_sessions::of(*tls).keep(*tls, *session);
+  return 0;
+}
+
+// The same for those who call: they get no ticket in return for a ticket.
+SSL_TICKET_RETURN on_ticket(SSL*, SSL_SESSION*, const unsigned char*,
+                            std::size_t, SSL_TICKET_STATUS is, void*) {
+  return is == SSL_TICKET_SUCCESS || is == SSL_TICKET_SUCCESS_RENEW
+             ? SSL_TICKET_RETURN_USE
+             : SSL_TICKET_RETURN_IGNORE_RENEW;
+}
 
 } // namespace
 
 void tunnel_end::prepare(SSL_CTX& tls) {
   SSL_CTX_set_mode(&tls, SSL_MODE_ENABLE_PARTIAL_WRITE |
-                             SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-  // Every connection proves its certificate anew.
-  SSL_CTX_set_options(&tls, SSL_OP_NO_TICKET | SSL_OP_IGNORE_UNEXPECTED_EOF);
-  SSL_CTX_set_num_tickets(&tls, 0);
+                             SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
+                             SSL_MODE_NO_AUTO_CHAIN);
+  SSL_CTX_set_options(&tls, SSL_OP_IGNORE_UNEXPECTED_EOF);
+  // Those of Envoy. A machine may prefer others, which take milliseconds.
+  SSL_CTX_set1_groups_list(&tls, "X25519:P-256");
+  constexpr unsigned char purpose[] = "mesh";
+  SSL_CTX_set_session_id_context(&tls, purpose, sizeof purpose);
+  SSL_CTX_set_session_cache_mode(&tls, SSL_SESS_CACHE_CLIENT |
+                                           SSL_SESS_CACHE_NO_INTERNAL);
+  SSL_CTX_set_timeout(&tls, session_seconds);
+  SSL_CTX_set_num_tickets(&tls, 1);
+  SSL_CTX_set_ex_data(&tls, known_sessions::slot(), new known_sessions);
+  SSL_CTX_sess_set_new_cb(&tls, on_session);
+  SSL_CTX_set_session_ticket_cb(&tls, nullptr, on_ticket, nullptr);
   SSL_CTX_set_read_ahead(&tls, 1); // one system call for a record, not two
 }
 
@@ -80,6 +159,7 @@ bool tunnel_end::secure(SSL_CTX& tls, const char* server_name) {
   if (server_name) {
     SSL_set_tlsext_host_name(tls_.get(), server_name);
     SSL_set_connect_state(tls_.get());
+    known_sessions::of(*tls_).offer(*tls_);
   } else {
     SSL_set_accept_state(tls_.get());
   }

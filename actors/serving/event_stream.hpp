@@ -12,4 +12,11 @@ namespace praetor::actors {
 void send_events(http_session_ptr self, const http::request& asked,
                  const http::rendered& what, const http::read_source* source);
 
+/// In a crowd, a session that was told asks for more only when the others have
+/// been told as well. True if it is reminded then.
+bool rests_between_rounds(http_session_ptr self);
+
+/// The session follows no more, if it did.
+void end_events(http_session_state& state);
+
 } // namespace praetor::actors

@@ -421,6 +421,7 @@ void forget_client(http_session_ptr self) {
 
 void close(http_session_ptr self) {
   forget_client(self);
+  end_events(self->state);
   if (self->state.stream)
     self->state.stream->close();
   self->state.stream = nullptr;
@@ -456,7 +457,7 @@ void on_watch_answer(http_session_ptr self, const watch_answer& given) {
   come_back(now_open(self), *state.services);
   auto source = source_of(*state.services, *state.asked, *given.answer);
   answer(self, given.answer, &source);
-  pump(self);
+  rests_between_rounds(self) ? flush(self) : pump(self);
 }
 
 } // namespace

@@ -5,12 +5,32 @@ import contextlib
 import os
 import socket
 import socketserver
+import ssl
 import threading
 
-from node import (check, contains, equal, is_closed, main, Node, receive, reset,
-                  test, until)
-from proxies import (answers, define, intend, Proxy, register, rotate_root,
-                     Service, Sidecar, Traffic)
+from node import (
+    Node,
+    check,
+    contains,
+    equal,
+    is_closed,
+    main,
+    receive,
+    reset,
+    test,
+    until,
+)
+from proxies import (
+    Proxy,
+    Service,
+    Sidecar,
+    Traffic,
+    answers,
+    define,
+    intend,
+    register,
+    rotate_root,
+)
 
 
 def sidecar(node, service, token=""):
@@ -96,8 +116,33 @@ def beside_envoy(binary):
             for step in (lambda: None), node.kill:
                 step()
                 sent = outward.good
-                until("more requests", lambda: outward.good > sent + 50)
+                until("more requests", lambda n=sent: outward.good > n + 50)
         equal((inward.bad, outward.bad), (0, 0), "failed requests")
+
+
+@test("a session that is resumed is judged by intentions like a new one")
+def resumed(binary):
+    node = Node(binary).start()
+    register(node, "db", 8080, 21000)
+    leaf = node.get("/v1/agent/connect/ca/leaf/web")
+    (node.home / "web.pem").write_text(leaf["CertPEM"] + leaf["PrivateKeyPEM"])
+    own = ssl.create_default_context(
+        cadata=node.http("GET", "/v1/connect/ca/roots?pem=true").text)
+    own.check_hostname = False
+    own.load_cert_chain(node.home / "web.pem")
+
+    def call(session=None):
+        with contextlib.suppress(OSError), own.wrap_socket(
+                node.connect(21000), session=session) as client:
+            return client.recv(2), client.session_reused, client.session
+        return b"", False, None
+
+    with echo(node, 8080), sidecar(node, "db"):
+        until("it greets", lambda: call()[0])
+        session = call()[2]
+        equal(call(session)[:2], (b"hi", True))
+        intend(node, "web", "db", "deny")
+        until("it is denied", lambda: not call(session)[0])
 
 
 @test("an instance that is down, or proves another name, is passed over")
@@ -156,8 +201,8 @@ def explain(binary):
         got = node.cli("connect", "explain", "web", "db")
         return got.code, got.out.splitlines()
 
-    equal(said(), (0, ["web may call db.", "No intention matches, and access "
-                       "control is off, which allows everything."]))
+    equal(said(), (0, ["web may call db.", ("No intention matches, and access "
+                       "control is off, which allows everything.")]))
     intend(node, "*", "*", "deny")
     equal(said(), (1, ["web may not call db.",
                        "The intention * => * (deny, precedence 5) decides."]))

@@ -5,9 +5,17 @@ datacenters."""
 import ssl
 
 from cluster import certificates
-from node import contains, equal, main, Node, read_answer, test, until
-from proxies import (answers, ask, define, intend, Proxy, register, Service,
-                     Sidecar)
+from node import Node, contains, equal, main, read_answer, test, until
+from proxies import (
+    Proxy,
+    Service,
+    Sidecar,
+    answers,
+    ask,
+    define,
+    intend,
+    register,
+)
 
 
 def gateway(node, kind, number, token=""):
@@ -120,7 +128,7 @@ def between_datacenters(binary):
                f"-retry-join-wan={one.address}", config=primary).start()
     for node in one, two:
         until("both are known",
-              lambda: len(node.get("/v1/catalog/datacenters")) == 2)
+              lambda at=node: len(at.get("/v1/catalog/datacenters")) == 2)
         register(node, "db", 8080, 21000)
     define(one, "service-resolver", "db",
            Failover={"*": {"Datacenters": ["dc2"]}})
@@ -147,7 +155,7 @@ def between_datacenters(binary):
             one.put("/v1/agent/check/pass/service:db-sidecar-proxy")
             until("the near one", lambda: answers(one, 9191) == "near /", 60)
             one.put("/v1/agent/check/fail/service:db-sidecar-proxy")
-            until(mode, lambda: way() == ("far /", gateways), 60)
+            until(mode, lambda by=gateways: way() == ("far /", by), 60)
         until("the built-in proxy", lambda: answers(one, 9192) == "far /")
         intend(one, "web", "db", "deny")
         until("it is denied there", lambda: not answers(one, 9191))

@@ -11,8 +11,19 @@ import subprocess
 import sys
 
 from builds import need, succeed
-from node import (Answer, DEADLINE, check, contains, dns_decode, dns_question,
-                  equal, main, run, test, until)
+from node import (
+    DEADLINE,
+    Answer,
+    check,
+    contains,
+    dns_decode,
+    dns_question,
+    equal,
+    main,
+    run,
+    test,
+    until,
+)
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 LANGUAGES = ROOT / "scripts" / "lab"

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """An operator acts on any node from any agent, and sees who waits for what."""
 
-from cluster import certificates, Cluster
-from node import contains, equal, main, Node, read_answer, test, until
+from cluster import Cluster, certificates
+from node import Node, contains, equal, main, read_answer, test, until
 
 DENY = {"acl": {"enabled": True, "default_policy": "deny",
                 "tokens": {"initial_management": "root", "agent": "root"}}}

@@ -13,8 +13,8 @@ import sys
 import threading
 import time
 
-from builds import fetch, folder, is_built, set_built, SOURCES
-from node import clean_environment, equal, HTTP_PORT
+from builds import SOURCES, fetch, folder, is_built, set_built
+from node import HTTP_PORT, clean_environment, equal
 from packages import keep_until_exit
 
 ADMIN_PORT = 19000

@@ -7,9 +7,9 @@ import os
 import pathlib
 import time
 
-from browser import check_console, ENTER
-from node import check, contains, equal, main, Node, test, text64, until
-from proxies import define, intend, Sidecar
+from browser import ENTER, check_console
+from node import Node, check, contains, equal, main, test, text64, until
+from proxies import Sidecar, define, intend
 from proxies import register as register_with_sidecar
 from ui_checks import check_accessible, check_by_axe
 from ui_pages import in_transactions, register, see, type_in
@@ -224,7 +224,7 @@ def stays_small(binary):
             in_transactions(node, [
                 {"KV": {"Verb": "set", "Key": f"k{i}", "Value": text64(mark)}}
                 for i in range(512 if rounds <= 12 else 25)])
-            until("it is shown", lambda: mark in tab.text("tbody tr"),
+            until("it is shown", lambda it=mark: it in tab.text("tbody tr"),
                   every=0.2)
         tab.devtools("HeapProfiler.collectGarbage")
         return tab.devtools("Runtime.getHeapUsage")["usedSize"]

@@ -50,7 +50,7 @@ class Lab:
         if self._process.returncode is None:
             self._process.communicate()
 
-    def __enter__(self) -> "Lab":
+    def __enter__(self) -> "Lab":  # noqa: PYI034 (Self needs Python 3.11)
         return self
 
     def __exit__(self, *_: object) -> None:
