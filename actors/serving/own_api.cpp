@@ -92,7 +92,7 @@ std::optional<own_api::answer> own_api::take(const received_bytes& part) {
   found.index = header_value(head, "X-Consul-Index");
   found.hash = header_value(head, "X-Consul-Contenthash");
   found.body = arriving_.substr(end + 4, size);
-  arriving_ = {};
+  std::string().swap(arriving_); // its memory goes as well
   return found;
 }
 
