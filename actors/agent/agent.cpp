@@ -457,9 +457,9 @@ agent_actor::behavior_type agent(agent_ptr self,
         call_handler to{self, asked.pretty, asked.who, asked.token};
         if (auto no = to.refused(asked.request))
           return answer_now(self, no);
-        self->state.acting_for = asked.by;
+        self->state.core.act_for(asked.by);
         auto reply = std::visit(to, asked.request);
-        self->state.acting_for = {};
+        self->state.core.act_for({});
         return reply;
       },
       [=](at::report, const check_report& news) { on_report(self, news); },

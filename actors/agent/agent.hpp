@@ -126,7 +126,6 @@ struct agent_state {
   model::coordinate place;          // of this node, when it was told last
   std::shared_ptr<agent_mesh> mesh; // mesh.hpp
   gossip::recent_failures failures; // of members
-  model::author acting_for; // the client whose request is being carried out
   std::map<std::string, std::shared_ptr<open_order>> orders; // by id
 };
 

@@ -145,7 +145,7 @@ agent_reply announce_order(agent_ptr self, open_order what) {
   event.payload =
       host_and_port(config.addresses.advertise, config.ports.server) + " " +
       (what.outcomes.size() == 1 ? what.outcomes.begin()->first : "");
-  what.by = state.acting_for;
+  what.by = state.core.client();
   what.pending = what.outcomes.size();
   what.ticket = state.next_ticket++;
   auto promise = what.promise = answer_later(self);

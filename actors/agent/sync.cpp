@@ -83,7 +83,7 @@ void propose(agent_ptr self, const agent::proposal& what) {
   };
   auto command = std::make_shared<const model::command>(
       std::visit([](auto& one) { return model::command(one); }, what.command));
-  auto by = self->state.acting_for;
+  auto by = what.by;
   if (!parts.access)
     return send(self, *command, what.text, done,
                 stamp_of_change(self->state, by, {}));

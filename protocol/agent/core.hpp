@@ -89,6 +89,11 @@ public:
 
   // -- registrations ---------------------------------------------------------
 
+  /// Names the client whose request causes the following calls. Its commands
+  /// name it, however late they are sent.
+  void act_for(model::author client) { client_ = std::move(client); }
+  const model::author& client() const { return client_; }
+
   /// These change `local()` as its functions of similar names do. A failure
   /// changes nothing, and its waiter is not answered.
   status add_service(model::service_definition definition, bool replace_checks,
@@ -160,6 +165,7 @@ private:
     std::string id;
     std::string token; // of a removal: the record is gone
     std::vector<waiter> waiters;
+    model::author by;
   };
   struct sent_command {
     std::vector<waiter> waiters;
@@ -191,6 +197,7 @@ private:
   void tell_again(const std::vector<std::string>& checks,
                   const std::vector<std::string>& services);
   void send_due();
+  void name_author(std::uint64_t number, const model::author& by);
   void send_node();
   void send(task one, told& so_far);
   void send_service(task one, told& so_far);
@@ -220,6 +227,7 @@ private:
 
   settings settings_;
   tokens tokens_;
+  model::author client_;
   model::local_state local_;
   prng chance_;
   output out_;

@@ -6,6 +6,7 @@
 #include "protocol/base/time.hpp"
 #include "protocol/model/command.hpp"
 #include "protocol/model/local_codec.hpp"
+#include "protocol/model/stamp.hpp"
 
 #include <optional>
 #include <variant>
@@ -42,7 +43,8 @@ struct proposal {
   std::uint64_t number = 0;
   std::variant<model::catalog_register, model::catalog_deregister> command;
   std::string token;
-  std::string text; // for the log
+  std::string text;      // for the log
+  model::author by = {}; // without a node: the agent itself
   friend bool operator==(const proposal&, const proposal&) = default;
 };
 

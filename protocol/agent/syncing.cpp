@@ -5,13 +5,14 @@
 #include "protocol/base/assert.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace praetor::agent {
 
 void core::tell(task_kind what, const std::string& id, waiter whose,
                 const std::string& token) {
   hold(whose);
-  task one{what, id, token, {}};
+  task one{what, id, token, {}, client_};
   if (whose != 0)
     one.waiters.push_back(whose);
   due_.push_back(std::move(one));
@@ -123,6 +124,16 @@ void core::send_due() {
     send(std::move(one), so_far);
 }
 
+// A command that serves a repair and a client is the client's.
+void core::name_author(std::uint64_t number, const model::author& by) {
+  for (auto& one : std::views::reverse(out_.proposals))
+    if (one.number == number) {
+      if (one.by.node.empty())
+        one.by = by;
+      return;
+    }
+}
+
 void core::send(task one, told& so_far) {
   switch (one.what) {
   case task_kind::service:
@@ -148,7 +159,7 @@ void core::send_service(task one, told& so_far) {
     if (token_of_check(id) == token)
       along.push_back(id);
     else
-      next.push_back({task_kind::check, id, {}, {}});
+      next.push_back({task_kind::check, id, {}, {}, one.by});
   }
   // One command is enough, unless a check was removed after it and came again.
   if (auto same = so_far.services.find(one.id);
@@ -157,6 +168,7 @@ void core::send_service(task one, told& so_far) {
         auto sent = so_far.checks.find(id);
         return sent != so_far.checks.end() && sent->second == same->second;
       })) {
+    name_author(same->second, one.by);
     auto& waiters = sent_.at(same->second).waiters;
     waiters.insert(waiters.end(), one.waiters.begin(), one.waiters.end());
     return;
@@ -168,9 +180,9 @@ void core::send_service(task one, told& so_far) {
     command.checks.push_back(local_.checks.at(id).record);
     new_aliases_.erase(id);
   }
-  auto number =
-      propose({0, std::move(command), token, "service: service=" + one.id},
-              {std::move(one.waiters), std::move(next), one.id});
+  auto number = propose(
+      {0, std::move(command), token, "service: service=" + one.id, one.by},
+      {std::move(one.waiters), std::move(next), one.id});
   so_far.services[one.id] = number;
   for (auto& id : along)
     so_far.checks[id] = number;
@@ -183,8 +195,10 @@ void core::send_check(task one, told& so_far) {
   auto join = [&](std::vector<waiter>& waiters) {
     waiters.insert(waiters.end(), one.waiters.begin(), one.waiters.end());
   };
-  if (auto same = so_far.checks.find(one.id); same != so_far.checks.end())
+  if (auto same = so_far.checks.find(one.id); same != so_far.checks.end()) {
+    name_author(same->second, one.by);
     return join(sent_.at(same->second).waiters);
+  }
   auto& record = found->second.record;
   if (auto service = so_far.services.find(record.service_id);
       service != so_far.services.end())
@@ -195,9 +209,10 @@ void core::send_check(task one, told& so_far) {
   command.skip_node_update = settings_.has_access_control;
   command.checks.push_back(record);
   new_aliases_.erase(one.id);
-  so_far.checks[one.id] = propose(
-      {0, std::move(command), token_of_check(one.id), "check: check=" + one.id},
-      {std::move(one.waiters), {}});
+  so_far.checks[one.id] =
+      propose({0, std::move(command), token_of_check(one.id),
+               "check: check=" + one.id, one.by},
+              {std::move(one.waiters), {}});
 }
 
 void core::send_removal(task one, told& so_far) {
@@ -211,7 +226,8 @@ void core::send_removal(task one, told& so_far) {
     so_far.checks.erase(one.id);
   propose({0, std::move(command), std::move(one.token),
            is_service ? "the removal of service: service=" + one.id
-                      : "the removal of check: check=" + one.id},
+                      : "the removal of check: check=" + one.id,
+           one.by},
           {std::move(one.waiters), {}});
 }
 

@@ -17,6 +17,8 @@ def client_of(binary, home, server, name, config=None):
                 config=config, data_dir=home / name).start()
     until("it is a member", lambda: server.get(
         f"/v1/health/node/{name}?token=root"))
+    until("it knows a server",
+          lambda: node.http("GET", "/v1/catalog/nodes").status == 200)
     return node
 
 
