@@ -73,8 +73,7 @@ void flood(datacenter_router_ptr self) {
     auto known = state.members.find(name + "." + state.datacenter);
     bool is_there = known != state.members.end() &&
                     known->second.status == gossip::member_status::alive;
-    if (one.status == gossip::member_status::alive && port > 0 && !is_there &&
-        is_server_of(one, state.datacenter))
+    if (one.status == gossip::member_status::alive && port > 0 && !is_there)
       wanted.addresses.push_back(host_and_port(one.at.host, port));
   }
   if (wanted.addresses.empty())
@@ -125,10 +124,13 @@ void on_news(datacenter_router_ptr self, const pool_event& news) {
   auto& state = self->state;
   bool is_wan = news.pool == wan_pool;
   auto& known = is_wan ? state.members : state.locals;
-  if (heard->what == gossip::change::reaped)
+  bool matters = is_wan || is_server_of(heard->who, state.datacenter);
+  if (heard->what == gossip::change::reaped || !matters)
     known.erase(heard->who.name);
   else
     known[heard->who.name] = heard->who;
+  if (!matters)
+    return;
   if (!is_wan)
     return flood(self);
   tell_ways(self);

@@ -41,7 +41,7 @@ struct datacenter_router_state : datacenter_router_parts {
   };
 
   std::map<std::string, gossip::member> members;       // of the WAN, by name
-  std::map<std::string, gossip::member> locals;        // of the LAN, by name
+  std::map<std::string, gossip::member> locals;        // servers of the LAN
   std::map<std::string, way> ways;                     // by datacenter
   std::map<std::uint64_t, cluster_client_actor> asked; // requests under way, by
                                                        // ticket

@@ -30,8 +30,8 @@ constexpr std::size_t told_dismissed_max = 8;
 void tell_servers(member_reconciler_ptr self) {
   auto& state = self->state;
   std::map<node_id, server_record> found;
-  for (auto& [name, one] : state.members)
-    if (gossip::is_present(one) && is_server_of(one, state.datacenter)) {
+  for (auto& [name, one] : state.server_members)
+    if (gossip::is_present(one)) {
       auto record = record_of(one);
       found.emplace(record.id, record);
     }
@@ -131,7 +131,10 @@ void reconcile_all(member_reconciler_ptr self) {
   std::vector<std::string> known;
   for (auto& [name, one] : state.members) {
     known.push_back(model::fold(name));
-    reconcile(self, name);
+    if (known.size() <= reconciled_at_once_max)
+      reconcile(self, name);
+    else
+      state.dirty.insert(state.dirty.end(), name);
   }
   auto newest = state.readers->newest();
   for (auto& command : storage::to_forget(newest->catalog, known))
@@ -142,8 +145,9 @@ void reconcile_dirty(member_reconciler_ptr self) {
   auto& state = self->state;
   if (!state.leads)
     return;
-  for (auto& name : std::exchange(state.dirty, {}))
-    reconcile(self, name);
+  auto count = std::min(state.dirty.size(), reconciled_at_once_max);
+  for (; count > 0; --count)
+    reconcile(self, state.dirty.extract(state.dirty.begin()).value());
 }
 
 // -- the configuration of Raft -----------------------------------------------
@@ -154,10 +158,10 @@ bool is_dismissed(const member_reconciler_state& state, const node_id& id) {
   if (state.dismissed.contains(id))
     return true;
   return std::any_of(
-      state.members.begin(), state.members.end(), [&](auto& each) {
+      state.server_members.begin(), state.server_members.end(),
+      [&](auto& each) {
         auto& [name, one] = each;
         return name != state.node_name && gossip::is_present(one) &&
-               is_server_of(one, state.datacenter) &&
                tag(one, dismissed_tag).find(id.substr(0, id_part_bytes)) !=
                    std::string::npos;
       });
@@ -166,9 +170,7 @@ bool is_dismissed(const member_reconciler_state& state, const node_id& id) {
 std::vector<raft::seen_server>
 seen_servers(const member_reconciler_state& state) {
   std::vector<raft::seen_server> found;
-  for (auto& [name, one] : state.members) {
-    if (!is_server_of(one, state.datacenter))
-      continue;
+  for (auto& [name, one] : state.server_members) {
     raft::seen_server seen;
     seen.id = tag(one, "id");
     seen.name = name;
@@ -329,6 +331,10 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
   auto& one = heard->who;
   auto& known = state.members[one.name];
   known = one;
+  if (is_server_of(one, state.datacenter))
+    state.server_members[one.name] = one;
+  else
+    state.server_members.erase(one.name);
   if (heard->what != gossip::change::updated) {
     state.changed[tag(one, "id")] = state.time->now();
     state.dismissed.erase(tag(one, "id"));
@@ -340,8 +346,11 @@ void on_news(member_reconciler_ptr self, const pool_event& news) {
     if (state.leads)
       reconcile(self, one.name);
     state.members.erase(one.name);
+    state.server_members.erase(one.name);
     state.dirty.erase(one.name);
     state.changed.erase(tag(one, "id"));
+  } else if (state.leads && state.dirty.size() >= reconciled_at_once_max) {
+    reconcile(self, one.name); // news go before a long round
   } else {
     state.dirty.insert(one.name);
   }

@@ -24,6 +24,10 @@ inline constexpr span autopilot_interval = std::chrono::seconds(1);
 /// follows single changes (Consul's interval).
 inline constexpr span reconcile_interval = std::chrono::seconds(60);
 
+/// Members that one message compares with the catalogue; the rest follows with
+/// the next ones. Raft's heartbeats wait meanwhile.
+inline constexpr std::size_t reconciled_at_once_max = 1024;
+
 /// A server that lives so long without a break was not removed for failing.
 inline constexpr span calm_time = std::chrono::seconds(5);
 
@@ -72,7 +76,9 @@ struct member_reconciler_state : member_reconciler_parts {
   static inline const char* name = "member_reconciler";
 
   std::map<std::string, gossip::member> members; // by name
-  server_list servers;                           // as last reported
+  /// Those that are servers of our datacenter: a few among thousands.
+  std::map<std::string, gossip::member> server_members;
+  server_list servers; // as last reported
   bool leads = false;
   std::set<std::string> dirty; // members whose catalogue record is to be
                                // updated

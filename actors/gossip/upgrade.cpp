@@ -1,7 +1,6 @@
 // Decides whether what servers of the first release cannot read may be used.
 
 #include "actors/gossip/member_reconciler.hpp"
-#include "actors/gossip/member_tags.hpp"
 
 namespace praetor::actors {
 
@@ -13,9 +12,8 @@ void follow_upgrade(member_reconciler_ptr self) {
   static_assert(gossip::features.size() == 1);
   std::map<std::string, gossip::tag_map> servers;
   // A server that failed may come back as it was.
-  for (auto& [name, one] : state.members)
-    if (is_server_of(one, state.datacenter) &&
-        one.status != gossip::member_status::left)
+  for (auto& [name, one] : state.server_members)
+    if (one.status != gossip::member_status::left)
       servers[name] = gossip::unpack_tags(one.tags).value_or(gossip::tag_map());
   auto newest = state.readers->newest();
   bool has_way_back =

@@ -1,6 +1,7 @@
 #include "storage/state/member_catalog.hpp"
 
 #include <algorithm>
+#include <unordered_set>
 
 namespace praetor::storage {
 namespace {
@@ -102,12 +103,12 @@ std::vector<model::command> to_show(const catalog_table& in,
 
 std::vector<model::command> to_forget(const catalog_table& in,
                                       const std::vector<std::string>& members) {
+  std::unordered_set<std::string_view> known(members.begin(), members.end());
   std::vector<model::command> found;
   for (auto& check : in.checks_in_state("")) {
     if (check->id != alive_check)
       continue;
-    auto name = model::fold(check->node);
-    if (std::find(members.begin(), members.end(), name) == members.end())
+    if (!known.contains(model::fold(check->node)))
       found.push_back(model::catalog_deregister{check->node, "", ""});
   }
   return found;

@@ -169,6 +169,27 @@ TEST_CASE_FIXTURE(keeper_fixture, "only a leader makes the catalogue follow "
   CHECK(catalog().check("web", "serfHealth")->status == "critical");
 }
 
+TEST_CASE_FIXTURE(keeper_fixture, "a server that comes back as a client is no "
+                                  "server any more") {
+  news(change::joined, make_member("s1", true));
+  news(change::updated, make_member("s1", false));
+  REQUIRE(told.size() == 2);
+  CHECK(told[1].servers.empty());
+}
+
+TEST_CASE_FIXTURE(keeper_fixture, "a new leader takes many members a part at a "
+                                  "time, and news before them") {
+  auto many = reconciled_at_once_max * 2 + 1;
+  for (std::size_t i = 0; i < many; ++i)
+    news(change::joined, make_member("n" + std::to_string(i), false));
+  lead(true);
+  CHECK(catalog().nodes().size() == reconciled_at_once_max);
+  news(change::joined, make_member("web", false));
+  CHECK(catalog().node("web"));
+  world.pass(autopilot_interval * 3);
+  CHECK(catalog().nodes().size() == many + 1);
+}
+
 TEST_CASE_FIXTURE(keeper_fixture, "who left or was forgotten goes with all it "
                                   "had") {
   lead(true);
