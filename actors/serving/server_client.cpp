@@ -7,6 +7,7 @@
 #include "actors/messages/reply_parts.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace praetor::actors {
 namespace {
@@ -77,12 +78,29 @@ void shuffle(server_client_state& state) {
                         span{static_cast<span::rep>(state.chance.below(half))};
 }
 
+// Only the server that is asked is connected to: an idle connection costs a
+// server more than all requests of its agent do.
+void connect_to_first(server_client_state& state) {
+  auto& first = state.servers.front();
+  for (auto& other : state.servers | std::views::drop(1)) {
+    other.cluster = nullptr;
+    other.rpc_server = nullptr;
+  }
+  if (first.cluster)
+    return;
+  first.cluster = caf::actor_cast<cluster_client_actor>(state.carrier->reach(
+      first.address, cluster_client_name, io::priority::bulk));
+  first.rpc_server = caf::actor_cast<rpc_server_actor>(
+      state.carrier->reach(first.address, rpc_server_name, io::priority::bulk));
+}
+
 void send(server_client_ptr self, const job_ptr& one) {
   auto& state = self->state;
   if (state.servers.empty())
     return one->give_up(no_servers());
   if (state.time->now() >= state.rebalance_due)
     shuffle(state);
+  connect_to_first(state);
   one->send(one);
 }
 
@@ -229,18 +247,8 @@ void on_server_list(server_client_ptr self, const server_list& known) {
     auto found = std::find_if(before.begin(), before.end(), [&](auto& each) {
       return each.id == one.id && each.address == one.address;
     });
-    if (found != before.end()) {
-      state.servers.push_back(*found);
-      continue;
-    }
-    server_client_state::server made;
-    made.id = one.id;
-    made.address = one.address;
-    made.cluster = caf::actor_cast<cluster_client_actor>(state.carrier->reach(
-        one.address, cluster_client_name, io::priority::bulk));
-    made.rpc_server = caf::actor_cast<rpc_server_actor>(
-        state.carrier->reach(one.address, rpc_server_name, io::priority::bulk));
-    state.servers.push_back(std::move(made));
+    state.servers.push_back(
+        found != before.end() ? *found : server{one.id, one.address, {}, {}});
   }
   leadership now;
   for (auto& one : state.servers)

@@ -11,6 +11,8 @@
 
 #include <doctest/doctest.h>
 
+#include <set>
+
 namespace praetor::actors {
 
 /// A server's portal, with the server behind it.
@@ -61,8 +63,10 @@ struct rpc_server_fixture {
 /// Addresses that are reached, and those that are not.
 struct rpc_carrier final : io::carrier {
   std::map<std::string, caf::actor> rpc_servers;
+  std::set<std::string> reached;
   caf::actor reach(const std::string& address, caf::atom_value name,
                    io::priority) override {
+    reached.insert(address);
     return name == rpc_server_name ? rpc_servers.at(address)
                                    : rpc_servers.at("gateway");
   }

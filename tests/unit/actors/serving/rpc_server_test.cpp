@@ -192,6 +192,16 @@ TEST_CASE_FIXTURE(client_fixture, "a client without servers says so at once") {
   CHECK(write->value->failure.code == errc::no_leader);
 }
 
+TEST_CASE_FIXTURE(client_fixture, "a client connects to the server that it "
+                                  "asks, and to no other") {
+  carrier.rpc_servers["better"] = carrier.rpc_servers["good"];
+  know({"good", "better"});
+  CHECK(carrier.reached.empty());
+  for (int i = 0; i < 3; ++i)
+    CHECK(call("GET", "/v1/kv/a")->value->status == 404);
+  CHECK(carrier.reached.size() == 1);
+}
+
 TEST_CASE_FIXTURE(client_fixture, "a client asks no more often than its limit "
                                   "allows, which may change") {
   know({"good"});
