@@ -24,8 +24,9 @@ inline constexpr span raft_tick_late = std::chrono::milliseconds(60);
 inline constexpr span raft_tick_alone = std::chrono::milliseconds(200);
 
 /// Without snapshots, applied entries are dropped from memory this many at a
-/// time.
+/// time, or as soon as they have so many bytes.
 inline constexpr std::uint64_t forget_step = 1024;
+inline constexpr std::uint64_t forget_bytes = 256 * 1024;
 
 /// How often a leader looks at how its followers are.
 inline constexpr span health_interval = std::chrono::seconds(1);

@@ -25,8 +25,10 @@ void forget_applied(raft_peer_ptr self, const applied& done) {
   if (done.outcomes.empty() || !is_alone(state))
     return;
   auto upto = done.outcomes.back().first;
-  if (upto.value < state.forgotten.value + forget_step)
+  if (upto.value < state.forgotten.value + forget_step &&
+      state.bytes_since < forget_bytes)
     return;
+  state.bytes_since = 0;
   state.forgotten = upto;
   state.core->compact(upto);
 }

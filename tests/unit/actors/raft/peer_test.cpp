@@ -408,6 +408,11 @@ TEST_CASE_FIXTURE(peer_fixture, "applied entries do not stay in memory") {
   CHECK(core.last_index().value - core.entries().base_index().value <=
         forget_step);
   CHECK(self->state.proposers.empty());
+  auto large = post(std::string(forget_bytes, 'k'));
+  world.settle();
+  save_all();
+  REQUIRE(large->value);
+  CHECK(core.entries().base_index() == core.last_index());
 }
 
 // -- the writers
