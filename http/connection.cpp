@@ -7,6 +7,7 @@
 #include <boost/beast/http/error.hpp>
 
 #include <algorithm>
+#include <array>
 
 namespace praetor::http {
 
@@ -29,14 +30,13 @@ std::string_view to_std(beast::string_view text) {
 
 /// Which bytes Go lets pass in a Host header.
 bool is_valid_host(std::string_view host) {
-  for (auto c : host) {
-    bool alphanumeric = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
-                        (c >= 'A' && c <= 'Z');
-    if (!alphanumeric && std::string_view("!$%&'()*+,-.:;=@[]_~").find(c) ==
-                             std::string_view::npos)
-      return false;
-  }
-  return true;
+  static constexpr auto valid = [] {
+    std::array<bool, 256> all{};
+    for (char c = 1; c < 0x7F; ++c)
+      all[c] = consists_of({&c, 1}, "!$%&'()*+,-.:;=@[]_~");
+    return all;
+  }();
+  return std::ranges::all_of(host, [](unsigned char c) { return valid[c]; });
 }
 
 bool is_number(std::string_view text) {

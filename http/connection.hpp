@@ -118,7 +118,7 @@ private:
   bool refuse(const refusal& why);
   void stop_input();
   void finish_answer();
-  std::string& tail();
+  std::string& tail(std::size_t body_size = 0);
 
   const limits* limits_;
   const std::string* date_;

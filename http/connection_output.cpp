@@ -27,10 +27,11 @@ void connection::respond(response&& answer) {
   answer_form form{http10_, head_only_, keep_alive_, {}};
   if (date_ != nullptr)
     form.date = *date_;
-  auto& out = tail();
+  bool has_body = !head_only_ && status_has_body(answer.status);
+  auto body_size = has_body && answer.body ? answer.body->size() : 0;
+  auto& out = tail(body_size <= inline_body_bytes ? body_size : 0);
   append_head(out, answer, form);
   chunked_ = is_chunked(answer, form);
-  bool has_body = !head_only_ && status_has_body(answer.status);
   if (answer.chunked_stream) {
     streaming_ = true;
     head_only_ = !has_body;
@@ -38,12 +39,10 @@ void connection::respond(response&& answer) {
       stream(*answer.body);
     return;
   }
-  if (has_body && answer.body && !answer.body->empty()) {
-    if (answer.body->size() <= inline_body_bytes)
-      out.append(*answer.body);
-    else
-      output_.back().body = std::move(answer.body);
-  }
+  if (body_size > inline_body_bytes)
+    output_.back().body = std::move(answer.body);
+  else if (body_size > 0)
+    out.append(*answer.body);
   finish_answer();
 }
 
@@ -81,10 +80,10 @@ std::vector<connection::piece> connection::take_output() {
 }
 
 /// The text to append to: the last head, unless a body follows it already.
-std::string& connection::tail() {
+std::string& connection::tail(std::size_t body_size) {
   if (output_.empty() || output_.back().body) {
     output_.emplace_back();
-    output_.back().head.reserve(head_bytes_typical);
+    output_.back().head.reserve(head_bytes_typical + body_size);
   }
   return output_.back().head;
 }

@@ -3,8 +3,8 @@
 #include "protocol/base/ascii.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
+#include <span>
 
 namespace praetor::http {
 
@@ -73,32 +73,14 @@ std::string_view known_phrase(int status) {
                                                                : "";
 }
 
-void append_number(std::string& out, std::uint64_t value) {
-  char text[20];
-  auto [end, failed] = std::to_chars(text, text + sizeof text, value);
-  (void)failed; // twenty digits hold every 64-bit number
-  out.append(text, end);
-}
-
-void append_text(std::string& out, std::string_view text) {
-  auto from = out.size();
-  out.append(text);
-  for (auto bad : {'\r', '\n'})
-    if (text.find(bad) != std::string_view::npos) [[unlikely]]
-      std::replace(out.begin() + static_cast<std::ptrdiff_t>(from), out.end(),
-                   bad, ' ');
-}
-
 void append_status_line(std::string& out, int status, bool http10) {
-  out.append(http10 ? "HTTP/1.0 " : "HTTP/1.1 ");
-  append_number(out, static_cast<std::uint64_t>(status < 0 ? 500 : status));
-  out.push_back(' ');
-  auto phrase = known_phrase(status);
-  if (phrase.empty())
-    out.append(reason_phrase(status));
-  else
-    out.append(phrase);
-  out.append("\r\n");
+  if (status == 200 && !http10) {
+    out.append("HTTP/1.1 200 OK\r\n");
+    return;
+  }
+  append_all(out, http10 ? "HTTP/1.0 " : "HTTP/1.1 ",
+             decimal_digits(status < 0 ? 500 : status), " ",
+             reason_phrase(status), "\r\n");
 }
 
 } // namespace
@@ -124,6 +106,19 @@ std::string_view request::query_value(std::string_view key) const {
   return {};
 }
 
+header_lines::header_lines(std::initializer_list<header> all) {
+  for (auto& one : all)
+    add(one.name, one.value);
+}
+
+void header_lines::add(std::string_view name, std::string_view value) {
+  auto from = text_.size();
+  append_all(text_, name, ": ", value, "\r\n");
+  for (auto& c : std::span(text_).subspan(from, text_.size() - from - 2))
+    if (c <= '\r' && (c == '\r' || c == '\n')) [[unlikely]]
+      c = ' ';
+}
+
 bool status_has_body(int status) {
   return status >= 200 && status != 204 && status != 304;
 }
@@ -136,25 +131,16 @@ bool is_chunked(const response& answer, const answer_form& form) {
 void append_head(std::string& out, const response& answer,
                  const answer_form& form) {
   append_status_line(out, answer.status, form.http10);
-  for (const auto& each : answer.headers) {
-    append_text(out, each.name);
-    out.append(": ");
-    append_text(out, each.value);
-    out.append("\r\n");
-  }
-  if (!form.date.empty()) {
-    out.append("Date: ");
-    out.append(form.date);
-    out.append("\r\n");
-  }
+  out.append(answer.headers.text());
+  if (!form.date.empty())
+    append_all(out, "Date: ", form.date, "\r\n");
   if (is_chunked(answer, form)) {
     out.append("Transfer-Encoding: chunked\r\n");
   } else if (!answer.chunked_stream && status_has_body(answer.status) &&
              !(form.head_only && !answer.body)) {
     // To HEAD we say what GET would have said, if the caller knows it.
-    out.append("Content-Length: ");
-    append_number(out, answer.body ? answer.body->size() : 0);
-    out.append("\r\n");
+    append_all(out, "Content-Length: ",
+               decimal_digits(answer.body ? answer.body->size() : 0), "\r\n");
   }
   if (form.http10 && form.keep_alive)
     out.append("Connection: keep-alive\r\n");

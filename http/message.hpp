@@ -3,6 +3,7 @@
 // Requests and responses as values, and the text of a response's head. The
 // head is written as Go's server writes it: Consul's clients grew up with it.
 
+#include "protocol/base/append.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <cstdint>
@@ -78,11 +79,33 @@ struct request {
   std::string_view query_value(std::string_view key) const;
 };
 
+/// The headers of a response as they are sent, in the order of their adding.
+class header_lines {
+public:
+  header_lines() = default;
+  header_lines(std::initializer_list<header> all);
+
+  /// Line breaks become spaces: no value can forge a header.
+  void add(std::string_view name, std::string_view value);
+  /// Adds whole lines that consist of literals and numbers alone.
+  template <class... Pieces>
+  void add_own(const Pieces&... pieces) {
+    static_assert(((std::is_array_v<Pieces> ||
+                    std::is_same_v<Pieces, decimal_digits>)&&...));
+    append_all(text_, pieces...);
+  }
+  void reserve(std::size_t bytes) { text_.reserve(bytes); }
+  const std::string& text() const { return text_; }
+
+private:
+  std::string text_;
+};
+
 struct response {
   int status = 200;
-  /// Written in this order. Date, Content-Length, Transfer-Encoding and
-  /// Connection are the connection's to write.
-  std::vector<header> headers;
+  /// Date, Content-Length, Transfer-Encoding and Connection are the
+  /// connection's to write.
+  header_lines headers;
   /// Shared, so that one encoded answer serves many who wait for it.
   std::shared_ptr<const std::string> body;
   /// The body follows in pieces by `stream` and `end_stream`; `body` is its
@@ -108,8 +131,7 @@ bool status_has_body(int status);
 /// HTTP/1.0 reads to the end of the connection instead.
 bool is_chunked(const response& answer, const answer_form& form);
 
-/// Appends the status line and headers, with the empty line. Line breaks in
-/// values become spaces: no value can forge a header.
+/// Appends the status line and headers, with the empty line.
 void append_head(std::string& out, const response& answer,
                  const answer_form& form);
 

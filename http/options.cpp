@@ -210,8 +210,8 @@ std::string token_of(const request& from) {
 }
 
 std::string cache_key(const request& from, bool pretty) {
-  std::string key = from.path;
-  key += pretty ? "?p" : "?c";
+  std::string key;
+  append_all(key, from.path, "?", std::string_view(pretty ? "p" : "c", 1));
   for (auto& [name, value] : from.query) {
     if (name == "index" || name == "wait" || name == "pretty" ||
         name == "stale" || name == "consistent" || name == "cached" ||

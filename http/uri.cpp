@@ -2,6 +2,7 @@
 
 #include "protocol/base/ascii.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <iterator>
 
@@ -233,6 +234,15 @@ std::string clean_path(std::string_view path) {
   return out;
 }
 
+bool is_clean_path(std::string_view path) {
+  auto is_doubtful = [](char a, char b) {
+    return a == '/' && (b == '/' || b == '.');
+  };
+  bool is_plain = path.starts_with('/') &&
+                  std::ranges::adjacent_find(path, is_doubtful) == path.end();
+  return is_plain || clean_path(path) == path;
+}
+
 bool has_unprintable(std::string_view path) {
   while (!path.empty()) {
     if (path[0] >= ' ' && path[0] <= '~') [[likely]] {
@@ -264,10 +274,8 @@ bool read_target(request& head) {
   auto parts = split_target(head.target);
   if (!parts || (parts->path == "*" && head.verb != method::options))
     return false;
-  auto path = percent_decode(parts->path);
-  if (!path)
+  if (!decode(parts->path, false, head.path))
     return false;
-  head.path = std::move(*path);
   head.raw_path = parts->path;
   head.raw_query = parts->query;
   head.query_malformed = !parse_query(parts->query, head.query);

@@ -50,6 +50,8 @@ bool parse_query(std::string_view text, query_pairs& out);
 /// The path without "//", "/./" and "/../", keeping a slash at its end. A
 /// request whose decoded path differs from this is redirected to it.
 std::string clean_path(std::string_view path);
+/// Whether `clean_path` leaves it as it is.
+bool is_clean_path(std::string_view path);
 
 /// Whether the decoded path has a character that is not printable: control
 /// and format characters, spaces other than the plain one, surrogates and

@@ -1,10 +1,12 @@
 #include "http/json/write.hpp"
 
 #include "http/json/base64.hpp"
+#include "protocol/base/append.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <array>
 #include <cmath>
+#include <utility>
 
 namespace praetor::http {
 namespace {
@@ -112,15 +114,31 @@ std::size_t string_end(std::string_view json, std::size_t at) {
 
 } // namespace
 
+void json_writer::plain_key(std::string_view name) {
+  if (pretty_) {
+    separate();
+    append_all(out_, "\"", name, "\": ");
+  } else if (std::exchange(first_, false)) {
+    append_all(out_, "\"", name, "\":");
+  } else {
+    append_all(out_, ",\"", name, "\":");
+  }
+  after_key_ = true;
+}
+
 void json_writer::new_line() {
   out_.push_back('\n');
   out_.append(depth_ * indent_width, ' ');
 }
 
 void json_writer::quote(std::string_view text) {
+  std::size_t at = 0;
+  while (at < text.size() && plain_bytes[byte_at(text, at)])
+    ++at;
+  if (at == text.size())
+    return append_all(out_, "\"", text, "\"");
   out_.push_back('"');
   std::size_t done = 0;
-  std::size_t at = 0;
   while (at < text.size()) {
     auto c = byte_at(text, at);
     if (plain_bytes[c]) [[likely]] {

@@ -31,10 +31,7 @@ public:
   /// The name of the next value; a literal that needs no escapes.
   template <std::size_t N>
   void key(const char (&name)[N]) {
-    separate();
-    out_.push_back('"');
-    out_.append(name, N - 1);
-    end_key();
+    plain_key({name, N - 1});
   }
   /// A name out of data, with escapes.
   void key_text(std::string_view name) {
@@ -120,6 +117,7 @@ private:
       out_.append("\":", 2);
     after_key_ = true;
   }
+  void plain_key(std::string_view name);
   void new_line();
   void quote(std::string_view text);
 

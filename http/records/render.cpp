@@ -9,10 +9,12 @@
 #include "http/records/wan_addresses.hpp"
 #include "http/replies.hpp"
 
-#include <charconv>
-
 namespace praetor::http {
 namespace {
+
+// Room for the usual headers of a read, and for one usual record.
+constexpr std::size_t header_bytes_typical = 247;
+constexpr std::size_t body_bytes_typical = 247;
 
 template <class List, class Each>
 void write_list(json_writer& json, const List& list, Each each) {
@@ -224,30 +226,25 @@ rendered_ptr render_transaction(const write_action& asked,
   return json_reply(std::move(body), asked.pretty, transaction_status(outcome));
 }
 
-std::string decimal(std::uint64_t value) {
-  char digits[20];
-  auto end = std::to_chars(digits, digits + sizeof digits, value).ptr;
-  return std::string(digits, end);
-}
-
-void add_source(std::vector<header>& headers, const read_source& source) {
-  headers.push_back({"X-Consul-Index", decimal(source.index)});
-  headers.push_back(
-      {"X-Consul-Knownleader", source.leader_known ? "true" : "false"});
-  headers.push_back({"X-Consul-Lastcontact", decimal(source.last_contact_ms)});
-  headers.push_back({"X-Consul-Query-Backend", "blocking-query"});
+void add_source(header_lines& to, const read_source& source) {
+  decimal_digits index(source.index);
+  if (source.leader_known)
+    to.add_own("X-Consul-Index: ", index, "\r\nX-Consul-Knownleader: true\r\n");
+  else
+    to.add_own("X-Consul-Index: ", index,
+               "\r\nX-Consul-Knownleader: false\r\n");
+  to.add_own("X-Consul-Lastcontact: ", decimal_digits(source.last_contact_ms),
+             "\r\nX-Consul-Query-Backend: blocking-query\r\n");
   if (source.tells_consistency)
-    headers.push_back({"X-Consul-Effective-Consistency",
-                       source.level == consistency::stale        ? "stale"
-                       : source.level == consistency::consistent ? "consistent"
-                                                                 : "leader"});
-  if (source.cache == cache_use::none)
-    return;
-  bool hit = source.cache == cache_use::hit;
-  headers.push_back({"X-Cache", hit ? "HIT" : "MISS"});
+    to.add("X-Consul-Effective-Consistency",
+           source.level == consistency::stale        ? "stale"
+           : source.level == consistency::consistent ? "consistent"
+                                                     : "leader");
   // What is kept here is never older than the state itself.
-  if (hit)
-    headers.push_back({"Age", "0"});
+  if (source.cache == cache_use::hit)
+    to.add_own("X-Cache: HIT\r\nAge: 0\r\n");
+  else if (source.cache == cache_use::miss)
+    to.add_own("X-Cache: MISS\r\n");
 }
 
 // What stands in place of a list of changes, if anything does.
@@ -309,6 +306,7 @@ rendered_ptr render(const read_action& asked,
   }
   auto out = std::make_shared<rendered>();
   std::string body;
+  body.reserve(body_bytes_typical);
   json_writer json(body, asked.pretty);
   if (is_delta) {
     json.begin_object();
@@ -354,7 +352,7 @@ rendered_ptr render(const write_action& asked, const model::outcome& outcome) {
   if (!asked.tells_fence || !outcome.accepted)
     return answer;
   auto fenced = std::make_shared<rendered>(*answer);
-  fenced->headers.push_back({fence_header, decimal(outcome.index)});
+  fenced->headers.push_back({fence_header, std::to_string(outcome.index)});
   return fenced;
 }
 
@@ -382,20 +380,22 @@ response finish(const request& asked, const node_context& node,
                 bool matched) {
   response out;
   out.status = answer->status;
-  out.headers.reserve(8 + answer->headers.size() + node.extra_headers.size());
+  out.headers.reserve(header_bytes_typical);
   if (matched)
-    out.headers.push_back({"Vary", "Accept-Encoding"});
-  if (!answer->content_type.empty())
-    out.headers.push_back({"Content-Type", answer->content_type});
+    out.headers.add_own("Vary: Accept-Encoding\r\n");
+  if (std::string_view(answer->content_type) == "application/json")
+    out.headers.add_own("Content-Type: application/json\r\n");
+  else if (!answer->content_type.empty())
+    out.headers.add("Content-Type", answer->content_type);
   for (auto& one : answer->headers)
-    out.headers.push_back(one);
+    out.headers.add(one.name, one.value);
   if (source)
     add_source(out.headers, *source);
   if (matched) {
     for (auto& one : node.extra_headers)
-      out.headers.push_back(one);
+      out.headers.add(one.name, one.value);
     if (node.translate_wan_addresses)
-      out.headers.push_back({"X-Consul-Translate-Addresses", "true"});
+      out.headers.add_own("X-Consul-Translate-Addresses: true\r\n");
   }
   auto* accepts = asked.find_header("Accept-Encoding");
   // An archive is compressed already, and may be large.
@@ -404,7 +404,7 @@ response finish(const request& asked, const node_context& node,
       answer->content_type != "application/x-gzip" && !answer->body->empty() &&
       answer->body->size() <= gzip_bytes_max && accepts_gzip(*accepts);
   if (compress)
-    out.headers.push_back({"Content-Encoding", "gzip"});
+    out.headers.add_own("Content-Encoding: gzip\r\n");
   out.body = compress ? answer->compressed() : answer->body;
   return out;
 }

@@ -7,6 +7,7 @@
 #include "http/uri.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 
 namespace praetor::http {
 namespace {
@@ -17,11 +18,14 @@ using namespace routes;
 constexpr route web_view_route = {"", web_view, {{"GET"}, {"HEAD"}}};
 
 const route* exact(std::string_view path) {
-  auto table = all_routes();
-  auto found = std::lower_bound(
-      table.begin(), table.end(), path,
-      [](const route& one, std::string_view p) { return one.pattern < p; });
-  return found != table.end() && found->pattern == path ? &*found : nullptr;
+  static const auto by_pattern = [] {
+    std::unordered_map<std::string_view, const route*> all;
+    for (auto& one : all_routes())
+      all.emplace(one.pattern, &one);
+    return all;
+  }();
+  auto found = by_pattern.find(path);
+  return found == by_pattern.end() ? nullptr : found->second;
 }
 
 const route* find_route(std::string_view path) {
@@ -173,7 +177,7 @@ bool is_blocked(const request& from, const node_context& node) {
 // which then are no parts of a path that need cleaning.
 bool has_id_with_slashes(const request& from) {
   return from.path.starts_with("/v1/agent/service/") &&
-         clean_path(from.raw_path) == from.raw_path;
+         is_clean_path(from.raw_path);
 }
 
 } // namespace
@@ -222,70 +226,69 @@ tracing::request_facts facts_of(const request& from,
   return out;
 }
 
+namespace {
+
+// Why the route does not take this request, if it does not.
+std::optional<action> objection(const request& from, const node_context& node,
+                                const route& one) {
+  if (is_blocked(from, node))
+    return refuse(403, "Endpoint is blocked by agent configuration");
+  if (auto refused = refuse_other_site(from, node))
+    return reply(refused);
+  if (from.query_malformed)
+    return reply(empty_reply(500));
+  if (!one.knows_its_methods && from.verb == method::options)
+    return with_allow(empty_reply(200), one);
+  if (!one.knows_its_methods && !allows(one, from.method_text))
+    return with_allow(
+        error_reply(405, "method " + from.method_text + " not allowed"), one);
+  if (from.refused.status != 0)
+    return refuse(from.refused.status, from.refused.text);
+  if (from.body_too_large && !has_own_limit(one))
+    return without_body(from, one);
+  return std::nullopt;
+}
+
+// Actions are large: this one is made where the caller keeps it.
+routed handle(const request& from, const node_context& node, const route& one,
+              const std::string& token) {
+  auto rest = std::string_view(from.path).substr(one.pattern.size());
+  routed out{.what = one.handle({from, node, rest, token}),
+             .matched = true,
+             .writes = is_write(from)};
+  if (node.acl)
+    std::visit(token_stamp{token}, out.what);
+  return out;
+}
+
+} // namespace
+
 routed dispatch(const request& from, const node_context& node,
                 const std::string& token) {
-  routed out;
-  if (auto refused = refuse_host(from, node)) {
-    out.what = reply(refused);
-    return out;
-  }
-  if (node.refuses_unprintable && has_unprintable(from.path)) {
-    out.what = reply(empty_reply(400));
-    return out;
-  }
-  if (auto clean = clean_path(from.path);
-      clean != from.path && !has_id_with_slashes(from)) {
-    out.what = redirect(from, clean);
-    return out;
-  }
+  if (auto refused = refuse_host(from, node))
+    return {reply(refused)};
+  if (node.refuses_unprintable && has_unprintable(from.path))
+    return {reply(empty_reply(400))};
+  if (!is_clean_path(from.path) && !has_id_with_slashes(from))
+    return {redirect(from, clean_path(from.path))};
   auto* found = find_route(from.path);
   bool is_final = found && (found->pattern == from.path || !has_longer(*found));
   if (node.ui && !found && (from.path + "/").starts_with(node.ui_path)) {
     if (from.path.size() < node.ui_path.size())
-      out.what = redirect(from, node.ui_path);
-    else
-      found = &web_view_route;
-    if (!found)
-      return out;
+      return {redirect(from, node.ui_path)};
+    found = &web_view_route;
   }
   if (found && !is_there(*found, node))
     found = nullptr;
   // A longer route is meant before a shorter one that takes any name.
   auto* below = is_final ? nullptr : exact(from.path + "/");
-  if (below && is_there(*below, node)) {
-    out.what = redirect(from, from.path + "/");
-    return out;
-  }
-  if (!found) {
-    out.what = at_root(from, node);
-    return out;
-  }
-  out.matched = true;
-  if (is_blocked(from, node)) {
-    out.what = refuse(403, "Endpoint is blocked by agent configuration");
-  } else if (auto refused = refuse_other_site(from, node)) {
-    out.what = reply(refused);
-  } else if (from.query_malformed) {
-    out.what = reply(empty_reply(500));
-  } else if (!found->knows_its_methods && from.verb == method::options) {
-    out.what = with_allow(empty_reply(200), *found);
-  } else if (!found->knows_its_methods && !allows(*found, from.method_text)) {
-    out.what = with_allow(
-        error_reply(405, "method " + from.method_text + " not allowed"),
-        *found);
-  } else if (from.refused.status != 0) {
-    out.what = refuse(from.refused.status, from.refused.text);
-  } else if (from.body_too_large && !has_own_limit(*found)) {
-    out.what = without_body(from, *found);
-  } else {
-    out.writes = is_write(from);
-    out.what = found->handle(
-        {from, node, std::string_view(from.path).substr(found->pattern.size()),
-         token});
-    if (node.acl)
-      std::visit(token_stamp{token}, out.what);
-  }
-  return out;
+  if (below && is_there(*below, node))
+    return {redirect(from, from.path + "/")};
+  if (!found)
+    return {at_root(from, node)};
+  if (auto refused = objection(from, node, *found))
+    return {.what = *std::move(refused), .matched = true};
+  return handle(from, node, *found, token);
 }
 
 } // namespace praetor::http

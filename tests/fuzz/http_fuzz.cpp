@@ -38,6 +38,7 @@ void check_request(const http::request& got, const http::limits& bounds) {
   PRAETOR_ASSERT(got.path == "*" || got.path.starts_with('/'));
   auto clean = http::clean_path(got.path);
   PRAETOR_ASSERT(http::clean_path(clean) == clean);
+  PRAETOR_ASSERT(http::is_clean_path(got.path) == (clean == got.path));
   auto again = http::percent_decode(http::encode_path(got.path));
   PRAETOR_ASSERT(again.has_value());
   PRAETOR_ASSERT(*again == got.path);

@@ -74,8 +74,10 @@ std::string rendered_text(const write_action& asked,
 // "Name: value" of all headers, in order.
 std::vector<std::string> lines(const response& from) {
   std::vector<std::string> all;
-  for (auto& [name, value] : from.headers)
-    all.push_back(name + ": " + value);
+  for (auto rest = from.headers.text(); !rest.empty();) {
+    all.push_back(rest.substr(0, rest.find("\r\n")));
+    rest.erase(0, all.back().size() + 2);
+  }
   return all;
 }
 
