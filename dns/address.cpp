@@ -147,10 +147,10 @@ std::string format_address(const ip_address& address) {
 }
 
 std::string format_hex(const ip_address& address) {
-  std::string out;
+  std::string out(2 * address.size, '0');
   for (std::size_t i = 0; i < address.size; ++i) {
-    out.push_back(digits[address.bytes[i] >> 4]);
-    out.push_back(digits[address.bytes[i] & 0xF]);
+    out[2 * i] = digits[address.bytes[i] >> 4];
+    out[2 * i + 1] = digits[address.bytes[i] & 0xF];
   }
   return out;
 }

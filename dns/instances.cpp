@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <functional>
 #include <numeric>
+#include <span>
+#include <utility>
 
 namespace praetor::dns {
 namespace {
@@ -15,56 +17,63 @@ namespace {
 constexpr std::size_t record_behind_owner = 10;
 constexpr std::size_t pointer_size = 2;
 
-/// Strings that were seen before, without an allocation for each.
+/// The instances that are in an answer already, by what makes them alike.
+/// Most answers have a few, which need no table.
+template <class Key>
 class seen_set {
 public:
   /// True the first time.
-  bool insert(std::string_view key) {
-    if ((used_ + 1) * 2 > slots_.size())
-      grow();
-    auto hash = hash_of(key);
-    auto i = hash & (slots_.size() - 1);
-    for (; slots_[i].size != 0; i = (i + 1) & (slots_.size() - 1)) {
-      auto& slot = slots_[i];
-      if (slot.hash == hash &&
-          std::string_view(keys_).substr(slot.offset, slot.size - 1) == key)
-        return false;
-    }
-    slots_[i] = {hash, static_cast<std::uint32_t>(keys_.size()),
-                 static_cast<std::uint32_t>(key.size() + 1)};
-    keys_.append(key);
-    ++used_;
+  bool insert(const Key& key) {
+    auto few = std::span(few_).first(std::min(count_, few_.size()));
+    if (std::ranges::find(few, key) != few.end())
+      return false;
+    if (count_ < few_.size())
+      few_[count_] = key;
+    else if (!insert_among_many(key))
+      return false;
+    ++count_;
     return true;
   }
 
 private:
-  struct slot {
-    std::uint32_t hash = 0;
-    std::uint32_t offset = 0;
-    std::uint32_t size = 0; // one more than the key's; 0: free
-  };
-  static constexpr std::size_t slots_at_first = 64;
-
-  static std::uint32_t hash_of(std::string_view key) {
-    return static_cast<std::uint32_t>(std::hash<std::string_view>{}(key));
+  bool insert_among_many(const Key& key) {
+    if (count_ * 2 > many_.size())
+      for (auto& old : std::exchange(
+               many_, table(std::max<std::size_t>(64, many_.size() * 2))))
+        if (old)
+          slot_of(*old) = old;
+    return !std::exchange(slot_of(key), key);
+  }
+  std::optional<Key>& slot_of(const Key& key) {
+    auto i = key.hash() & (many_.size() - 1);
+    while (many_[i] && *many_[i] != key)
+      i = (i + 1) & (many_.size() - 1);
+    return many_[i];
   }
 
-  void grow() {
-    std::vector<slot> old(std::max(slots_at_first, slots_.size() * 2));
-    old.swap(slots_);
-    for (auto& slot : old) {
-      if (slot.size == 0)
-        continue;
-      auto i = slot.hash & (slots_.size() - 1);
-      while (slots_[i].size != 0)
-        i = (i + 1) & (slots_.size() - 1);
-      slots_[i] = slot;
-    }
-  }
+  using table = std::vector<std::optional<Key>>; // of a power of two
+  std::array<Key, 8> few_;
+  table many_;
+  std::size_t count_ = 0;
+};
 
-  std::vector<slot> slots_;
-  std::string keys_;
-  std::size_t used_ = 0;
+struct address_key {
+  ip_address ip;
+  std::size_t hash() const { return std::hash<std::string_view>()(ip.view()); }
+  bool operator==(const address_key& other) const {
+    return ip.view() == other.ip.view();
+  }
+};
+
+struct endpoint_key {
+  int port = 0;
+  std::string_view node;
+  std::string_view address;
+  std::size_t hash() const {
+    std::hash<std::string_view> of;
+    return of(node) ^ (of(address) + static_cast<std::size_t>(port)) * 31;
+  }
+  bool operator==(const endpoint_key&) const = default;
 };
 
 bool has_tag(const model::service& service, std::string_view tag) {
@@ -184,7 +193,7 @@ bool responder::add_instances(const instance_set& set, const pursuit& asking,
 bool responder::add_addresses(const instance_set& set, const pursuit& asking,
                               const room& limit, part& out) {
   drawer instances(set, rules_.only_passing, chance_);
-  seen_set seen;
+  seen_set<address_key> seen;
   out.answers.reserve(reserved(set, limit));
   std::string alias;
   bool is_any = false;
@@ -205,7 +214,7 @@ bool responder::add_addresses(const instance_set& set, const pursuit& asking,
     auto at = place_of(*entry, asking.type, set.from.use_wan,
                        reply_.at(asking.owner));
     if (at.ip) {
-      if (!wants(asking.type, *at.ip) || !seen.insert(at.ip->view()))
+      if (!wants(asking.type, *at.ip) || !seen.insert({*at.ip}))
         continue;
       out.answers.push_back(address_record(asking.owner, *at.ip, set.ttl));
       bytes += step;
@@ -237,22 +246,21 @@ void responder::add_alias(std::string_view host, const instance_set& set,
 bool responder::add_services(const instance_set& set, const pursuit& asking,
                              const room& limit, part& out) {
   drawer instances(set, rules_.only_passing, chance_);
-  seen_set seen;
+  seen_set<endpoint_key> seen;
+  out.answers.reserve(reserved(set, limit));
+  out.additional.reserve(2 * reserved(set, limit));
   bool is_any = false;
   std::size_t bytes = header_size + asking.owner.size;
   auto step = (limit.compress ? pointer_size : asking.owner.size) +
               record_behind_owner + 6;
-  std::string key;
   while (out.answers.size() <= limit.answers && bytes <= limit.bytes) {
     auto* entry = instances.next();
     if (!entry)
       break;
     is_any = true;
-    key.assign(entry->node->name);
-    key.push_back('\0');
-    key += address_of(*entry->service, type::any, set.from.use_wan);
-    key.push_back('\0');
-    key += std::to_string(port_of(*entry->service, set.from.use_wan));
+    endpoint_key key{port_of(*entry->service, set.from.use_wan),
+                     entry->node->name,
+                     address_of(*entry->service, type::any, set.from.use_wan)};
     if (seen.insert(key) && add_service(*entry, set, asking, out))
       bytes += step + out.answers.back().target.size;
   }
@@ -264,8 +272,12 @@ bool responder::add_service(const model::service_entry& entry,
                             part& out) {
   auto at =
       place_of(entry, type::srv, set.from.use_wan, reply_.at(asking.owner));
-  auto home = keep_our_name(reply_, entry.node->name, "node",
-                            set.from.datacenter, rules_.domain);
+  auto& meta = entry.node->meta;
+  bool tells_meta = rules_.node_meta_txt && meta && !meta->empty();
+  std::optional<span_ref> home;
+  if (at.is_node || tells_meta)
+    home = keep_our_name(reply_, entry.node->name, "node", set.from.datacenter,
+                         rules_.domain);
   std::optional<span_ref> target;
   if (at.ip && at.is_node)
     target = home;
@@ -293,7 +305,7 @@ bool responder::add_service(const model::service_entry& entry,
   made.extra_count =
       static_cast<std::uint32_t>(out.additional.size()) - made.extra_begin;
   out.answers.push_back(made);
-  if (rules_.node_meta_txt && home)
+  if (tells_meta && home)
     append_metadata(reply_, *entry.node, *home, set.ttl, out.additional);
   return true;
 }

@@ -1,5 +1,6 @@
 #include "dns/message.hpp"
 
+#include "protocol/base/append.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <algorithm>
@@ -32,15 +33,28 @@ constexpr std::size_t opt_header_size = 11;
 /// Type, class, TTL and length behind the name of a record.
 constexpr std::size_t record_header_size = 10;
 
+/// Room for the names of a usual reply.
+constexpr std::size_t arena_bytes_typical = 503;
+
 unsigned u16_at(std::string_view bytes, std::size_t i) {
   PRAETOR_ASSERT(i + 2 <= bytes.size());
   return static_cast<unsigned>(static_cast<unsigned char>(bytes[i])) << 8 |
          static_cast<unsigned char>(bytes[i + 1]);
 }
 
+/// The lowest sixteen bits in the order of the network, as a piece.
+class u16 {
+public:
+  explicit u16(std::size_t x)
+      : bytes_{static_cast<char>(x >> 8), static_cast<char>(x)} {}
+  operator std::string_view() const { return {bytes_, 2}; }
+
+private:
+  char bytes_[2];
+};
+
 void put_u16(std::string& out, unsigned x) {
-  out.push_back(static_cast<char>(x >> 8));
-  out.push_back(static_cast<char>(x));
+  out.append(std::string_view(u16(x)));
 }
 
 void put_u32(std::string& out, std::uint32_t x) {
@@ -144,16 +158,16 @@ public:
       : message_(message), compress_(compress), names_(out_, compress) {
     auto records = message.answers.size() + message.authority.size() +
                    message.additional.size();
-    out_.reserve(128 + 32 * records);
+    out_.reserve(128 + 48 * records);
+    targets_.reserve(message.question_type == type::srv ? message.answers.size()
+                                                        : 0);
   }
 
   std::string run() {
     header();
-    if (message_.has_question) {
-      out_.append(message_.at(message_.question_name));
-      put_u16(out_, message_.question_type);
-      put_u16(out_, message_.question_class);
-    }
+    if (message_.has_question)
+      append_all(out_, message_.at(message_.question_name),
+                 u16(message_.question_type), u16(message_.question_class));
     for (auto* section :
          {&message_.answers, &message_.authority, &message_.additional})
       for (auto& one : *section)
@@ -173,22 +187,10 @@ private:
     flags |= message_.recursion_desired ? flag_recursion_desired : 0;
     flags |= message_.recursion_available ? flag_recursion_available : 0;
     flags |= message_.checking_disabled ? flag_checking_disabled : 0;
-    put_u16(out_, message_.id);
-    put_u16(out_, flags);
-    put_u16(out_, message_.has_question ? 1 : 0);
-    put_u16(out_, static_cast<unsigned>(message_.answers.size()));
-    put_u16(out_, static_cast<unsigned>(message_.authority.size()));
-    put_u16(out_, static_cast<unsigned>(message_.additional.size() +
-                                        (message_.extension ? 1 : 0)));
-  }
-
-  // Nearly every owner is the question's name or the target of an answer,
-  // which needs no search.
-  void owner(span_ref ref) {
-    if (auto place = place_of(ref); place != 0)
-      put_u16(out_, 0xC000 | place);
-    else
-      name(ref, true);
+    append_all(out_, u16(message_.id), u16(flags),
+               u16(message_.has_question ? 1 : 0), u16(message_.answers.size()),
+               u16(message_.authority.size()),
+               u16(message_.additional.size() + (message_.extension ? 1 : 0)));
   }
 
   /// Where a name stands as a whole, or 0.
@@ -200,59 +202,62 @@ private:
                        ref.size == message_.question_name.size;
     if (is_question)
       return header_size;
-    auto found = std::lower_bound(
-        targets_.begin(), targets_.end(), ref.offset,
-        [](const target& x, std::uint32_t offset) { return x.ref < offset; });
-    return found != targets_.end() && found->ref == ref.offset ? found->place
-                                                               : 0;
+    auto found = std::lower_bound(targets_.begin(), targets_.end(), ref.offset,
+                                  [](const target& x, std::uint32_t offset) {
+                                    return x.ref.offset < offset;
+                                  });
+    return found != targets_.end() && found->ref.offset == ref.offset
+               ? found->place
+               : 0;
   }
 
-  void note_target(span_ref ref) {
+  // The target of SRV is never shortened (RFC 2782).
+  void srv_target(span_ref ref) {
     constexpr std::size_t pointer_reach = 0x3FFF;
-    bool is_in_order = targets_.empty() || targets_.back().ref < ref.offset;
-    if (compress_ && is_in_order && out_.size() <= pointer_reach)
-      targets_.push_back({ref.offset, static_cast<unsigned>(out_.size())});
+    bool is_in_order =
+        targets_.empty() || targets_.back().ref.offset < ref.offset;
+    if (!is_in_order)
+      return name(ref, false);
+    if (compress_ && out_.size() <= pointer_reach)
+      targets_.push_back({ref, static_cast<unsigned>(out_.size())});
+    out_.append(message_.at(ref));
   }
 
+  // The question and the targets enter the search only once a name is searched
+  // for, which in most replies none is.
   void name(span_ref ref, bool may_point) {
-    // The question enters the search only once a name is searched for.
     if (!noted_ && message_.has_question)
       names_.note(message_.at(message_.question_name), header_size);
     noted_ = true;
+    for (; targets_noted_ < targets_.size(); ++targets_noted_) {
+      auto& one = targets_[targets_noted_];
+      names_.note(message_.at(one.ref), one.place);
+    }
     names_.write(message_.at(ref), may_point);
   }
 
-  void fixed(const record& one) {
-    out_.append(reinterpret_cast<const char*>(one.fixed.data()),
-                one.fixed_size);
-  }
-
   void write(const record& one) {
-    owner(one.owner);
-    // Type, class, TTL and a length that is known only for plain data.
-    std::array<char, record_header_size> head{
-        static_cast<char>(one.type >> 8),
-        static_cast<char>(one.type),
-        static_cast<char>(class_in >> 8),
-        static_cast<char>(class_in),
-        static_cast<char>(one.ttl >> 24),
-        static_cast<char>(one.ttl >> 16),
-        static_cast<char>(one.ttl >> 8),
-        static_cast<char>(one.ttl),
-        0,
-        static_cast<char>(one.fixed_size)};
-    out_.append(head.data(), head.size());
-    auto data_at = out_.size();
-    if (one.type != type::soa)
-      fixed(one);
-    if (one.type == type::srv)
-      note_target(one.target);
-    if (one.target.size > 0)
-      name(one.target, one.type != type::srv);
+    std::string_view fixed(reinterpret_cast<const char*>(one.fixed.data()),
+                           one.fixed_size);
+    auto first = one.type == type::soa ? std::string_view() : fixed;
+    // Nearly every owner is the question's name or the target of an answer,
+    // which needs no search.
+    auto place = place_of(one.owner);
+    if (place == 0)
+      name(one.owner, true);
+    u16 pointer(0xC000 | place);
+    append_all(out_, std::string_view(pointer).substr(place == 0 ? 2 : 0),
+               u16(one.type), u16(class_in), u16(one.ttl >> 16), u16(one.ttl),
+               u16(0), first);
+    auto data_at = out_.size() - first.size();
+    if (one.target.size > 0 && one.type == type::srv)
+      srv_target(one.target);
+    else if (one.target.size > 0)
+      name(one.target, true);
     if (one.mailbox.size > 0)
       name(one.mailbox, true);
     if (one.type == type::soa)
-      fixed(one);
+      out_.append(fixed);
     if (one.text.size > 0)
       out_.append(message_.at(one.text));
     auto size = out_.size() - data_at;
@@ -284,13 +289,14 @@ private:
   }
 
   struct target {
-    std::uint32_t ref;
+    span_ref ref;
     unsigned place;
   };
 
   const reply& message_;
   bool compress_;
   bool noted_ = false;
+  std::size_t targets_noted_ = 0;
   /// Targets of SRV, written in full: where in the arena they are kept, in
   /// ascending order, and where they stand.
   std::vector<target> targets_;
@@ -354,6 +360,7 @@ reply::reply(const query_message& asked)
       checking_disabled(asked.checking_disabled),
       has_question(asked.has_question), question_type(asked.type),
       question_class(asked.dns_class) {
+  arena.reserve(arena_bytes_typical);
   if (has_question)
     question_name = keep(asked.name.view());
 }

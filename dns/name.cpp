@@ -100,20 +100,30 @@ bool append_name(std::string& out, std::string_view text) {
   // One length per label and the root's: two more than the dotted text.
   if (text.size() + 2 > name_size_max)
     return false;
-  std::size_t start = out.size();
-  while (!text.empty()) {
-    auto dot = text.find('.');
-    auto label = text.substr(0, dot);
-    if (label.empty() || label.size() > label_size_max ||
-        dot + 1 == text.size()) {
-      out.resize(start);
-      return false;
-    }
-    out.push_back(static_cast<char>(label.size()));
-    out.append(label);
-    text = dot == text.npos ? std::string_view{} : text.substr(dot + 1);
+  if (text.empty()) {
+    out.push_back('\0');
+    return true;
   }
-  out.push_back('\0');
+  // Each dot becomes the length of the label behind it.
+  wire_name wire;
+  char* length = wire.bytes.data();
+  char* to = length + 1;
+  auto end_label = [&] {
+    auto size = static_cast<std::size_t>(to - length - 1);
+    *length = static_cast<char>(size);
+    length = to++;
+    return size > 0 && size <= label_size_max;
+  };
+  for (char c : text) {
+    if (c != '.')
+      *to++ = c;
+    else if (!end_label())
+      return false;
+  }
+  if (!end_label())
+    return false;
+  *length = '\0';
+  out.append(wire.bytes.data(), text.size() + 2);
   return true;
 }
 
@@ -184,8 +194,11 @@ void name_writer::note(std::string_view wire, std::size_t offset) {
     return;
   suffixes parts;
   split(wire, parts);
-  for (std::size_t i = 0; i < parts.count; ++i)
+  for (std::size_t i = 0; i < parts.count; ++i) {
+    if (find(parts.hash[i], wire.substr(parts.begin[i])) != 0)
+      return;
     insert(parts.hash[i], offset + parts.begin[i]);
+  }
 }
 
 std::uint16_t name_writer::find(std::uint32_t hash,

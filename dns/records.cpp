@@ -86,7 +86,9 @@ void keep_answers(reply& message, const std::vector<record>& answers,
   message.additional.clear();
   if (additional.empty())
     return;
+  message.additional.reserve(additional.size());
   std::vector<std::string_view> seen; // sorted
+  seen.reserve(count);
   for (auto& one : message.answers) {
     if (one.type != type::srv || one.extra_count == 0)
       continue;
