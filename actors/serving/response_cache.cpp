@@ -59,10 +59,13 @@ http::rendered_ptr response_cache::answer(const http::read_action& asked,
   auto from = rights_of(asked, state);
   if (auto no = from ? actors::refused(asked, *from) : nullptr)
     return no;
-  // A single key is encoded faster than it is looked up here.
-  if (asked.query.kind == model::query_kind::kv_get)
-    return encode_read(asked, state, from);
   auto version = version_of(asked, state);
+  if (asked.query.kind == model::query_kind::kv_get) {
+    auto encode = [&] { return encode_read(asked, state, from); };
+    return asked.cache_key.empty()
+               ? encode()
+               : keys_.answer(asked.cache_key, version, encode);
+  }
   if (auto known = find(asked.cache_key, version))
     return known;
   if (slow_ && storage::takes_long(state, asked.query))

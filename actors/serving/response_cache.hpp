@@ -7,6 +7,7 @@
 
 #include "actors/acl/access.hpp"
 #include "actors/messages/read_interfaces.hpp"
+#include "actors/serving/hot_keys.hpp"
 #include "actors/serving/unsent_answers.hpp"
 
 #include <caf/scheduled_actor.hpp>
@@ -106,6 +107,7 @@ private:
   std::list<item> recent_; // most recently used first
   std::unordered_map<std::string_view, std::list<item>::iterator> by_key_;
   std::size_t bytes_ = 0;
+  hot_keys keys_;
   long_reader_actor slow_;
   /// Hashes of questions that were asked once of late.
   std::array<std::size_t, 1024> asked_once_{};

@@ -418,6 +418,13 @@ modify_index version_of(const state& of, const read_query& query) {
   auto& catalog = of.catalog;
   auto nearest = query.near.empty() ? 0 : catalog.coordinates_changed();
   switch (query.kind) {
+  case query_kind::kv_get: {
+    // A renewal moves the end that the answer shows, and no index.
+    auto& shard = of.shards[shard_of(query.name, of.shards.size())];
+    auto* limit = shard.limits().find(query.name);
+    return at_least(
+        of, std::max(key_changed(of, query.name), limit ? limit->renewed : 0));
+  }
   case query_kind::kv_list:
     return at_least(of, kv_or_limit_changed(of));
   case query_kind::kv_keys:

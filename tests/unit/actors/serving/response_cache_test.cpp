@@ -1,5 +1,6 @@
 #include "actors/serving/response_cache.hpp"
 
+#include "http/replies.hpp"
 #include "protocol/model/mesh_change.hpp"
 #include "tests/support/stand_ins.hpp"
 
@@ -69,10 +70,56 @@ TEST_CASE_FIXTURE(answers_fixture, "answers of other keys are kept apart") {
         std::string::npos);
 }
 
-TEST_CASE_FIXTURE(answers_fixture, "single keys are not kept") {
+TEST_CASE_FIXTURE(answers_fixture, "a key that is asked for again is encoded "
+                                   "once, and pushes out no list") {
   raft.set_key("k", "v");
-  answer(query_kind::kv_get, "k");
+  auto first = twice(asks(query_kind::kv_get, "k"));
+  raft.set_key("other", "v");
+  CHECK(answer(query_kind::kv_get, "k") == first);
   CHECK(cache.cached_bytes() == 0);
+  raft.set_key("k", "w");
+  CHECK(answer(query_kind::kv_get, "k")->index == 3);
+}
+
+TEST_CASE_FIXTURE(answers_fixture, "the answer of a key follows its making, "
+                                   "its renewal and its removal") {
+  auto asked = asks(query_kind::kv_get, "k");
+  CHECK(twice(asked)->status == 404);
+  auto operation = tests::set_operation("k", "v");
+  operation.ttl = std::chrono::seconds(10);
+  raft.put(operation);
+  auto made = twice(asked);
+  CHECK(made->status == 200);
+  operation.verb = model::kv_verb::renew;
+  operation.ttl = std::chrono::seconds(20);
+  raft.put(operation);
+  auto renewed = twice(asked);
+  CHECK(renewed->index == made->index);
+  CHECK(renewed->body->find("20s") != std::string::npos);
+  operation = tests::set_operation("k", "");
+  operation.verb = model::kv_verb::remove;
+  raft.put(operation);
+  CHECK(answer(query_kind::kv_get, "k")->status == 404);
+}
+
+TEST_CASE("hot keys that share a place do not share an answer, and a large "
+          "one has no place") {
+  hot_keys keys;
+  std::size_t made = 0;
+  auto ask = [&](const std::string& name, const std::string& value) {
+    return keys.answer(name, 7, [&] {
+      ++made;
+      return http::text_reply(value);
+    });
+  };
+  for (std::size_t i = 0; i < 2 * hot_keys::slots; ++i)
+    for (int times = 0; times < 3; ++times)
+      CHECK(*ask(std::to_string(i), std::to_string(i))->body ==
+            std::to_string(i));
+  CHECK(std::exchange(made, 0) == 2 * 2 * hot_keys::slots);
+  for (int times = 0; times < 3; ++times)
+    ask("large", std::string(hot_keys::answer_bytes_max, 'x'));
+  CHECK(made == 3);
 }
 
 TEST_CASE_FIXTURE(answers_fixture, "a bad filter is told, not kept from the "
