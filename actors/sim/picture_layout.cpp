@@ -257,7 +257,7 @@ void score::add_times() {
       continue;
     box({x->from + 3, x->upto - 3}, y_ + 4, nodes_end() - y_ - 4, "fold",
         "nothing new, " + times(one.from, one.upto));
-    auto what = short_time(one.upto - one.from);
+    auto what = "+" + short_time(one.upto - one.from); // no moment
     auto middle = (x->from + x->upto - text_width(what, small)) / 2;
     label(labels, std::max(left, middle), nodes_end() + 11, what, "faint");
   }
