@@ -6,6 +6,7 @@
 #include "actors/base/log_file.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/base/service_manager.hpp"
+#include "actors/base/spare_blocks.hpp"
 #include "actors/base/version.hpp"
 #include "actors/config/config.hpp"
 #include "actors/config/runnable.hpp"
@@ -305,6 +306,7 @@ int main(int argc, char** argv) {
       _exit(1); // threads may run already
     }
   }
+  praetor::actors::own_spare_blocks.begin_keeping();
   if (!args.empty() && args[0] == "sim")
     return praetor::actors::sim::command({args.begin() + 1, args.end()},
                                          std::cout, std::cerr);

@@ -319,5 +319,6 @@ lab_lib = static_library('praetor_lab', files(
 ), cpp_args: actors_args, override_options: ['unity_size=12'],
   dependencies: sim_dep)
 
-praetor_exe = executable('praetor', 'main.cpp', link_with: lab_lib,
+praetor_exe = executable('praetor', 'main.cpp',
+  is_instrumented ? [] : 'allocation.cpp', link_with: lab_lib,
   dependencies: [sim_dep, actors_dep], install: true)

@@ -42,6 +42,9 @@ public:
     return count_ + 2 > parts_max || size_ == client_socket::write_bytes_max;
   }
   ssize_t write(int socket) {
+    if (count_ == 1) // the kernel has less to copy
+      return ::send(socket, parts_[0].iov_base, parts_[0].iov_len,
+                    MSG_NOSIGNAL | MSG_DONTWAIT);
     msghdr message{};
     message.msg_iov = parts_.data();
     message.msg_iovlen = count_;

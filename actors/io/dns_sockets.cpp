@@ -36,9 +36,10 @@ public:
   bool is_behind() const { return load_->waiting() > 0; }
 
   void ask(dns_question question) const {
-    caf::actor_cast<caf::strong_actor_ptr>(responder_)
-        ->enqueue(nullptr, caf::make_message_id(),
-                  caf::make_message(at::received::value, std::move(question)),
+    caf::actor_cast<caf::abstract_actor*>(responder_)
+        ->enqueue(caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
+                                            at::received::value,
+                                            std::move(question)),
                   nullptr);
   }
 
@@ -123,11 +124,73 @@ private:
   };
 };
 
+// Where a reply goes, and where it comes from.
+struct return_path {
+  endpoint to{};
+  socklen_t to_size = 0;
+  local_address asked;
+};
+
+// The replies to one batch of queries leave by one system call.
+class reply_batch {
+public:
+  explicit reply_batch(int socket) : socket_(socket) {}
+
+  void hold() { is_held_ = true; }
+  void release() {
+    is_held_ = false;
+    flush();
+  }
+
+  void add(const return_path& by, std::string bytes) {
+    PRAETOR_ASSERT(count_ < datagrams_at_once);
+    auto& one = replies_[count_];
+    one.bytes = std::move(bytes);
+    one.part = {one.bytes.data(), one.bytes.size()};
+    one.to = by.to;
+    auto& head = messages_[count_].msg_hdr;
+    head.msg_name = &one.to;
+    head.msg_namelen = by.to_size;
+    head.msg_iov = &one.part;
+    head.msg_iovlen = 1;
+    head.msg_control = one.control;
+    head.msg_controllen = sizeof one.control;
+    by.asked.write(head);
+    if (++count_ == datagrams_at_once || !is_held_)
+      flush();
+  }
+
+private:
+  struct reply {
+    std::string bytes;
+    iovec part{};
+    endpoint to{};
+    alignas(cmsghdr) char control[local_address::control_bytes]{};
+  };
+
+  // The kernel stops at a reply that it cannot send. That one is lost, as it
+  // may be in the network, and its client asks again.
+  void flush() {
+    for (unsigned at = 0; at < count_;)
+      at += static_cast<unsigned>(
+          std::max(1, ::sendmmsg(socket_, &messages_[at], count_ - at,
+                                 MSG_DONTWAIT | MSG_NOSIGNAL)));
+    count_ = 0;
+  }
+
+  int socket_;
+  bool is_held_ = false;
+  unsigned count_ = 0;
+  std::array<reply, datagrams_at_once> replies_;
+  std::array<mmsghdr, datagrams_at_once> messages_{};
+};
+
 // Reads its socket itself: libuv keeps control messages to itself.
 class udp_server {
 public:
   udp_server(loop& on, int socket, dns_responder_actor responder)
       : loop_(on), socket_(socket), answerer_(std::move(responder)),
+        replies_(socket),
         buffer_(new char[datagrams_at_once * datagram_bytes]) {
     local_address::request(socket);
     [[maybe_unused]] auto ok = uv_poll_init(on.raw(), &poll_, socket);
@@ -140,28 +203,15 @@ public:
 
 private:
   struct port final : dns_reply_port {
-    port(int socket, const endpoint& from, socklen_t size, msghdr& with)
-        : socket(socket), to_size(size), to(from) {
-      asked.read(with);
+    port(reply_batch& replies, const endpoint& from, msghdr& with)
+        : replies(replies), back{from, with.msg_namelen, {}} {
+      back.asked.read(with);
     }
     void send(std::string bytes) override {
-      alignas(cmsghdr) char control[local_address::control_bytes]{};
-      iovec out{bytes.data(), bytes.size()};
-      msghdr message{};
-      message.msg_name = &to;
-      message.msg_namelen = to_size;
-      message.msg_iov = &out;
-      message.msg_iovlen = 1;
-      message.msg_control = control;
-      message.msg_controllen = sizeof control;
-      asked.write(message);
-      // A full socket loses the reply, as the network may: clients ask again.
-      (void)::sendmsg(socket, &message, MSG_DONTWAIT | MSG_NOSIGNAL);
+      replies.add(back, std::move(bytes));
     }
-    int socket;
-    socklen_t to_size;
-    endpoint to;
-    local_address asked;
+    reply_batch& replies;
+    return_path back;
   };
 
   // Where the next datagrams go.
@@ -179,7 +229,9 @@ private:
                              MSG_DONTWAIT, nullptr);
       for (int at = 0; at < count; ++at)
         on_datagram(static_cast<std::size_t>(at));
+      replies_.hold();
       loop_.drain(turn_part);
+      replies_.release();
       if (count < static_cast<int>(datagrams_at_once))
         return;
     }
@@ -207,13 +259,13 @@ private:
         {std::make_shared<const std::string>(
              static_cast<const char*>(slots_[at].bytes.iov_base), size),
          dns::transport::udp,
-         std::make_shared<port>(socket_, slots_[at].from, head.msg_namelen,
-                                head)});
+         std::make_shared<port>(replies_, slots_[at].from, head)});
   }
 
   loop& loop_;
   int socket_;
   answerer answerer_;
+  reply_batch replies_;
   // Not initialised: the pages that no datagram reaches are never touched.
   std::unique_ptr<char[]> buffer_;
   std::array<slot, datagrams_at_once> slots_{};

@@ -1,6 +1,7 @@
 #include "actors/io/fair_poll.hpp"
 
 #include "actors/io/turn.hpp"
+#include "actors/io/wake_batch.hpp"
 
 #include <cerrno>
 #include <unistd.h>
@@ -68,12 +69,17 @@ void fair_poll::forget_retired() {
 // because other work may keep the actors busy.
 void fair_poll::serve() {
   constexpr span share = turn_part / 4;
+  if (auto& turns = turns_of(loop_);
+      this == turns.watchers.get() && turns.behind_since &&
+      loop_.now() - *turns.behind_since < watchers_wait_max)
+    return;
   if (next_ == count_) {
     auto found = ::epoll_wait(epoll_, batch_.data(), sockets_per_turn_max, 0);
     next_ = 0;
     count_ = static_cast<std::size_t>(std::max(found, 0));
   }
   auto end = loop_.now() + turn_part;
+  wake_batch wakes;
   while (next_ < count_) {
     auto& one = batch_[next_++];
     if (one.data.ptr == nullptr) // its guest no longer waits

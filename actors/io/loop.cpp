@@ -1,7 +1,9 @@
 #include "actors/io/loop.hpp"
 
+#include "actors/base/spare_blocks.hpp"
 #include "actors/io/loop_name.hpp"
 #include "actors/io/turn.hpp"
+#include "actors/io/wake_batch.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/mailbox_element.hpp>
@@ -97,8 +99,10 @@ void loop::start() {
 void loop::run() {
   thread_id_ = std::this_thread::get_id();
   pthread_setname_np(pthread_self(), loop_thread_name);
+  own_spare_blocks.begin_keeping();
   on_wake(); // runs actors that were spawned here before the start
   uv_run(&uv_, UV_RUN_DEFAULT);
+  own_spare_blocks.end_keeping();
 }
 
 void loop::turn(span wait_max) {
@@ -129,14 +133,11 @@ void loop::stop() {
 }
 
 void loop::post(std::function<void()> work) {
-  bool first;
   {
     std::lock_guard guard(mutex_);
-    first = inbox_.empty() && work_.empty();
     work_.push_back(std::move(work));
   }
-  if (first)
-    uv_async_send(&wake_);
+  uv_async_send(&wake_);
 }
 
 void loop::exec_later(caf::resumable* ready) {
@@ -149,14 +150,11 @@ void loop::exec_later(caf::resumable* ready) {
     ready_.push_back(ready);
     return;
   }
-  bool first;
   {
     std::lock_guard guard(mutex_);
-    first = inbox_.empty() && work_.empty();
     inbox_.push_back(ready);
   }
-  if (first)
-    uv_async_send(&wake_);
+  wake_batch::wake(&wake_);
 }
 
 void loop::on_wake() {
@@ -181,11 +179,13 @@ void loop::drain(span at_most) {
   if (draining_)
     return;
   draining_ = true;
+  wake_batch wakes;
   auto& turns = turns_of(*this);
   if (turns.clients->has_guests() || turns.watchers->has_guests())
     at_most = std::min(at_most, turn_part);
-  auto end = now() + (stopping_ ? last_turn_max : at_most);
-  while (!ready_.empty() && now() < end) {
+  auto time = now();
+  auto end = time + (stopping_ ? last_turn_max : at_most);
+  for (; !ready_.empty() && time < end; time = ready_.empty() ? time : now()) {
     auto* next = ready_.front();
     ready_.pop_front();
     auto how = run_some(*next, *this, end);
@@ -195,6 +195,10 @@ void loop::drain(span at_most) {
       caf::intrusive_ptr_release(next);
   }
   draining_ = false;
+  if (ready_.empty())
+    turns.behind_since.reset();
+  else if (!turns.behind_since)
+    turns.behind_since = time;
   if (!ready_.empty() || !turns.posted.empty())
     uv_async_send(&wake_);
 }

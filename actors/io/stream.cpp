@@ -1,7 +1,7 @@
 // The socket of an HTTP session. With TLS, a `tls_pipe` stands between the two.
 
-#include "actors/io/stream.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/io/byte_stream.hpp"
 #include "actors/io/client_socket.hpp"
 #include "actors/io/read_buffer.hpp"
 #include "actors/io/sockets.hpp"
@@ -79,7 +79,7 @@ private:
     if (secure_)
       encrypt();
     if (is_ready())
-      tell(caf::make_message(at::written::value));
+      tell(at::written::value);
   }
 
   void on_bytes(std::string_view bytes) override {
@@ -93,7 +93,7 @@ private:
     if (!is_lost && is_ready())
       tell_received({});
     else
-      tell(caf::make_message(at::closed::value));
+      tell(at::closed::value);
   }
 
   // After a failed handshake the client gets the reason, and whatever it still
@@ -119,15 +119,17 @@ private:
   }
 
   void tell_received(std::string bytes) {
-    tell(caf::make_message(
-        at::received::value,
-        received_bytes{std::make_shared<const std::string>(std::move(bytes))}));
+    tell(at::received::value,
+         received_bytes{std::make_shared<const std::string>(std::move(bytes))});
   }
 
-  void tell(caf::message what) {
+  template <class... Ts>
+  void tell(Ts&&... what) {
     if (who_)
-      caf::actor_cast<caf::strong_actor_ptr>(who_)->enqueue(
-          nullptr, caf::make_message_id(), std::move(what), nullptr);
+      caf::actor_cast<caf::abstract_actor*>(who_)->enqueue(
+          caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
+                                    std::forward<Ts>(what)...),
+          nullptr);
   }
 
   loop& loop_;
@@ -154,7 +156,7 @@ public:
     if (socket_)
       socket_->set_reading(on);
   }
-  void be_patient(bool on) {
+  void be_patient(bool on) override {
     if (socket_)
       socket_->be_patient(on);
   }
@@ -176,11 +178,6 @@ private:
 };
 
 } // namespace
-
-void be_patient(byte_stream& stream, bool on) {
-  if (auto* socket = dynamic_cast<owned_stream*>(&stream))
-    socket->be_patient(on);
-}
 
 std::unique_ptr<byte_stream>
 make_stream(loop& on, int socket, std::string peer,

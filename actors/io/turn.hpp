@@ -17,6 +17,10 @@ inline constexpr span turn_part = turn_max / 8;
 /// The most functions from other threads that run in one turn.
 inline constexpr int posts_per_turn_max = 32;
 
+/// Clients that have been told of a change ask again at once. Their requests
+/// wait so long at most for those who have not been told yet.
+inline constexpr span watchers_wait_max = std::chrono::milliseconds(100);
+
 /// A part of each loop, which only the files that serve clients need to know.
 /// On the loop's thread only.
 struct turn_state {
@@ -30,6 +34,8 @@ struct turn_state {
   /// because they all send their next request at the same time.
   std::shared_ptr<fair_poll> clients;
   std::shared_ptr<fair_poll> watchers;
+  /// Since when actors have had more messages than a turn has time for.
+  std::optional<instant> behind_since;
   std::deque<std::function<void()>> posted; // functions from other threads
 };
 

@@ -6,7 +6,6 @@
 
 #include "actors/acl/agent_access.hpp"
 #include "actors/base/log_line.hpp"
-#include "actors/io/stream.hpp"
 #include "actors/messages/ask.hpp"
 #include "actors/serving/audited.hpp"
 #include "actors/serving/compression.hpp"
@@ -259,7 +258,7 @@ void carry_out(http_session_ptr self, http::routed&& routed) {
   auto& what = routed.what;
   // Clients that wait for a change all send their next request at once.
   auto* read = std::get_if<http::read_action>(&what);
-  io::be_patient(*state.stream, read && read->options.index > 0);
+  state.stream->be_patient(read && read->options.index > 0);
   if (auto* known = std::get_if<http::reply_action>(&what))
     return answer(self, known->answer, nullptr, routed.matched);
   if (auto* asked = std::get_if<http::monitor_action>(&what))

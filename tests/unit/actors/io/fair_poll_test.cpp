@@ -92,6 +92,47 @@ TEST_CASE_FIXTURE(poll_fixture, "whoever asks for something at once does not "
   CHECK(turn[0] < turns.back());
 }
 
+struct busy_state {
+  busy_state() = default;
+  static inline const char* name = "busy";
+};
+using busy_ptr =
+    caf::stateful_actor<busy_state, io::pinned<caf::event_based_actor>>*;
+
+// Has a message for itself until it is told to stop.
+caf::behavior busy(busy_ptr self, std::function<bool()> goes_on) {
+  self->send(self, 1);
+  return {[=](int) {
+    if (goes_on())
+      self->send(self, 1);
+  }};
+}
+
+TEST_CASE_FIXTURE(poll_fixture, "watchers wait for actors that are behind, but "
+                                "not for ever") {
+  gather(1);
+  std::optional<instant> since;
+  instant served{};
+  std::promise<void> rests;
+  caf::actor worker;
+  std::function<bool()> goes_on = [&] {
+    auto& loop = io::turns_of(on);
+    if (!since && (since = loop.behind_since))
+      loop.watchers->change(crowd[0]->ends[0], crowd[0].get(), 0, EPOLLIN);
+    if (turns.empty())
+      return true;
+    served = on.now();
+    rests.set_value();
+    return false;
+  };
+  system.await_actors_before_shutdown(false);
+  on.post([&] { worker = io::spawn_on(system, &on, busy, goes_on); });
+  on.start();
+  tests::wait_for(rests.get_future());
+  on.stop();
+  CHECK(served >= *since + io::watchers_wait_max);
+}
+
 TEST_CASE_FIXTURE(poll_fixture, "who leaves while it waits is not served") {
   gather(2);
   left = 1;

@@ -1,0 +1,43 @@
+#pragma once
+
+// Wakes other loops once for all messages that a piece of work sends them. A
+// loop that is woken for the first answer of a batch is asleep again before the
+// second, and each wake costs both threads more than an answer does.
+
+#include <algorithm>
+#include <uv.h>
+#include <vector>
+
+namespace praetor::actors::io {
+
+/// While one exists on a thread, its wakes wait for the end of the outermost.
+class wake_batch {
+public:
+  wake_batch() { ++depth_; }
+  ~wake_batch() {
+    if (--depth_ > 0)
+      return;
+    // News for all loops are sent before the answer that somebody waits for.
+    for (; !due_.empty(); due_.pop_back())
+      uv_async_send(due_.back());
+  }
+  wake_batch(const wake_batch&) = delete;
+  wake_batch& operator=(const wake_batch&) = delete;
+
+  /// After each message for that loop. libuv makes no system call for one that
+  /// has been woken already.
+  static void wake(uv_async_t* whom) {
+    if (depth_ == 0) {
+      uv_async_send(whom);
+    } else if (due_.empty() || due_.back() != whom) {
+      std::erase(due_, whom);
+      due_.push_back(whom);
+    }
+  }
+
+private:
+  static inline thread_local int depth_ = 0;
+  static inline thread_local std::vector<uv_async_t*> due_;
+};
+
+} // namespace praetor::actors::io
