@@ -93,5 +93,8 @@ def running(*command, log):
     try:
         yield process
     finally:
+        process.terminate()  # so that it ends its own children
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(5)
         process.kill()
         process.wait()
