@@ -8,7 +8,7 @@ import pathlib
 import shutil
 import subprocess
 
-from node import clean_environment, equal, Skipped
+from node import Skipped, clean_environment, equal
 
 SOURCES = pathlib.Path(__file__).parent / "clients"
 # A first run downloads and compiles; later ones find everything.

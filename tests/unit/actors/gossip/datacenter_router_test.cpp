@@ -184,6 +184,8 @@ TEST_CASE_FIXTURE(router_fixture, "servers of the own datacenter are taken "
   auto client = server_of("c1", "dc1");
   client.tags = gossip::pack_tags({{"dc", "dc1"}, {"role", "node"}});
   news(lan_pool, client);
+  CHECK(joins.size() == 1);
+  world.pass(flood_interval);
   CHECK(joins.size() == 2); // for the server, who is not there yet
   news(wan_pool, server_of("s1.dc1", "dc1", "10.0.0.9"));
   world.pass(flood_interval);

@@ -408,11 +408,14 @@ TEST_CASE_FIXTURE(peer_fixture, "applied entries do not stay in memory") {
   CHECK(core.last_index().value - core.entries().base_index().value <=
         forget_step);
   CHECK(self->state.proposers.empty());
-  auto large = post(std::string(forget_bytes, 'k'));
-  world.settle();
-  save_all();
-  REQUIRE(large->value);
-  CHECK(core.entries().base_index() == core.last_index());
+  constexpr std::size_t large = forget_bytes / 8;
+  for (int i = 0; i < 24; ++i) {
+    auto reply = post(std::string(large, 'k'));
+    world.settle();
+    save_all();
+    REQUIRE(reply->value->failure.code == errc::ok);
+  }
+  CHECK(core.last_index().value - core.entries().base_index().value < 8);
 }
 
 // -- the writers

@@ -83,6 +83,7 @@ TEST_CASE_FIXTURE(answers_fixture, "a key that is asked for again is encoded "
 
 TEST_CASE_FIXTURE(answers_fixture, "the answer of a key follows its making, "
                                    "its renewal and its removal") {
+  raft.set_key("other", "v"); // a server's first entry is no key, either
   auto asked = asks(query_kind::kv_get, "k");
   CHECK(twice(asked)->status == 404);
   auto operation = tests::set_operation("k", "v");
