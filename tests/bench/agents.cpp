@@ -1,0 +1,317 @@
+// Thousands of client agents in one thread, for agents.py. They send real
+// servers what real agents send, by the same encoders, and keep no more state
+// than that takes. Each line of the standard input names a phase; its end is
+// answered by a line "requests bytes_sent bytes_received p50_ms p99_ms".
+//
+//     agents COUNT CONNECTIONS_EACH OWN_ADDRESS SERVER...
+
+#include "tests/bench/simulated_members.hpp"
+
+#include "actors/io/link.hpp"
+#include "actors/io/link_codec.hpp"
+#include "actors/messages/type_table.hpp"
+#include "actors/node/carrier.hpp"
+#include "actors/serving/server_client.hpp"
+#include "protocol/agent/core.hpp"
+
+#include <caf/actor_system_config.hpp>
+
+#include <iostream>
+#include <span>
+#include <sys/epoll.h>
+
+namespace praetor::bench {
+namespace {
+
+using namespace actors;
+namespace io = actors::io;
+using namespace std::chrono_literals;
+using io::steady_now;
+
+constexpr int server_port = 8300;
+constexpr std::size_t under_way_max = 256;
+// All agents together, as they space their updates (coordinates.cpp).
+constexpr int coordinates_per_second = 64;
+
+struct connection {
+  int socket = -1;
+  bool has_hello = false;
+  std::string hello;
+  io::frame_reader frames;
+  instant last_sent{};
+  std::map<std::uint64_t, instant> asked; // by the number of the request
+};
+
+class fleet {
+public:
+  fleet(caf::actor_system& system, std::size_t count, std::size_t each,
+        const std::string& own, std::vector<std::string> servers)
+      : system_(system), count_(count), each_(each), servers_(servers),
+        members_(count, own, servers, traffic_), links_(count * each) {
+    for (int socket : members_.sockets())
+      listen(socket, links_.size());
+  }
+
+  void run(const std::string& phase) {
+    traffic_ = {};
+    took_.clear();
+    if (phase == "join")
+      members_.join([this] { turn(0); });
+    else if (phase == "register")
+      for_all([this](std::size_t i) { begin(i); });
+    else if (phase == "checks")
+      for_all([this](std::size_t i) { tell_check(i); });
+    else if (phase == "watch")
+      watch();
+    else if (phase == "change")
+      change();
+    else
+      for (auto end = steady_now() + std::stoi(phase) * 1s; steady_now() < end;)
+        turn(5);
+    std::ranges::sort(took_);
+    auto share = [&](std::size_t percent) {
+      return took_.empty() ? 0.0 : took_[took_.size() * percent / 100] / 1.0ms;
+    };
+    std::cout << took_.size() << ' ' << traffic_.sent << ' '
+              << traffic_.received << ' ' << share(50) << ' ' << share(99)
+              << std::endl;
+  }
+
+  /// Serves sockets and timers for at most so long. True if a phase is named.
+  bool turn(int wait_ms) {
+    std::array<epoll_event, 256> ready;
+    int found = ::epoll_wait(epoll_, ready.data(), ready.size(), wait_ms);
+    for (auto& one : std::span(ready).first(std::max(found, 0)))
+      one.data.u64 < links_.size() ? read(links_[one.data.u64])
+                                   : members_.serve();
+    live();
+    return is_readable(STDIN_FILENO);
+  }
+
+private:
+  void listen(int socket, std::uint64_t number) {
+    epoll_event wanted{EPOLLIN, {.u64 = number}};
+    must(::epoll_ctl(epoll_, EPOLL_CTL_ADD, socket, &wanted), "epoll_ctl");
+  }
+
+  template <class Step>
+  void for_all(Step step) {
+    for (std::size_t i = 0; i < count_; ++i) {
+      while (under_way_ >= under_way_max)
+        turn(5);
+      step(i);
+      if (i % 64 == 0)
+        turn(0);
+    }
+    while (under_way_ > 0)
+      turn(5);
+  }
+
+  // -- what an agent does
+
+  void begin(std::size_t i) {
+    for (std::size_t k = 0; k < each_; ++k) {
+      auto& one = links_[i * each_ + k];
+      one.socket = dial(servers_[(i + k) % servers_.size()], server_port);
+      listen(one.socket, i * each_ + k);
+      write(one, io::encode(io::link_hello{all_clusters, members_.id(i), 1,
+                                           io::priority::bulk}));
+    }
+    ++connected_;
+    compare(i);
+    auto command = with_check(i, model::check_status::critical);
+    command.service.emplace();
+    command.service->id = command.service->name = command.checks[0].service_id;
+    command.service->port = 8080;
+    propose(i, command);
+  }
+
+  model::catalog_register with_check(std::size_t i, const char* status) const {
+    model::catalog_register command;
+    command.node = members_.node(i);
+    auto& check = command.checks.emplace_back();
+    check.node = command.node.name;
+    check.service_id = "service-" + std::to_string(i % 100);
+    check.id = check.name = "service:" + check.service_id;
+    check.status = status;
+    return command;
+  }
+
+  void tell_check(std::size_t i) {
+    propose(i, with_check(i, model::check_status::passing));
+  }
+
+  void compare(std::size_t i) {
+    ask(i, rpc_server_name, at::sync::value, members_.node(i).name);
+  }
+
+  void propose(std::size_t i, const model::command& command) {
+    ask(i, cluster_client_name, at::propose::value,
+        proposal{std::make_shared<const std::string>(model::encode(command))});
+  }
+
+  void call(std::size_t i, const char* method, std::string target,
+            std::string body = {}) {
+    ask(i, rpc_server_name, at::call::value,
+        remote_request{number_,
+                       members_.node(i).name,
+                       method,
+                       std::move(target),
+                       {},
+                       std::move(body)});
+  }
+
+  void tell_place(std::size_t i) {
+    call(i, "PUT", "/v1/coordinate/update",
+         R"({"Node":")" + members_.node(i).name +
+             R"(","Coord":{"Vec":[0.001,0,0,0,0,0,0,0],"Error":1.5,)"
+             R"("Adjustment":0,"Height":0.00001}})");
+  }
+
+  // agents.py has written the key; its index is the first line after the phase.
+  void watch() {
+    std::string index;
+    std::getline(std::cin, index);
+    for (std::size_t i = 0; i < count_; ++i) {
+      call(i, "GET", "/v1/kv/watched?wait=5m&index=" + index);
+      turn(0);
+    }
+  }
+
+  void change() {
+    for (auto& one : links_)
+      for (auto& [number, since] : one.asked)
+        since = steady_now();
+    call(0, "PUT", "/v1/kv/watched", "changed");
+    while (under_way_ > 0)
+      turn(5);
+  }
+
+  // What agents do by themselves, spread evenly over time.
+  void live() {
+    auto now = steady_now();
+    members_.probe(now);
+    auto agents = static_cast<span::rep>(count_);
+    if (connected_ == count_) {
+      for (auto step = agent::sync_interval / agents;
+           comparisons_.is_due(now, step);)
+        compare(comparisons_.count % count_);
+      auto pause =
+          std::max(span(15s), span(1s) * agents / coordinates_per_second);
+      for (auto step = pause * 3 / 2 / agents; places_.is_due(now, step);)
+        tell_place(places_.count % count_);
+    }
+    auto interval = io::link_limits().ping_interval;
+    for (auto step = interval / 2 / std::ssize(links_);
+         pings_.is_due(now, step);)
+      if (auto& one = links_[pings_.count % links_.size()];
+          one.socket >= 0 && now - one.last_sent >= interval) {
+        std::vector<char> frame(io::frame_header_bytes);
+        io::put_header(frame, 0, {});
+        write(one, {frame.data(), frame.size()});
+      }
+  }
+
+  // -- connections
+
+  template <class... Ts>
+  void ask(std::size_t i, caf::atom_value whom, Ts... what) {
+    auto& by = links_[i * each_];
+    std::vector<char> frame;
+    io::frame_header head{io::frame_kind::request, number_++,
+                          static_cast<std::uint64_t>(whom)};
+    auto message = caf::make_message(std::move(what)...);
+    auto ok = io::append_frame(system_, frame, head, message.content());
+    PRAETOR_ASSERT(ok);
+    by.asked[head.id] = steady_now();
+    ++under_way_;
+    write(by, {frame.data(), frame.size()});
+  }
+
+  void write(connection& to, std::string_view bytes) {
+    send_all(to.socket, bytes, traffic_);
+    to.last_sent = steady_now();
+  }
+
+  void read(connection& from) {
+    std::array<char, 16384> room;
+    auto size = ::recv(from.socket, room.data(), room.size(), 0);
+    must(size > 0 ? 0 : -1, "a server has closed a connection");
+    traffic_.received += static_cast<std::size_t>(size);
+    std::string_view bytes(room.data(), static_cast<std::size_t>(size));
+    if (!from.has_hello) {
+      auto hello = io::decode_hello(from.hello.append(bytes));
+      PRAETOR_ASSERT(hello);
+      if (!*hello)
+        return;
+      from.has_hello = true;
+      bytes = std::string_view(from.hello).substr((*hello)->size);
+    }
+    auto ok = from.frames.feed(bytes, [&](std::string_view frame) {
+      on_frame(from, frame);
+      return true;
+    });
+    PRAETOR_ASSERT(ok);
+  }
+
+  void on_frame(connection& from, std::string_view frame) {
+    auto head = io::decode_header(frame);
+    PRAETOR_ASSERT(head);
+    if (head->kind == io::frame_kind::ping)
+      return;
+    auto answer = io::read_payload(system_, head->kind,
+                                   frame.substr(io::frame_header_bytes));
+    PRAETOR_ASSERT(answer);
+    if (auto why = fault_of(*answer); !why.empty())
+      give_up("a request has failed: " + why);
+    took_.push_back(steady_now() - from.asked.at(head->id));
+    from.asked.erase(head->id);
+    --under_way_;
+  }
+
+  static std::string fault_of(const caf::message& answer) {
+    if (answer.match_elements<model::outcome>())
+      return answer.get_as<model::outcome>(0).failure.text;
+    if (answer.match_elements<node_slice>())
+      return answer.get_as<node_slice>(0).failure.text;
+    if (!answer.match_elements<remote_reply>())
+      return caf::to_string(answer);
+    auto& reply = answer.get_as<remote_reply>(0);
+    return reply.status == 200 ? "" : reply.failure.text + reply.body + ".";
+  }
+
+  caf::actor_system& system_;
+  std::size_t count_;
+  std::size_t each_; // connections of an agent; it asks by the first
+  std::vector<std::string> servers_;
+  int epoll_ = ::epoll_create1(0);
+  traffic traffic_;
+  simulated_members members_;
+  std::vector<connection> links_;
+  std::size_t connected_ = 0;
+  std::size_t under_way_ = 0;
+  std::uint64_t number_ = 1;
+  std::vector<span> took_;
+  pace comparisons_, places_, pings_;
+};
+
+} // namespace
+} // namespace praetor::bench
+
+int main(int argc, char** argv) {
+  using namespace praetor;
+  if (argc < 5)
+    bench::give_up("agents COUNT CONNECTIONS_EACH OWN_ADDRESS SERVER...");
+  caf::actor_system_config config;
+  actors::register_messages(config);
+  config.set("scheduler.policy", caf::atom("sharing"));
+  caf::actor_system system(config);
+  bench::fleet all(system, std::stoul(argv[1]), std::stoul(argv[2]), argv[3],
+                   {argv + 4, argv + argc});
+  for (std::string phase;; all.run(phase)) {
+    while (!all.turn(5)) {
+    }
+    if (!std::getline(std::cin, phase))
+      ::_exit(0);
+  }
+}
