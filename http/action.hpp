@@ -17,6 +17,7 @@
 
 #include <functional>
 #include <memory>
+#include <variant>
 
 namespace praetor::http {
 

@@ -6,6 +6,7 @@
 #include "http/action.hpp"
 
 #include <optional>
+#include <variant>
 
 namespace praetor::http {
 

@@ -6,9 +6,10 @@
 
 #include "protocol/base/assert.hpp"
 
+#include <new>
 #include <string>
+#include <type_traits>
 #include <utility>
-#include <variant>
 
 namespace praetor {
 
@@ -56,37 +57,64 @@ inline error bad_input(std::string text) {
 template <class T>
 class [[nodiscard]] result {
 public:
-  result(T value) : content_(std::in_place_index<0>, std::move(value)) {}
-  result(error why) : content_(std::in_place_index<1>, std::move(why)) {}
+  result(T value) : value_(std::move(value)), has_value_(true) {}
+  result(error why) : failure_(std::move(why)), has_value_(false) {}
 
-  [[nodiscard]] bool has_value() const { return content_.index() == 0; }
-  explicit operator bool() const { return has_value(); }
+  result(const result& other) requires std::is_copy_constructible_v<T>
+      : has_value_(other.has_value_) {
+    if (has_value_)
+      ::new (&value_) T(other.value_);
+    else
+      ::new (&failure_) error(other.failure_);
+  }
+  result(result&& other) noexcept : has_value_(other.has_value_) {
+    if (has_value_)
+      ::new (&value_) T(std::move(other.value_));
+    else
+      ::new (&failure_) error(std::move(other.failure_));
+  }
+  result& operator=(result other) noexcept {
+    this->~result();
+    ::new (this) result(std::move(other));
+    return *this;
+  }
+  ~result() {
+    if (has_value_)
+      value_.~T();
+    else
+      failure_.~error();
+  }
+
+  [[nodiscard]] bool has_value() const { return has_value_; }
+  explicit operator bool() const { return has_value_; }
 
   T& value() & {
-    PRAETOR_ASSERT(has_value());
-    return *std::get_if<0>(&content_);
+    PRAETOR_ASSERT(has_value_);
+    return value_;
   }
   const T& value() const& {
-    PRAETOR_ASSERT(has_value());
-    return *std::get_if<0>(&content_);
+    PRAETOR_ASSERT(has_value_);
+    return value_;
   }
-  T&& value() && {
-    PRAETOR_ASSERT(has_value());
-    return std::move(*std::get_if<0>(&content_));
-  }
+  T&& value() && { return std::move(value()); }
   const error& failure() const {
-    PRAETOR_ASSERT(!has_value());
-    return *std::get_if<1>(&content_);
+    PRAETOR_ASSERT(!has_value_);
+    return failure_;
   }
 
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
-  T&& operator*() && { return std::move(*this).value(); }
+  T&& operator*() && { return std::move(value()); }
   T* operator->() { return &value(); }
   const T* operator->() const { return &value(); }
 
 private:
-  std::variant<T, error> content_;
+  // A std::variant would bring some forty functions along for each T.
+  union {
+    T value_;
+    error failure_;
+  };
+  bool has_value_;
 };
 
 /// Success without a value, or an error.

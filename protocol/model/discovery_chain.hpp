@@ -9,6 +9,7 @@
 
 #include <functional>
 #include <set>
+#include <variant>
 
 namespace praetor::model {
 

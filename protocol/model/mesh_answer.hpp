@@ -7,6 +7,8 @@
 #include "protocol/model/mesh_authority.hpp"
 #include "protocol/model/query.hpp"
 
+#include <variant>
+
 namespace praetor::model {
 
 /// A service that is linked to a gateway.

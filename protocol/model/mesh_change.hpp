@@ -9,6 +9,8 @@
 #include "protocol/model/intention.hpp"
 #include "protocol/model/mesh_authority.hpp"
 
+#include <variant>
+
 namespace praetor::model {
 
 /// Creates a configuration entry, or replaces the one with its key. If

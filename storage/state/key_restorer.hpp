@@ -11,6 +11,8 @@
 #include "protocol/model/stamp.hpp"
 #include "storage/state/store.hpp"
 
+#include <variant>
+
 namespace praetor::storage {
 
 class key_restorer {

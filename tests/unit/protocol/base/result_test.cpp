@@ -82,6 +82,26 @@ TEST_CASE("a copy shares nothing with its original") {
   CHECK_FALSE(two);
 }
 
+TEST_CASE("a result releases its value once, whatever replaces it") {
+  auto value = std::make_shared<int>(1);
+  {
+    result<std::shared_ptr<int>> one = value;
+    result<std::shared_ptr<int>> two = fail(errc::io, std::string(40, 'x'));
+    two = one;
+    CHECK(value.use_count() == 3);
+    auto& same = two;
+    two = same;
+    CHECK(*two == value);
+    one = fail(errc::io, "gone");
+    CHECK(value.use_count() == 2);
+    // The new content is a part of the old one.
+    one = one.failure();
+    CHECK(one.failure().text == "gone");
+  }
+  CHECK(value.use_count() == 1);
+  static_assert(!std::is_copy_constructible_v<result<std::unique_ptr<int>>>);
+}
+
 TEST_CASE("a status is success unless it was given an error") {
   CHECK(status());
   CHECK(status().has_value());
