@@ -7,10 +7,9 @@
 // they share. (Bagwell's persistent tries; the layout is that of the adaptive
 // radix tree, without its node sizes.)
 
-#include "protocol/base/assert.hpp"
+#include "storage/state/radix_node.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -26,60 +25,12 @@ namespace praetor::storage {
 /// below them.
 template <class Value, class Stamp = void>
 class radix_tree {
-  struct node;
-
   static constexpr bool has_stamps = !std::is_void_v<Stamp>;
   struct no_stamp {};
-
-  // A shared owner of a node. If it finds a count of one, nobody else sees the
-  // node.
-  class ref {
-  public:
-    ref() = default;
-    explicit ref(node* raw) : raw_(raw) {}
-    ref(const ref& other) : raw_(other.raw_) {
-      if (raw_)
-        raw_->owners.fetch_add(1, std::memory_order_relaxed);
-    }
-    ref(ref&& other) noexcept : raw_(std::exchange(other.raw_, nullptr)) {}
-    ref& operator=(ref other) noexcept {
-      std::swap(raw_, other.raw_);
-      return *this;
-    }
-    ~ref() {
-      if (raw_ && raw_->owners.fetch_sub(1, std::memory_order_acq_rel) == 1)
-        delete raw_;
-    }
-    node* operator->() const { return raw_; }
-    node& operator*() const { return *raw_; }
-    explicit operator bool() const { return raw_ != nullptr; }
-    // Makes this the only owner, with a copy of the node if others see it. The
-    // acquire makes sure that former owners have finished reading the node
-    // before it is changed in place.
-    node& own() {
-      PRAETOR_ASSERT(raw_);
-      if (raw_->owners.load(std::memory_order_acquire) != 1)
-        *this = ref{new node(*raw_)};
-      return *raw_;
-    }
-
-  private:
-    node* raw_ = nullptr;
-  };
-
-  struct node {
-    node() = default;
-    node(const node& other)
-        : occupied(other.occupied), highest(other.highest),
-          prefix(other.prefix), value(other.value), children(other.children) {}
-
-    std::atomic<std::uint32_t> owners{1};
-    bool occupied = false;
-    std::conditional_t<has_stamps, std::uint64_t, no_stamp> highest{};
-    std::string prefix; // the bytes between the parent and here
-    Value value{};
-    std::vector<ref> children; // ordered by the first byte of their prefix
-  };
+  using node =
+      radix_node<Value,
+                 std::conditional_t<has_stamps, std::uint64_t, no_stamp>>;
+  using ref = typename node::ref;
 
 public:
   std::size_t size() const { return size_; }
@@ -89,9 +40,9 @@ public:
   const Value* find(std::string_view key) const {
     auto* at = &root_;
     for (;;) {
-      if (!*at || !key.starts_with((*at)->prefix))
+      if (!*at || !key.starts_with((*at)->prefix()))
         return nullptr;
-      key.remove_prefix((*at)->prefix.size());
+      key.remove_prefix((*at)->prefix().size());
       if (key.empty())
         return (*at)->occupied ? &(*at)->value : nullptr;
       at = child(**at, key[0]);
@@ -136,7 +87,7 @@ public:
                    Visitor&& visit) const {
     PRAETOR_ASSERT(!separator.empty());
     if (auto [top, above] = subtree(prefix); top) {
-      auto key = std::string(prefix.substr(0, above)) + top->prefix;
+      auto key = std::string(prefix.substr(0, above)).append(top->prefix());
       walk_folded(*top, key, prefix.size(), separator, visit);
     }
   }
@@ -178,8 +129,11 @@ public:
 private:
   static const ref* child(const node& parent, char first) {
     auto at = position(parent, first);
-    return at != parent.children.end() && (*at)->prefix[0] == first ? &*at
-                                                                    : nullptr;
+    return has_child(parent, at, first) ? &parent.children()[at] : nullptr;
+  }
+
+  static bool has_child(const node& parent, std::size_t at, char first) {
+    return at < parent.firsts().size() && parent.firsts()[at] == first;
   }
 
   // The node that has exactly the keys with that prefix, and the number of
@@ -187,7 +141,7 @@ private:
   std::pair<const node*, std::size_t> subtree(std::string_view prefix) const {
     auto rest = prefix;
     for (auto* at = &root_; at && *at; at = child(**at, rest[0])) {
-      auto& part = (*at)->prefix;
+      auto part = (*at)->prefix();
       if (part.starts_with(rest))
         return {&**at, prefix.size() - rest.size()};
       if (!rest.starts_with(part))
@@ -197,18 +151,24 @@ private:
     return {};
   }
 
-  static auto position(const node& parent, char first) {
-    return std::lower_bound(parent.children.begin(), parent.children.end(),
-                            first, [](const ref& one, char c) {
-                              return static_cast<unsigned char>(
-                                         one->prefix[0]) <
-                                     static_cast<unsigned char>(c);
-                            });
+  // Of the first child that does not begin with a smaller byte.
+  static std::size_t position(const node& parent, char first) {
+    auto all = parent.firsts();
+    auto is_before = [&](unsigned char one) {
+      return one < static_cast<unsigned char>(first);
+    };
+    return static_cast<std::size_t>(
+        std::partition_point(all.begin(), all.end(), is_before) - all.begin());
   }
 
-  static ref make_leaf(std::string_view prefix, Value value) {
-    ref leaf{new node};
-    leaf->prefix = prefix;
+  static std::size_t common_length(std::string_view a, std::string_view b) {
+    return static_cast<std::size_t>(
+        std::mismatch(a.begin(), a.end(), b.begin(), b.end()).first -
+        a.begin());
+  }
+
+  static ref make_leaf(std::string_view prefix, Value&& value) {
+    ref leaf(prefix);
     leaf->occupied = true;
     if constexpr (has_stamps)
       leaf->highest = Stamp()(value);
@@ -218,86 +178,72 @@ private:
 
   // Splits `at` so that its prefix becomes the first `length` bytes.
   static void split(ref& at, std::size_t length) {
-    PRAETOR_ASSERT(length < at->prefix.size());
-    auto& lower = at.own();
-    ref upper{new node};
-    upper->prefix = lower.prefix.substr(0, length);
-    upper->highest = lower.highest;
-    lower.prefix.erase(0, length);
-    upper->children.reserve(2);
-    upper->children.push_back(std::move(at));
+    PRAETOR_ASSERT(length < at->prefix().size());
+    ref upper(at->prefix().substr(0, length));
+    upper->highest = at->highest;
+    at.set_prefix(at->prefix().substr(length));
+    upper.insert_child(0, std::move(at));
     at = std::move(upper);
   }
 
-  static bool insert(ref& at, std::string_view key, Value value) {
+  static bool insert(ref& at, std::string_view key, Value&& value) {
     if (!at) {
       at = make_leaf(key, std::move(value));
       return true;
     }
-    auto common = static_cast<std::size_t>(std::mismatch(key.begin(), key.end(),
-                                                         at->prefix.begin(),
-                                                         at->prefix.end())
-                                               .first -
-                                           key.begin());
-    if (common < at->prefix.size())
+    auto common = common_length(key, at->prefix());
+    if (common < at->prefix().size())
       split(at, common);
-    auto& here = at.own();
-    if constexpr (has_stamps)
-      here.highest = std::max(here.highest, Stamp()(value));
     key.remove_prefix(common);
+    auto highest = at->highest;
+    if constexpr (has_stamps)
+      highest = std::max(highest, Stamp()(value));
+    bool added = true;
     if (key.empty()) {
+      auto& here = at.own();
       if constexpr (has_stamps)
         PRAETOR_ASSERT(!here.occupied || Stamp()(here.value) <= Stamp()(value));
-      bool added = !here.occupied;
-      here.occupied = true;
+      added = !std::exchange(here.occupied, true);
       here.value = std::move(value);
-      return added;
+    } else if (auto place = position(*at, key[0]);
+               has_child(*at, place, key[0])) {
+      added = insert(at.own().children()[place], key, std::move(value));
+    } else {
+      at.insert_child(place, make_leaf(key, std::move(value)));
     }
-    auto place = position(here, key[0]);
-    auto offset = place - here.children.begin();
-    if (place != here.children.end() && (*place)->prefix[0] == key[0])
-      return insert(here.children[static_cast<std::size_t>(offset)], key,
-                    std::move(value));
-    here.children.insert(here.children.begin() + offset,
-                         make_leaf(key, std::move(value)));
-    return true;
+    at->highest = highest;
+    return added;
   }
 
   // Removes a key that is known to be below `at`. Every node that remains has a
   // value or is a fork.
   static void remove(ref& at, std::string_view key) {
-    auto& here = at.own();
-    PRAETOR_ASSERT(key.starts_with(here.prefix));
-    key.remove_prefix(here.prefix.size());
+    PRAETOR_ASSERT(key.starts_with(at->prefix()));
+    key.remove_prefix(at->prefix().size());
+    at.own();
     if (key.empty()) {
-      here.occupied = false;
-      here.value = Value{};
+      at->occupied = false;
+      at->value = Value{};
     } else {
-      auto offset = static_cast<std::size_t>(position(here, key[0]) -
-                                             here.children.begin());
-      PRAETOR_ASSERT(offset < here.children.size());
-      remove(here.children[offset], key);
-      if (!here.children[offset])
-        here.children.erase(here.children.begin() +
-                            static_cast<std::ptrdiff_t>(offset));
+      auto place = position(*at, key[0]);
+      PRAETOR_ASSERT(has_child(*at, place, key[0]));
+      remove(at->children()[place], key);
+      if (!at->children()[place])
+        at.erase_child(place);
     }
     if constexpr (has_stamps) {
-      here.highest = here.occupied ? Stamp()(here.value) : 0;
-      for (auto& one : here.children)
-        here.highest = std::max(here.highest, one->highest);
+      at->highest = at->occupied ? Stamp()(at->value) : 0;
+      for (auto& one : at->children())
+        at->highest = std::max(at->highest, one->highest);
     }
-    if (here.occupied)
+    if (at->occupied || at->children().size() > 1)
       return;
-    if (here.children.empty()) {
-      at = ref{};
-    } else if (here.children.size() == 1) {
-      auto only = here.children[0];
-      here.children.clear();
-      auto& merged = only.own();
-      PRAETOR_ASSERT(!merged.prefix.empty());
-      merged.prefix.insert(0, here.prefix);
-      at = std::move(only);
+    ref only;
+    if (!at->children().empty()) {
+      only = std::move(at->children()[0]);
+      only.set_prefix(std::string(at->prefix()).append(only->prefix()));
     }
+    at = std::move(only);
   }
 
   // `key` ends with the node's prefix, and has no separator before `from`.
@@ -309,9 +255,9 @@ private:
     bool go_on = !at.occupied || visit(std::string_view(key));
     auto length = key.size();
     from = std::max(from, length - std::min(length, separator.size()));
-    for (auto one = at.children.begin(); go_on && one != at.children.end();
+    for (auto one = at.children().begin(); go_on && one != at.children().end();
          ++one) {
-      key += (*one)->prefix;
+      key += (*one)->prefix();
       go_on = walk_folded(**one, key, from, separator, visit);
       key.resize(length);
     }
@@ -321,9 +267,9 @@ private:
   template <class Visitor>
   static bool walk(const node& at, std::string& key, Visitor& visit) {
     auto length = key.size();
-    key += at.prefix;
+    key += at.prefix();
     bool go_on = !at.occupied || visit(std::as_const(key), at.value);
-    for (auto one = at.children.begin(); go_on && one != at.children.end();
+    for (auto one = at.children().begin(); go_on && one != at.children().end();
          ++one)
       go_on = walk(**one, key, visit);
     key.resize(length);
@@ -334,28 +280,23 @@ private:
   template <class Visitor>
   static bool walk_from(const node& at, std::string& key, std::string_view from,
                         Visitor& visit) {
-    auto& part = at.prefix;
-    auto common = static_cast<std::size_t>(
-        std::mismatch(from.begin(), from.end(), part.begin(), part.end())
-            .first -
-        from.begin());
+    auto part = at.prefix();
+    auto common = common_length(from, part);
     if (common == from.size())
       return walk(at, key, visit);
     // string_view compares bytes as unsigned, as the tree orders them.
     if (common < part.size())
-      return std::string_view(part) < from || walk(at, key, visit);
+      return part < from || walk(at, key, visit);
     from.remove_prefix(common);
     PRAETOR_ASSERT(!from.empty());
     auto length = key.size();
     key += part;
     bool go_on = true;
-    auto one = position(at, from[0]);
-    if (one != at.children.end() && (*one)->prefix[0] == from[0]) {
-      go_on = walk_from(**one, key, from, visit);
-      ++one;
-    }
-    for (; go_on && one != at.children.end(); ++one)
-      go_on = walk(**one, key, visit);
+    auto next = position(at, from[0]);
+    if (has_child(at, next, from[0]))
+      go_on = walk_from(*at.children()[next++], key, from, visit);
+    for (; go_on && next < at.children().size(); ++next)
+      go_on = walk(*at.children()[next], key, visit);
     key.resize(length);
     return go_on;
   }
@@ -367,7 +308,7 @@ private:
     std::string_view part;
   };
   static place here(const ref& one) {
-    return one ? place{&*one, one->prefix} : place{};
+    return one ? place{&*one, one->prefix()} : place{};
   }
 
   static const Value* value_of(const place& one) {
@@ -389,8 +330,7 @@ private:
     if (one.at && !one.part.empty())
       to += one.part[0];
     else if (one.at)
-      for (auto& each : one.at->children)
-        to += each->prefix[0];
+      to += one.at->firsts();
   }
 
   template <class Visitor>
@@ -399,12 +339,8 @@ private:
       return;
     auto length = key.size();
     auto& longer = old.part.size() > now.part.size() ? old : now;
-    auto common = static_cast<std::size_t>(
-        !old.at || !now.at ? longer.part.size()
-                           : std::mismatch(old.part.begin(), old.part.end(),
-                                           now.part.begin(), now.part.end())
-                                     .first -
-                                 old.part.begin());
+    auto common = !old.at || !now.at ? longer.part.size()
+                                     : common_length(old.part, now.part);
     key += longer.part.substr(0, common);
     old.part.remove_prefix(std::min(common, old.part.size()));
     now.part.remove_prefix(std::min(common, now.part.size()));

@@ -6,6 +6,7 @@
 #include <doctest/doctest.h>
 
 #include <map>
+#include <memory>
 
 namespace radix_tree_test {
 
@@ -221,6 +222,42 @@ TEST_CASE("folding a tree gives what cutting each of its keys gives") {
     });
     REQUIRE(folded == cut);
   }
+}
+
+TEST_CASE("a node takes a child for each byte, below a prefix of any length") {
+  for (std::size_t length : {0, 1, 5, 6, 13, 14, 70'000}) {
+    tree all;
+    reference expected;
+    auto key_of = [&](int number) {
+      return std::string(length, 'p') + static_cast<char>(number * 37 % 256);
+    };
+    for (int i = 0; i < 256; ++i) {
+      CHECK(all.put(key_of(i), i));
+      expected[key_of(i)] = i;
+    }
+    auto full = all;
+    for (int i = 1; i < 256; ++i)
+      CHECK(all.erase(key_of(i)));
+    CHECK(below(all, "") == pairs{{key_of(0), 0}});
+    CHECK(below(full, "") == below(expected, ""));
+  }
+}
+
+TEST_CASE("a value has one owner in all versions that share its node") {
+  auto value = std::make_shared<int>(1);
+  {
+    storage::radix_tree<std::shared_ptr<int>> now;
+    now.put("abc", value);
+    now.put("ab", nullptr);   // splits its node
+    now.put("abcd", nullptr); // gives it a child
+    auto before = now;
+    CHECK(value.use_count() == 2);
+    now.erase("ab"); // joins a copy of it with its parent
+    CHECK(value.use_count() == 3);
+    CHECK(*now.find("abc") == value);
+    CHECK(*before.find("abc") == value);
+  }
+  CHECK(value.use_count() == 1);
 }
 
 } // namespace radix_tree_test
