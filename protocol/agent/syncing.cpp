@@ -203,8 +203,11 @@ void core::send_check(task one, told& so_far) {
   if (auto service = so_far.services.find(record.service_id);
       service != so_far.services.end())
     for (auto& later : sent_.at(service->second).next)
-      if (later.id == one.id)
+      if (later.id == one.id) {
+        if (later.by.node.empty())
+          later.by = one.by;
         return join(later.waiters);
+      }
   auto command = for_own_node();
   command.skip_node_update = settings_.has_access_control;
   command.checks.push_back(record);

@@ -57,5 +57,22 @@ TEST_CASE_FIXTURE(waiting_core, "a command for the agent and for a client "
   CHECK(authors_after_the_node() == std::vector{bob});
 }
 
+TEST_CASE_FIXTURE(waiting_core, "a check that follows its service names the "
+                                "client that registered it") {
+  add("web", {});
+  model::check_definition made;
+  made.id = made.name = "alive";
+  made.service_id = "web";
+  made.token = "of its own";
+  own.act_for(bob);
+  REQUIRE(own.add_check(made, "ttl"));
+  own.act_for({});
+  own.on_outcome(own.take_output().proposals.at(0).number); // the node
+  own.on_outcome(own.take_output().proposals.at(0).number); // the service
+  auto sent = own.take_output().proposals;
+  REQUIRE(sent.size() == 1);
+  CHECK(sent[0].by == bob);
+}
+
 } // namespace authors_test
 } // namespace praetor::agent
