@@ -304,6 +304,10 @@ const command command_table[] = {
      "Locks stay with their holders: a locked key that would change refuses "
      "the whole, unless -keep-locked is given.",
      connection::spaces, kv_restore},
+    {"lab", "Run a cluster with faults on command", "[options]",
+     "Runs a whole cluster on this machine, for testing programs against it. "
+     "`lab -h` lists the options.",
+     connection::none, run_by_main},
     {"leave", "Leave the cluster", "[options]",
      "Tells the agent to leave the cluster and to end.", connection::agent,
      leave},
@@ -414,6 +418,10 @@ const command command_table[] = {
      "Registers the services that the JSON files define, or one given by "
      "flags, with the agent.",
      connection::spaces, services_register},
+    {"sim", "Simulate a cluster in a storm of faults", "[options]",
+     "Runs whole servers in virtual time, and checks their promises. `sim -h` "
+     "lists the options.",
+     connection::none, run_by_main},
     {"snapshot", "Save and restore the cluster's state",
      "<subcommand> [options] [args]",
      "Save and restore the cluster's state. Each subcommand explains itself "
@@ -479,20 +487,6 @@ const command command_table[] = {
 
 std::span<const command> all_commands() {
   return command_table;
-}
-
-std::vector<std::string> members_of(const std::string& group) {
-  auto prefix = group.empty() ? group : group + " ";
-  std::vector<std::string> found;
-  for (const auto& item : all_commands()) {
-    std::string_view name = item.path;
-    if (!name.starts_with(prefix))
-      continue;
-    name.remove_prefix(prefix.size());
-    if (!name.empty() && name.find(' ') == name.npos)
-      found.emplace_back(name);
-  }
-  return found;
 }
 
 } // namespace praetor::http::cli

@@ -13,6 +13,8 @@ std::span<const command> all_commands();
 /// The words that may follow the path of a group, or "" for the top level.
 std::vector<std::string> members_of(const std::string& group);
 
+/// Only describes a command that `main` runs itself.
+int run_by_main(call&);
 int kv_get(call&);
 int kv_put(call&);
 int kv_delete(call&);

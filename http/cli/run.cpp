@@ -78,6 +78,24 @@ product product_called(std::string_view path, product own) {
   return {"Consul", "consul", own.consul_version, ""};
 }
 
+std::vector<std::string> members_of(const std::string& group) {
+  auto prefix = group.empty() ? group : group + " ";
+  std::vector<std::string> found;
+  for (const auto& item : all_commands()) {
+    std::string_view name = item.path;
+    if (!name.starts_with(prefix))
+      continue;
+    name.remove_prefix(prefix.size());
+    if (!name.empty() && name.find(' ') == name.npos)
+      found.emplace_back(name);
+  }
+  return found;
+}
+
+int run_by_main(call& c) {
+  return c.parse().value_or(1);
+}
+
 int run(const std::vector<std::string>& arguments, const streams& to,
         const product& self, const config_tools& config,
         const node_commands& node) {

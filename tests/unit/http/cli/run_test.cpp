@@ -75,6 +75,12 @@ TEST_CASE("every command explains itself with -h") {
   }
 }
 
+TEST_CASE("the help lists the simulator and the lab") {
+  for (std::string name : {"lab", "sim"})
+    CHECK(run_words({"-h"}).out.find("\n    " + name + " ") !=
+          std::string::npos);
+}
+
 TEST_CASE("a group without a command lists its own on standard error") {
   for (const auto& words :
        std::vector<std::vector<std::string>>{{"kv"}, {"kv", "bogus"}}) {
