@@ -1,6 +1,7 @@
 #include "actors/io/dns_sockets.hpp"
 
 #include "actors/io/client_socket.hpp"
+#include "actors/io/tell.hpp"
 #include "actors/io/turn.hpp"
 
 #include <array>
@@ -36,11 +37,7 @@ public:
   bool is_behind() const { return load_->waiting() > 0; }
 
   void ask(dns_question question) const {
-    caf::actor_cast<caf::abstract_actor*>(responder_)
-        ->enqueue(caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
-                                            at::received::value,
-                                            std::move(question)),
-                  nullptr);
+    tell(responder_, at::received::value, std::move(question));
   }
 
 private:

@@ -48,7 +48,7 @@ struct link_limits {
   std::size_t bulk_queue_bytes_max = 32u << 20;
   /// Requests that may wait on one connection: some seconds of full load.
   std::size_t pending_max = 1u << 16;
-  /// Incoming connections: two from each of 5,000 agents, with room.
+  /// Incoming connections: those of 10,000 agents, with room.
   std::size_t accepted_max = 16'384;
   /// Those of one address; 0: no such limit, for many agents may share one.
   int accepted_of_one_max = 0;

@@ -5,6 +5,7 @@
 #include "actors/io/client_socket.hpp"
 #include "actors/io/read_buffer.hpp"
 #include "actors/io/sockets.hpp"
+#include "actors/io/tell.hpp"
 #include "actors/io/turn.hpp"
 
 namespace praetor::actors::io {
@@ -126,10 +127,7 @@ private:
   template <class... Ts>
   void tell(Ts&&... what) {
     if (who_)
-      caf::actor_cast<caf::abstract_actor*>(who_)->enqueue(
-          caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
-                                    std::forward<Ts>(what)...),
-          nullptr);
+      io::tell(who_, std::forward<Ts>(what)...);
   }
 
   loop& loop_;
