@@ -255,9 +255,11 @@ span stage::some_ms(std::uint64_t least, std::uint64_t most) {
 
 bool stage::await(const std::function<bool()>& is_true, span limit) {
   auto end = world_.time.now() + limit;
-  while (!is_true())
+  while (!is_true()) {
+    world_.skip_quiet(glance, end);
     if (world_.time.now() >= end || !world_.run_for(glance))
       return false;
+  }
   return true;
 }
 

@@ -41,11 +41,13 @@ void node_clock::cancel(timer_id timer) {
 
 void node_clock::move_to(instant when) {
   PRAETOR_ASSERT(when >= true_time_);
-  if (when == true_time_)
-    return;
-  auto passing = when - true_time_;
-  shows_ += passing + drifted(passing, drift_ppm_);
-  true_time_ = when;
+  if (when > true_time_)
+    move_by(when - true_time_, 1);
+}
+
+void node_clock::move_by(span step, std::int64_t steps) {
+  shows_ += steps * (step + drifted(step, drift_ppm_));
+  true_time_ += steps * step;
 }
 
 void node_clock::leap(span by) {

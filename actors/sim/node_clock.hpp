@@ -19,6 +19,8 @@ public:
 
   /// Moves true time on to `when`.
   void move_to(instant when);
+  /// The same in equal steps, of which each rounds its drift.
+  void move_by(span step, std::int64_t steps);
   void leap(span by);
   void set_drift(std::int64_t ppm) { drift_ppm_ = ppm; }
   /// The true time at which the next timer may be due; `instant::max()` when

@@ -172,20 +172,34 @@ void world::bury(std::size_t which) {
                          span{static_cast<std::int64_t>(chance_.below(width))});
 }
 
+world::next_event world::find_next() {
+  next_event found{time.next(), {}};
+  for (std::size_t i = 0; i < clocks_.size(); ++i) {
+    if (!net_->at(i).is_up || net_->at(i).is_paused)
+      continue;
+    if (auto due = std::max(clocks_[i]->next(), time.now()); due < found.when)
+      found = {due, i};
+  }
+  return found;
+}
+
+void world::skip_quiet(span glance, instant end) {
+  if (reach || !is_sound())
+    return;
+  auto quiet = std::min(find_next().when, end) - time.now() - span{1};
+  auto glances = quiet / glance;
+  if (glances <= 0)
+    return;
+  step_clocks();
+  time.move_to(time.now() + glances * glance);
+  for (auto* one : clocks_)
+    one->move_by(glance, glances);
+}
+
 bool world::run_for(span passing) {
   auto end = time.now() + passing;
   while (is_sound()) {
-    auto next = time.next();
-    std::optional<std::size_t> whose;
-    for (std::size_t i = 0; i < clocks_.size(); ++i) {
-      if (!net_->at(i).is_up || net_->at(i).is_paused)
-        continue;
-      auto due = std::max(clocks_[i]->next(), time.now());
-      if (due < next) {
-        next = due;
-        whose = i;
-      }
-    }
+    auto [next, whose] = find_next();
     if (reach && !reach(std::min(next, end)))
       continue;
     if (next > end) {

@@ -77,6 +77,9 @@ public:
 
   /// False as soon as a check fails.
   bool run_for(span passing);
+  /// Lets all those glances pass at once in which nothing would happen, but
+  /// stays before `end`.
+  void skip_quiet(span glance, instant end);
   bool run_until(const std::function<bool()>& is_true, span limit);
   bool is_sound() const { return checks_->violation().empty(); }
 
@@ -112,6 +115,11 @@ public:
 private:
   void make_nodes();
   void make_agents();
+  struct next_event {
+    instant when;
+    std::optional<std::size_t> clock; // none: of the timeline
+  };
+  next_event find_next();
   void step_clocks();
   void settle();
   void after_event();
