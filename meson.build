@@ -10,8 +10,7 @@ project('praetor', 'cpp',
     'buildtype=release', 'optimization=2', 'b_ndebug=false',
     # Code for shared libraries may not be inlined into its neighbours.
     'default_library=static', 'b_staticpic=false',
-    # Most of a source's time goes into headers: several are compiled as one.
-    # More at a time build faster anew, fewer after an edit.
+    # Of tests; the program's units are in scripts/units.txt.
     'unity=on', 'unity_size=16',
   ])
 
@@ -31,9 +30,30 @@ if get_option('optimization') != '0'
   add_project_link_arguments('-Wl,--gc-sections', language: 'cpp')
 endif
 
-# Instrumented trees are built whole and seldom edited: in larger units, what
-# headers bring along is compiled less often.
 is_instrumented = get_option('b_sanitize') != 'none'
+
+# The units of each library. They are written before every build, so a new
+# source has to be listed nowhere. Instrumented trees keep edited sources in
+# their rooms, where names may collide, as they will after the commit.
+write_units = find_program('scripts/units.py')
+unit_names = run_command(write_units, '--list', check: true).stdout().split()
+# Meson runs again when a file that it has read changes.
+import('fs').read('scripts/units.txt')
+written_units = custom_target('units', output: unit_names,
+  command: [write_units, '@OUTDIR@'] + (is_instrumented ? [] : ['--apart']),
+  build_always_stale: true)
+units_of = {}
+foreach place : range(unit_names.length())
+  name = unit_names[place].split('-')[0]
+  units_of += {name: units_of.get(name, []) + [written_units[place]]}
+endforeach
+hot_options = ['unity=off']
+cold_options = hot_options
+if get_option('optimization') != '0'
+  cold_options += 'optimization=1'
+endif
+# Code below the actors neither throws nor catches.
+core_args = ['-fno-exceptions']
 
 threads = dependency('threads')
 

@@ -46,23 +46,36 @@ configure() {
   fi
 }
 
-# A first build takes this many seconds of one core, an edit some ten.
-first_build_seconds=1600
+# A first build takes this many seconds of one core.
+first_build_seconds=850
+# The largest unit takes the compiler so much memory.
+compiler_kib=2500000
 
 # Compilers list the headers that they read, so ccache need not preprocess each
 # source first to learn them.
 export CCACHE_DEPEND=1
 
-# Ninja would start two compilers more than there are cores; each may take a
-# gigabyte.
+# One for each core, as far as the memory goes. Ninja would start two more.
+count_compilers() {
+  local cores kib limit fit
+  cores=$(nproc)
+  kib=$(sed -n 's/^MemAvailable: *\([0-9]*\).*/\1/p' /proc/meminfo)
+  limit=$(cat /sys/fs/cgroup/memory.max 2>/dev/null) || true
+  if [[ $limit =~ ^[0-9]+$ ]] && ((limit / 1024 < kib)); then
+    kib=$((limit / 1024))
+  fi
+  fit=$((kib / compiler_kib))
+  echo $((fit < 1 ? 1 : fit < cores ? fit : cores))
+}
+
 build_release() {
   install_missing scripts/packages && configure build || return
-  local cores
-  cores=$(nproc)
+  local jobs
+  jobs=$(count_compilers)
   [ -x build/actors/praetor ] ||
     say "building for the first time: about" \
-      "$((first_build_seconds / 60 / cores + 1)) minutes on $cores cores"
-  meson compile -C build -j "$cores" praetor >&2
+      "$((first_build_seconds / 60 / jobs + 1)) minutes, $jobs at a time"
+  meson compile -C build -j "$jobs" praetor >&2
 }
 
 # The one binary; the build directory follows the folder that declares it.

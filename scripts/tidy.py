@@ -348,7 +348,8 @@ def check_listed(paths, builds):
         for name in re.findall(r"'([^'\n]+\.cpp)'", text):
             listed.add(os.path.normpath(os.path.join(folder, name)))
     for path in paths:
-        if not path.endswith(".cpp") or path.startswith("actors/"):
+        # scripts/units.py finds those of the program.
+        if not path.endswith(".cpp") or not path.startswith("tests/"):
             continue
         if path not in listed and not FOUND_TESTS.match(path):
             report(path, 1, "no meson.build lists this source")

@@ -130,26 +130,21 @@ result<json::object> parse_json_object(std::string_view text) {
   options.max_depth = config_depth_max;
   json::stream_parser parser({}, options);
   json::error_code why;
-  std::size_t used = 0;
-  try {
-    used = parser.write_some(text.data(), text.size(), why);
-    if (!why && used < text.size())
-      why = json::error::extra_data;
-    if (!why)
-      parser.finish(why);
-    if (why)
-      return fail(errc::bad_input, syntax_error(text, used, why));
-    auto value = parser.release();
-    if (value.is_null())
-      return json::object();
-    if (!value.is_object())
-      return fail(errc::bad_input,
-                  std::string("json: cannot unmarshal ") + go_kind(value) +
-                      " into Go value of type map[string]interface {}");
-    return std::move(value.get_object());
-  } catch (const std::exception& e) {
-    return fail(errc::bad_input, e.what());
-  }
+  auto used = parser.write_some(text.data(), text.size(), why);
+  if (!why && used < text.size())
+    why = json::error::extra_data;
+  if (!why)
+    parser.finish(why);
+  if (why)
+    return fail(errc::bad_input, syntax_error(text, used, why));
+  auto value = parser.release();
+  if (value.is_null())
+    return json::object();
+  if (!value.is_object())
+    return fail(errc::bad_input,
+                std::string("json: cannot unmarshal ") + go_kind(value) +
+                    " into Go value of type map[string]interface {}");
+  return std::move(value.get_object());
 }
 
 result<json::object> parse_hcl(std::string_view text) {

@@ -15,7 +15,7 @@ namespace {
 namespace archive = model::archive;
 using model::change_kind;
 
-enum class part : std::uint8_t { begin, older, change };
+enum class record_part : std::uint8_t { begin, older, change };
 
 // Where a record of a change is found.
 enum class place : std::uint8_t {
@@ -159,7 +159,7 @@ journal_encoder::journal_encoder(const journal& what) {
 std::string journal_encoder::begin(const journal& what) {
   std::string bytes;
   archive::writer out{byte_writer(bytes)};
-  out.out.u8(static_cast<std::uint8_t>(part::begin));
+  out.out.u8(static_cast<std::uint8_t>(record_part::begin));
   out.number(what.begins_after());
   fields(out, what.roster());
   return bytes;
@@ -198,7 +198,8 @@ std::string journal_encoder::write(const model::change& one, const state& from,
                                    bool is_older) {
   std::string bytes;
   archive::writer out{byte_writer(bytes)};
-  out.out.u8(static_cast<std::uint8_t>(is_older ? part::older : part::change));
+  out.out.u8(static_cast<std::uint8_t>(is_older ? record_part::older
+                                                : record_part::change));
   out.out.u8(static_cast<std::uint8_t>(one.kind));
   out.number(one.index);
   out.wide(one.at);
@@ -237,11 +238,12 @@ std::optional<std::string> journal_encoder::next(const state& from) {
 
 status journal_decoder::take(state& into, std::string_view body) {
   archive::reader in{byte_reader(body)};
-  auto which = static_cast<part>(in.in.u8());
+  auto which = static_cast<record_part>(in.in.u8());
   auto& journal = into.journal;
-  if ((which == part::begin) == journal.is_kept() || which > part::change)
+  if ((which == record_part::begin) == journal.is_kept() ||
+      which > record_part::change)
     return corrupt_journal("a record out of its order");
-  if (which == part::begin) {
+  if (which == record_part::begin) {
     auto after = in.in.varint();
     model::roster servers;
     fields(in, servers);
@@ -268,7 +270,7 @@ status journal_decoder::take(state& into, std::string_view body) {
   if (in.failed() || by > authors_.size())
     return corrupt_journal("a change that cannot be read");
   one.by = by > 0 ? authors_[by - 1] : nullptr;
-  return take_records(into, in, std::move(one), which == part::older);
+  return take_records(into, in, std::move(one), which == record_part::older);
 }
 
 std::shared_ptr<const void> journal_decoder::take_record(const state& from,

@@ -1,4 +1,6 @@
 # Copies of the Raft core with the faults of raft.diff, each with a switch.
+raft_sources = files(run_command('sh', '-c', 'ls ../../../protocol/raft/*.cpp',
+  check: true).stdout().split())
 copies = []
 foreach file : raft_sources
   copies += 'planted_' + fs.name(file)
