@@ -3,7 +3,7 @@ zlib = dependency('zlib')
 storage_libs = []
 foreach name, options : {'storage': hot_options, 'storage_cold': cold_options}
   storage_libs += static_library('praetor_' + name, units_of[name],
-    cpp_args: core_args, override_options: options,
+    cpp_args: no_exceptions, override_options: options,
     dependencies: [protocol_dep, zlib])
 endforeach
 storage_dep = declare_dependency(link_with: storage_libs,

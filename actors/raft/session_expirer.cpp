@@ -4,20 +4,24 @@
 #include "actors/messages/ask.hpp"
 #include "actors/raft/time_limits.hpp"
 #include "protocol/base/duration.hpp"
+#include "storage/state/reaping.hpp"
 
 #include <algorithm>
+#include <limits>
 
 namespace praetor::actors {
 namespace {
 
 void propose_quietly(session_expirer_ptr self, const model::command& command,
-                     const char* what) {
+                     const char* what, std::function<void()> then = {}) {
   request(self, self->state.raft, at::propose::value, to_proposal(command))
       .then(
-          [what](const model::outcome& outcome) {
+          [what, then](const model::outcome& outcome) {
             if (outcome.failure.code != errc::ok)
               log::warn("agent.sessions: {} failed: {}", what,
                         outcome.failure.text);
+            else if (then)
+              then();
           },
           [what](caf::error&) {
             log::warn("agent.sessions: {} was not taken", what);
@@ -175,9 +179,20 @@ void lead(session_expirer_ptr self, bool leads) {
   arm_all(self, *newest);
 }
 
-bool has_tombstones(const storage::state& state) {
-  return std::any_of(state.shards.begin(), state.shards.end(),
-                     [](auto& shard) { return shard.tombstones() > 0; });
+// One step after the other, until no tombstone is as old as `ripe`. Servers of
+// earlier releases look at all tombstones for each step, so they get one.
+void reap_upto(session_expirer_ptr self, modify_index ripe,
+               modify_index reaped = 0) {
+  auto& state = self->state;
+  auto most = state.readers->has_older_servers()
+                  ? std::numeric_limits<std::size_t>::max()
+                  : tombstones_per_step;
+  auto newest = state.readers->newest();
+  auto upto = storage::next_reaping(*newest, ripe, most);
+  if (state.leads && upto > reaped)
+    propose_quietly(self, model::reap_tombstones{upto},
+                    "the reaping of tombstones",
+                    [=] { reap_upto(self, ripe, upto); });
 }
 
 // Tombstones up to the oldest index that is still kept, if they are old enough.
@@ -189,9 +204,8 @@ void reap_tombstones(session_expirer_ptr self, const storage::state& newest) {
     return;
   auto ripe = state.kept.front();
   state.kept.pop_front();
-  if (state.leads && ripe > 0 && has_tombstones(newest))
-    propose_quietly(self, model::reap_tombstones{ripe},
-                    "the reaping of tombstones");
+  if (state.leads)
+    reap_upto(self, ripe);
 }
 
 void tick(session_expirer_ptr self) {

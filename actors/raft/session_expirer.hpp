@@ -18,6 +18,8 @@ inline constexpr int session_ttl_factor = 2;
 inline constexpr span tombstone_age_max = std::chrono::minutes(15);
 /// How often old ones are deleted, which bounds how much longer they are kept.
 inline constexpr span tombstone_tick = std::chrono::minutes(1);
+/// The most that one entry of the log deletes: some milliseconds of work.
+inline constexpr std::size_t tombstones_per_step = 1000;
 
 /// On the leader: ends sessions whose TTL has run out, and refuses locks during
 /// the lock delay that follows a session's end. Only the timers are here; the

@@ -238,9 +238,8 @@ std::vector<std::string> kv_table::end_session(modify_index at,
 
 void kv_table::reap_tombstones(modify_index upto) {
   std::vector<std::string> old;
-  tombstones_.each("", [&](const std::string& key, modify_index at) {
-    if (at <= upto)
-      old.push_back(key);
+  each_tombstone_upto(upto, [&](const std::string& key) {
+    old.push_back(key);
     return true;
   });
   for (auto& key : old)

@@ -37,11 +37,11 @@ public:
 
   /// The index of the newest tombstone with that prefix, or 0.
   modify_index newest_tombstone(std::string_view prefix) const {
-    return tombstones_.highest_stamp(prefix);
+    return tombstones_.stamps(prefix).highest;
   }
   /// The same of the entries.
   modify_index newest_entry(std::string_view prefix) const {
-    return entries_.highest_stamp(prefix);
+    return entries_.stamps(prefix).highest;
   }
 
   /// The index of the last change of any key of this shard.
@@ -61,6 +61,16 @@ public:
                                        const model::session& session,
                                        model::change_set& changes);
 
+  /// The index of the oldest tombstone; the highest number if there is none.
+  modify_index oldest_tombstone() const {
+    return tombstones_.stamps("").lowest;
+  }
+  /// Visits the keys of the tombstones up to that index, until the visitor
+  /// returns false.
+  template <class Visitor>
+  void each_tombstone_upto(modify_index upto, Visitor&& visit) const {
+    tombstones_.each_upto(upto, visit);
+  }
   void reap_tombstones(modify_index upto);
 
   /// The keys that end by themselves.
@@ -112,8 +122,8 @@ private:
     modify_index operator()(modify_index tombstone) const { return tombstone; }
   };
 
-  radix_tree<entry_ptr, last_change> entries_;
-  radix_tree<modify_index, last_change> tombstones_;
+  radix_tree<entry_ptr, highest_stamp<last_change>> entries_;
+  radix_tree<modify_index, stamp_range<last_change>> tombstones_;
   radix_tree<bool> held_; // "session\0key"
   limit_table limits_;
   modify_index last_changed_ = 0;

@@ -18,8 +18,7 @@
 
 namespace praetor::storage {
 
-/// `Highest` is the type of the highest stamp, which may be empty.
-template <class Value, class Highest>
+template <class Value, class Stamps>
 class radix_node {
 public:
   /// A shared owner of a node. If it finds a count of one, nobody else sees
@@ -77,7 +76,7 @@ public:
       ref next;
       next.raw_ = make(prefix, old.size() - removed + (added ? 1 : 0));
       next->occupied = raw_->occupied;
-      next->highest = raw_->highest;
+      next->stamps = raw_->stamps;
       next->value = may_move ? std::move(raw_->value) : Value(raw_->value);
       auto* first = next->text() + prefix.size();
       auto* child = next->children().data();
@@ -106,7 +105,7 @@ public:
   std::span<ref> children() { return {first_child(), count_}; }
 
   Value value{};
-  [[no_unique_address]] Highest highest{};
+  [[no_unique_address]] Stamps stamps{};
 
 private:
   alignas(8) std::atomic<std::uint32_t> owners_{1};

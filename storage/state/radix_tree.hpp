@@ -8,28 +8,23 @@
 // radix tree, without its node sizes.)
 
 #include "storage/state/radix_node.hpp"
+#include "storage/state/radix_stamps.hpp"
 
 #include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
 namespace praetor::storage {
 
 /// Values must be cheap to copy (a shared pointer, a number) and have a
-/// default. Keys are sorted by their bytes. `Stamp`, if given, is a function
-/// object that tells a number of each value, and nodes know the highest one
-/// below them.
-template <class Value, class Stamp = void>
+/// default. Keys are sorted by their bytes. `Stamps` is one of the types in
+/// radix_stamps.hpp.
+template <class Value, class Stamps = no_stamps>
 class radix_tree {
-  static constexpr bool has_stamps = !std::is_void_v<Stamp>;
-  struct no_stamp {};
-  using node =
-      radix_node<Value,
-                 std::conditional_t<has_stamps, std::uint64_t, no_stamp>>;
+  using node = radix_node<Value, Stamps>;
   using ref = typename node::ref;
 
 public:
@@ -96,10 +91,19 @@ public:
     return subtree(prefix).first != nullptr;
   }
 
-  /// The highest stamp of the keys with that prefix, or 0.
-  std::uint64_t highest_stamp(std::string_view prefix) const {
+  /// Of the keys with that prefix.
+  Stamps stamps(std::string_view prefix) const {
     auto* top = subtree(prefix).first;
-    return top ? top->highest : 0;
+    return top ? top->stamps : Stamps();
+  }
+
+  /// Visits the keys whose stamps are at most `upto`, in order, until the
+  /// visitor returns false. The others take no time. Needs `stamp_range`.
+  template <class Visitor>
+  void each_upto(std::uint64_t upto, Visitor&& visit) const {
+    std::string key;
+    if (root_)
+      walk_upto(*root_, key, upto, visit);
   }
 
   /// Visits (key, value) in order, starting with the first key that is not
@@ -170,8 +174,7 @@ private:
   static ref make_leaf(std::string_view prefix, Value&& value) {
     ref leaf(prefix);
     leaf->occupied = true;
-    if constexpr (has_stamps)
-      leaf->highest = Stamp()(value);
+    leaf->stamps = stamps_of(value);
     leaf->value = std::move(value);
     return leaf;
   }
@@ -180,7 +183,7 @@ private:
   static void split(ref& at, std::size_t length) {
     PRAETOR_ASSERT(length < at->prefix().size());
     ref upper(at->prefix().substr(0, length));
-    upper->highest = at->highest;
+    upper->stamps = at->stamps;
     at.set_prefix(at->prefix().substr(length));
     upper.insert_child(0, std::move(at));
     at = std::move(upper);
@@ -195,14 +198,13 @@ private:
     if (common < at->prefix().size())
       split(at, common);
     key.remove_prefix(common);
-    auto highest = at->highest;
-    if constexpr (has_stamps)
-      highest = std::max(highest, Stamp()(value));
+    auto stamps = stamps_of(value);
     bool added = true;
     if (key.empty()) {
       auto& here = at.own();
-      if constexpr (has_stamps)
-        PRAETOR_ASSERT(!here.occupied || Stamp()(here.value) <= Stamp()(value));
+      if constexpr (requires { stamps.highest; })
+        PRAETOR_ASSERT(!here.occupied ||
+                       stamps_of(here.value).highest <= stamps.highest);
       added = !std::exchange(here.occupied, true);
       here.value = std::move(value);
     } else if (auto place = position(*at, key[0]);
@@ -211,8 +213,24 @@ private:
     } else {
       at.insert_child(place, make_leaf(key, std::move(value)));
     }
-    at->highest = highest;
+    at->stamps.take(stamps);
+    // The value that is gone may have had the lowest one.
+    if constexpr (requires { stamps.lowest; })
+      if (!added)
+        gather_stamps(*at);
     return added;
+  }
+
+  static Stamps stamps_of(const Value& value) {
+    Stamps made;
+    made.take_value(value);
+    return made;
+  }
+
+  static void gather_stamps(node& at) {
+    at.stamps = at.occupied ? stamps_of(at.value) : Stamps();
+    for (auto& one : at.children())
+      at.stamps.take(one->stamps);
   }
 
   // Removes a key that is known to be below `at`. Every node that remains has a
@@ -231,11 +249,7 @@ private:
       if (!at->children()[place])
         at.erase_child(place);
     }
-    if constexpr (has_stamps) {
-      at->highest = at->occupied ? Stamp()(at->value) : 0;
-      for (auto& one : at->children())
-        at->highest = std::max(at->highest, one->highest);
-    }
+    gather_stamps(*at);
     if (at->occupied || at->children().size() > 1)
       return;
     ref only;
@@ -272,6 +286,21 @@ private:
     for (auto one = at.children().begin(); go_on && one != at.children().end();
          ++one)
       go_on = walk(**one, key, visit);
+    key.resize(length);
+    return go_on;
+  }
+
+  template <class Visitor>
+  static bool walk_upto(const node& at, std::string& key, std::uint64_t upto,
+                        Visitor& visit) {
+    if (at.stamps.lowest > upto)
+      return true;
+    auto length = key.size();
+    key += at.prefix();
+    bool go_on = !at.occupied || stamps_of(at.value).lowest > upto ||
+                 visit(std::as_const(key));
+    for (auto& one : at.children())
+      go_on = go_on && walk_upto(*one, key, upto, visit);
     key.resize(length);
     return go_on;
   }

@@ -223,5 +223,30 @@ TEST_CASE_FIXTURE(keeper_fixture, "who does not lead, or has no tombstones, "
   CHECK(raft.commands.empty());
 }
 
+TEST_CASE_FIXTURE(keeper_fixture, "many tombstones are reaped in short steps, "
+                                  "all in the same minute") {
+  auto remove = [&](std::size_t number) {
+    auto one = set_operation("k" + std::to_string(number * 7919 % 10'007), "v");
+    raft.put(one);
+    one.verb = model::kv_verb::remove;
+    raft.put(one);
+  };
+  constexpr auto old = 3 * tombstones_per_step;
+  for (std::size_t i = 0; i < old; ++i)
+    remove(i);
+  world.pass(tombstone_age_max);
+  remove(old);
+  raft.commands.clear();
+  world.pass(tombstone_tick + 1s);
+  CHECK(tombstones() == 1);
+  modify_index reaped = 1; // the node's registration
+  for (auto& command : raft.commands) {
+    auto upto = std::get<model::reap_tombstones>(command).upto;
+    // Every other index has left a tombstone.
+    CHECK((upto - std::exchange(reaped, upto)) / 2 <= tombstones_per_step);
+  }
+  CHECK(raft.commands.size() >= old / tombstones_per_step);
+}
+
 } // namespace session_expirer_test
 } // namespace praetor::actors

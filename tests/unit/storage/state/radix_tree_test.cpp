@@ -181,7 +181,7 @@ struct own_number {
 
 TEST_CASE("a tree knows the highest stamp below each prefix") {
   prng random(tests::seed() + 4171);
-  storage::radix_tree<int, own_number> made, copy;
+  storage::radix_tree<int, storage::highest_stamp<own_number>> made, copy;
   reference expected;
   for (int step = 1; step < 3000; ++step) {
     auto key = random_key(random);
@@ -197,8 +197,39 @@ TEST_CASE("a tree knows the highest stamp below each prefix") {
     int highest = 0;
     for (auto& [name, value] : below(expected, prefix))
       highest = std::max(highest, value);
-    REQUIRE(made.highest_stamp(prefix) == own_number()(highest));
+    REQUIRE(made.stamps(prefix).highest == own_number()(highest));
     REQUIRE(made.has_prefix(prefix) == (highest > 0));
+  }
+}
+
+TEST_CASE("a tree finds the keys up to a stamp") {
+  prng random(tests::seed() + 4173);
+  storage::radix_tree<int, storage::stamp_range<own_number>> made, copy;
+  reference expected;
+  for (int step = 1; step < 1500; ++step) {
+    auto key = random_key(random);
+    if (random.below(3) > 0) {
+      made.put(key, expected[key] = step);
+    } else if (auto at = expected.lower_bound(key); at != expected.end()) {
+      made.erase(at->first);
+      expected.erase(at);
+    }
+    if (step % 7 == 0)
+      copy = made;
+    auto upto = random.below(own_number()(step) + 1);
+    auto lowest = std::numeric_limits<std::uint64_t>::max();
+    std::vector<std::string> wanted, found;
+    for (auto& [name, value] : expected) {
+      lowest = std::min(lowest, own_number()(value));
+      if (own_number()(value) <= upto)
+        wanted.push_back(name);
+    }
+    made.each_upto(upto, [&](auto& name) {
+      found.push_back(name);
+      return true;
+    });
+    REQUIRE(found == wanted);
+    REQUIRE(made.stamps("").lowest == lowest);
   }
 }
 
