@@ -92,13 +92,11 @@ health::change look_there(const sight& last,
 
 void core::follow_aliases() {
   std::set<std::string> wanted;
-  for (auto& id : local_.aliases) {
+  for (auto& id : local_.aliases_with_node) {
     auto definition = local_.checks.at(id).definition.open();
     if (auto node = other_node(local_, definition); !node.empty())
       wanted.insert(node);
   }
-  std::erase_if(new_aliases_,
-                [&](auto& id) { return !local_.checks.contains(id); });
   std::erase_if(sources_, [&](auto& each) {
     bool is_over = !wanted.contains(each.first);
     if (is_over)
@@ -111,37 +109,45 @@ void core::follow_aliases() {
   repeat_aliases();
 }
 
+// In rounds by the order of their ids. One alias may repeat another; none
+// repeats itself, so this ends.
 void core::repeat_aliases() {
-  // One alias may repeat another. None repeats itself, so this ends.
-  for (std::size_t i = 0; i < local_.aliases.size(); ++i)
-    if (!repeat_once())
-      return;
+  auto& stale = local_.stale_aliases;
+  for (auto rounds = local_.aliases.size(); rounds > 0 && !stale.empty();
+       --rounds)
+    for (auto next = stale.begin(); next != stale.end();) {
+      auto id = std::move(stale.extract(next).value());
+      auto seen = status_of_alias(id);
+      if (seen && local_.set_status(id, seen->status, seen->output) &&
+          !new_aliases_.contains(id))
+        tell(task_kind::check, id);
+      next = stale.upper_bound(id);
+    }
 }
 
-// True if any has changed.
-bool core::repeat_once() {
-  bool changed = false;
-  for (auto& id : local_.aliases) {
-    auto definition = local_.checks.at(id).definition.open();
-    auto node = other_node(local_, definition);
-    auto source = sources_.find(node);
-    if (!node.empty() &&
-        (source == sources_.end() || !source->second.last.is_known))
-      continue;
-    auto seen = node.empty() ? look_here(local_, definition)
-                             : look_there(source->second.last, definition);
-    if (!local_.set_status(id, seen.status, seen.output))
-      continue;
-    changed = true;
-    if (!new_aliases_.contains(id))
-      tell(task_kind::check, id);
-  }
-  return changed;
+// Nothing until the other node has been seen.
+std::optional<health::change>
+core::status_of_alias(const std::string& id) const {
+  auto definition = local_.checks.at(id).definition.open();
+  auto node = other_node(local_, definition);
+  if (node.empty())
+    return look_here(local_, definition);
+  auto source = sources_.find(node);
+  if (source == sources_.end() || !source->second.last.is_known)
+    return std::nullopt;
+  return look_there(source->second.last, definition);
+}
+
+void core::check_aliases() const {
+  for (auto& id : local_.aliases)
+    if (auto seen = status_of_alias(id); !local_.stale_aliases.contains(id))
+      PRAETOR_ASSERT(!seen ||
+                     seen->status == local_.checks.at(id).record.status);
 }
 
 // The node is read on behalf of an alias that names it.
 std::string core::token_for_node(const std::string& node) const {
-  for (auto& id : local_.aliases)
+  for (auto& id : local_.aliases_with_node)
     if (fold(local_.checks.at(id).definition.open().alias_node) == node)
       return token_of_check(id);
   return tokens_.user;
@@ -167,6 +173,8 @@ void core::on_seen(std::uint64_t ticket, sight what) {
   if (!what.is_known)
     return;
   source->second.last = std::move(what);
+  local_.stale_aliases.insert(local_.aliases_with_node.begin(),
+                              local_.aliases_with_node.end());
   repeat_aliases();
 }
 

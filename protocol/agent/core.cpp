@@ -36,6 +36,7 @@ void core::check_invariants() const {
     PRAETOR_ASSERT(local_.checks.contains(id));
   for (auto& [node, source] : sources_)
     PRAETOR_ASSERT(source.ticket != 0);
+  check_aliases();
 }
 
 // -- waiters ------------------------------------------------------------------
@@ -105,6 +106,9 @@ void core::follow(const model::probe_changes& changes) {
   };
   add(out_.stop, changes.stop);
   add(out_.start, changes.start);
+  for (auto& id : changes.stop)
+    if (!local_.checks.contains(id))
+      new_aliases_.erase(id);
   for (auto& id : changes.start)
     if (auto found = local_.checks.find(id);
         found != local_.checks.end() &&

@@ -14,6 +14,7 @@
 #include "protocol/agent/output.hpp"
 #include "protocol/agent/repairs.hpp"
 #include "protocol/base/prng.hpp"
+#include "protocol/health/check.hpp"
 #include "protocol/model/local_state.hpp"
 
 #include <functional>
@@ -209,7 +210,8 @@ private:
   // aliases.cpp
   void follow_aliases();
   void repeat_aliases();
-  bool repeat_once();
+  std::optional<health::change> status_of_alias(const std::string& id) const;
+  void check_aliases() const;
   void look_at(const std::string& node);
   std::string token_for_node(const std::string& node) const;
 

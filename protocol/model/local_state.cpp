@@ -244,18 +244,51 @@ void local_state::put_check(const check_definition& definition,
   checks_by_service_.emplace(record.service_id, definition.id);
   local_check made{std::move(record), packed_definition(definition),
                    from_files};
-  if (made.definition.kind() == "alias")
+  if (made.definition.kind() == "alias") {
     aliases.insert(definition.id);
-  checks.emplace(definition.id, std::move(made));
+    stale_aliases.insert(definition.id);
+    aliases_by_target_.emplace(definition.alias_service, definition.id);
+    if (!definition.alias_node.empty())
+      aliases_with_node.insert(definition.id);
+  }
+  auto added = checks.emplace(definition.id, std::move(made)).first;
+  outdate_aliases_of(added->second.record.service_id);
+}
+
+// An alias counts the checks of the node, those of its target, and those that
+// the target's own aliases repeat.
+void local_state::outdate_aliases_of(const std::string& service) {
+  if (service.empty() || aliases.empty()) {
+    stale_aliases = aliases;
+    return;
+  }
+  std::set<std::string> seen{service};
+  for (std::vector<std::string> left{service}; !left.empty();) {
+    auto found = listed(aliases_by_target_, left.back(), checks);
+    left.pop_back();
+    for (auto* one : found) {
+      stale_aliases.insert(one->record.id);
+      auto& owner = one->record.service_id;
+      if (!owner.empty() && seen.insert(owner).second)
+        left.push_back(owner);
+    }
+  }
 }
 
 bool local_state::erase_check(const std::string& id) {
   auto found = checks.find(id);
   if (found == checks.end())
     return false;
-  checks_by_service_.erase({found->second.record.service_id, id});
-  aliases.erase(id);
+  auto owner = found->second.record.service_id;
+  checks_by_service_.erase({owner, id});
+  if (aliases.erase(id) > 0) {
+    aliases_by_target_.erase(
+        {found->second.definition.open().alias_service, id});
+    aliases_with_node.erase(id);
+    stale_aliases.erase(id);
+  }
   checks.erase(found);
+  outdate_aliases_of(owner);
   return true;
 }
 
@@ -263,6 +296,7 @@ void local_state::unlist_service(const std::string& id) {
   if (auto old = services.find(id); old != services.end())
     services_by_name_.erase({old->second.definition.service.name, id});
   proxies.erase(id);
+  outdate_aliases_of(id);
 }
 
 result<probe_changes> local_state::add_service(service_definition definition,
@@ -358,7 +392,12 @@ bool local_state::set_status(const std::string& id, const std::string& status,
   bool changed = record.status != status || record.output != kept;
   record.status = status;
   record.output = std::move(kept);
-  return changed;
+  if (!changed)
+    return false;
+  outdate_aliases_of(record.service_id);
+  if (aliases.contains(id))
+    stale_aliases.insert(id);
+  return true;
 }
 
 std::vector<const local_check*>

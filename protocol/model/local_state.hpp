@@ -49,6 +49,11 @@ struct local_state {
   /// Ids of the few among thousands that others depend on.
   std::set<std::string> aliases; // checks that repeat others
   std::set<std::string> proxies; // services that have a kind
+  /// The aliases that name a node, which may be another one.
+  std::set<std::string> aliases_with_node;
+  /// The aliases whose status may be out of date, as something here has
+  /// changed. Whoever brings one up to date takes it out.
+  std::set<std::string> stale_aliases;
 
   /// Adds or replaces a service with the checks that came with it. Its other
   /// checks stay, unless `replace_checks`. A check that is registered again
@@ -83,9 +88,11 @@ private:
                  bool from_files, probe_changes& changes);
   bool erase_check(const std::string& id);
   void unlist_service(const std::string& id);
+  void outdate_aliases_of(const std::string& service);
 
   std::set<std::pair<std::string, std::string>> checks_by_service_;
   std::set<std::pair<std::string, std::string>> services_by_name_;
+  std::set<std::pair<std::string, std::string>> aliases_by_target_;
 };
 
 /// The ids of the checks that represent maintenance mode.
