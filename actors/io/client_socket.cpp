@@ -1,11 +1,13 @@
 #include "actors/io/client_socket.hpp"
 
+#include "actors/io/body_files.hpp"
 #include "actors/io/read_buffer.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -23,7 +25,8 @@ std::size_t size_of(const client_socket::piece& one) {
   return one.head.size() + (one.body ? one.body->size() : 0);
 }
 
-// Collects the buffers for one system call, up to `write_bytes_max`.
+// Collects the buffers of one turn, up to `write_bytes_max`. The last one may
+// be a body that has a file.
 class next_write {
 public:
   void add(std::string_view bytes) {
@@ -36,22 +39,58 @@ public:
     parts_[count_++] = {const_cast<char*>(bytes.data()), bytes.size()};
     size_ += bytes.size();
   }
+  void add_body(const std::string& body) {
+    file_ = own_body_files().file_of(body);
+    if (file_ < 0)
+      return add(body);
+    // Pieces that are sent whole have left the queue.
+    PRAETOR_ASSERT(skip_ < body.size());
+    file_offset_ = static_cast<off_t>(skip_);
+    of_file_ = std::string_view(body).substr(
+        skip_, client_socket::write_bytes_max - size_);
+  }
   void skip(std::size_t bytes) { skip_ = bytes; }
   // A piece has two buffers.
   bool is_full() const {
-    return count_ + 2 > parts_max || size_ == client_socket::write_bytes_max;
+    return count_ + 2 > parts_max || size_ == client_socket::write_bytes_max ||
+           file_ >= 0;
   }
   ssize_t write(int socket) {
-    if (count_ == 1) // the kernel has less to copy
-      return ::send(socket, parts_[0].iov_base, parts_[0].iov_len,
-                    MSG_NOSIGNAL | MSG_DONTWAIT);
-    msghdr message{};
-    message.msg_iov = parts_.data();
-    message.msg_iovlen = count_;
-    return ::sendmsg(socket, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+    if (file_ < 0)
+      return write_buffers(socket, 0);
+    auto sent = count_ > 0 ? write_buffers(socket, MSG_MORE) : 0;
+    if (sent != static_cast<ssize_t>(size_))
+      return sent;
+    auto more = write_file(socket);
+    // The next turn meets the error again.
+    return more < 0 && sent > 0 ? sent : sent + more;
   }
 
 private:
+  static constexpr int flags = MSG_NOSIGNAL | MSG_DONTWAIT;
+
+  ssize_t write_buffers(int socket, int more_flags) {
+    if (count_ == 1) // the kernel has less to copy
+      return ::send(socket, parts_[0].iov_base, parts_[0].iov_len,
+                    flags | more_flags);
+    msghdr message{};
+    message.msg_iov = parts_.data();
+    message.msg_iovlen = count_;
+    return ::sendmsg(socket, &message, flags | more_flags);
+  }
+
+  // It knows no MSG_NOSIGNAL: programs that serve clients ignore SIGPIPE.
+  ssize_t write_file(int socket) {
+    auto sent = ::sendfile(socket, file_, &file_offset_, of_file_.size());
+    if (sent > 0 || (sent < 0 && errno == EAGAIN))
+      return sent;
+    // A sandbox may forbid the call.
+    return ::send(socket, of_file_.data(), of_file_.size(), flags);
+  }
+
+  int file_ = -1;
+  off_t file_offset_ = 0;
+  std::string_view of_file_; // the same bytes in the body
   std::array<iovec, parts_max> parts_;
   std::size_t count_ = 0;
   std::size_t size_ = 0;
@@ -147,8 +186,12 @@ void client_socket::send(std::vector<piece> pieces) {
   if (is_closed())
     return;
   std::size_t size = 0;
-  for (auto& one : pieces)
+  auto& files = own_body_files();
+  files.sweep();
+  for (auto& one : pieces) {
     size += size_of(one);
+    files.note(one.body);
+  }
   if (size == 0)
     return;
   bool is_first = unsent_ == 0;
@@ -169,7 +212,7 @@ void client_socket::flush() {
   for (auto at = first_; at < out_.size() && !next.is_full(); ++at) {
     next.add(out_[at].head);
     if (out_[at].body && !next.is_full())
-      next.add(*out_[at].body);
+      next.add_body(*out_[at].body);
   }
   auto sent = next.write(socket_);
   if (sent < 0 && (errno == EAGAIN || errno == EINTR))

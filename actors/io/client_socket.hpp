@@ -3,7 +3,7 @@
 // A client's connected TCP or Unix socket. In each of its turns it reads once
 // and writes once. All sockets of a thread share one read buffer, so an idle
 // connection holds none. Answers are queued by reference, so a shared answer is
-// never copied.
+// never copied; a large one that many ask for leaves by `body_files`.
 
 #include "actors/io/fair_poll.hpp"
 #include "http/connection.hpp"

@@ -52,7 +52,13 @@ error bad_base64(std::size_t at) {
 void append_base64(std::string& out, std::string_view bytes) {
   using namespace base64;
   auto start = out.size();
-  out.resize(start + (bytes.size() + 2) / 3 * 4);
+  auto end = start + (bytes.size() + 2) / 3 * 4;
+  // Without room for them, the few fields after a long value would double the
+  // string: too large for `hot_keys` then.
+  constexpr std::size_t room_after = 256;
+  if (end > out.capacity() && bytes.size() > 4 * room_after)
+    out.reserve(end + room_after);
+  out.resize(end);
   auto* to = out.data() + start;
   auto* from = reinterpret_cast<const unsigned char*>(bytes.data());
   auto left = bytes.size();

@@ -1,10 +1,13 @@
 #include "actors/io/client_socket.hpp"
 
+#include "actors/io/body_files.hpp"
 #include "actors/io/turn.hpp"
 #include "tests/unit/actors/carrier_world.hpp"
 
 #include <doctest/doctest.h>
 
+#include <csignal>
+#include <fcntl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -34,6 +37,7 @@ struct socket_fixture {
   socket_fixture() {
     int ends[2]{};
     REQUIRE(::socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
+    ::fcntl(ends[0], F_SETFL, O_NONBLOCK);
     client = ends[1];
     timeval longest{20, 0};
     ::setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &longest, sizeof longest);
@@ -90,6 +94,46 @@ TEST_CASE_FIXTURE(socket_fixture, "a long answer arrives whole, in order and "
   });
   CHECK(read_all() == expected + "last");
   CHECK(tests::wait_for(sent.get_future()) == 0);
+}
+
+// No two stretches of it are alike, so a wrong offset shows.
+std::shared_ptr<const std::string> numbers_of(std::size_t size) {
+  std::string text;
+  while (text.size() < size)
+    text += std::to_string(text.size()) + " ";
+  return std::make_shared<const std::string>(std::move(text));
+}
+
+TEST_CASE_FIXTURE(socket_fixture, "bodies that leave by their files arrive "
+                                  "like any other") {
+  auto small = numbers_of(20'000);
+  auto large = numbers_of(700'000);
+  std::string expected;
+  std::vector<piece> pieces;
+  for (int i = 0; i < 60; ++i) {
+    auto head = i % 5 > 0 ? "head" + std::to_string(i) : "";
+    pieces.push_back({head, i % 3 > 0 ? small : large});
+    expected += head + *pieces.back().body;
+  }
+  run([&] {
+    one->send(std::move(pieces));
+    CHECK(io::own_body_files().file_of(*small) >= 0);
+    CHECK(io::own_body_files().file_of(*large) >= 0);
+    one->shut_down();
+  });
+  CHECK((read_all() == expected));
+}
+
+TEST_CASE_FIXTURE(socket_fixture, "a client that goes away in the middle of "
+                                  "a file is lost") {
+  std::signal(SIGPIPE, SIG_IGN);
+  std::promise<bool> lost;
+  run([&] {
+    one->ended = [&](bool is_lost) { lost.set_value(is_lost); };
+    one->send(std::vector<piece>(20, {"", numbers_of(700'000)}));
+  });
+  ::close(std::exchange(client, -1));
+  CHECK(tests::wait_for(lost.get_future()));
 }
 
 TEST_CASE_FIXTURE(socket_fixture, "what the client sends is heard, and then "
