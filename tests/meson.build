@@ -137,8 +137,8 @@ endforeach
 if e2e_sources.length() > 0
   test('e2e_cpp',
     executable('e2e_cpp', e2e_sources,
-      include_directories: root_include, link_with: main_lib,
-      dependencies: lower_deps, override_options: test_options,
+      include_directories: root_include, link_with: test_libs,
+      dependencies: all_deps, override_options: test_options,
       build_by_default: false),
     suite: 'e2e', timeout: 900)
 endif

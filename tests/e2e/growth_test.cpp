@@ -4,7 +4,9 @@
 // counted by its allocator.
 
 #include "protocol/agent/core.hpp"
+#include "storage/state/reaping.hpp"
 #include "storage/state/store.hpp"
+#include "tests/support/watch_fixture.hpp"
 
 #include <doctest/doctest.h>
 
@@ -123,6 +125,23 @@ TEST_CASE_FIXTURE(server, "few keys cost the same among many") {
               {"the index of all keys", index_of_all}});
 }
 
+TEST_CASE_FIXTURE(server, "few tombstones are reaped as fast among many") {
+  auto bury = [this](std::size_t number) {
+    model::kv_operation one;
+    one.key = "app/" + std::to_string(number);
+    put(one.key);
+    one.verb = model::kv_verb::remove;
+    apply(one);
+  };
+  auto reap = [this] {
+    auto upto = storage::next_reaping(state, 10, 1000); // two indexes for each
+    auto copy = state;
+    model::change_set changes;
+    storage::apply(copy, at + 1, model::reap_tombstones{upto}, changes);
+  };
+  check_flat({1'000, 10'000, 100'000}, bury, {{"reap five tombstones", reap}});
+}
+
 TEST_CASE_FIXTURE(server, "few services cost the same among many instances") {
   add("one", "db");
   auto come_and_go = [this] {
@@ -159,6 +178,55 @@ TEST_CASE("one service costs an agent the same among many") {
              [&](auto n) { add("s" + std::to_string(n)); },
              {{"register with an agent", [&] { add("one more"); }},
               {"an agent's health of a service", find}});
+}
+
+TEST_CASE("a check costs an agent the same among many sidecars") {
+  agent::core core;
+  core.on_leader(true);
+  auto settle = [&] {
+    for (auto& sent : core.take_output().proposals)
+      core.on_outcome(sent.number);
+  };
+  auto add = [&](std::size_t number) {
+    model::service_definition app, sidecar;
+    app.service.name = "s" + std::to_string(number);
+    app.checks.emplace_back().ttl = std::chrono::hours(1);
+    sidecar.service.name = app.service.name + "-sidecar";
+    sidecar.checks.emplace_back().alias_service = app.service.name;
+    bool is_added =
+        core.add_service(app, false) && core.add_service(sidecar, false);
+    PRAETOR_ASSERT(is_added);
+    settle();
+  };
+  bool passes = false;
+  auto change = [&] {
+    passes = !passes;
+    core.on_status("service:s777", passes ? "passing" : "warning", {});
+    settle();
+  };
+  check_flat({1'000, 10'000, 30'000}, add,
+             {{"a check with a sidecar changes", change}});
+}
+
+TEST_CASE_FIXTURE(tests::watch_fixture,
+                  "a change costs the same among many watchers") {
+  std::uint64_t number = 0;
+  auto wake = [&](query_kind kind, const std::string& name) {
+    return [&, kind, name] {
+      watch(++number, kind, name);
+      heard.clear();
+      raft.commands.clear();
+      raft.set_key(name, std::to_string(number));
+      PRAETOR_ASSERT(heard.size() == 1);
+    };
+  };
+  check_flat({1'000, 10'000, 100'000},
+             [&](auto n) {
+               watch(++number, n % 2 ? query_kind::kv_get : query_kind::kv_list,
+                     "others/" + std::to_string(n) + "/");
+             },
+             {{"watch a key, and be told", wake(query_kind::kv_get, "key")},
+              {"the same with a prefix", wake(query_kind::kv_list, "tree/")}});
 }
 
 TEST_CASE("the journal takes no more memory than its bound") {

@@ -1,6 +1,6 @@
 #include "actors/serving/blocking_queries.hpp"
 
-#include "tests/support/stand_ins.hpp"
+#include "tests/support/watch_fixture.hpp"
 
 #include <doctest/doctest.h>
 
@@ -12,57 +12,13 @@ using model::query_kind;
 using tests::actor_world;
 using tests::register_node;
 using tests::set_operation;
+using tests::watch_fixture;
 
-constexpr span wait = 16s;
+constexpr span wait = watch_fixture::wait;
 constexpr span wait_with_jitter = 17s; // one sixteenth more
 
-struct keeper_fixture {
-  std::vector<watch_answer> heard;
-  actor_world world;
-  tests::fake_raft raft{world};
-  response_cache cache{raft.readers};
-  watcher_actor session = tests::record_watch_answers(world, heard);
-  blocking_queries_actor keeper =
-      world.spawn(blocking_queries, &cache, static_cast<clock*>(&world.time),
-                  std::uint64_t{7});
-
-  keeper_fixture() {
-    raft.listeners.push_back(caf::actor_cast<state_listener_actor>(keeper));
-    world.settle();
-  }
-
-  static std::shared_ptr<http::read_action> asks(query_kind kind,
-                                                 const std::string& name) {
-    auto made = std::make_shared<http::read_action>();
-    made->query.kind = kind;
-    made->query.name = name;
-    made->options.wait = wait;
-    made->cache_key = std::to_string(static_cast<int>(kind)) + name;
-    return made;
-  }
-  void watch(std::uint64_t number, std::shared_ptr<http::read_action> asked,
-             modify_index index) {
-    asked->options.index = index;
-    world.tell(keeper, at::watch::value,
-               watch_request{session, number, std::move(asked)});
-  }
-  void watch(std::uint64_t number, query_kind kind, const std::string& name) {
-    auto asked = asks(kind, name);
-    auto index =
-        storage::index_of(*raft.readers->newest().shared(), asked->query);
-    watch(number, std::move(asked), index);
-  }
-  std::vector<std::uint64_t> answered() const {
-    std::vector<std::uint64_t> numbers;
-    for (auto& one : heard)
-      numbers.push_back(one.number);
-    return numbers;
-  }
-  using numbers = std::vector<std::uint64_t>;
-};
-
-TEST_CASE_FIXTURE(keeper_fixture, "a write wakes who watches its key, and "
-                                  "nobody else") {
+TEST_CASE_FIXTURE(watch_fixture, "a write wakes who watches its key, and "
+                                 "nobody else") {
   raft.set_key("mine", "1");
   raft.set_key("other", "1");
   watch(1, query_kind::kv_get, "mine");
@@ -73,7 +29,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "a write wakes who watches its key, and "
   CHECK(heard[0].answer->index == 3);
 }
 
-TEST_CASE_FIXTURE(keeper_fixture,
+TEST_CASE_FIXTURE(watch_fixture,
                   "a prefix is woken by keys below it, at any depth, and by "
                   "no sibling") {
   raft.set_key("a/x", "1");
@@ -86,7 +42,7 @@ TEST_CASE_FIXTURE(keeper_fixture,
   CHECK(answered() == numbers{1, 4});
 }
 
-TEST_CASE_FIXTURE(keeper_fixture, "a deletion wakes who watches the prefix") {
+TEST_CASE_FIXTURE(watch_fixture, "a deletion wakes who watches the prefix") {
   raft.set_key("a/x", "1");
   watch(1, query_kind::kv_list, "a/");
   auto remove = set_operation("a/x", "");
@@ -97,7 +53,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "a deletion wakes who watches the prefix") {
   CHECK(heard[0].answer->index == 2);
 }
 
-TEST_CASE_FIXTURE(keeper_fixture,
+TEST_CASE_FIXTURE(watch_fixture,
                   "a service wakes who watches it, not who watches another") {
   auto web = register_node("n");
   web.service.emplace();
@@ -115,8 +71,8 @@ TEST_CASE_FIXTURE(keeper_fixture,
   CHECK(answered() == numbers{1, 3});
 }
 
-TEST_CASE_FIXTURE(keeper_fixture, "a key does not wake the catalogue's "
-                                  "watchers") {
+TEST_CASE_FIXTURE(watch_fixture, "a key does not wake the catalogue's "
+                                 "watchers") {
   raft.put(register_node("n"));
   watch(1, query_kind::catalog_nodes, "");
   watch(2, query_kind::session_list, "");
@@ -124,7 +80,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "a key does not wake the catalogue's "
   CHECK(heard.empty());
 }
 
-TEST_CASE_FIXTURE(keeper_fixture,
+TEST_CASE_FIXTURE(watch_fixture,
                   "who has not seen the newest state is answered at once") {
   raft.set_key("k", "1");
   raft.set_key("k", "2");
@@ -134,7 +90,7 @@ TEST_CASE_FIXTURE(keeper_fixture,
   CHECK(world.time.timers() == 0);
 }
 
-TEST_CASE_FIXTURE(keeper_fixture,
+TEST_CASE_FIXTURE(watch_fixture,
                   "an index from the future waits until its time is over") {
   raft.set_key("k", "1");
   watch(1, asks(query_kind::kv_get, "k"), 1000);
@@ -145,7 +101,7 @@ TEST_CASE_FIXTURE(keeper_fixture,
   CHECK(heard[0].answer->index == 2);
 }
 
-TEST_CASE_FIXTURE(keeper_fixture,
+TEST_CASE_FIXTURE(watch_fixture,
                   "a wait that ends answers with the state of now, between "
                   "its time and a sixteenth more") {
   raft.set_key("k", "1");
@@ -163,7 +119,7 @@ TEST_CASE_FIXTURE(keeper_fixture,
   CHECK(world.time.timers() == 0);
 }
 
-TEST_CASE_FIXTURE(keeper_fixture, "nobody is answered twice") {
+TEST_CASE_FIXTURE(watch_fixture, "nobody is answered twice") {
   raft.set_key("k", "1");
   watch(1, query_kind::kv_get, "k");
   raft.set_key("k", "2");
@@ -172,7 +128,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "nobody is answered twice") {
   CHECK(answered() == numbers{1});
 }
 
-TEST_CASE_FIXTURE(keeper_fixture, "who does not wait any more is left alone") {
+TEST_CASE_FIXTURE(watch_fixture, "who does not wait any more is left alone") {
   raft.set_key("k", "1");
   watch(1, query_kind::kv_get, "k");
   watch(2, query_kind::kv_get, "k");
@@ -184,7 +140,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "who does not wait any more is left alone") {
   world.tell(keeper, at::unwatch::value, session, std::uint64_t{2});
 }
 
-TEST_CASE_FIXTURE(keeper_fixture,
+TEST_CASE_FIXTURE(watch_fixture,
                   "all who asked the same get the very same answer") {
   std::vector<watch_answer> others;
   raft.set_key("k/1", "1");
@@ -198,7 +154,7 @@ TEST_CASE_FIXTURE(keeper_fixture,
 }
 
 TEST_CASE_FIXTURE(
-    keeper_fixture,
+    watch_fixture,
     "a crowd is told in several turns, so that others get theirs") {
   constexpr std::uint64_t crowd = 1000;
   raft.set_key("k", "1");
@@ -223,8 +179,8 @@ TEST_CASE_FIXTURE(
   CHECK(told_before < crowd / 2);
 }
 
-TEST_CASE_FIXTURE(keeper_fixture, "who comes back while the others are being "
-                                  "told hears of the next change") {
+TEST_CASE_FIXTURE(watch_fixture, "who comes back while the others are being "
+                                 "told hears of the next change") {
   raft.set_key("k/1", "1");
   for (std::uint64_t i = 1; i <= 3; ++i)
     watch(i, query_kind::kv_list, "k/");
@@ -245,7 +201,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "who comes back while the others are being "
   CHECK(heard.back().answer->index >= 2);
 }
 
-TEST_CASE_FIXTURE(keeper_fixture,
+TEST_CASE_FIXTURE(watch_fixture,
                   "of one group, those who saw less are woken first") {
   raft.set_key("k", "1");
   watch(1, asks(query_kind::kv_get, "k"), 1);
@@ -256,7 +212,7 @@ TEST_CASE_FIXTURE(keeper_fixture,
   CHECK(answered() == numbers{1, 2});
 }
 
-TEST_CASE_FIXTURE(keeper_fixture,
+TEST_CASE_FIXTURE(watch_fixture,
                   "watchers of many groups are answered in the order of "
                   "their coming") {
   raft.set_key("k", "1");
@@ -267,8 +223,8 @@ TEST_CASE_FIXTURE(keeper_fixture,
   CHECK(answered() == numbers{1, 2, 3});
 }
 
-TEST_CASE_FIXTURE(keeper_fixture, "beyond the limit a client is told to come "
-                                  "back, and the others wait on") {
+TEST_CASE_FIXTURE(watch_fixture, "beyond the limit a client is told to come "
+                                 "back, and the others wait on") {
   raft.set_key("k", "1");
   auto asked = asks(query_kind::kv_get, "k");
   asked->options.index = 1;
@@ -285,7 +241,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "beyond the limit a client is told to come "
   CHECK(heard.size() == watchers_max + 1);
 }
 
-TEST_CASE_FIXTURE(keeper_fixture, "what nobody waits for is forgotten") {
+TEST_CASE_FIXTURE(watch_fixture, "what nobody waits for is forgotten") {
   raft.set_key("k", "1");
   for (std::uint64_t i = 1; i <= 100; ++i)
     watch(i, query_kind::kv_list, "p" + std::to_string(i));
