@@ -52,8 +52,9 @@ cold_options = hot_options
 if get_option('optimization') != '0'
   cold_options += 'optimization=1'
 endif
-# Code below the actors neither throws nor catches.
-core_args = ['-fno-exceptions']
+# Our code throws nothing. Cleaning up after each call that might would take a
+# fifth of the time to compile.
+no_exceptions = ['-fno-exceptions']
 
 threads = dependency('threads')
 

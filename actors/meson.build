@@ -27,11 +27,17 @@ foreach part : ['actors', 'sim']
   libs += {part: []}
   foreach name, options : {part: hot_options, part + '_cold': cold_options}
     libs += {part: libs[part] + static_library('praetor_' + name,
-      units_of[name], cpp_args: actors_args, override_options: options,
-      dependencies: actors_uses)}
+      units_of[name], cpp_args: actors_args + no_exceptions,
+      override_options: options, dependencies: actors_uses)}
   endforeach
 endforeach
-actors_dep = declare_dependency(link_with: libs['actors'],
+catching_lib = static_library('praetor_catching', units_of['catching'],
+  cpp_args: actors_args, override_options: hot_options,
+  dependencies: actors_uses)
+actors_libs = libs['actors'] + catching_lib
+# Units begin with the prelude by themselves; tests get it here.
+actors_dep = declare_dependency(link_with: actors_libs,
+  compile_args: ['-include', 'actors/messages/caf_prelude.hpp'],
   dependencies: actors_uses)
 # The simulator: whole servers under CAF's test scheduler.
 sim_dep = declare_dependency(link_with: libs['sim'], dependencies: actors_dep)
@@ -40,5 +46,6 @@ sim_dep = declare_dependency(link_with: libs['sim'], dependencies: actors_dep)
 allocation = is_instrumented ? [] : static_library('praetor_allocation',
   'allocation.cpp', override_options: hot_options, dependencies: protocol_dep)
 praetor_exe = executable('praetor', units_of['program'], cpp_args: actors_args,
-  override_options: cold_options, link_whole: allocation, dependencies: sim_dep,
+  override_options: cold_options, link_whole: allocation,
+  link_with: libs['sim'] + actors_libs, dependencies: actors_uses,
   install: true)

@@ -18,6 +18,9 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 # Of one library. The sources of a wider change stay in their rooms.
 APART_MAX = 4
 
+# The header that comes first in the units of a folder.
+PRELUDES = {"actors": "actors/messages/caf_prelude.hpp"}
+
 Units = dict[str, list[str]]
 
 
@@ -78,7 +81,9 @@ def set_apart(units: Units, edited: set[str]) -> Units:
 
 def write(units: Units, folder: pathlib.Path) -> None:
     for unit, sources in units.items():
-        text = "".join(f'#include "{source}"\n' for source in sources)
+        first = [header for room, header in PRELUDES.items()
+                 if any(one.startswith(room + "/") for one in sources)]
+        text = "".join(f'#include "{one}"\n' for one in first + sources)
         path = folder / unit
         # A unit that is written anew is compiled anew.
         if not path.exists() or path.read_text() != text:
