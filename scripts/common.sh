@@ -47,7 +47,7 @@ configure() {
 }
 
 # A first build takes this many seconds of one core.
-first_build_seconds=850
+first_build_seconds=900
 # The largest unit takes the compiler so much memory.
 compiler_kib=2500000
 
