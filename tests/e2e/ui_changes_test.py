@@ -226,8 +226,13 @@ def stays_small(binary):
                 for i in range(512 if rounds <= 12 else 25)])
             until("it is shown", lambda it=mark: it in tab.text("tbody tr"),
                   every=0.2)
-        tab.devtools("HeapProfiler.collectGarbage")
-        return tab.devtools("Runtime.getHeapUsage")["usedSize"]
+        # An answer that is still being read takes a megabyte for a moment.
+        sizes = []
+        for _ in range(4):
+            tab.devtools("HeapProfiler.collectGarbage")
+            sizes.append(tab.devtools("Runtime.getHeapUsage")["usedSize"])
+            time.sleep(0.5)
+        return min(sizes)
 
     full, later = heap_after(0), heap_after(OPEN_SECONDS)
     print(f"heap: {full} bytes when the page is full, {later} later")
