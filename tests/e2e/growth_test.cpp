@@ -45,6 +45,7 @@ std::uint64_t instructions_of(const std::function<void()>& work) {
       ::kill(child, SIGKILL);
     else
       ::ptrace(PTRACE_SINGLESTEP, child, nullptr, nullptr);
+  REQUIRE((count >= instructions_max || (WIFEXITED(how) && how == 0)));
   return count;
 }
 
@@ -210,6 +211,7 @@ TEST_CASE("a check costs an agent the same among many sidecars") {
 
 TEST_CASE_FIXTURE(tests::watch_fixture,
                   "a change costs the same among many watchers") {
+  raft.set_key("first", "1"); // an empty store shows index 1 already
   std::uint64_t number = 0;
   auto wake = [&](query_kind kind, const std::string& name) {
     return [&, kind, name] {
