@@ -106,7 +106,8 @@ foreach unit : units
     test(unit[0], unit_exe,
       env: with_actors ? actors_environment : lower_environment,
       suite: unit[1].startswith('./sim/') ? ['unit', 'sim'] : 'unit',
-      timeout: 2400)
+      # The longest begins first, or it would end alone on one core.
+      priority: unit[0] == 'unit_sim' ? 1 : 0, timeout: 2400)
   endif
 endforeach
 
