@@ -54,7 +54,7 @@ def sort_sources(patterns: list[tuple[str, str]]) -> Units:
 
 
 def edited_sources() -> set[str]:
-    """None where the tree is no checkout, or git is missing."""
+    """Empty where the tree is no checkout, or git is missing."""
     try:
         told = subprocess.run(
             ["git", "diff", "--name-only", "--relative", "-z", "HEAD"],
