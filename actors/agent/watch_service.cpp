@@ -3,6 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/io/process.hpp"
 
+#include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
 #include <algorithm>
@@ -116,9 +117,12 @@ void watch_service::configure(const agent_config& config) {
   running_ = std::move(now);
 }
 
-void watch_service::stop() {
-  for (auto& one : std::exchange(running_, {}))
-    caf::anon_send(one.actor, at::stop::value);
+void watch_service::stop(span at_most) {
+  for (auto& one : std::exchange(running_, {})) {
+    caf::scoped_actor self(*system_);
+    self->request(one.actor, at_most, at::stop::value)
+        .receive([] {}, [](caf::error&) {});
+  }
 }
 
 } // namespace praetor::actors

@@ -21,8 +21,9 @@ public:
   /// there already goes on, so that a reload runs no handler for nothing.
   void configure(const agent_config& config);
 
-  /// Ends the watches and their handlers.
-  void stop();
+  /// Ends the watches, and waits until their handlers are killed: the last turn
+  /// of a busy loop might not reach them. Not for the loop's own thread.
+  void stop(span at_most);
 
 private:
   struct running {

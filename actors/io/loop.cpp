@@ -158,6 +158,9 @@ void loop::exec_later(caf::resumable* ready) {
 }
 
 void loop::on_wake() {
+  // Read before the inbox is taken, which then has all that came before `stop`.
+  // A `stop` amid this turn wakes the loop for another.
+  bool is_last = stopping_;
   std::vector<caf::resumable*> inbox;
   std::vector<std::function<void()>> work;
   {
@@ -168,10 +171,10 @@ void loop::on_wake() {
   ready_.insert(ready_.end(), inbox.begin(), inbox.end());
   auto& posted = turns_of(*this).posted;
   std::move(work.begin(), work.end(), std::back_inserter(posted));
-  run_some(posted, stopping_);
+  run_some(posted, is_last);
   drain();
   // Only now, so that an answer on its way is still written.
-  if (stopping_)
+  if (is_last)
     uv_stop(&uv_);
 }
 

@@ -108,7 +108,7 @@ void node::stop() {
     std::unique_lock guard(mutex);
     changed.wait_for(guard, stop_time_max, [&] { return closed; });
   }
-  parts.watches.stop();
+  parts.watches.stop(stop_time_max);
   {
     // Checks end before their loop does, so that no script outlives us.
     caf::scoped_actor self(parts.system);

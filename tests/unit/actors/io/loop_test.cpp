@@ -143,6 +143,35 @@ caf::behavior busy(busy_ptr self, io::loop* on, std::promise<int>* others) {
   }};
 }
 
+TEST_CASE("a loop that is told to stop amid a turn still does what it was given "
+          "before") {
+  tests::carrier_config config;
+  caf::actor_system system{config};
+  system.await_actors_before_shutdown(false);
+  // Nothing shows when `stop` has begun, so the race is run many times.
+  int missed = 0;
+  for (int round = 0; round < 100; ++round) {
+    io::loop on{system};
+    on.start();
+    std::promise<void> begun;
+    std::atomic<bool> is_given = false;
+    bool is_done = false;
+    on.post([&] {
+      begun.set_value();
+      while (!is_given)
+        std::this_thread::yield();
+      for (int count = 0; count < round; ++count)
+        std::this_thread::yield();
+    });
+    tests::wait_for(begun.get_future());
+    on.post([&] { is_done = true; });
+    is_given = true;
+    on.stop();
+    missed += is_done ? 0 : 1;
+  }
+  CHECK(missed == 0);
+}
+
 TEST_CASE("others have their turn before an actor has nothing left to do") {
   constexpr int messages = 2000;
   tests::carrier_config config;
