@@ -60,12 +60,13 @@ def sorts(home):
 def sets_apart(home):
     make_project(home)
     commit(home)
-    (home / "src/a/one.cpp").write_text("// edited\n")
+    (home / MANY[1]).write_text("// edited\n")
     equal(write(home), WHOLE)
-    equal(write(home, "--apart"), {**WHOLE, "lib-a": ["src/a/two.cpp"],
-                                   "lib-edited0": ["src/a/one.cpp"]})
+    equal(write(home, "--apart"), {**WHOLE, "lib-b": [MANY[0], MANY[2]],
+                                   "lib-b-rest": MANY[3:],
+                                   "lib-edited0": [MANY[1]]})
     before = times(home)
-    (home / "src/a/one.cpp").write_text("// edited again\n")
+    (home / MANY[1]).write_text("// edited again\n")
     write(home, "--apart")
     equal(times(home), before)
     commit(home)
