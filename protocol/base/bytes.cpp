@@ -1,6 +1,7 @@
 #include "protocol/base/bytes.hpp"
 
 #include <array>
+#include <cstring>
 
 namespace praetor {
 namespace {
@@ -27,9 +28,33 @@ constexpr table make_tables() {
 
 constexpr table tables = make_tables();
 
+#ifdef __x86_64__
+[[gnu::target("sse4.2")]] std::uint32_t
+crc32c_by_processor(std::string_view bytes, std::uint32_t seed) {
+  std::uint64_t wide = ~seed;
+  for (; bytes.size() >= 8; bytes.remove_prefix(8)) {
+    std::uint64_t word = 0;
+    std::memcpy(&word, bytes.data(), sizeof word);
+    wide = __builtin_ia32_crc32di(wide, word);
+  }
+  auto c = static_cast<std::uint32_t>(wide);
+  for (char byte : bytes)
+    c = __builtin_ia32_crc32qi(c, static_cast<unsigned char>(byte));
+  return ~c;
+}
+#endif
+
 } // namespace
 
 std::uint32_t crc32c(std::string_view bytes, std::uint32_t seed) {
+#ifdef __x86_64__
+  if (__builtin_cpu_supports("sse4.2"))
+    return crc32c_by_processor(bytes, seed);
+#endif
+  return crc32c_by_tables(bytes, seed);
+}
+
+std::uint32_t crc32c_by_tables(std::string_view bytes, std::uint32_t seed) {
   auto c = ~seed;
   auto at = [&](std::size_t i) {
     return static_cast<std::uint32_t>(static_cast<unsigned char>(bytes[i]));

@@ -23,11 +23,14 @@ public:
   void boolean(bool x) { u8(x ? 1 : 0); }
   /// Little-endian base 128, at most ten bytes.
   void varint(std::uint64_t x) {
-    while (x >= 0x80) {
-      u8(static_cast<std::uint8_t>(x | 0x80));
-      x >>= 7;
-    }
-    u8(static_cast<std::uint8_t>(x));
+    if (x < 0x80)
+      return u8(static_cast<std::uint8_t>(x));
+    char all[10];
+    std::size_t size = 0;
+    for (; x >= 0x80; x >>= 7)
+      all[size++] = static_cast<char>(x | 0x80);
+    all[size++] = static_cast<char>(x);
+    out_.append(all, size);
   }
   /// Small magnitudes of either sign take few bytes (zigzag).
   void svarint(std::int64_t x) {
@@ -43,9 +46,11 @@ public:
   }
 
 private:
-  void fixed(std::uint64_t x, int width) {
-    for (int i = 0; i < width; ++i)
-      u8(static_cast<std::uint8_t>(x >> (8 * i)));
+  void fixed(std::uint64_t x, std::size_t width) {
+    char all[sizeof x];
+    for (std::size_t i = 0; i < sizeof x; ++i)
+      all[i] = static_cast<char>(x >> (8 * i));
+    out_.append(all, width);
   }
 
   std::string& out_;
@@ -134,5 +139,7 @@ private:
 
 /// CRC-32C (Castagnoli; RFC 3720, appendix B.4) of the bytes.
 std::uint32_t crc32c(std::string_view bytes, std::uint32_t seed = 0);
+/// The same for processors that have no instruction for it.
+std::uint32_t crc32c_by_tables(std::string_view bytes, std::uint32_t seed = 0);
 
 } // namespace praetor

@@ -154,6 +154,7 @@ journal_encoder::journal_encoder(const journal& what) {
   });
   std::stable_sort(older_.begin(), older_.end(),
                    [](auto& a, auto& b) { return a.index < b.index; });
+  records_.reserve(older_.size() + what.size());
 }
 
 std::string journal_encoder::begin(const journal& what) {
@@ -172,7 +173,7 @@ void journal_encoder::write_record(std::string& bytes, change_kind kind,
   auto say = [&](place where) { out.out.u8(static_cast<std::uint8_t>(where)); };
   if (!record)
     return say(place::nowhere);
-  auto [known, is_new] = records_.emplace(record.get(), records_.size());
+  auto [known, is_new] = records_.try_emplace(record.get(), records_.size());
   if (!is_new) {
     say(place::earlier);
     return out.number(known->second);
@@ -196,7 +197,9 @@ void journal_encoder::write_record(std::string& bytes, change_kind kind,
 
 std::string journal_encoder::write(const model::change& one, const state& from,
                                    bool is_older) {
+  constexpr std::size_t usual_bytes = 200;
   std::string bytes;
+  bytes.reserve(usual_bytes);
   archive::writer out{byte_writer(bytes)};
   out.out.u8(static_cast<std::uint8_t>(is_older ? record_part::older
                                                 : record_part::change));

@@ -286,6 +286,16 @@ TEST_CASE("CRC-32C over two pieces is that over the whole") {
           crc32c(text));
 }
 
+TEST_CASE("CRC-32C is the same on every processor") {
+  std::string text(100, '\0');
+  std::iota(text.begin(), text.end(), 'x');
+  for (std::size_t from = 0; from < 9; ++from)
+    for (std::size_t size = 0; size < 40; ++size) {
+      auto part = std::string_view(text).substr(from, size);
+      CHECK(crc32c(part, 7) == crc32c_by_tables(part, 7));
+    }
+}
+
 TEST_CASE("CRC-32C notices each flipped bit") {
   std::string text = "a record of the log, long enough";
   auto sum = crc32c(text);
