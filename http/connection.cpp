@@ -220,10 +220,11 @@ void connection::refuse_body(body_refusal why) {
 }
 
 std::optional<request> connection::next() {
+  std::optional<request> out; // every `return` names it, which saves a move
   if (!ready_ || open_)
-    return std::nullopt;
+    return out;
   PRAETOR_ASSERT(reader_ != nullptr);
-  std::optional<request> out(std::move(reader_->current));
+  out.emplace(std::move(reader_->current));
   ready_ = false;
   open_ = true;
   keep_alive_ = out->keep_alive;

@@ -124,7 +124,7 @@ parsed parse_options(const request& from, const node_context& node) {
   auto options = parse_options_any_namespace(from, node);
   if (std::holds_alternative<parsed_options>(options))
     if (auto refused = refused_namespace(from))
-      return refused;
+      options = std::move(refused);
   return options;
 }
 

@@ -143,8 +143,7 @@ caf::behavior busy(busy_ptr self, io::loop* on, std::promise<int>* others) {
   }};
 }
 
-TEST_CASE("a loop that is told to stop amid a turn still does what it was given "
-          "before") {
+TEST_CASE("a loop that is stopped amid a turn does what it was given before") {
   tests::carrier_config config;
   caf::actor_system system{config};
   system.await_actors_before_shutdown(false);
