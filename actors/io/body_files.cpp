@@ -16,9 +16,7 @@ body_files::~body_files() {
 void body_files::note(const body_ptr& body) {
   if (!body || body->size() < body_bytes_min || body->size() > bytes_max)
     return;
-  for (auto& one : slots_)
-    if (one.body && one.owner.expired())
-      clear(one);
+  clear_expired();
   auto found = std::ranges::find(slots_, body.get(), &slot::body);
   if (found == slots_.end())
     found = std::ranges::find(slots_, nullptr, &slot::body);
@@ -42,10 +40,13 @@ int body_files::file_of(const std::string& body) const {
 }
 
 void body_files::sweep() {
-  if (bytes_ == 0)
-    return;
+  if (bytes_ > 0)
+    clear_expired();
+}
+
+void body_files::clear_expired() {
   for (auto& one : slots_)
-    if (one.file >= 0 && one.owner.expired())
+    if (one.body && one.owner.expired())
       clear(one);
 }
 

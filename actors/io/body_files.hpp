@@ -46,6 +46,7 @@ private:
     std::size_t file_bytes = 0;
   };
 
+  void clear_expired();
   void make_file(slot& of);
   void clear(slot& one);
 
