@@ -28,7 +28,7 @@ public:
         return ok;
     // Whoever stands for another is found in its place.
     if (wanted.kind == "connect-proxy")
-      return service_write(wanted.proxy.destination_name);
+      return service_write(wanted.proxy->destination_name);
     return {};
   }
   status operator()(const http::agent::deregister_service& x) const {

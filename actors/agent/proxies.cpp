@@ -13,7 +13,7 @@ namespace {
 void write_proxy(http::json_writer& json, const std::string& node,
                  const model::service& proxy, const char* status,
                  const proxy_report& report) {
-  auto& stands_for = proxy.proxy.destination_name;
+  auto& stands_for = proxy.proxy->destination_name;
   json.begin_object();
   json.field("Node", node);
   json.field("ID", proxy.id);

@@ -29,7 +29,7 @@ std::string registered_sidecar(const model::local_state& local,
       owner != local.services.end() &&
       !owner->second.definition.sidecar_json.empty() &&
       found != local.services.end() &&
-      found->second.definition.service.proxy.destination_id == service;
+      found->second.definition.service.proxy->destination_id == service;
   return is_its ? id : std::string();
 }
 

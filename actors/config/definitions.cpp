@@ -301,8 +301,9 @@ void read_service(section_reader& in, model::service_definition& out) {
   };
   in.sections("checks", add_check);
   in.section("check", add_check);
-  in.section("proxy",
-             [&](section_reader& inner) { read_proxy(inner, service.proxy); });
+  in.section("proxy", [&](section_reader& inner) {
+    read_proxy(inner, *service.proxy.edit());
+  });
   in.section("connect",
              [&](section_reader& inner) { read_connect(inner, out); });
 }

@@ -25,9 +25,9 @@ std::set<mesh_call> calls_of(const storage::state& state,
     for (auto& one : std::get<model::gateway_link_list>(links->what))
       out.insert({proxy.name, one.service, {}});
   }
-  if (proxy.proxy.upstreams_json.empty())
+  if (proxy.proxy->upstreams_json.empty())
     return out;
-  auto upstreams = http::parse_json(proxy.proxy.upstreams_json);
+  auto upstreams = http::parse_json(proxy.proxy->upstreams_json);
   for (auto& one : http::items_of(upstreams ? *upstreams : nullptr)) {
     if (!one.is_object())
       continue;
@@ -41,7 +41,7 @@ std::set<mesh_call> calls_of(const storage::state& state,
           name = query->wanted.service;
           break;
         }
-    out.insert({proxy.proxy.destination_name, name, text("Datacenter")});
+    out.insert({proxy.proxy->destination_name, name, text("Datacenter")});
   }
   return out;
 }

@@ -132,9 +132,8 @@ void auditor::note_keys(const model::change_set& changes, modify_index at) {
 void auditor::check_locks() {
   for (auto& shard : reference_.shards)
     shard.each(lock_prefix, [&](auto& entry) {
-      if (!entry->session.empty() &&
-          !reference_.catalog.session(entry->session))
-        violate("key " + entry->key + " is held by session " + entry->session +
+      if (entry->session && !reference_.catalog.session(*entry->session))
+        violate("key " + entry->key + " is held by session " + *entry->session +
                 ", which does not exist");
       return true;
     });

@@ -140,9 +140,9 @@ bool takes_defaults(const model::service& what) {
 
 model::service_proxy with_defaults(const model::service& what,
                                    const model::entry_source& entries) {
-  auto made = what.proxy;
+  auto made = *what.proxy;
   auto found = defaults_of(
-      what.kind == "connect-proxy" ? what.proxy.destination_name : what.name,
+      what.kind == "connect-proxy" ? what.proxy->destination_name : what.name,
       entries);
   if (!found.config.empty()) {
     auto own = parsed_json(made.config_json);

@@ -157,7 +157,7 @@ void parts::read_service(const bj::value& value, const json_place& place,
            weights(f, weights_given) || f.string("Token", out.token) ||
            f.boolean("EnableTagOverride", service.enable_tag_override) ||
            f.boolean("enable_tag_override", override_other) ||
-           proxy(f, service.proxy, "service") ||
+           proxy(f, *service.proxy.edit(), "service") ||
            connect(f, service.connect_native,
                    keep_sidecar ? &out.sidecar_json : nullptr) ||
            take_later(f, later_record::service, service.later_json);

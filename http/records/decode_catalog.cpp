@@ -177,7 +177,7 @@ void parts::health_check(const bj::value& value, const json_place& place,
     out.status = model::check_status::critical;
   // A transaction keeps the type that it was given, and finds none.
   if (!in_transaction && out.type.empty())
-    out.type = type_of(out.definition, kinds);
+    out.type = type_of(*out.definition, kinds);
 }
 
 result<catalog_registration> read_catalog_registration(std::string_view body) {

@@ -162,8 +162,8 @@ void write(json_writer& json, const model::kv_entry& entry,
     json.null();
   else
     json.base64(entry.value);
-  if (!entry.session.empty())
-    json.field("Session", entry.session);
+  if (entry.session)
+    json.field("Session", *entry.session);
   indexes(json, entry.created, entry.modified);
   if (limit) {
     json.field("ExpirationTTL", format_duration(limit->ttl));
@@ -230,7 +230,7 @@ void write_catalog_service(json_writer& json, const model::node& node,
   json.field("ServicePort", service.port);
   fields.field("ServiceSocketPath", service.socket_path, blank::left_out);
   json.field("ServiceEnableTagOverride", service.enable_tag_override);
-  fields.field("ServiceProxy", service.proxy, blank::shown);
+  fields.field("ServiceProxy", *service.proxy, blank::shown);
   fields.field("ServiceConnect", model::connect_options{service.connect_native},
                blank::shown);
   write_members(json, service.later_json, "Service");
@@ -261,7 +261,7 @@ void write_agent_service(json_writer& json, const model::service& service,
   if (!content_hash.empty())
     json.field("ContentHash", content_hash);
   if (service.kind == "connect-proxy" || service.kind.ends_with("-gateway"))
-    fields.field("Proxy", service.proxy, blank::shown);
+    fields.field("Proxy", *service.proxy, blank::shown);
   if (service.connect_native)
     fields.field("Connect", model::connect_options{service.connect_native},
                  blank::shown);

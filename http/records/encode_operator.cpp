@@ -51,7 +51,7 @@ struct summary {
     tags.insert(service.tags.begin(), service.tags.end());
     nodes.insert(entry.node->name);
     if (service.kind == "connect-proxy")
-      proxy_for.insert(service.proxy.destination_name);
+      proxy_for.insert(service.proxy->destination_name);
     if (service.meta)
       if (auto found = service.meta->find("external-source");
           found != service.meta->end() && !found->second.empty())

@@ -108,10 +108,10 @@ void check_paths(const bj::array& all, faults& found) {
 std::string proxy_fault(const model::service& what) {
   auto found = model::proxy_faults(what);
   if (what.kind == "connect-proxy") {
-    if (auto upstreams = parse_json(what.proxy.upstreams_json))
+    if (auto upstreams = parse_json(what.proxy->upstreams_json))
       if (auto* all = upstreams->if_array())
         check_upstreams(*all, found);
-    auto expose = parse_json(what.proxy.expose_json);
+    auto expose = parse_json(what.proxy->expose_json);
     auto* object = expose ? expose->if_object() : nullptr;
     auto* paths = object ? object->if_contains("Paths") : nullptr;
     if (paths && paths->is_array())

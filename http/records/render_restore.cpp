@@ -51,7 +51,7 @@ rendered_ptr render(const key_restore_action& asked, const model::kv_list& then,
   for (auto& result : outcome.results) {
     auto* old = std::get_if<model::kv_entry>(&result);
     PRAETOR_ASSERT(old);
-    if (!old->session.empty()) {
+    if (old->session) {
       locked.push_back(old);
       continue;
     }

@@ -22,11 +22,13 @@ model::service full_service() {
   out.meta = model::string_map{{any_name, "text"}};
   out.port = 1;
   out.enable_tag_override = out.connect_native = true;
-  out.proxy.destination_name = out.proxy.destination_id = "text";
-  out.proxy.local_address = out.proxy.mesh_gateway_mode = "text";
-  out.proxy.local_port = 1;
-  out.proxy.config_json = out.proxy.expose_json = "{}";
-  out.proxy.upstreams_json = "[{}]";
+  model::service_proxy proxy;
+  proxy.destination_name = proxy.destination_id = "text";
+  proxy.local_address = proxy.mesh_gateway_mode = "text";
+  proxy.local_port = 1;
+  proxy.config_json = proxy.expose_json = "{}";
+  proxy.upstreams_json = "[{}]";
+  out.proxy = std::move(proxy);
   return out;
 }
 
@@ -40,11 +42,12 @@ model::node full_node() {
 model::check full_check() {
   model::check out;
   out.service_tags = {"tag"};
-  auto& how = out.definition;
+  model::check_spec how;
   how.http = how.method = how.body = how.tcp = "text";
   how.tls_skip_verify = true;
   how.header[any_name] = {"text"};
   how.interval = how.timeout = how.deregister_after = std::chrono::seconds(1);
+  out.definition = std::move(how);
   return out;
 }
 
@@ -165,7 +168,7 @@ void write_schema(json_writer& json, std::string_view name, const Record& full,
 void write_schemas(json_writer& json) {
   auto show = [](json_writer& to, const auto& record) { write(to, record); };
   model::kv_entry pair;
-  pair.value = pair.session = "text";
+  pair.session = pair.value = "text";
   constexpr model::time_limit limit{std::chrono::seconds(1), 1};
   write_schema(json, "KeyValue", pair, {},
                [&](json_writer& to, const model::kv_entry& one) {

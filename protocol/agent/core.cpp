@@ -242,8 +242,8 @@ bool core::merge_proxy(const std::string& id, model::service_proxy merged) {
   PRAETOR_ASSERT(found != local_.services.end());
   auto& [definition, from_files, own] = found->second;
   if (!own)
-    own = definition.service.proxy;
-  if (definition.service.proxy == merged)
+    own = *definition.service.proxy;
+  if (*definition.service.proxy == merged)
     return false;
   definition.service.proxy = std::move(merged);
   tell(task_kind::service, id);

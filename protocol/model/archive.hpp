@@ -123,7 +123,7 @@ void fields(Archive& a, T& x) {
   a.text(value);
   a.number(flags);
   a.number(lock_index);
-  a.text(session);
+  a.text(*lend(session));
   a.number(created);
   a.number(modified);
 }

@@ -17,14 +17,14 @@ using judge = field_judge;
 template <std::string service_proxy::*Json>
 bool json_text(const service& x, const judge& j,
                std::vector<std::string_view> path) {
-  return json_any(x.proxy.*Json, path, "",
+  return json_any((*x.proxy).*Json, path, "",
                   [&](const std::string& value) { return j.text(value); });
 }
 
 template <std::string service_proxy::*Json>
 bool json_number(const service& x, const judge& j,
                  std::vector<std::string_view> path) {
-  return json_any(x.proxy.*Json, path, "0", [&](const std::string& value) {
+  return json_any((*x.proxy).*Json, path, "0", [&](const std::string& value) {
     return j.number(std::strtoll(value.c_str(), nullptr, 10));
   });
 }
@@ -32,13 +32,13 @@ bool json_number(const service& x, const judge& j,
 template <std::string service_proxy::*Json>
 bool json_boolean(const service& x, const judge& j,
                   std::vector<std::string_view> path) {
-  return json_any(x.proxy.*Json, path, "false", [&](const std::string& value) {
-    return j.number(value == "true");
-  });
+  return json_any(
+      (*x.proxy).*Json, path, "false",
+      [&](const std::string& value) { return j.number(value == "true"); });
 }
 
 bool has_upstreams(const service& x) {
-  return json_count(x.proxy.upstreams_json, {}) > 0;
+  return json_count(x.proxy->upstreams_json, {}) > 0;
 }
 
 bool upstream_text(const service& x, const judge& j, std::string_view name) {
@@ -47,13 +47,13 @@ bool upstream_text(const service& x, const judge& j, std::string_view name) {
 }
 
 bool expose_path_text(const service& x, const judge& j, std::string_view name) {
-  return json_count(x.proxy.expose_json, {"Paths"}) > 0 &&
+  return json_count(x.proxy->expose_json, {"Paths"}) > 0 &&
          json_text<&service_proxy::expose_json>(x, j, {"Paths", name});
 }
 
 bool expose_path_number(const service& x, const judge& j,
                         std::string_view name) {
-  return json_count(x.proxy.expose_json, {"Paths"}) > 0 &&
+  return json_count(x.proxy->expose_json, {"Paths"}) > 0 &&
          json_number<&service_proxy::expose_json>(x, j, {"Paths", name});
 }
 
@@ -107,18 +107,18 @@ constexpr record_field<service> of_services[] = {
     {"Connect.Native", boolean,
      [](auto& x, auto& j) { return j.number(x.connect_native); }},
     {"Proxy.DestinationServiceName", text,
-     [](auto& x, auto& j) { return j.text(x.proxy.destination_name); }},
+     [](auto& x, auto& j) { return j.text(x.proxy->destination_name); }},
     {"Proxy.DestinationServiceID", text,
-     [](auto& x, auto& j) { return j.text(x.proxy.destination_id); }},
+     [](auto& x, auto& j) { return j.text(x.proxy->destination_id); }},
     {"Proxy.LocalServiceAddress", text,
-     [](auto& x, auto& j) { return j.text(x.proxy.local_address); }},
+     [](auto& x, auto& j) { return j.text(x.proxy->local_address); }},
     {"Proxy.LocalServicePort", number,
-     [](auto& x, auto& j) { return j.number(x.proxy.local_port); }},
+     [](auto& x, auto& j) { return j.number(x.proxy->local_port); }},
     {"Proxy.MeshGateway.Mode", text,
-     [](auto& x, auto& j) { return j.text(x.proxy.mesh_gateway_mode); }},
+     [](auto& x, auto& j) { return j.text(x.proxy->mesh_gateway_mode); }},
     {"Proxy.Upstreams", records,
      [](auto& x, auto& j) {
-       return j.collection(json_count(x.proxy.upstreams_json, {}), false);
+       return j.collection(json_count(x.proxy->upstreams_json, {}), false);
      }},
     {"Proxy.Upstreams.DestinationType", text,
      [](auto& x, auto& j) { return upstream_text(x, j, "DestinationType"); }},
@@ -148,7 +148,7 @@ constexpr record_field<service> of_services[] = {
      }},
     {"Proxy.Expose.Paths", records,
      [](auto& x, auto& j) {
-       return j.collection(json_count(x.proxy.expose_json, {"Paths"}), false);
+       return j.collection(json_count(x.proxy->expose_json, {"Paths"}), false);
      }},
     {"Proxy.Expose.Paths.ListenerPort", number,
      [](auto& x, auto& j) { return expose_path_number(x, j, "ListenerPort"); }},
@@ -162,7 +162,7 @@ constexpr record_field<service> of_services[] = {
      [](auto& x, auto& j) { return expose_path_text(x, j, "Protocol"); }},
     {"Proxy.Expose.Paths.ParsedFromCheck", boolean,
      [](auto& x, auto& j) {
-       return json_count(x.proxy.expose_json, {"Paths"}) > 0 &&
+       return json_count(x.proxy->expose_json, {"Paths"}) > 0 &&
               json_boolean<&service_proxy::expose_json>(
                   x, j, {"Paths", "ParsedFromCheck"});
      }},

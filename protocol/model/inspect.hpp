@@ -20,7 +20,11 @@ namespace model {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, kv_entry& x) {
   auto& [key, value, flags, lock_index, session, created, modified] = x;
-  return f(key, value, flags, lock_index, session, created, modified);
+  // A message that is being sent may be shared, so it is only read.
+  if constexpr (Inspector::reads_state)
+    return f(key, value, flags, lock_index, *session, created, modified);
+  else
+    return f(key, value, flags, lock_index, *session.edit(), created, modified);
 }
 
 template <class Inspector>

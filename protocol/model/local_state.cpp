@@ -173,15 +173,15 @@ std::vector<std::string> gateway_faults(const service& what) {
     faults.push_back("The Proxy." + std::string(field) +
                      " configuration is invalid for a " + what.kind);
   };
-  if (!what.proxy.destination_name.empty())
+  if (!what.proxy->destination_name.empty())
     refuse("DestinationServiceName");
-  if (!what.proxy.destination_id.empty())
+  if (!what.proxy->destination_id.empty())
     refuse("DestinationServiceID");
-  if (!what.proxy.local_address.empty())
+  if (!what.proxy->local_address.empty())
     refuse("LocalServiceAddress");
-  if (what.proxy.local_port != 0)
+  if (what.proxy->local_port != 0)
     refuse("LocalServicePort");
-  auto& upstreams = what.proxy.upstreams_json;
+  auto& upstreams = what.proxy->upstreams_json;
   if (!upstreams.empty() && upstreams != "[]" && upstreams != "null")
     refuse("Upstreams");
   return faults;
@@ -200,7 +200,7 @@ std::vector<std::string> proxy_faults(const service& what) {
     faults = gateway_faults(what);
   if (what.kind != "connect-proxy")
     return faults;
-  if (what.proxy.destination_name.empty())
+  if (what.proxy->destination_name.empty())
     faults.push_back("Proxy.DestinationServiceName must be non-empty for "
                      "Connect proxy services");
   if (what.port == 0 && what.socket_path.empty())

@@ -99,7 +99,9 @@ void describe(V& v, T& x) {
 template <class V, is_a<service> T>
 void describe(V& v, T& x) {
   auto& [node, kind, id, name, tags, address, tagged, meta, port, socket,
-         weights, override_tags, proxy, native, created, modified, later] = x;
+         weights, override_tags, its_proxy, native, created, modified, later] =
+      x;
+  auto proxy = lend(its_proxy);
   v.unseen("Node", node);
   v.field("Kind", kind, blank::left_out);
   v.field("ID", id, blank::shown);
@@ -107,12 +109,12 @@ void describe(V& v, T& x) {
   v.field("Tags", tags, blank::shown);
   v.field("Address", address, blank::shown);
   v.field("TaggedAddresses", tagged, blank::left_out);
-  field_with_later(v, "Meta", meta, blank::shown, later, proxy.later_json);
+  field_with_later(v, "Meta", meta, blank::shown, later, proxy->later_json);
   v.field("Port", port, blank::shown);
   v.field("SocketPath", socket, blank::left_out);
   v.field("Weights", weights, blank::shown);
   v.field("EnableTagOverride", override_tags, blank::shown);
-  v.field("Proxy", proxy, blank::shown);
+  v.field("Proxy", *proxy, blank::shown);
   v.field("Connect", connect_options{native}, blank::shown);
   describe_later(v, later);
   v.field("CreateIndex", created, blank::shown);
@@ -161,7 +163,7 @@ void describe(V& v, T& x) {
   v.field("ServiceName", service_name, blank::shown);
   v.field("ServiceTags", tags, blank::shown);
   v.field("Type", type, blank::shown);
-  v.field("Definition", definition, blank::shown);
+  v.field("Definition", *lend(definition), blank::shown);
   v.field("CreateIndex", created, blank::shown);
   v.field("ModifyIndex", modified, blank::shown);
 }

@@ -6,6 +6,7 @@
 // ({}), so maps that may be absent are optional.
 
 #include "protocol/base/ids.hpp"
+#include "protocol/base/rare.hpp"
 #include "protocol/base/time.hpp"
 #include "protocol/base/wall_time.hpp"
 
@@ -29,7 +30,7 @@ struct kv_entry {
   /// How often the key was acquired as a lock; 0 after a plain write.
   std::uint64_t lock_index = 0;
   /// The session that holds the lock, or empty.
-  std::string session;
+  rare<std::string> session;
   modify_index created = 0;
   modify_index modified = 0;
 
@@ -109,7 +110,7 @@ struct service {
   std::string socket_path;
   service_weights weights;
   bool enable_tag_override = false;
-  service_proxy proxy;
+  rare<service_proxy> proxy;
   bool connect_native = false;
   modify_index created = 0;
   modify_index modified = 0;
@@ -158,7 +159,7 @@ struct check {
   std::string service_name;
   std::vector<std::string> service_tags;
   std::string type; // "ttl", "http", ...; empty for external checks
-  check_spec definition;
+  rare<check_spec> definition;
   modify_index created = 0;
   modify_index modified = 0;
 

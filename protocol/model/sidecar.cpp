@@ -39,7 +39,7 @@ std::vector<check_definition> usual_checks(const service& owner,
                                            const service& sidecar) {
   check_definition listening;
   listening.name = "Connect Sidecar Listening";
-  auto& host = sidecar.proxy.local_address;
+  auto& host = sidecar.proxy->local_address;
   bool is_v6 = host.find(':') != host.npos;
   listening.tcp =
       (is_v6 ? "[" + host + "]" : host) + ":" + std::to_string(sidecar.port);
@@ -83,14 +83,14 @@ result<service_definition> make_sidecar(const service_definition& owner,
     made.tags = of.tags;
   if (!made.meta || made.meta->empty())
     made.meta = of.meta;
-  if (made.proxy.destination_name.empty())
-    made.proxy.destination_name = of.name;
-  if (made.proxy.destination_id.empty())
-    made.proxy.destination_id = of.id;
-  if (made.proxy.local_port < 1)
-    made.proxy.local_port = of.port;
-  if (made.proxy.local_address.empty())
-    made.proxy.local_address = "127.0.0.1";
+  if (made.proxy->destination_name.empty())
+    made.proxy.edit()->destination_name = of.name;
+  if (made.proxy->destination_id.empty())
+    made.proxy.edit()->destination_id = of.id;
+  if (made.proxy->local_port < 1)
+    made.proxy.edit()->local_port = of.port;
+  if (made.proxy->local_address.empty())
+    made.proxy.edit()->local_address = "127.0.0.1";
   if (made.port < 1) {
     auto port = choose_port(made.id, ports, known);
     if (!port)

@@ -128,7 +128,7 @@ private:
           record.add("Value", one->value);
         record.add("Flags", one->flags);
         record.add("LockIndex", one->lock_index);
-        record.add("Session", one->session);
+        record.add("Session", *one->session);
         record.add("CreateIndex", one->created);
         record.add("ModifyIndex", one->modified);
         return add(consul_kind::kv, record);

@@ -23,7 +23,7 @@ std::string joined(std::initializer_list<std::string_view> parts) {
 }
 
 const std::string& connect_target(const model::service& service) {
-  return service.kind == "connect-proxy" ? service.proxy.destination_name
+  return service.kind == "connect-proxy" ? service.proxy->destination_name
                                          : service.name;
 }
 

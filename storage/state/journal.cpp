@@ -14,16 +14,27 @@ constexpr std::uint64_t tree_place_bytes = 160;
 // Among so many of the last changes, one with the same author is looked for.
 constexpr std::size_t authors_near = 8;
 
-std::uint64_t texts_of(const model::kv_entry& x) {
-  return x.key.size() + x.value.size();
+// Of records whose texts are short, and seldom change.
+constexpr std::uint64_t usual_text_bytes = 256;
+
+template <class T>
+std::uint64_t bytes_behind(const rare<T>& field) {
+  return field ? sizeof(T) + allocation_bytes : 0;
 }
-std::uint64_t texts_of(const model::check& x) {
-  return x.output.size() + x.notes.size();
+
+// The memory that a record points to.
+std::uint64_t bytes_behind(const model::kv_entry& x) {
+  return x.key.size() + x.value.size() + bytes_behind(x.session);
 }
-// Of the others there are few changes, and their texts are short.
+std::uint64_t bytes_behind(const model::check& x) {
+  return x.output.size() + x.notes.size() + bytes_behind(x.definition);
+}
+std::uint64_t bytes_behind(const model::service& x) {
+  return usual_text_bytes + bytes_behind(x.proxy);
+}
 template <class Record>
-std::uint64_t texts_of(const Record&) {
-  return 256;
+std::uint64_t bytes_behind(const Record&) {
+  return usual_text_bytes;
 }
 
 std::uint64_t cost_of(const model::change& one) {
@@ -59,7 +70,7 @@ std::uint64_t bytes_of(model::change_kind kind, const void* record) {
   return model::with_type(kind, [&](auto type) {
     using record_type = typename decltype(type)::type;
     return sizeof(record_type) + 2 * allocation_bytes +
-           texts_of(*static_cast<const record_type*>(record));
+           bytes_behind(*static_cast<const record_type*>(record));
   });
 }
 

@@ -63,7 +63,7 @@ std::vector<step> steps_of(const state& on, const model::keys_restore& what) {
 }
 
 bool is_locked(const step& one) {
-  return one.old && !one.old->session.empty();
+  return one.old && one.old->session;
 }
 
 model::kv_entry version_of(const step& one) {
@@ -139,7 +139,7 @@ void restore_keys(state& on, modify_index at, const model::keys_restore& what,
   if (locked != steps.end() && !what.keeps_locked) {
     out.failure = fail(errc::conflict, "key \"" + locked->operation.key +
                                            "\" is locked by session " +
-                                           locked->old->session);
+                                           *locked->old->session);
     return;
   }
   for (auto& one : steps) {

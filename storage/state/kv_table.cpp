@@ -122,10 +122,10 @@ void kv_table::put(modify_index at, model::kv_entry entry,
   auto* old = entries_.find(entry.key);
   entry.created = old ? (*old)->created : at;
   entry.modified = at;
-  if (old && !(*old)->session.empty() && (*old)->session != entry.session)
-    held_.erase(held_key((*old)->session, entry.key));
-  if (!entry.session.empty())
-    held_.put(held_key(entry.session, entry.key), true);
+  if (old && (*old)->session && (*old)->session != entry.session)
+    held_.erase(held_key(*(*old)->session, entry.key));
+  if (entry.session)
+    held_.put(held_key(*entry.session, entry.key), true);
   last_changed_ = at;
   changes.keys.push_back(entry.key);
   auto key = entry.key;
@@ -137,8 +137,8 @@ void kv_table::put(modify_index at, model::kv_entry entry,
 void kv_table::remove(modify_index at, const entry_ptr& entry,
                       model::change_set& changes) {
   auto& key = entry->key;
-  if (!entry->session.empty())
-    held_.erase(held_key(entry->session, key));
+  if (entry->session)
+    held_.erase(held_key(*entry->session, key));
   changes.keys.push_back(key);
   changes.entries.push_back({entry, nullptr});
   bool was_there = entries_.erase(key);
@@ -175,9 +175,9 @@ bool kv_table::set(modify_index at, const model::kv_operation& operation,
 bool kv_table::lock(modify_index at, const model::kv_operation& operation,
                     model::change_set& changes) {
   auto old = get(operation.key);
-  if (old && !old->session.empty() && old->session != operation.session)
+  if (old && old->session && *old->session != operation.session)
     return false;
-  bool held_already = old && old->session == operation.session;
+  bool held_already = old && *old->session == operation.session;
   model::kv_entry entry;
   entry.key = operation.key;
   entry.value = operation.value;
@@ -191,7 +191,7 @@ bool kv_table::lock(modify_index at, const model::kv_operation& operation,
 bool kv_table::unlock(modify_index at, const model::kv_operation& operation,
                       model::change_set& changes) {
   auto old = get(operation.key);
-  if (!old || old->session != operation.session)
+  if (!old || *old->session != operation.session)
     return false;
   model::kv_entry entry;
   entry.key = operation.key;
@@ -224,13 +224,13 @@ std::vector<std::string> kv_table::end_session(modify_index at,
   });
   for (auto& key : keys) {
     auto old = get(key);
-    PRAETOR_ASSERT(old && old->session == session.id);
+    PRAETOR_ASSERT(old && *old->session == session.id);
     if (session.behavior == model::session_behavior::remove) {
       remove(at, old, changes);
       continue;
     }
     auto entry = *old;
-    entry.session.clear();
+    entry.session = {};
     put(at, std::move(entry), changes);
   }
   return keys;
@@ -260,8 +260,8 @@ status kv_table::restore(model::kv_entry entry) {
                                    std::to_string(last_changed_));
   if (entries_.find(entry.key))
     return fail(errc::corrupt, "key \"" + entry.key + "\" occurs twice");
-  if (!entry.session.empty())
-    held_.put(held_key(entry.session, entry.key), true);
+  if (entry.session)
+    held_.put(held_key(*entry.session, entry.key), true);
   auto key = entry.key;
   entries_.put(key, std::make_shared<const model::kv_entry>(std::move(entry)));
   return {};
@@ -296,8 +296,8 @@ void kv_table::check_invariants() const {
   each("", [&](const entry_ptr& entry) {
     PRAETOR_ASSERT(entry->created <= entry->modified);
     PRAETOR_ASSERT(entry->modified <= last_changed_);
-    if (!entry->session.empty()) {
-      PRAETOR_ASSERT(held_.find(held_key(entry->session, entry->key)));
+    if (entry->session) {
+      PRAETOR_ASSERT(held_.find(held_key(*entry->session, entry->key)));
       ++held;
     }
     return true;

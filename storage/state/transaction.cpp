@@ -189,10 +189,10 @@ private:
                                       ", current modify index " +
                                       std::to_string(found->modified) +
                                       " != " + std::to_string(operation.index));
-    if (!by_index && found->session != operation.session)
+    if (!by_index && *found->session != operation.session)
       return fail(errc::conflict,
                   "failed session check for key " + quoted(operation.key) +
-                      ", current session " + quoted(found->session) +
+                      ", current session " + quoted(*found->session) +
                       " != " + quoted(operation.session));
     add_without_value(*found);
     return {};

@@ -65,7 +65,7 @@ service random_service(prng& random) {
   made.connect_native = random.below(4) == 0;
   if (random.below(4) == 0) {
     made.kind = "connect-proxy";
-    made.proxy.destination_name = pick(random, services);
+    made.proxy.edit()->destination_name = pick(random, services);
   }
   if (random.below(2) == 0)
     made.meta = string_map{{"k", "v"}};
@@ -81,8 +81,8 @@ check random_check(prng& random) {
   made.status =
       random.below(3) == 0 ? check_status::critical : check_status::passing;
   made.output = std::string(random.below(3), 'o');
-  made.definition.header = {{"h", {"1", "2"}}};
-  made.definition.interval = std::chrono::seconds(10);
+  made.definition.edit()->header = {{"h", {"1", "2"}}};
+  made.definition.edit()->interval = std::chrono::seconds(10);
   return made;
 }
 
@@ -380,7 +380,7 @@ std::string text_of(const Record& record) {
   else if constexpr (std::is_same_v<Record, autopilot_config>)
     return out + encode(autopilot_set{record});
   else
-    return out + record.key + "=" + record.value + "/" + record.session + "/" +
+    return out + record.key + "=" + record.value + "/" + *record.session + "/" +
            std::to_string(record.lock_index) + "/" +
            std::to_string(record.flags);
 }

@@ -144,7 +144,7 @@ TEST_CASE_FIXTURE(agent_fixture, "a service comes and goes with its sidecar") {
   auto sidecar = catalog().service("n", "web-sidecar-proxy");
   REQUIRE(sidecar);
   CHECK(sidecar->port == 7);
-  CHECK(sidecar->proxy.destination_id == "web");
+  CHECK(sidecar->proxy->destination_id == "web");
   CHECK(status_of("service:web-sidecar-proxy:1") == "critical");
   CHECK(call(http::agent::deregister_service{"web"})->status == 200);
   CHECK_FALSE(catalog().service("n", "web-sidecar-proxy"));

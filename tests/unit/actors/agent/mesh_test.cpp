@@ -143,11 +143,11 @@ TEST_CASE_FIXTURE(mesh_fixture, "a proxy follows the defaults of its service") {
   service.name = "web-proxy";
   service.kind = "connect-proxy";
   service.port = 1;
-  service.proxy.destination_name = "web";
+  service.proxy.edit()->destination_name = "web";
   CHECK(call(proxy)->status == 200);
   auto config = [&] {
     auto found = raft.state().catalog.service("n", "web-proxy");
-    return found ? found->proxy.config_json : "absent";
+    return found ? found->proxy->config_json : "absent";
   };
   CHECK(config() == R"({"protocol":"http"})");
   model::config_put other;

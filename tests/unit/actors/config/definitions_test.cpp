@@ -146,7 +146,7 @@ TEST_CASE("proxies keep what only proxies read in the API's spelling") {
     "upstreams":[{"destination_name":"db","local_bind_port":5,
                   "config":{"k_k":2}}],
     "mesh_gateway":{"mode":"local"}}}})");
-  auto& proxy = config.services[0].service.proxy;
+  auto& proxy = *config.services[0].service.proxy;
   CHECK(proxy.destination_name == "web");
   CHECK(proxy.local_port == 9);
   CHECK(proxy.config_json == R"({"my_key":1})");
@@ -167,7 +167,7 @@ TEST_CASE("files may have the fields of later releases") {
   CHECK(service.later_json ==
         R"({"Locality":{"Region":"r"},"Ports":[{"Name":"http","Port":80,)"
         R"("Default":true}]})");
-  CHECK(service.proxy.later_json ==
+  CHECK(service.proxy->later_json ==
         R"({"Mode":"transparent","TransparentProxy":)"
         R"({"OutboundListenerPort":9}})");
 }
@@ -215,9 +215,9 @@ TEST_CASE("a block in a part that is the user's own is an object") {
   })")
                    .services.at(0)
                    .service.proxy;
-  CHECK(proxy.config_json ==
+  CHECK(proxy->config_json ==
         R"({"a":{"b":1},"l":"q","x":{"y":{"z":1}},"two":[1,2]})");
-  CHECK(proxy.upstreams_json ==
+  CHECK(proxy->upstreams_json ==
         R"([{"DestinationName":"db","LocalBindPort":5,"Config":)"
         R"({"limits":{"max":3},"list":[{"a":1},{"b":2}]}}])");
 }

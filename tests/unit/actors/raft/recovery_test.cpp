@@ -229,7 +229,7 @@ TEST_CASE("a server that has written snapshots starts from the newest one and "
     auto held = one.state().shards[storage::shard_of("k/0", 4)].get("k/0");
     // A plain write leaves the lock with its holder but forgets its count.
     CHECK(held->lock_index == (again == 0 ? 1 : 0));
-    CHECK(one.state().catalog.session(held->session));
+    CHECK(one.state().catalog.session(*held->session));
     CHECK(one.state().applied > applied);
     // And it goes on: shards, log and numbers continue where they were.
     auto before = one.state().applied;

@@ -170,7 +170,7 @@ TEST_CASE_FIXTURE(answers_fixture, "proxies are shown with what entries say, "
   proxy.id = proxy.name = "web-proxy";
   proxy.kind = "connect-proxy";
   proxy.port = 1;
-  proxy.proxy.destination_name = "web";
+  proxy.proxy.edit()->destination_name = "web";
   raft.put(node);
   auto asked = asks(query_kind::health_service, "web-proxy");
   asked.query.options = {{"merge-central-config", ""}};

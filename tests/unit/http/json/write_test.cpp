@@ -190,7 +190,7 @@ TEST_CASE("a check leaves out what its definition does not set") {
       R"("Type":"http","Definition":)");
   auto tail = std::string(R"(,"CreateIndex":66,"ModifyIndex":66})");
   CHECK(compact(check) == head + "{}" + tail);
-  auto& what = check.definition;
+  model::check_spec what;
   what.interval = std::chrono::seconds(10);
   what.timeout = std::chrono::seconds(3);
   what.deregister_after = std::chrono::seconds(90);
@@ -200,6 +200,7 @@ TEST_CASE("a check leaves out what its definition does not set") {
   what.method = "POST";
   what.body = "bb";
   what.tcp = "tcp";
+  check.definition = what;
   CHECK(compact(check) ==
         head +
             R"({"Interval":"10s","Timeout":"3s",)"
@@ -283,8 +284,8 @@ TEST_CASE("a service looks different in every place") {
 TEST_CASE("the agent leaves out empty parts of an upstream") {
   model::service service;
   service.kind = "connect-proxy";
-  service.proxy.destination_name = "web";
-  service.proxy.upstreams_json =
+  service.proxy.edit()->destination_name = "web";
+  service.proxy.edit()->upstreams_json =
       R"([{"DestinationType":"service","DestinationName":"db",)"
       R"("Datacenter":"","LocalBindPort":99,"Config":null,"MeshGateway":{}}])";
   auto text =

@@ -30,9 +30,9 @@ service proxy() {
   service made;
   made.kind = "connect-proxy";
   made.name = "s-proxy";
-  made.proxy.destination_name = "s";
-  made.proxy.config_json = R"({"deep":{"a":5},"over":"","own":"yes"})";
-  made.proxy.upstreams_json =
+  made.proxy.edit()->destination_name = "s";
+  made.proxy.edit()->config_json = R"({"deep":{"a":5},"over":"","own":"yes"})";
+  made.proxy.edit()->upstreams_json =
       R"([{"DestinationType":"service","DestinationName":"u1",)"
       R"("LocalBindPort":1,"Config":null,"MeshGateway":{}},)"
       R"({"DestinationType":"prepared_query","DestinationName":"u1",)"

@@ -103,7 +103,7 @@ TEST_CASE("a proxy keeps its free parts as canonical text") {
     "Upstreams":[{"destination_name":"db","local_bind_port":9}],
     "Expose":{"Checks":true,"Paths":[{"listener_port":1,"Path":"/x"}]}}})");
   REQUIRE(definition);
-  auto& proxy = definition->service.proxy;
+  auto& proxy = *definition->service.proxy;
   CHECK(proxy.destination_name == "web");
   CHECK(proxy.destination_id == "web1");
   CHECK(proxy.local_port == 9);
@@ -118,7 +118,7 @@ TEST_CASE("a proxy keeps its free parts as canonical text") {
         R"("ParsedFromCheck":false}]})");
   definition = read_agent_service(R"({"Proxy":{"Upstreams":[],"Expose":{}}})");
   REQUIRE(definition);
-  CHECK(definition->service.proxy == model::service_proxy{});
+  CHECK(!definition->service.proxy);
 }
 
 TEST_CASE("a sidecar is kept as text that can be read as a service") {
@@ -220,11 +220,11 @@ TEST_CASE("a registration carries a node, a service and checks") {
   REQUIRE(definition->checks.size() == 2);
   CHECK(definition->checks[0].status == "passing");
   CHECK(definition->checks[0].type == "http");
-  CHECK(definition->checks[0].definition.deregister_after == seconds(90));
+  CHECK(definition->checks[0].definition->deregister_after == seconds(90));
   CHECK(definition->checks[1].name == "last");
   CHECK(definition->checks[1].status == "critical");
   CHECK(definition->checks[1].type == "tcp");
-  CHECK(definition->checks[1].definition.interval == nanoseconds(5));
+  CHECK(definition->checks[1].definition->interval == nanoseconds(5));
 }
 
 TEST_CASE("errors of a registration are worded as in Go") {
@@ -484,7 +484,7 @@ TEST_CASE("a transaction lists operations of four kinds") {
   CHECK(!service.connect_native);
   CHECK(service.modified == 5);
   auto& check = std::get<check_operation>(txn->operations[3]).check;
-  CHECK(check.definition.interval == seconds(5));
+  CHECK(check.definition->interval == seconds(5));
   CHECK(check.type == "x");
 }
 
@@ -535,7 +535,7 @@ TEST_CASE("what later releases spell with underscores is read, too") {
   auto service = read_agent_service(R"({"name":"p","kind":"connect-proxy",
       "proxy":{"mesh_gateway":{"mode":"local"}}})");
   REQUIRE(service);
-  CHECK(service->service.proxy.mesh_gateway_mode == "local");
+  CHECK(service->service.proxy->mesh_gateway_mode == "local");
 }
 
 } // namespace decode_test

@@ -71,7 +71,7 @@ TEST_CASE("an agent's proxy keeps them as well") {
       "Proxy":{"Mode":"direct","LocalServiceSocketPath":"/run/web"}})");
   REQUIRE(read);
   CHECK(read->service.later_json == R"({"Locality":{"Region":"r"}})");
-  CHECK(read->service.proxy.later_json ==
+  CHECK(read->service.proxy->later_json ==
         R"({"Mode":"direct","LocalServiceSocketPath":"/run/web"})");
 }
 

@@ -10,9 +10,9 @@ model::service proxy(std::string upstreams, std::string expose = "") {
   model::service made;
   made.kind = "connect-proxy";
   made.port = 1;
-  made.proxy.destination_name = "web";
-  made.proxy.upstreams_json = std::move(upstreams);
-  made.proxy.expose_json = std::move(expose);
+  made.proxy.edit()->destination_name = "web";
+  made.proxy.edit()->upstreams_json = std::move(upstreams);
+  made.proxy.edit()->expose_json = std::move(expose);
   return made;
 }
 

@@ -26,8 +26,8 @@ service full_service() {
   made.socket_path = "/run/x";
   made.weights = {3, 4};
   made.enable_tag_override = true;
-  made.proxy = {"dest",  "dest-id", "127.0.0.1", 8080,
-                "local", "{}",      "[1]",       "{\"a\":1}"};
+  made.proxy = service_proxy{"dest",  "dest-id", "127.0.0.1", 8080,
+                             "local", "{}",      "[1]",       "{\"a\":1}"};
   made.connect_native = true;
   made.created = 5;
   made.modified = 6;
@@ -46,9 +46,9 @@ check full_check() {
   made.service_name = "web";
   made.service_tags = {"t"};
   made.type = "http";
-  made.definition = {"http://x/", true,  "PUT",    {{"X", {"1", "2"}}},
-                     "body",      "a:1", span(10), span(-20),
-                     span::max()};
+  made.definition =
+      check_spec{"http://x/", true,     "PUT",     {{"X", {"1", "2"}}}, "body",
+                 "a:1",       span(10), span(-20), span::max()};
   made.created = 8;
   made.modified = 9;
   return made;

@@ -29,7 +29,7 @@ TEST_CASE("later fields come back from the log beside the user's metadata") {
         service one;
         one.meta = meta;
         one.later_json = own;
-        one.proxy.later_json = of_proxy;
+        one.proxy.edit()->later_json = of_proxy;
         CHECK(carried(one) == one);
         node where;
         where.meta = meta;
@@ -40,9 +40,9 @@ TEST_CASE("later fields come back from the log beside the user's metadata") {
 
 TEST_CASE("later fields of a check come back beside its headers") {
   check one;
-  one.definition.header = {{"A", {"b", "c"}}, {"", {}}};
+  one.definition.edit()->header = {{"A", {"b", "c"}}, {"", {}}};
   CHECK(carried(one) == one);
-  one.definition.later_json = R"({"UDP":"10.0.0.1:53"})";
+  one.definition.edit()->later_json = R"({"UDP":"10.0.0.1:53"})";
   CHECK(carried(one) == one);
 }
 
@@ -54,8 +54,8 @@ TEST_CASE("names that a user gave are no later fields, whatever they are") {
       where.later_json = later;
       CHECK(carried(where) == where);
       check one;
-      one.definition.header = {{name, {"mine"}}};
-      one.definition.later_json = later;
+      one.definition.edit()->header = {{name, {"mine"}}};
+      one.definition.edit()->later_json = later;
       CHECK(carried(one) == one);
     }
 }

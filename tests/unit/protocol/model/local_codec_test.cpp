@@ -52,7 +52,7 @@ service_definition full_service() {
   x.service.port = 80;
   x.service.weights = {3, 4};
   x.service.enable_tag_override = true;
-  x.service.proxy.destination_name = "db";
+  x.service.proxy.edit()->destination_name = "db";
   x.checks = {full_definition(), check_definition{}};
   x.token = "secret";
   x.sidecar_json = "{}";

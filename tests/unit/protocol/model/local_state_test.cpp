@@ -173,11 +173,11 @@ TEST_CASE("proxies and gateways have faults of their own") {
   CHECK(joined_faults(proxy_faults(made))
             .starts_with("3 errors occurred:\n\t* Proxy.Dest"));
   made.connect_native = false;
-  made.proxy.destination_name = "web";
+  made.proxy.edit()->destination_name = "web";
   made.socket_path = "/run/p";
   CHECK(proxy_faults(made).empty());
   made.kind = "mesh-gateway";
-  made.proxy = {"a", "b", "c", 1, "", "", "[{}]", ""};
+  made.proxy = service_proxy{"a", "b", "c", 1, "", "", "[{}]", ""};
   CHECK(joined_faults(proxy_faults(made)) ==
         joined_faults(
             {"Port must be non-zero for a mesh-gateway",

@@ -42,10 +42,10 @@ TEST_CASE("a sidecar of which nothing is said is like its service") {
   CHECK(made.service.tags == std::vector<std::string>{"t"});
   CHECK(made.service.meta == string_map{{"m", "1"}});
   CHECK(made.service.port == 21000);
-  CHECK(made.service.proxy.destination_name == "web");
-  CHECK(made.service.proxy.destination_id == "web");
-  CHECK(made.service.proxy.local_address == "127.0.0.1");
-  CHECK(made.service.proxy.local_port == 8080);
+  CHECK(made.service.proxy->destination_name == "web");
+  CHECK(made.service.proxy->destination_id == "web");
+  CHECK(made.service.proxy->local_address == "127.0.0.1");
+  CHECK(made.service.proxy->local_port == 8080);
   CHECK(made.token == "secret");
   REQUIRE(made.checks.size() == 2);
   CHECK(made.checks[0].tcp == "127.0.0.1:21000");
@@ -58,7 +58,7 @@ TEST_CASE("what is said of a sidecar stands") {
   given.service.name = "mine";
   given.service.tags = {"q"};
   given.checks.emplace_back().ttl = std::chrono::seconds(5);
-  given.service.proxy.local_address = "::1";
+  given.service.proxy.edit()->local_address = "::1";
   auto made = made_of(web(), given);
   CHECK(made.service.id == "web-sidecar-proxy");
   CHECK(made.service.name == "mine");

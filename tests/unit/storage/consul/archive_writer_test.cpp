@@ -57,7 +57,7 @@ TEST_CASE("keys, the catalogue and sessions survive an archive for Consul") {
   check.node = "n";
   check.id = "c";
   check.status = model::check_status::passing;
-  check.definition.interval = std::chrono::seconds(10);
+  check.definition.edit()->interval = std::chrono::seconds(10);
   model::session session;
   session.id = id;
   session.node = "n";

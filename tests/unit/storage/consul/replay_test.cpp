@@ -93,7 +93,7 @@ TEST_CASE("the end of a node ends its sessions and frees their locks") {
   CHECK(made.catalog.nodes().empty());
   CHECK(made.catalog.sessions().empty());
   REQUIRE(key(made, "lock"));
-  CHECK(key(made, "lock")->session.empty());
+  CHECK(key(made, "lock")->session->empty());
   CHECK(key(made, "lock")->modified == 4);
 }
 

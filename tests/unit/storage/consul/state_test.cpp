@@ -103,9 +103,9 @@ TEST_CASE("nodes, services and checks come over with their indexes") {
   REQUIRE(db);
   CHECK(db->tags == std::vector<std::string>{"a", "b"});
   CHECK(db->weights.passing == 3);
-  CHECK(db->proxy.config_json == R"({"a":1,"b":true})");
+  CHECK(db->proxy->config_json == R"({"a":1,"b":true})");
   CHECK(db->modified == 21);
-  CHECK(catalog.check("ext", "c1")->definition.interval == span(10));
+  CHECK(catalog.check("ext", "c1")->definition->interval == span(10));
   CHECK(catalog.service_changed("db", true) == 30);
 }
 
@@ -356,16 +356,17 @@ TEST_CASE("a service of Consul's is read with all its fields") {
   expected.socket_path = "/run/s";
   expected.weights = {3, 2};
   expected.enable_tag_override = true;
-  expected.proxy = {"web",
-                    "web1",
-                    "127.0.0.1",
-                    80,
-                    "remote",
-                    R"({"a":true})",
-                    R"([{"DestinationType":null,"DestinationName":"db",)"
-                    R"("Datacenter":null,"LocalBindPort":99,"Config":null,)"
-                    R"("MeshGateway":{"Mode":"local"}}])",
-                    R"({"Checks":true})"};
+  expected.proxy = model::service_proxy{
+      "web",
+      "web1",
+      "127.0.0.1",
+      80,
+      "remote",
+      R"({"a":true})",
+      R"([{"DestinationType":null,"DestinationName":"db",)"
+      R"("Datacenter":null,"LocalBindPort":99,"Config":null,)"
+      R"("MeshGateway":{"Mode":"local"}}])",
+      R"({"Checks":true})"};
   expected.connect_native = true;
   expected.created = 3;
   expected.modified = 4;
@@ -408,15 +409,15 @@ TEST_CASE("a check and a session of Consul's are read with all their fields") {
                      "s",
                      {"t"},
                      "http",
-                     {"h",
-                      true,
-                      "PUT",
-                      {{"X", {"1"}}},
-                      "b",
-                      "t",
-                      span(5),
-                      span(6),
-                      span(7)},
+                     model::check_spec{"h",
+                                       true,
+                                       "PUT",
+                                       {{"X", {"1"}}},
+                                       "b",
+                                       "t",
+                                       span(5),
+                                       span(6),
+                                       span(7)},
                      3,
                      4});
   CHECK(consul_session(with({{"ID", text("i")},

@@ -205,11 +205,11 @@ TEST_CASE("proxies answer for the service they stand for") {
   bench b;
   auto command = with_service("n", "p", "web-proxy");
   command.service->kind = "connect-proxy";
-  command.service->proxy.destination_name = "web";
+  command.service->proxy.edit()->destination_name = "web";
   REQUIRE(b.run(command));
   CHECK(b.table.connect_instances("WEB").size() == 1);
   CHECK(b.table.connect_changed("web") == b.at);
-  command.service->proxy.destination_name = "db";
+  command.service->proxy.edit()->destination_name = "db";
   REQUIRE(b.run(command));
   CHECK(b.table.connect_instances("web").empty());
   CHECK(b.table.connect_changed("web") == b.at);

@@ -97,7 +97,7 @@ TEST_CASE("a lock has one holder at a time and counts its holders") {
   CHECK(b.entry("a").value == "3");
   CHECK_FALSE(b.ok(kv_verb::unlock, "a", "4", 0, second_session));
   CHECK(b.ok(kv_verb::unlock, "a", "5", 0, first_session));
-  CHECK(b.entry("a").session.empty());
+  CHECK(b.entry("a").session->empty());
   CHECK(b.entry("a").lock_index == 1);
   CHECK(b.entry("a").value == "5");
   CHECK(b.ok(kv_verb::lock, "a", "6", 0, second_session));
@@ -148,7 +148,7 @@ TEST_CASE("the end of a session releases or removes what it holds") {
       CHECK(b.table.size() == 1);
       CHECK(b.table.newest_tombstone("a") == b.at);
     } else {
-      CHECK(b.entry("a").session.empty());
+      CHECK(b.entry("a").session->empty());
       CHECK(b.entry("a").lock_index == 1);
       CHECK(b.entry("a").modified == b.at);
     }

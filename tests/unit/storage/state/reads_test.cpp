@@ -40,7 +40,7 @@ model::service random_service(prng& random) {
   made.port = static_cast<int>(random.below(2));
   if (random.below(3) == 0) {
     made.kind = "connect-proxy";
-    made.proxy.destination_name = one_of(random, service_names);
+    made.proxy.edit()->destination_name = one_of(random, service_names);
   }
   if (random.below(4) == 0)
     made.kind = "terminating-gateway";

@@ -23,7 +23,7 @@ std::string answers(const state& from) {
     out += std::to_string(answer.index) + ":";
     if (auto* list = std::get_if<kv_list>(&answer.records))
       for (auto& one : *list)
-        out += one->key + "=" + one->value + "/" + one->session + "/" +
+        out += one->key + "=" + one->value + "/" + *one->session + "/" +
                std::to_string(one->lock_index) + "/" +
                std::to_string(one->created) + "/" +
                std::to_string(one->modified) + " ";
@@ -218,7 +218,7 @@ TEST_CASE("the end of a session frees its locks on every shard") {
   for (int i = 0; i < 12; ++i) {
     auto key = std::to_string(i);
     auto shard = storage::shard_of(key, 4);
-    CHECK(on.shards[shard].get(key)->session.empty());
+    CHECK(on.shards[shard].get(key)->session->empty());
     CHECK(snapshot.shards[shard].get(key)->session == first_session);
   }
   auto refused =

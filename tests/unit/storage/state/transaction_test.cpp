@@ -153,7 +153,7 @@ TEST_CASE_FIXTURE(site, "a check that turns critical frees the locks of its "
   auto out = run({on_check(record_verb::set, "critical"),
                   kv_operation{kv_verb::get, "k", "", 0, 0, ""}});
   CHECK(out.accepted);
-  CHECK(std::get<kv_entry>(out.results[1]).session.empty());
+  CHECK(std::get<kv_entry>(out.results[1]).session->empty());
   CHECK(out.ended_sessions == std::vector<session_id>{id});
   REQUIRE(out.released.size() == 1);
   CHECK(out.released[0].key == "k");
