@@ -6,8 +6,7 @@
     units.py FOLDER --apart  and gives edited sources units of their own
 
 An edited source is one that differs from the last commit. Its first build
-compiles its room once more without it, in two parts side by side; every later
-one compiles it alone.
+compiles its room once more without it; every later one compiles it alone.
 """
 
 import fnmatch
@@ -18,8 +17,6 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 # Of one library. The sources of a wider change stay in their rooms.
 APART_MAX = 4
-# Of a room's sources. The other core compiles the rest, and the edited source.
-FIRST_PART = 0.55
 
 # The header that comes first in the units of a folder.
 PRELUDES = {"actors": "actors/messages/caf_prelude.hpp"}
@@ -68,22 +65,15 @@ def edited_sources() -> set[str]:
 
 
 def set_apart(units: Units, edited: set[str]) -> Units:
-    """The same sources, with a further unit for each room, and APART_MAX for
-    each library."""
-    found: Units = {}
+    """The same sources, with APART_MAX further units for each library."""
+    found = dict(units)
     for library in dict.fromkeys(map(library_of, units)):
         own = [unit for unit in units if library_of(unit) == library]
         apart = [one for unit in own for one in units[unit] if one in edited]
         if len(apart) > APART_MAX:
             apart = []
         for unit in own:
-            room = units[unit]
-            is_whole = set(room).isdisjoint(apart)
-            cut = len(room) if is_whole else round(len(room) * FIRST_PART)
-            parts = {unit: room[:cut],
-                     unit.replace(".cpp", "-rest.cpp"): room[cut:]}
-            for name, part in parts.items():
-                found[name] = [one for one in part if one not in apart]
+            found[unit] = [one for one in units[unit] if one not in apart]
         for place in range(APART_MAX):
             found[f"{library}-edited{place}.cpp"] = apart[place:place + 1]
     return found

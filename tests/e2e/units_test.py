@@ -60,13 +60,12 @@ def sorts(home):
 def sets_apart(home):
     make_project(home)
     commit(home)
-    (home / MANY[1]).write_text("// edited\n")
+    (home / "src/a/one.cpp").write_text("// edited\n")
     equal(write(home), WHOLE)
-    equal(write(home, "--apart"), {**WHOLE, "lib-b": [MANY[0], MANY[2]],
-                                   "lib-b-rest": MANY[3:],
-                                   "lib-edited0": [MANY[1]]})
+    equal(write(home, "--apart"), {**WHOLE, "lib-a": ["src/a/two.cpp"],
+                                   "lib-edited0": ["src/a/one.cpp"]})
     before = times(home)
-    (home / MANY[1]).write_text("// edited again\n")
+    (home / "src/a/one.cpp").write_text("// edited again\n")
     write(home, "--apart")
     equal(times(home), before)
     commit(home)
