@@ -452,8 +452,7 @@ void connection::pump() {
   }
 }
 
-/// Answers instead of a handler, and closes. Always false, for callers that
-/// refuse as their result.
+/// Answers instead of a handler, and closes. Returns false, for its callers.
 bool connection::refuse(const refusal& why) {
   if (ready_ || open_ || !reader_ || reader_->handed_out) {
     stop_input(); // the body went wrong of a request that has its answer

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
+#include "actors/config/node_settings.hpp"
 #include "actors/messages/ask.hpp"
 #include "http/replies.hpp"
 #include "http/routes/orders.hpp"
