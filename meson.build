@@ -36,12 +36,16 @@ is_instrumented = get_option('b_sanitize') != 'none'
 # source has to be listed nowhere. Instrumented trees keep edited sources in
 # their rooms, where names may collide, as they will after the commit.
 write_units = find_program('scripts/units.py')
-unit_names = run_command(write_units, '--list', check: true).stdout().split()
+unit_mode = is_instrumented ? [] : ['--apart']
+if get_option('unity') == 'off'
+  unit_mode = ['--each']
+endif
+unit_names = run_command(write_units, '--list', unit_mode,
+  check: true).stdout().split()
 # Meson runs again when a file that it has read changes.
 import('fs').read('scripts/units.txt')
 written_units = custom_target('units', output: unit_names,
-  command: [write_units, '@OUTDIR@'] + (is_instrumented ? [] : ['--apart']),
-  build_always_stale: true)
+  command: [write_units, '@OUTDIR@'] + unit_mode, build_always_stale: true)
 units_of = {}
 foreach place : range(unit_names.length())
   name = unit_names[place].split('-')[0]

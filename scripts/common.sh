@@ -78,6 +78,21 @@ build_release() {
   meson compile -C build -j "$jobs" praetor >&2
 }
 
+# Meson wants to know all units, so it runs again after a source came or went.
+build_each() {
+  local sources
+  install_missing scripts/packages && configure build-each -Dunity=off || return
+  sources=$(scripts/units.py --list --each)
+  if [ ! -f build-each/sources ]; then
+    say "building each source for the first time: several times as long as" \
+      "scripts/build takes"
+  elif [ "$sources" != "$(<build-each/sources)" ]; then
+    meson setup --reconfigure build-each >&2
+  fi
+  echo "$sources" >build-each/sources
+  meson compile -C build-each -j "$(count_compilers)" praetor >&2
+}
+
 # The one binary; the build directory follows the folder that declares it.
 find_binary() {
   local path

@@ -5,6 +5,8 @@
     units.py FOLDER          writes those that have changed
     units.py FOLDER --apart  and gives edited sources units of their own
 
+With --each after --list or FOLDER, every source has a unit of its own.
+
 An edited source is one that differs from the last commit. Its first build
 compiles its room once more without it; every later one compiles it alone.
 """
@@ -79,6 +81,11 @@ def set_apart(units: Units, edited: set[str]) -> Units:
     return found
 
 
+def one_by_one(units: Units) -> Units:
+    return {f"{library_of(unit)}-{source.replace('/', '-')}": [source]
+            for unit, sources in units.items() for source in sources}
+
+
 def write(units: Units, folder: pathlib.Path) -> None:
     for unit, sources in units.items():
         first = [header for room, header in PRELUDES.items()
@@ -91,10 +98,14 @@ def write(units: Units, folder: pathlib.Path) -> None:
 
 
 def main(arguments: list[str]) -> None:
-    if not arguments or arguments[1:] not in ([], ["--apart"]):
+    if not arguments or arguments[1:] not in ([], ["--apart"], ["--each"]):
         sys.exit(__doc__)
-    edited = edited_sources() if arguments[1:] else set()
-    units = set_apart(sort_sources(read_patterns()), edited)
+    units = sort_sources(read_patterns())
+    if "--each" in arguments:
+        units = one_by_one(units)
+    else:
+        edited = edited_sources() if "--apart" in arguments else set()
+        units = set_apart(units, edited)
     if arguments[0] == "--list":
         print(*units)
     else:

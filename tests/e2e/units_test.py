@@ -72,6 +72,15 @@ def sets_apart(home):
     equal(write(home, "--apart"), WHOLE)
 
 
+@test("with --each, every source has a unit of its own in its library")
+def each(home):
+    make_project(home)
+    written = write(home, "--each")
+    equal(sorted(written.values()),
+          sorted([one] for room in WHOLE.values() for one in room))
+    equal(written["lib_cold-src-a-rare"], ["src/a/rare.cpp"])
+
+
 @test("the sources of a wide change stay in their rooms")
 def stays(home):
     make_project(home)
