@@ -12,9 +12,24 @@
 namespace praetor::actors::io {
 
 using http::xds::tunnel_listener;
+using http::xds::tunnel_plan;
 using http::xds::tunnel_target;
 
-result<tunnel_setup_ptr> tunnel_setup::make(http::xds::tunnel_plan plan) {
+namespace {
+
+bool have_same_certificates(const tunnel_plan& a, const tunnel_plan& b) {
+  return a.own.certificate == b.own.certificate && a.own.key == b.own.key &&
+         a.trust.certificates == b.trust.certificates;
+}
+
+} // namespace
+
+result<tunnel_setup_ptr> tunnel_setup::make(tunnel_plan plan,
+                                            const tunnel_setup* before) {
+  // Sessions belong to a context, and each change of health makes a new plan.
+  if (before && have_same_certificates(before->plan, plan))
+    return std::make_shared<const tunnel_setup>(
+        tunnel_setup{std::move(plan), before->tls});
   auto pair = http::parse_key_pair(plan.own.certificate, plan.own.key);
   if (!pair)
     return pair.failure();

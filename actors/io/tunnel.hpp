@@ -20,11 +20,12 @@ inline constexpr std::size_t tunnel_attempts_max = 3;
 
 /// A plan with its certificates. Any thread; unchanged once it is made.
 struct tunnel_setup {
+  /// The sessions of `before` go on if the certificates are the same.
   static result<std::shared_ptr<const tunnel_setup>>
-  make(http::xds::tunnel_plan plan);
+  make(http::xds::tunnel_plan plan, const tunnel_setup* before);
 
   http::xds::tunnel_plan plan;
-  tls_context_ptr tls;
+  std::shared_ptr<SSL_CTX> tls;
 };
 using tunnel_setup_ptr = std::shared_ptr<const tunnel_setup>;
 

@@ -33,11 +33,12 @@ public:
   }
 
   status apply(const http::xds::tunnel_plan& plan) override {
-    auto setup = io::tunnel_setup::make(plan);
+    auto setup = io::tunnel_setup::make(plan, setup_.get());
     if (!setup)
       return setup.failure();
+    setup_ = *std::move(setup);
     for (auto& one : workers_)
-      run_on(*one, [&] { one->tunnels.use(*setup); });
+      run_on(*one, [&] { one->tunnels.use(setup_); });
     status ok;
     run_on(*workers_.front(), [&] { ok = listen(plan); });
     return ok;
@@ -94,6 +95,7 @@ private:
   system_config config_{agent_config()};
   caf::actor_system system_{config_};
   std::vector<std::unique_ptr<worker>> workers_;
+  io::tunnel_setup_ptr setup_;
   std::size_t next_ = 0;
   std::map<place, std::unique_ptr<io::listener>> listeners_;
 };

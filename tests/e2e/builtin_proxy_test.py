@@ -120,29 +120,39 @@ def beside_envoy(binary):
         equal((inward.bad, outward.bad), (0, 0), "failed requests")
 
 
-@test("a session that is resumed is judged by intentions like a new one")
+@test("sessions outlast a new plan but no new root, and one that is resumed is "
+      "judged by intentions like a new one")
 def resumed(binary):
     node = Node(binary).start()
     register(node, "db", 8080, 21000)
-    leaf = node.get("/v1/agent/connect/ca/leaf/web")
-    (node.home / "web.pem").write_text(leaf["CertPEM"] + leaf["PrivateKeyPEM"])
-    own = ssl.create_default_context(
-        cadata=node.http("GET", "/v1/connect/ca/roots?pem=true").text)
-    own.check_hostname = False
-    own.load_cert_chain(node.home / "web.pem")
 
-    def call(session=None):
+    def identity(service):
+        leaf = node.get(f"/v1/agent/connect/ca/leaf/{service}")
+        path = node.home / f"{service}.pem"
+        path.write_text(leaf["CertPEM"] + leaf["PrivateKeyPEM"])
+        own = ssl.create_default_context(
+            cadata=node.http("GET", "/v1/connect/ca/roots?pem=true").text)
+        own.check_hostname = False
+        own.load_cert_chain(path)
+        return own
+
+    def call(own, session=None):
         with contextlib.suppress(OSError), own.wrap_socket(
                 node.connect(21000), session=session) as client:
             return client.recv(2), client.session_reused, client.session
         return b"", False, None
 
+    web, api = identity("web"), identity("api")
     with echo(node, 8080), sidecar(node, "db"):
-        until("it greets", lambda: call()[0])
-        session = call()[2]
-        equal(call(session)[:2], (b"hi", True))
+        until("it greets", lambda: call(api)[0])
+        session = call(web)[2]
+        intend(node, "api", "db", "deny")
+        until("the plan is new", lambda: not call(api)[0])
+        equal(call(web, session)[:2], (b"hi", True))
         intend(node, "web", "db", "deny")
-        until("it is denied", lambda: not call(session)[0])
+        until("it is denied", lambda: call(web, session)[:2] == (b"", True))
+        rotate_root(node)
+        until("the session has ended", lambda: not call(web, session)[1])
 
 
 @test("an instance that is down, or proves another name, is passed over")
