@@ -6,6 +6,8 @@ A doctest executable counts by its test cases, a program whose last line is
 failed without naming a failed case, for instance by crashing, is one failure
 more. STATUS is the exit status of meson: without a log it tells whether there
 was nothing to run or nothing could be built.
+
+Each further line names a program that failed, with its failed cases.
 """
 
 import json
@@ -16,6 +18,7 @@ import sys
 DOCTEST = re.compile(r"\[doctest\] test cases:\s*\d+\s*\|\s*(\d+) passed"
                      r"\s*\|\s*(\d+) failed")
 PLAIN = re.compile(r"(\d+) passed, (\d+) failed")
+FAILED_CASE = re.compile(r"^(?:FAILED:|TEST CASE:) +(.*)", re.MULTILINE)
 COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
 
@@ -37,17 +40,27 @@ def cases(entry):
     return passed, failed
 
 
+def failure(entry: dict[str, str]) -> str:
+    text = COLOUR.sub("", entry.get("stdout") or "")
+    named = dict.fromkeys(FAILED_CASE.findall(text))
+    return f"{entry['name']}: {'; '.join(named) or entry['result']}"
+
+
 def main():
     log, status = pathlib.Path(sys.argv[1]), int(sys.argv[2])
     passed = failed = 0
+    failures = []
     if log.exists():
         for line in log.read_text(errors="replace").splitlines():
-            more = cases(json.loads(line))
+            entry = json.loads(line)
+            more = cases(entry)
             passed += more[0]
             failed += more[1]
+            if more[1]:
+                failures.append(failure(entry))
     if status != 0 and failed == 0:
         failed = 1
-    print(passed, failed)
+    print(f"{passed} {failed}", *failures, sep="\n")
 
 
 main()
