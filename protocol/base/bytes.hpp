@@ -48,6 +48,7 @@ public:
 private:
   void fixed(std::uint64_t x, std::size_t width) {
     char all[sizeof x];
+#pragma GCC unroll 8
     for (std::size_t i = 0; i < sizeof x; ++i)
       all[i] = static_cast<char>(x >> (8 * i));
     out_.append(all, width);
@@ -71,8 +72,8 @@ public:
     in_.remove_prefix(1);
     return x;
   }
-  std::uint32_t u32() { return static_cast<std::uint32_t>(fixed(4)); }
-  std::uint64_t u64() { return fixed(8); }
+  std::uint32_t u32() { return static_cast<std::uint32_t>(fixed<4>()); }
+  std::uint64_t u64() { return fixed<8>(); }
   bool boolean() {
     auto x = u8();
     if (x > 1)
@@ -80,6 +81,8 @@ public:
     return x == 1;
   }
   std::uint64_t varint() {
+    if (!in_.empty() && static_cast<std::uint8_t>(in_[0]) < 0x80)
+      return u8();
     std::uint64_t x = 0;
     for (int shift = 0; shift < 70; shift += 7) {
       auto byte = u8();
@@ -122,10 +125,12 @@ private:
     in_ = {};
     return 0;
   }
-  std::uint64_t fixed(std::size_t width) {
+  template <std::size_t width>
+  std::uint64_t fixed() {
     if (in_.size() < width)
       return give_up();
     std::uint64_t x = 0;
+#pragma GCC unroll 8 // the compiler then makes one load of it
     for (std::size_t i = 0; i < width; ++i)
       x |= static_cast<std::uint64_t>(static_cast<std::uint8_t>(in_[i]))
            << (8 * i);

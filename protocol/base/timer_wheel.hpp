@@ -8,7 +8,9 @@
 #include "protocol/base/assert.hpp"
 #include "protocol/base/time.hpp"
 
+#include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -63,11 +65,13 @@ public:
   void advance(instant to, Fire&& fire) {
     auto target = ticks(to);
     while (now_ < target) {
-      if (size_ == 0) {
+      // Ticks in which no slot is due pass at once.
+      auto due = next();
+      if (!due || ticks(*due) > target) {
         now_ = target;
         return;
       }
-      ++now_;
+      now_ = ticks(*due);
       for (int level = 1; level < levels; ++level) {
         if (now_ & ((std::uint64_t{1} << (slot_bits * level)) - 1))
           break;
@@ -95,13 +99,9 @@ public:
     auto first = std::numeric_limits<std::uint64_t>::max();
     for (int level = 0; level < levels; ++level) {
       auto shift = slot_bits * level;
-      for (std::uint64_t i = 1; i <= slots_per_level; ++i) {
-        auto at = ((now_ >> shift) + i) << shift;
-        if (at >= first)
-          break;
-        if (slots_[index(level, at)] != nowhere)
-          first = at;
-      }
+      auto from = (now_ >> shift) + 1;
+      if (auto ahead = std::rotr(occupied_[level], from & slot_mask))
+        first = std::min(first, (from + std::countr_zero(ahead)) << shift);
     }
     PRAETOR_ASSERT(first > now_);
     PRAETOR_ASSERT(first != std::numeric_limits<std::uint64_t>::max());
@@ -158,6 +158,13 @@ private:
     return payload;
   }
 
+  void set_first(std::uint32_t slot, std::uint32_t place) {
+    slots_[slot] = place;
+    auto& bits = occupied_[slot >> slot_bits];
+    auto bit = std::uint64_t{1} << (slot & slot_mask);
+    bits = place == nowhere ? bits & ~bit : bits | bit;
+  }
+
   void link(std::uint32_t place) {
     auto& e = entries_[place];
     int level = 0;
@@ -176,7 +183,7 @@ private:
     e.after = slots_[e.slot];
     if (e.after != nowhere)
       entries_[e.after].before = place;
-    slots_[e.slot] = place;
+    set_first(e.slot, place);
   }
 
   void unlink(std::uint32_t place) {
@@ -185,7 +192,7 @@ private:
     if (e.before != nowhere)
       entries_[e.before].after = e.after;
     else
-      slots_[e.slot] = e.after;
+      set_first(e.slot, e.after);
     if (e.after != nowhere)
       entries_[e.after].before = e.before;
     e.slot = nowhere;
@@ -194,7 +201,8 @@ private:
   // Moves the timers of a coarse slot to finer ones.
   void cascade(int level) {
     auto slot = index(level, now_);
-    auto place = std::exchange(slots_[slot], nowhere);
+    auto place = slots_[slot];
+    set_first(slot, nowhere);
     while (place != nowhere) {
       auto after = entries_[place].after;
       PRAETOR_ASSERT(entries_[place].slot == slot);
@@ -206,6 +214,7 @@ private:
   std::uint64_t now_;
   std::size_t size_ = 0;
   std::array<std::uint32_t, levels * slots_per_level> slots_;
+  std::array<std::uint64_t, levels> occupied_{}; // a bit for each slot
   std::vector<entry> entries_;
   std::vector<std::uint32_t> free_;
 };
