@@ -70,10 +70,8 @@ void state_encoder::add(state_record kind, Write write) {
   write(out);
   auto size = ready_.size() - start - size_bytes;
   PRAETOR_ASSERT(size <= state_record_bytes_max);
-  std::string prefix;
-  byte_writer(prefix).u32(static_cast<std::uint32_t>(size));
-  PRAETOR_ASSERT(prefix.size() == size_bytes);
-  ready_.replace(start, size_bytes, prefix);
+  for (std::size_t i = 0; i < size_bytes; ++i)
+    ready_[start + i] = static_cast<char>(size >> (8 * i));
   ++records_;
 }
 
@@ -194,11 +192,10 @@ void state_encoder::add_parts() {
 
 void state_encoder::add_journal() {
   while (!is_full()) {
-    auto record = journal_.next(what_);
-    if (!record)
+    if (!journal_.has_next(what_))
       return advance();
     add(state_record::journal,
-        [&](archive::writer& out) { out.out.raw(*record); });
+        [&](archive::writer& out) { journal_.write_next(out, what_); });
   }
 }
 

@@ -157,19 +157,9 @@ journal_encoder::journal_encoder(const journal& what) {
   records_.reserve(older_.size() + what.size());
 }
 
-std::string journal_encoder::begin(const journal& what) {
-  std::string bytes;
-  archive::writer out{byte_writer(bytes)};
-  out.out.u8(static_cast<std::uint8_t>(record_part::begin));
-  out.number(what.begins_after());
-  fields(out, what.roster());
-  return bytes;
-}
-
-void journal_encoder::write_record(std::string& bytes, change_kind kind,
+void journal_encoder::write_record(archive::writer& out, change_kind kind,
                                    const std::shared_ptr<const void>& record,
                                    const state& from) {
-  archive::writer out{byte_writer(bytes)};
   auto say = [&](place where) { out.out.u8(static_cast<std::uint8_t>(where)); };
   if (!record)
     return say(place::nowhere);
@@ -195,12 +185,8 @@ void journal_encoder::write_record(std::string& bytes, change_kind kind,
   });
 }
 
-std::string journal_encoder::write(const model::change& one, const state& from,
-                                   bool is_older) {
-  constexpr std::size_t usual_bytes = 200;
-  std::string bytes;
-  bytes.reserve(usual_bytes);
-  archive::writer out{byte_writer(bytes)};
+void journal_encoder::write(archive::writer& out, const model::change& one,
+                            const state& from, bool is_older) {
   out.out.u8(static_cast<std::uint8_t>(is_older ? record_part::older
                                                 : record_part::change));
   out.out.u8(static_cast<std::uint8_t>(one.kind));
@@ -217,26 +203,28 @@ std::string journal_encoder::write(const model::change& one, const state& from,
         out.text(*text);
   }
   if (one.kind != change_kind::restore) {
-    write_record(bytes, one.kind, one.before, from);
-    write_record(bytes, one.kind, one.after, from);
+    write_record(out, one.kind, one.before, from);
+    write_record(out, one.kind, one.after, from);
   }
-  return bytes;
 }
 
-std::optional<std::string> journal_encoder::next(const state& from) {
+bool journal_encoder::has_next(const state& from) const {
+  return from.journal.is_kept() &&
+         (!has_begun_ || at_ < older_.size() + from.journal.size());
+}
+
+void journal_encoder::write_next(archive::writer& out, const state& from) {
+  PRAETOR_ASSERT(has_next(from));
   auto& what = from.journal;
-  PRAETOR_ASSERT(at_ <= older_.size() + what.size());
-  if (!what.is_kept())
-    return std::nullopt;
-  if (!std::exchange(has_begun_, true))
-    return begin(what);
+  if (!std::exchange(has_begun_, true)) {
+    out.out.u8(static_cast<std::uint8_t>(record_part::begin));
+    out.number(what.begins_after());
+    return fields(out, what.roster());
+  }
   auto at = at_++;
-  if (at < older_.size())
-    return write(older_[at], from, true);
-  at -= older_.size();
-  if (at < what.size())
-    return write(what.at(at), from, false);
-  return std::nullopt;
+  bool is_older = at < older_.size();
+  write(out, is_older ? older_[at] : what.at(at - older_.size()), from,
+        is_older);
 }
 
 status journal_decoder::take(state& into, std::string_view body) {

@@ -14,13 +14,14 @@ class journal_encoder {
 public:
   explicit journal_encoder(const journal& what);
 
-  /// The next record; nothing at the end. `from` is the state of the journal.
-  std::optional<std::string> next(const state& from);
+  /// `from` is the state of the journal.
+  bool has_next(const state& from) const;
+  void write_next(model::archive::writer& out, const state& from);
 
 private:
-  std::string begin(const journal& what);
-  std::string write(const model::change& one, const state& from, bool is_older);
-  void write_record(std::string& out, model::change_kind kind,
+  void write(model::archive::writer& out, const model::change& one,
+             const state& from, bool is_older);
+  void write_record(model::archive::writer& out, model::change_kind kind,
                     const std::shared_ptr<const void>& record,
                     const state& from);
 
