@@ -20,6 +20,7 @@
 #include "protocol/raft/quorum.hpp"
 #include "protocol/raft/settings.hpp"
 
+#include <array>
 #include <cstddef>
 #include <map>
 #include <memory>
@@ -156,6 +157,9 @@ public:
   instant quorum_contact() const;
   /// For how long the leader, or a leader's quorum, may be silent by now.
   span silence_max() const;
+  /// An instant before which `tick` has nothing to do, whatever happens
+  /// meanwhile, unless this server is elected. Nothing if none is known.
+  std::optional<instant> idle_until() const;
 
   /// The position and configuration to store with a snapshot of the state
   /// machine at `at`, which must be applied.
@@ -227,7 +231,26 @@ private:
   /// Compares terms (paper, section 5.1): a later one makes this server a
   /// follower. Returns whether the message is still to be handled.
   bool meet_term(const message& received);
-  void send(message one) { send_.push_back(std::move(one)); }
+  template <class Message>
+  void send(Message&& one) {
+    send_.emplace_back(std::forward<Message>(one));
+  }
+  /// The highest value that a majority of the voters has reached: `own` for
+  /// this leader, if it votes, and `of(progress)` for each other.
+  template <class Value, class Of>
+  Value reached_by_majority(Value own, Of of) const {
+    std::array<Value, voters_max> all;
+    auto voters = members().voters.size();
+    PRAETOR_ASSERT(role_ == role::leader && voters <= all.size());
+    std::size_t count = 0;
+    for (auto& [id, one] : lead_.followers)
+      if (one.is_voter)
+        all[count++] = std::invoke(of, one);
+    if (count < voters)
+      all[count++] = own;
+    PRAETOR_ASSERT(count == voters);
+    return majority_value(std::span(all.data(), count));
+  }
 
   // election.cpp
   bool hears_leader() const;

@@ -52,6 +52,14 @@ span core::silence_max() const {
   return patience_.limit(elections > 0 ? elections - 1 : 0);
 }
 
+// A timeout that is drawn later ends an election timeout from now at the
+// earliest. A sole voter waits for no timeout.
+std::optional<instant> core::idle_until() const {
+  if (role_ == role::leader || !election_due_ || members().voters.size() < 2)
+    return std::nullopt;
+  return std::min(*election_due_, *now_ + settings_.election_timeout);
+}
+
 // The timeout is drawn anew each time, so that split votes do not repeat
 // (paper, section 5.2).
 void core::arm_election(instant now) {

@@ -23,9 +23,9 @@ void check_log(const core& now) {
   auto& entries = now.entries();
   auto before = entries.base_term();
   std::size_t waiting = 0;
-  for (auto i = entries.base_index().next(); i <= entries.last_index();
-       i = i.next()) {
-    auto& one = entries.at(i);
+  auto i = entries.base_index();
+  for (auto& one : entries) {
+    i = i.next();
     PRAETOR_ASSERT(one.index == i);
     PRAETOR_ASSERT(one.in_term >= before);
     before = one.in_term;
@@ -58,6 +58,7 @@ void check_followers(const core& now) {
   for (auto& [id, of] : now.followers()) {
     PRAETOR_ASSERT(now.members().has(id));
     PRAETOR_ASSERT(id != chosen.self);
+    PRAETOR_ASSERT(of.is_voter == now.members().is_voter(id));
     PRAETOR_ASSERT(of.match < of.next);
     PRAETOR_ASSERT(of.match <= now.last_index());
     PRAETOR_ASSERT(of.next <= now.last_index().next());
@@ -74,9 +75,7 @@ void check_members(const core& now) {
   PRAETOR_ASSERT(now.newest_snapshot().last.index >=
                  now.entries().base_index());
   auto before = std::optional<configuration>();
-  auto first = now.entries().base_index().next();
-  for (auto i = first; i <= now.last_index(); i = i.next()) {
-    auto& one = now.entries().at(i);
+  for (auto& one : now.entries()) {
     if (one.kind != entry_kind::configuration)
       continue;
     auto ruling = decode_configuration(one.bytes());

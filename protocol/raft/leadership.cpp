@@ -10,18 +10,8 @@
 namespace praetor::raft {
 
 instant core::quorum_heard(instant by_self, instant by_nobody) const {
-  PRAETOR_ASSERT(role_ == role::leader);
-  std::vector<instant> heard;
-  for (auto& id : members().voters) {
-    auto found = lead_.followers.find(id);
-    if (id == settings_.self)
-      heard.push_back(by_self);
-    else if (found != lead_.followers.end() && found->second.contact)
-      heard.push_back(*found->second.contact);
-    else
-      heard.push_back(by_nobody);
-  }
-  return majority_value(std::move(heard));
+  return reached_by_majority(
+      by_self, [=](auto& of) { return of.contact.value_or(by_nobody); });
 }
 
 instant core::quorum_contact() const {

@@ -33,6 +33,9 @@ public:
   /// and after the end.
   std::optional<term> term_at(log_index index) const;
   const entry& at(log_index index) const;
+  /// All entries, oldest first.
+  auto begin() const { return entries_.begin(); }
+  auto end() const { return entries_.end(); }
   /// The entries in (after, upto].
   std::vector<entry> slice(log_index after, log_index upto) const;
 

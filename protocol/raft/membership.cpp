@@ -43,6 +43,8 @@ void core::follow_members(log_index next) {
     for (auto& id : *ids)
       if (id != settings_.self && !followers.contains(id))
         followers[id].next = next;
+  for (auto& [id, of] : followers)
+    of.is_voter = members().is_voter(id);
   PRAETOR_ASSERT(!followers.contains(settings_.self));
 }
 

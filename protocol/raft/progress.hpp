@@ -23,6 +23,8 @@ enum class sending : unsigned char {
 
 struct progress {
   sending how = sending::probe;
+  /// By the newest configuration.
+  bool is_voter = false;
   /// The last entry known to match and to be durable there (paper, figure 2).
   log_index match;
   /// The next entry to send.

@@ -33,7 +33,7 @@ log_index majority_index(const std::vector<node_id>& voters,
     auto found = saved.find(voter);
     indexes.push_back(found == saved.end() ? log_index{} : found->second);
   }
-  return majority_value(std::move(indexes));
+  return majority_value(std::span(indexes));
 }
 
 } // namespace praetor::raft

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <span>
 #include <vector>
 
 namespace praetor::raft {
@@ -30,8 +31,9 @@ log_index majority_index(const std::vector<node_id>& voters,
                          const std::map<node_id, log_index>& saved);
 
 /// The highest value that a majority has reached, given one for each voter.
+/// Changes their order.
 template <class Value>
-Value majority_value(std::vector<Value> reached) {
+Value majority_value(std::span<Value> reached) {
   auto needed = majority(reached.size());
   PRAETOR_ASSERT(needed <= reached.size());
   auto place = reached.begin() + static_cast<std::ptrdiff_t>(needed - 1);

@@ -38,7 +38,7 @@ void core::begin_round() {
   for (auto ticket : std::exchange(lead_.next_reads, {}))
     lead_.reads.push_back({ticket, commit_});
   for (auto& [id, of] : lead_.followers)
-    of.heartbeat_due = of.heartbeat_due || members().is_voter(id);
+    of.heartbeat_due = of.heartbeat_due || of.is_voter;
   confirm_reads();
 }
 
@@ -46,16 +46,7 @@ void core::confirm_reads() {
   PRAETOR_ASSERT(role_ == role::leader);
   if (lead_.reads.empty())
     return;
-  std::vector<std::uint64_t> rounds;
-  for (auto& id : members().voters) {
-    auto found = lead_.followers.find(id);
-    if (id == settings_.self)
-      rounds.push_back(lead_.round);
-    else
-      rounds.push_back(found == lead_.followers.end() ? 0
-                                                      : found->second.round);
-  }
-  if (majority_value(std::move(rounds)) < lead_.round)
+  if (reached_by_majority(lead_.round, &progress::round) < lead_.round)
     return;
   for (auto& one : std::exchange(lead_.reads, {}))
     lead_.confirmed.push_back(one);

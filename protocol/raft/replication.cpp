@@ -58,16 +58,9 @@ void core::saved(log_index upto, term in_term) {
 
 void core::advance_commit() {
   PRAETOR_ASSERT(role_ == role::leader);
-  std::vector<log_index> durable;
-  for (auto& id : members().voters) {
-    auto found = lead_.followers.find(id);
-    if (id != settings_.self)
-      durable.push_back(found == lead_.followers.end() ? log_index{}
-                                                       : found->second.match);
-    else
-      durable.push_back(saved_);
-  }
-  auto reached = majority_value(std::move(durable));
+  if (commit_ == log_.last_index())
+    return;
+  auto reached = reached_by_majority(saved_, &progress::match);
   if (reached <= commit_)
     return;
   // An entry of an earlier term may be on a majority and still be overwritten

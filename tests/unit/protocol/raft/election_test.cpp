@@ -70,6 +70,19 @@ TEST_CASE("a server remains a follower as long as it hears a leader (5.2)") {
   }
 }
 
+TEST_CASE("no election begins while a server is idle, whatever it hears") {
+  auto one = of_three();
+  for (int round = 0; round < 100; ++round) {
+    auto idle = one.core.idle_until();
+    REQUIRE(idle);
+    one.hear(one.append({}, {}, {}, 1));
+    one.tick(*idle - one.now - span{1});
+    CHECK(one.core.current_role() == role::follower);
+  }
+  one.lead();
+  CHECK(!one.core.idle_until());
+}
+
 TEST_CASE("votes go first come, first served, one in a term (5.2)") {
   auto one = of_three();
   one.hear(ask("b", 1));
