@@ -1,5 +1,6 @@
 #include "actors/io/link_codec.hpp"
 
+#include "actors/io/raft_codec.hpp"
 #include "protocol/base/bytes.hpp"
 
 #include <caf/actor_system.hpp>
@@ -16,6 +17,8 @@ constexpr std::size_t failure_fixed_bytes = 1 + 8;
 
 bool write(caf::actor_system& system, std::vector<char>& out,
            const caf::type_erased_tuple& what) {
+  if (write_replication(out, what))
+    return true;
   auto before = out.size();
   caf::binary_serializer sink{system, out};
   sink.seek(before);
@@ -41,6 +44,8 @@ bool write_failure(caf::actor_system& system, std::vector<char>& out,
 }
 
 result<caf::message> read(caf::actor_system& system, std::string_view payload) {
+  if (auto known = read_replication(payload))
+    return *std::move(known);
   if (auto ok = check_types(payload); !ok)
     return ok.failure();
   caf::message found;

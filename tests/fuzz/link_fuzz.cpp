@@ -3,11 +3,13 @@
 // could be read must be readable again once written.
 
 #include "actors/io/link_codec.hpp"
+#include "actors/io/raft_codec.hpp"
 #include "actors/messages/type_table.hpp"
 #include "protocol/base/assert.hpp"
+#include "tests/support/wire_config.hpp"
 
 #include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
+#include <caf/binary_deserializer.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -17,24 +19,32 @@ using namespace praetor;
 
 namespace {
 
-struct messages_config : caf::actor_system_config {
-  messages_config() {
-    actors::register_messages(*this);
-    set("scheduler.policy", caf::atom("testing"));
-  }
-};
-
 caf::actor_system& system_of() {
   // Never destroyed: CAF's own statics go first when a program exits.
-  static auto* config = new messages_config;
+  static auto* config = new tests::wire_config;
   static auto* system = new caf::actor_system{*config};
   return *system;
+}
+
+// What is read without CAF's deserializer means the same to it.
+void compare_with_caf(std::string_view payload) {
+  auto ours = actors::io::read_replication(payload);
+  std::vector<char> again;
+  // Nobody writes a size with more bytes than it needs.
+  if (!ours || !actors::io::write_replication(again, *ours) ||
+      again.size() != payload.size())
+    return;
+  caf::message theirs;
+  caf::binary_deserializer source{system_of(), payload.data(), payload.size()};
+  PRAETOR_ASSERT(!source(theirs));
+  PRAETOR_ASSERT(caf::to_string(theirs) == caf::to_string(*ours));
 }
 
 void try_payload(actors::io::frame_kind kind, std::string_view payload) {
   auto what = actors::io::read_payload(system_of(), kind, payload);
   if (!what)
     return;
+  compare_with_caf(payload);
   if (kind == actors::io::frame_kind::failure)
     kind = actors::io::frame_kind::answer;
   std::vector<char> frame;

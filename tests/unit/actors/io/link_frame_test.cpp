@@ -2,9 +2,9 @@
 
 #include "actors/io/link_codec.hpp"
 #include "actors/messages/type_table.hpp"
+#include "tests/support/wire_config.hpp"
 
 #include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/sec.hpp>
 
 #include <doctest/doctest.h>
@@ -13,13 +13,6 @@ namespace praetor::actors::io {
 namespace link_frame_test {
 
 const link_hello full{"dc1", "0000-node", 0x0102030405060708, priority::bulk};
-
-struct test_config : caf::actor_system_config {
-  test_config() {
-    register_messages(*this);
-    set("scheduler.policy", caf::atom("testing"));
-  }
-};
 
 std::string text_of(const std::vector<char>& bytes) {
   return {bytes.begin(), bytes.end()};
@@ -118,7 +111,7 @@ TEST_CASE("a promise of many bytes takes no memory before they come") {
 }
 
 TEST_CASE("messages, answers and errors come back as they were") {
-  test_config config;
+  tests::wire_config config;
   caf::actor_system system{config};
   auto there_and_back = [&](frame_kind kind, const caf::message& what) {
     std::vector<char> frame;
@@ -143,7 +136,7 @@ TEST_CASE("messages, answers and errors come back as they were") {
 }
 
 TEST_CASE("an error of no error comes back as one") {
-  test_config config;
+  tests::wire_config config;
   caf::actor_system system{config};
   std::vector<char> frame;
   auto none = caf::make_message(caf::error{});
@@ -155,7 +148,7 @@ TEST_CASE("an error of no error comes back as one") {
 }
 
 TEST_CASE("types that CAF reads at any cost may not travel") {
-  test_config config;
+  tests::wire_config config;
   caf::actor_system system{config};
   auto is_refused = [&](const caf::message& what) {
     std::vector<char> frame;

@@ -2,6 +2,7 @@
 
 #include "actors/messages/gossip_interfaces.hpp"
 #include "tests/support/actor_world.hpp"
+#include "tests/support/wire_config.hpp"
 
 #include <caf/binary_deserializer.hpp>
 #include <caf/binary_serializer.hpp>
@@ -113,13 +114,6 @@ private:
   int last_ = 0;
 };
 
-struct registered_config : caf::actor_system_config {
-  registered_config() {
-    register_messages(*this);
-    set("scheduler.policy", caf::atom("testing"));
-  }
-};
-
 using bytes = std::vector<char>;
 
 bytes written(caf::actor_system& system, caf::message& what) {
@@ -152,7 +146,7 @@ void check_round_trip(caf::actor_system& system, const char* name) {
 
 TEST_CASE("every message of the table survives its way through bytes, field "
           "by field") {
-  registered_config config;
+  tests::wire_config config;
   caf::actor_system system{config};
   int count = 0;
   each_message_type([&]<class T>(const char* name) {
@@ -163,7 +157,7 @@ TEST_CASE("every message of the table survives its way through bytes, field "
 }
 
 TEST_CASE("an outcome comes back with all that it had") {
-  registered_config config;
+  tests::wire_config config;
   caf::actor_system system{config};
   model::outcome full;
   filler fill;
@@ -196,7 +190,7 @@ TEST_CASE("an outcome comes back with all that it had") {
 }
 
 TEST_CASE("what a leader appends arrives with its entries") {
-  registered_config config;
+  tests::wire_config config;
   caf::actor_system system{config};
   raft::append_entries full;
   filler fill;
@@ -216,7 +210,7 @@ TEST_CASE("what a leader appends arrives with its entries") {
 }
 
 TEST_CASE("a proposal without bytes arrives as one of no bytes") {
-  registered_config config;
+  tests::wire_config config;
   caf::actor_system system{config};
   auto message = caf::make_message(proposal{});
   auto there = written(system, message);

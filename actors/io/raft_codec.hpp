@@ -1,0 +1,23 @@
+#pragma once
+
+// Writes and reads appends and their answers, which are most of what servers
+// send. The bytes are those of CAF's serializer, which takes several times as
+// long: it makes a virtual call for each field and looks each type up by name.
+
+#include <caf/message.hpp>
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace praetor::actors::io {
+
+/// Appends the payload of a frame. False, and appends nothing, for any other
+/// message.
+bool write_replication(std::vector<char>& out,
+                       const caf::type_erased_tuple& what);
+
+/// Nothing unless the payload is one whole message of these two types.
+std::optional<caf::message> read_replication(std::string_view payload);
+
+} // namespace praetor::actors::io
