@@ -28,6 +28,8 @@ if get_option('optimization') != '0'
   add_project_arguments('-ffunction-sections', '-fdata-sections',
     language: 'cpp')
   add_project_link_arguments('-Wl,--gc-sections', language: 'cpp')
+  # A call into a shared library then takes one jump, not two.
+  add_project_arguments('-fno-plt', language: 'cpp')
 endif
 
 is_instrumented = get_option('b_sanitize') != 'none'

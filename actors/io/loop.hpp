@@ -10,6 +10,7 @@
 
 #include <caf/event_based_actor.hpp>
 #include <caf/execution_unit.hpp>
+#include <caf/logger.hpp>
 #include <caf/resumable.hpp>
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
@@ -159,6 +160,9 @@ public:
     Base::enqueue(std::move(what), loop_ ? loop_ : unit);
   }
   void launch(caf::execution_unit* unit, bool lazy, bool hide) override {
+    // Spawning has given this thread CAF's logger, which we never use. With it,
+    // each message would take a lock twice to note which actor runs.
+    caf::logger::set_current_actor_system(nullptr);
     Base::launch(loop_ ? loop_ : unit, lazy, hide);
   }
   caf::resumable::subtype_t subtype() const override {

@@ -100,6 +100,7 @@ void on_report(raft_peer_ptr self, const raft::report& news) {
   if (news.now == raft::role::leader) {
     log::info("agent.raft: election won: term={}", news.in_term.value);
     state.won = news.in_term;
+    tick_soon(self); // its heartbeats cannot wait
     return;
   }
   if (std::exchange(state.leads, false))
@@ -157,7 +158,7 @@ void on_saved(raft_peer_ptr self, const saved& done, bool anew) {
   while (!state.held.empty() &&
          state.held.front().first <= state.states_durable) {
     for (auto& message : state.held.front().second)
-      deliver(self, message);
+      deliver(self, std::move(message));
     state.held.pop_front();
   }
   save_next(self);
@@ -210,14 +211,6 @@ void save_next(raft_peer_ptr self) {
                state.saving_anew);
 }
 
-void save_again(raft_peer_ptr self) {
-  auto& state = self->state;
-  if (!state.refused_save || state.time->now() < state.refused_due)
-    return;
-  state.refused_due = state.time->now() + disk_full_retry;
-  request_save(self, *state.refused_save, state.saving_anew);
-}
-
 void save(raft_peer_ptr self, raft::output& out) {
   auto& state = self->state;
   save_request what;
@@ -241,7 +234,7 @@ void send_messages(raft_peer_ptr self, std::vector<raft::message> messages) {
     return;
   }
   for (auto& message : messages)
-    deliver(self, message);
+    deliver(self, std::move(message));
 }
 
 void answer_reads(raft_peer_ptr self,
@@ -317,7 +310,11 @@ void on_message(raft_peer_ptr self, const Message& message) {
     if (message.in_term == state.core->current_term())
       state.readers->set_contact(now);
   state.core->step(message, now);
-  flush_soon(self);
+  // A flush would be the very next message.
+  if (!state.flush_is_due && self->mailbox().empty())
+    perform(self);
+  else
+    flush_soon(self);
 }
 
 void on_server_list(raft_peer_ptr self, const server_list& known) {
@@ -341,30 +338,9 @@ void on_server_list(raft_peer_ptr self, const server_list& known) {
     there.control = handle(io::priority::control);
     there.bulk = handle(io::priority::bulk);
   }
+  state.roster_seen.reset();
   say_leader(self, state.core->leader());
   announce(self);
-}
-
-void tick(raft_peer_ptr self) {
-  auto& state = self->state;
-  auto now = state.time->now();
-  auto due = std::exchange(state.tick_due, instant{});
-  if (due != instant{} && now > due + raft_tick_late) {
-    state.time->remind(self, span{}, at::tick::value);
-    return;
-  }
-  state.core->tick(now);
-  note_roster(self);
-  perform(self);
-  save_again(self);
-  snapshot_if_due(self);
-  observe_health(self);
-  watch_disk(self);
-  warn_without_leader(self);
-  bool is_alone = state.core->is_leader() && state.core->followers().empty();
-  auto wait = is_alone ? raft_tick_alone : raft_tick;
-  state.tick_due = state.time->now() + wait;
-  state.time->remind(self, wait, at::tick::value);
 }
 
 } // namespace
@@ -381,7 +357,7 @@ void on_applied(raft_peer_ptr self, const applied& done, term reached,
     flush_soon(self);
 }
 
-void deliver(raft_peer_ptr self, const raft::message& message) {
+void deliver(raft_peer_ptr self, raft::message&& message) {
   auto found = self->state.neighbours.find(raft::recipient(message));
   if (found == self->state.neighbours.end())
     return; // Raft takes any message for lost
@@ -392,9 +368,9 @@ void deliver(raft_peer_ptr self, const raft::message& message) {
           if (one.bytes.empty())
             send_piece(self, one);
           else
-            self->send(found->second.bulk, one);
+            self->send(found->second.bulk, std::move(one));
         } else {
-          self->send(found->second.control, one);
+          self->send(found->second.control, std::move(one));
         }
       },
       message);
@@ -409,6 +385,14 @@ void save_soon(raft_peer_ptr self, save_request what) {
   else
     merge(waiting.back(), std::move(what));
   save_next(self);
+}
+
+void save_again(raft_peer_ptr self) {
+  auto& state = self->state;
+  if (!state.refused_save || state.time->now() < state.refused_due)
+    return;
+  state.refused_due = state.time->now() + disk_full_retry;
+  request_save(self, *state.refused_save, state.saving_anew);
 }
 
 void stop_on(raft_peer_ptr self, const char* who, const caf::error& why) {
@@ -448,7 +432,10 @@ raft_peer(raft_peer_ptr self, std::shared_ptr<raft_peer_parts> parts) {
   // The log in memory begins where the snapshot ends, or a little before.
   state.snapshot_index = state.core->newest_snapshot().last.index;
   self->send(self, at::tick::value);
+  // CAF tries the handlers one after the other: the frequent ones come first.
   return {
+      [=](const raft::append_entries& m) { on_message(self, m); },
+      [=](const raft::append_entries_reply& m) { on_message(self, m); },
       [=](at::propose, const proposal& given) { return propose(self, given); },
       [=](at::propose, const proposal& given,
           const tracing::write_origin& from) {
@@ -482,8 +469,6 @@ raft_peer(raft_peer_ptr self, std::shared_ptr<raft_peer_parts> parts) {
       },
       [=](const raft::request_vote& m) { on_message(self, m); },
       [=](const raft::request_vote_reply& m) { on_message(self, m); },
-      [=](const raft::append_entries& m) { on_message(self, m); },
-      [=](const raft::append_entries_reply& m) { on_message(self, m); },
       [=](const raft::install_snapshot& m) { on_message(self, m); },
       [=](const raft::install_snapshot_reply& m) { on_message(self, m); },
       [=](const raft::timeout_now& m) { on_message(self, m); },

@@ -15,7 +15,8 @@ namespace praetor::actors {
 /// The name under which carriers know a server's Raft peer.
 inline constexpr auto raft_name = caf::atom("raft");
 
-/// How often the core is told the time: a fraction of the shortest election.
+/// How often the core is told the time: a fraction of the shortest election. A
+/// server whose election is still far waits longer.
 inline constexpr span raft_tick = std::chrono::milliseconds(20);
 /// A tick that comes this late shows that the machine stood still. What the
 /// leader has sent meanwhile is read before anybody stands for election.
@@ -94,6 +95,7 @@ struct raft_peer_state : raft_peer_parts {
   std::vector<leadership_listener_actor> listeners; // hear (lead, bool)
   bool flush_is_due = false;
   instant tick_due{};
+  timer_id tick_timer;
 
   // -- who waits
   std::map<log_index, caf::typed_response_promise<model::outcome>> proposers;
@@ -134,7 +136,9 @@ struct raft_peer_state : raft_peer_parts {
   raft::server_health health;
   instant health_due{};
   log_index roster_noted; // the newest entry by which we told the journal
-  term journal_ended;     // the term in which we did that last
+  /// The version of the state whose journal had the present roster.
+  std::optional<std::uint64_t> roster_seen;
+  term journal_ended; // the term in which we did that last
 
   // -- what is measured
   std::deque<proposed_entries> proposed; // and not committed yet; leader only
@@ -160,7 +164,7 @@ using raft_peer_ptr = io::pinned_ptr<raft_peer_actor, raft_peer_state>;
 raft_peer_actor::behavior_type
 raft_peer(raft_peer_ptr self, std::shared_ptr<raft_peer_parts> parts);
 
-// -- raft_peer.cpp, for the file below
+// -- peer.cpp, for the files below
 
 /// Carries out what the core wants by now.
 void perform(raft_peer_ptr self);
@@ -168,13 +172,21 @@ void perform(raft_peer_ptr self);
 void stop_on(raft_peer_ptr self, const char* who, const caf::error& why);
 /// Puts a request behind those that wait for the disk.
 void save_soon(raft_peer_ptr self, save_request what);
+/// Repeats the request that a full disk has refused, if it is time.
+void save_again(raft_peer_ptr self);
 /// Hands a message to whom it is for, if we know where that is.
-void deliver(raft_peer_ptr self, const raft::message& message);
+void deliver(raft_peer_ptr self, raft::message&& message);
 /// Entries up to this term are applied.
 void on_applied(raft_peer_ptr self, const applied& done, term reached,
                 bool changed_members);
 
-// -- raft_peer_metrics.cpp
+// -- peer_ticks.cpp
+
+void tick(raft_peer_ptr self);
+/// The next tick comes within `raft_tick`.
+void tick_soon(raft_peer_ptr self);
+
+// -- peer_metrics.cpp
 
 void measure_output(raft_peer_ptr self, const raft::output& out);
 void measure_save_begin(raft_peer_ptr self, const save_request& what);
@@ -192,7 +204,7 @@ proposal with_origin(raft_peer_ptr self, proposal given,
 /// The entry is applied, and nobody has been told yet.
 void measure_applied(raft_peer_ptr self, log_index at);
 
-// -- raft_peer_members.cpp
+// -- peer_members.cpp
 
 /// A leader looks at its followers now and then.
 void observe_health(raft_peer_ptr self);
@@ -215,7 +227,7 @@ void answer_changers(raft_peer_ptr self);
 /// news. Returns whether it has proposed something.
 bool note_roster(raft_peer_ptr self);
 
-// -- raft_peer_snapshots.cpp
+// -- peer_snapshots.cpp
 
 void apply(raft_peer_ptr self, std::vector<raft::entry> entries);
 /// Entries were applied: some may leave memory, a snapshot may be due.

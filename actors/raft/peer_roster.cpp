@@ -45,9 +45,14 @@ model::roster roster_of(const raft_peer_state& state,
 
 bool note_roster(raft_peer_ptr self) {
   auto& state = self->state;
-  if (!state.leads)
+  if (!state.leads) {
     state.roster_noted = {}; // another leader may replace that entry
+    state.roster_seen.reset();
+  }
   if (!state.leads || state.refused_save || state.readers->has_older_servers())
+    return false;
+  auto version = state.readers->version();
+  if (state.roster_seen == version)
     return false;
   auto newest = state.readers->newest();
   auto& journal = newest->journal;
@@ -56,8 +61,10 @@ bool note_roster(raft_peer_ptr self) {
   std::string bytes;
   if (state.wall) {
     model::journal_note note{roster_of(state, journal.roster())};
-    if (note.now == journal.roster())
+    if (note.now == journal.roster()) {
+      state.roster_seen = version;
       return false;
+    }
     bytes = model::encode(model::stamp{state.wall()}, std::move(note));
   } else {
     // Once in a term: a server with other settings would begin it again.

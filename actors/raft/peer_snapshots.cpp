@@ -116,6 +116,8 @@ void apply_next(raft_peer_ptr self) {
 } // namespace
 
 void apply(raft_peer_ptr self, std::vector<raft::entry> what) {
+  if (what.empty())
+    return;
   auto& state = self->state;
   bool waits = !state.to_apply.empty();
   auto bytes = applied_bytes_max; // so the first one begins a part
@@ -185,7 +187,7 @@ void send_piece(raft_peer_ptr self, const raft::install_snapshot& message) {
             auto whole = message;
             whole.bytes = piece.bytes;
             whole.last_chunk = piece.last;
-            deliver(self, whole);
+            deliver(self, std::move(whole));
           },
           [=](caf::error& why) {
             log::error("agent.raft: a snapshot for {} cannot be read: {}",

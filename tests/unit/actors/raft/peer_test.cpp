@@ -207,27 +207,64 @@ struct late_clock final : clock {
   span late{};
 };
 
-TEST_CASE_FIXTURE(peer_fixture, "whoever stood still reads what the leader has "
-                                "sent before it stands for election") {
-  late_clock slow(world.time);
-  time = &slow;
-  auto chosen = tests::make_sole_core()->chosen();
-  chosen.voters = {"a", "b", "c"};
-  start(std::make_unique<raft::core>(chosen, raft::hard_state{}, raft::log{},
-                                     log_index{}, prng(1)));
-  raft::append_entries heartbeat;
-  heartbeat.from = "b";
-  heartbeat.to = "a";
-  heartbeat.in_term = {1};
+struct follower_fixture : peer_fixture {
+  late_clock slow{world.time};
+  raft::append_entries heartbeat{"b", "a", {1}};
+  span timeout = std::chrono::milliseconds(200);
+  const raft::core* core = nullptr;
+
+  follower_fixture() {
+    time = &slow;
+    auto chosen = tests::make_sole_core()->chosen();
+    chosen.voters = {"a", "b", "c"};
+    chosen.election_timeout = timeout;
+    auto made = std::make_unique<raft::core>(chosen, raft::hard_state{},
+                                             raft::log{}, log_index{}, prng(1));
+    core = made.get();
+    start(std::move(made));
+    world.tell(peer, heartbeat);
+    save_all();
+    REQUIRE(readers->who_leads()->leader == "b");
+  }
+  /// Lets time pass until the next tick is handled, and returns how much.
+  span await_tick() {
+    auto began = world.time.now();
+    while (world.time.timers() > 0)
+      world.time.step(instant::max());
+    world.settle();
+    return world.time.now() - began;
+  }
+};
+
+TEST_CASE_FIXTURE(follower_fixture, "whoever stood still reads what the leader "
+                                    "has sent before it stands for election") {
+  slow.late = 10 * timeout;
+  await_tick();
+  CHECK(readers->who_leads()->leader == "b");
   world.tell(peer, heartbeat);
+  await_tick();
+  CHECK(readers->who_leads()->leader == "b");
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a follower seldom ticks, and still stands "
+                                    "for election in time") {
+  CHECK(await_tick() > timeout / 2);
+  world.tell(peer, heartbeat);
+  span silence{};
+  while (core->current_role() == raft::role::follower)
+    silence += await_tick();
+  CHECK(silence >= timeout);
+  CHECK(silence < 2 * core->silence_max() + 2 * raft_tick);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a follower that is made leader ticks as "
+                                    "one at once") {
+  world.tell(peer, raft::timeout_now{"b", "a", {1}});
   save_all();
-  REQUIRE(readers->who_leads()->leader == "b");
-  slow.late = 10 * chosen.election_timeout;
-  world.pass(raft_tick);
-  CHECK(readers->who_leads()->leader == "b");
-  world.tell(peer, heartbeat);
-  world.pass(raft_tick);
-  CHECK(readers->who_leads()->leader == "b");
+  world.tell(peer, raft::request_vote_reply{"c", "a", {2}, false, true});
+  REQUIRE(core->is_leader());
+  CHECK(world.time.timers() == 1);
+  CHECK(await_tick() < 2 * raft_tick);
 }
 
 TEST_CASE_FIXTURE(peer_fixture, "a server without a majority says what to do") {

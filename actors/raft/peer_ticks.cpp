@@ -1,0 +1,52 @@
+// The timer of a Raft peer: when it tells the core the time, and what else it
+// looks after then.
+
+#include "actors/raft/peer.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// There is one timer at a time, even if a cancelled tick was on its way.
+void tick_after(raft_peer_ptr self, span wait) {
+  auto& state = self->state;
+  state.time->cancel(state.tick_timer);
+  state.tick_due = state.time->now() + wait;
+  state.tick_timer = state.time->remind(self, wait, at::tick::value);
+}
+
+span time_to_tick(const raft::core& core, instant now) {
+  if (core.is_leader() && core.followers().empty())
+    return raft_tick_alone;
+  // Early enough to be late if the machine stands still until the election.
+  auto idle = core.idle_until().value_or(now) - now;
+  return std::max(raft_tick, idle - raft_tick_late - span{1});
+}
+
+} // namespace
+
+void tick_soon(raft_peer_ptr self) {
+  if (self->state.tick_due > self->state.time->now() + raft_tick)
+    tick_after(self, raft_tick);
+}
+
+void tick(raft_peer_ptr self) {
+  auto& state = self->state;
+  auto now = state.time->now();
+  auto due = std::exchange(state.tick_due, instant{});
+  if (due != instant{} && now > due + raft_tick_late) {
+    state.time->cancel(state.tick_timer);
+    state.tick_timer = state.time->remind(self, span{}, at::tick::value);
+    return;
+  }
+  state.core->tick(now);
+  note_roster(self);
+  perform(self);
+  save_again(self);
+  snapshot_if_due(self);
+  observe_health(self);
+  watch_disk(self);
+  warn_without_leader(self);
+  tick_after(self, time_to_tick(*state.core, state.time->now()));
+}
+
+} // namespace praetor::actors
