@@ -10,7 +10,7 @@ namespace praetor::actors::sim {
 agent_node::agent_node(network& net, std::size_t number, node_id id,
                        agent_config config, const member_settings& rules,
                        std::uint64_t seed)
-    : clock(net.now(), std::chrono::hours(1), 0), net_(net), number_(number),
+    : clock(net.time(), std::chrono::hours(1), 0), net_(net), number_(number),
       id_(std::move(id)), config_(std::move(config)), rules_(rules),
       chance_(seed) {}
 
@@ -21,7 +21,6 @@ status agent_node::start() {
   auto kept = read_kept(disk, config_.data_dir);
   if (!kept)
     return kept.failure();
-  clock.move_to(net_.now());
   carrier_ = net_.start(number_);
   auto made = std::make_shared<server_client_parts>();
   auto readers = made->readers = std::make_shared<published_state>();

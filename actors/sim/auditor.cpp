@@ -205,6 +205,9 @@ void auditor::look_at(const node& one) {
   if (core->is_leader() && anew)
     check_leader(which, *core);
   known.led = core->is_leader();
+  auto version = one.state_version();
+  if (std::exchange(known.state_version, version) == version)
+    return;
   if (auto state = one.newest(); state->applied != known.looked_at)
     check_state(which, state);
 }
@@ -246,6 +249,14 @@ auditor::all_changes(const std::string& prefix) const {
   std::stable_sort(found.begin(), found.end(),
                    [](auto& a, auto& b) { return a.index < b.index; });
   return found;
+}
+
+bool auditor::was_written(const std::string& key,
+                          const std::string& value) const {
+  auto found = changes_.find(key);
+  return found != changes_.end() &&
+         std::ranges::any_of(found->second,
+                             [&](auto& one) { return one.value == value; });
 }
 
 modify_index auditor::last_change(const std::string& key) const {

@@ -17,8 +17,12 @@ namespace praetor::actors::sim {
 
 class auditor final : public witness {
 public:
-  auditor(std::size_t nodes, timeline& time, trace& kept)
-      : time_(time), trace_(kept), servers_(nodes) {}
+  /// All servers have journals with these bounds.
+  auditor(std::size_t nodes, const storage::journal_bounds& remembered,
+          timeline& time, trace& kept)
+      : time_(time), trace_(kept), servers_(nodes) {
+    reference_.journal.set_bounds(remembered);
+  }
 
   /// The first violation; empty while there is none.
   const std::string& violation() const { return violation_; }
@@ -39,6 +43,8 @@ public:
   std::vector<applied_change> changes(const std::string& key) const;
   /// The changes of all keys below a prefix, by index.
   std::vector<applied_change> all_changes(const std::string& prefix) const;
+  /// Whether the key ever had this value.
+  bool was_written(const std::string& key, const std::string& value) const;
   /// The index of a key's last change.
   modify_index last_change(const std::string& key) const;
 
@@ -56,6 +62,7 @@ private:
   struct server {
     modify_index next = 1; // to be applied
     modify_index looked_at = 0;
+    std::uint64_t state_version = 0;
     term seen_term;
     bool led = false;
     std::uint64_t looks = 0;

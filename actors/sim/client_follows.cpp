@@ -34,8 +34,17 @@ void clients::follow_client::on_told(const told& answer) {
   auto& found = std::get<model::change_answer_ptr>(answer.answer.records);
   if (!found->is_kept)
     return; // nothing was ever written
-  if (found->is_cut)
+  // No server is ahead of the auditor, whose journal has the same bounds.
+  auto begins = found->begins_after;
+  if (begins > all.checks_.reference().journal.begins_after() ||
+      (found->is_cut && begins <= past.reached))
     return all.checks_.violate("the journal forgot what a client follows");
+  if (found->is_cut || past.reached == 0) {
+    past.forgotten.emplace_back(past.reached, begins);
+    past.reached = begins;
+  }
+  if (found->is_cut)
+    return;
   // Of a key that a transaction changed twice, the last change counts.
   std::map<std::pair<modify_index, std::string>, applied_change> heard;
   for (auto& one : found->changes) {

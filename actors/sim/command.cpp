@@ -239,7 +239,8 @@ void print_summary(const wishes& from, const run_result& result, double took,
       << "  agents      told of services and checks " << result.deeds
       << " times\n"
       << "  checked     " << result.operations << " operations in "
-      << result.states << " states\n"
+      << result.states << " states"
+      << (result.is_undecided ? ", without a verdict\n" : "\n")
       << "  faults     ";
   for (auto& [name, count] : c.faults)
     out << " " << name << " " << count;
@@ -404,11 +405,13 @@ int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
                     ? static_cast<unsigned>(from.jobs)
                     : std::max(1u, std::thread::hardware_concurrency());
   std::uint64_t done = 0;
+  std::uint64_t undecided = 0;
   span time{};
   coverage covered;
   auto began = std::chrono::steady_clock::now();
   auto failed = hunt(chosen, [&](const hunted& one) {
     ++done;
+    undecided += one.is_undecided;
     time += one.time;
     covered.add(one.covered);
     // Progress is for terminals; a file gets only the last line.
@@ -423,6 +426,8 @@ int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
         << std::flush;
   });
   err << "\n";
+  if (undecided > 0)
+    err << undecided << " histories were too tangled for a verdict\n";
   bool is_written =
       from.coverage_file.empty() || write_coverage(from, covered, done, time);
   if (!is_written)

@@ -37,7 +37,11 @@ std::string check_follow(const std::vector<applied_change>& changes,
   std::size_t next = 0;
   for (auto& real : changes) {
     PRAETOR_ASSERT(real.index > 0);
-    if (!real.key.starts_with(what.prefix) || real.index > what.reached)
+    auto covers = [&](auto& gap) {
+      return real.index > gap.first && real.index <= gap.second;
+    };
+    if (!real.key.starts_with(what.prefix) || real.index > what.reached ||
+        std::ranges::any_of(what.forgotten, covers))
       continue;
     if (next == heard.size())
       return trouble("was not told of " + text_of(real));

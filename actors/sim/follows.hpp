@@ -13,6 +13,9 @@ struct follow {
   std::string prefix;
   std::vector<applied_change> told;
   modify_index reached = 0; // it knows all changes up to this index
+  /// But for these, after the first index and up to the second: a journal had
+  /// forgotten them, and said so.
+  std::vector<std::pair<modify_index, modify_index>> forgotten;
 };
 
 /// The first mistake, or an empty text. `changes` are all that were applied,

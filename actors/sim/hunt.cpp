@@ -1,5 +1,6 @@
 #include "actors/sim/hunt.hpp"
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
@@ -14,6 +15,9 @@ namespace {
 
 // The limit of a failed run's output.
 constexpr std::size_t words_max = 32 * 1024;
+constexpr std::uint64_t process_seeds_max = 32;
+// Follows what a process tells of a seed that has passed.
+constexpr char passed_mark = '\f';
 
 // A run in a child process. It writes to files in memory, which never make it
 // wait for its parent.
@@ -67,25 +71,53 @@ private:
   pid_t pid_ = 0;
 };
 
-child_run begin_seed(run_options chosen, std::uint64_t seed) {
-  chosen.world.seed = seed;
+// Runs seeds one after the other, until one fails.
+child_run begin_seeds(run_options chosen, std::uint64_t first,
+                      std::uint64_t count) {
   return child_run([&](const trace::line_sink& tell) {
-    auto result = run(chosen);
-    tell(std::to_string(result.hash) + " " +
-         std::to_string(result.time.count()) + " " +
-         std::to_string(result.counts.messages) + "\n" +
-         result.counts.covered.encode());
-    return result.violation;
+    for (std::uint64_t i = 0; i < count; ++i) {
+      chosen.world.seed = first + i;
+      auto result = run(chosen);
+      tell(std::to_string(result.hash) + " " +
+           std::to_string(result.time.count()) + " " +
+           std::to_string(result.counts.messages) + " " +
+           std::to_string(result.is_undecided) + "\n" +
+           result.counts.covered.encode());
+      if (!result.passed())
+        return result.violation;
+      tell({&passed_mark, 1});
+    }
+    return std::string();
   });
+}
+
+// A new process is slow for a while, so a hunt that lasts gives each more
+// seeds. After a failure, the others of that process are never run.
+std::uint64_t seeds_at_once(const hunt_options& chosen, std::uint64_t begun) {
+  auto share = std::min(begun, (chosen.seeds - begun) / chosen.jobs);
+  return chosen.goes_on
+             ? 1
+             : std::clamp<std::uint64_t>(share / 2, 1, process_seeds_max);
 }
 
 hunted hunted_of(std::uint64_t seed, run_output said) {
   hunted found{seed, said.failure.empty(), std::move(said.failure)};
   std::int64_t time = 0;
-  std::istringstream(said.told) >> found.hash >> time >> found.messages;
+  std::istringstream(said.told) >> found.hash >> time >> found.messages >>
+      found.is_undecided;
   found.time = span{time};
   found.covered = coverage::decode(said.told.substr(said.told.find('\n') + 1));
   return found;
+}
+
+std::vector<hunted> all_hunted(std::uint64_t seed, run_output said) {
+  std::vector<hunted> all;
+  for (std::size_t end; (end = said.told.find(passed_mark)) != said.told.npos;
+       said.told.erase(0, end + 1))
+    all.push_back(hunted_of(seed++, {{}, said.told.substr(0, end)}));
+  if (!said.failure.empty())
+    all.push_back(hunted_of(seed, std::move(said)));
+  return all;
 }
 
 // Of the child process that draws; its signal handler needs them.
@@ -126,24 +158,26 @@ bool film(run_options chosen, std::function<bool(recorded_run)> draw) {
 
 std::optional<hunted> hunt(const hunt_options& chosen,
                            const std::function<void(const hunted&)>& report) {
-  std::map<std::uint64_t, child_run> running; // by seed
+  std::map<std::uint64_t, child_run> running; // by their first seeds
   std::optional<hunted> first;
   auto next = chosen.first_seed;
   auto end = chosen.first_seed + chosen.seeds;
   while (next < end || !running.empty()) {
     auto stops = first && !chosen.goes_on;
     if (next < end && running.size() < chosen.jobs && !stops) {
-      running.emplace(next, begin_seed(chosen.each, next));
-      ++next;
+      auto count = seeds_at_once(chosen, next - chosen.first_seed);
+      running.emplace(next, begin_seeds(chosen.each, next, count));
+      next += count;
       continue;
     }
     if (running.empty())
       break;
     auto oldest = running.extract(running.begin());
-    auto found = hunted_of(oldest.key(), oldest.mapped().finish());
-    report(found);
-    if (!found.passed && !first)
-      first = found;
+    for (auto& found : all_hunted(oldest.key(), oldest.mapped().finish())) {
+      report(found);
+      if (!found.passed && !first)
+        first = found;
+    }
   }
   return first;
 }

@@ -1,7 +1,7 @@
 #pragma once
 
-// Runs many seeds, each in a process of its own, so that a failed assertion
-// ends one run and not the hunt.
+// Runs many seeds, a few at a time in a process of their own, so that a failed
+// assertion ends a run and not the hunt.
 
 #include "actors/sim/run.hpp"
 
@@ -15,6 +15,7 @@ struct hunted {
   std::uint64_t hash = 0;
   span time{};
   std::uint64_t messages = 0;
+  bool is_undecided = false; // whether its history is linearizable
   coverage covered;
 };
 

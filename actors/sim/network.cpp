@@ -12,6 +12,8 @@ using namespace std::chrono_literals;
 constexpr span silence_min = 500ms;
 constexpr span silence_max = 3s;
 
+constexpr std::size_t usual_frame_bytes = 256;
+
 class carrier_of final : public io::carrier {
 public:
   carrier_of(network& by, network::sender whose) : by_(by), whose_(whose) {}
@@ -190,16 +192,15 @@ void network::submit(sender from, std::size_t to, caf::atom_value name,
     requests_.emplace(one.id,
                       request{from, to, one.to_life, what.sender, what.mid});
   }
-  std::vector<char> bytes;
+  one.bytes.reserve(usual_frame_bytes);
   auto ok = io::append_frame(
-      system_, bytes, {one.kind, one.id, static_cast<std::uint64_t>(name)},
+      system_, one.bytes, {one.kind, one.id, static_cast<std::uint64_t>(name)},
       what.content());
   if (!ok) {
     PRAETOR_ASSERT(one.id > 0); // only requests can be too large
     return fail_later(one.id, time_.now(), caf::sec::runtime_error);
   }
-  trace_.note_bytes({bytes.data(), bytes.size()});
-  one.bytes = std::make_shared<const std::vector<char>>(std::move(bytes));
+  trace_.note_bytes({one.bytes.data(), one.bytes.size()});
   auto& target = stations_[to];
   auto& path = way(from.server, to);
   bool is_known_lost =
@@ -355,7 +356,7 @@ void network::arrive(const letter& one) {
 }
 
 void network::deliver(const letter& one) {
-  auto payload = std::string_view(one.bytes->data(), one.bytes->size())
+  auto payload = std::string_view(one.bytes.data(), one.bytes.size())
                      .substr(io::frame_header_bytes);
   auto what = io::read_payload(system_, one.kind, payload);
   PRAETOR_ASSERT(what);
@@ -384,13 +385,13 @@ void network::answer(std::uint64_t id, sender by, caf::mailbox_element& what) {
     return;
   auto& to = asked->second.from;
   letter one{by, to.server, to.life, io::frame_kind::answer, id};
-  std::vector<char> bytes;
-  auto ok = io::append_frame(system_, bytes, {one.kind, id, 0}, what.content());
+  one.bytes.reserve(usual_frame_bytes);
+  auto ok =
+      io::append_frame(system_, one.bytes, {one.kind, id, 0}, what.content());
   PRAETOR_ASSERT(ok);
   if (what.content().match_elements<caf::error>())
     one.kind = io::frame_kind::failure;
-  trace_.note_bytes({bytes.data(), bytes.size()});
-  one.bytes = std::make_shared<const std::vector<char>>(std::move(bytes));
+  trace_.note_bytes({one.bytes.data(), one.bytes.size()});
   send(std::move(one), io::priority::bulk, what.content());
 }
 
@@ -398,7 +399,7 @@ void network::deliver_answer(const letter& one) {
   auto asked = requests_.find(one.id);
   if (asked == requests_.end())
     return;
-  auto payload = std::string_view(one.bytes->data(), one.bytes->size())
+  auto payload = std::string_view(one.bytes.data(), one.bytes.size())
                      .substr(io::frame_header_bytes);
   auto what = io::read_payload(system_, one.kind, payload);
   PRAETOR_ASSERT(what);

@@ -83,6 +83,7 @@ public:
 
   std::uint64_t seed() const { return seed_; }
   caf::actor_system& system() { return system_; }
+  const timeline& time() const { return time_; }
   instant now() const { return time_.now(); }
   std::size_t size() const { return stations_.size(); }
   const station& at(std::size_t which) const { return stations_[which]; }
@@ -190,7 +191,7 @@ private:
     std::uint64_t id = 0;
     caf::atom_value name{};
     caf::message_id mid; // of a request
-    std::shared_ptr<const std::vector<char>> bytes;
+    std::vector<char> bytes;
   };
 
   path& way(std::size_t from, std::size_t to) {

@@ -62,9 +62,9 @@ caf::strong_actor_ptr strong(const Handle& one) {
 
 node::node(network& net, timeline& time, trace& kept, witness& looks_on,
            node_options chosen)
-    : clock(time.now(), chosen.clock_reads, chosen.drift_ppm), net_(net),
-      time_(time), trace_(kept), looks_on_(looks_on),
-      chosen_(std::move(chosen)), chance_(chosen_.seed) {}
+    : clock(time, chosen.clock_reads, chosen.drift_ppm), net_(net), time_(time),
+      trace_(kept), looks_on_(looks_on), chosen_(std::move(chosen)),
+      chance_(chosen_.seed) {}
 
 node::~node() = default;
 
@@ -97,7 +97,6 @@ status node::start(const server_list& others) {
   if (!kept)
     return kept.failure();
   auto has_history = found->has_history;
-  clock.move_to(time_.now());
   carrier_ = net_.start(chosen_.number);
   core_ = found->core.get();
   looks_on_.on_start(chosen_.number, found->state->applied);
@@ -109,6 +108,7 @@ status node::start(const server_list& others) {
   parts.own_address = net_.at(chosen_.number).address;
   parts.writers_have_threads = false;
   parts.own_name = name();
+  parts.remembered = chosen_.remembered;
   parts.time_of_day = parts.wall = [this] {
     return chosen_.day_one + clock.now().time_since_epoch().count();
   };
@@ -356,6 +356,10 @@ const raft::core* node::core() const {
 
 state_ptr node::newest() const {
   return is_up() ? handles_.readers->newest().shared() : nullptr;
+}
+
+std::uint64_t node::state_version() const {
+  return handles_.readers->version();
 }
 
 // -- the interceptors --------------------------------------------------------

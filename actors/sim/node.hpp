@@ -39,6 +39,7 @@ struct node_options {
   wall_ns day_one = 1'700'000'000'000'000'000;
   /// Segments are small, so that short runs create and delete several.
   std::size_t segment_bytes = 8 * 1024;
+  storage::journal_bounds remembered;
   /// For a server with gossip and an agent; null for one without.
   const member_settings* members = nullptr;
   injected_faults injected;
@@ -94,6 +95,8 @@ public:
   const raft::core* core() const;
   bool has_given_up() const;
   state_ptr newest() const;
+  /// Grows with each state of this life.
+  std::uint64_t state_version() const;
   /// Null when the server is down or has no member.
   member* own() const { return member_.get(); }
 

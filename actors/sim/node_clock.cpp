@@ -7,8 +7,8 @@ namespace {
 
 constexpr std::int64_t million = 1'000'000;
 
-// The time that a clock with this drift gains. The time passed is that between
-// two events, at most days, so nothing overflows.
+// The time that a clock with this drift gains. Whole milliseconds are taken
+// apart, so that nothing overflows.
 span drifted(span passing, std::int64_t ppm) {
   auto whole = passing.count() / million * ppm;
   return span{whole + passing.count() % million * ppm / million};
@@ -24,13 +24,20 @@ span needed(span shown, std::int64_t ppm) {
 
 } // namespace
 
-node_clock::node_clock(instant start, span reads, std::int64_t drift_ppm)
-    : true_time_(start), shows_(reads), drift_ppm_(drift_ppm), wheel_(shows_) {}
+node_clock::node_clock(const timeline& truth, span reads,
+                       std::int64_t drift_ppm)
+    : truth_(truth), set_at_(truth.now()), set_to_(reads),
+      drift_ppm_(drift_ppm), wheel_(set_to_) {}
+
+instant node_clock::now() const {
+  auto passed = truth_.now() - set_at_;
+  return set_to_ + passed + drifted(passed, drift_ppm_);
+}
 
 timer_id node_clock::after(span delay, caf::strong_actor_ptr to,
                            caf::message what) {
   moved_ = true;
-  return wheel_.add(shows_ + std::max(delay, span{}),
+  return wheel_.add(now() + std::max(delay, span{}),
                     due{std::move(to), std::move(what)});
 }
 
@@ -39,44 +46,36 @@ void node_clock::cancel(timer_id timer) {
   wheel_.cancel(timer);
 }
 
-void node_clock::move_to(instant when) {
-  PRAETOR_ASSERT(when >= true_time_);
-  if (when > true_time_)
-    move_by(when - true_time_, 1);
-}
-
-void node_clock::move_by(span step, std::int64_t steps) {
-  shows_ += steps * (step + drifted(step, drift_ppm_));
-  true_time_ += steps * step;
-}
-
 void node_clock::leap(span by) {
   PRAETOR_ASSERT(by >= span{});
-  shows_ += by;
+  set_to_ = now() + by;
+  set_at_ = truth_.now();
   moved_ = true;
 }
 
-instant node_clock::next() {
-  if (!std::exchange(moved_, false))
-    return next_;
+void node_clock::set_drift(std::int64_t ppm) {
+  leap({});
+  drift_ppm_ = ppm;
+}
+
+instant node_clock::find_next() const {
   auto due_at = wheel_.next();
   if (!due_at)
-    return next_ = instant::max();
-  if (*due_at <= shows_)
-    return next_ = true_time_;
-  return next_ = true_time_ + needed(*due_at - shows_, drift_ppm_);
+    return instant::max();
+  auto left = *due_at - now();
+  return truth_.now() + (left > span{} ? needed(left, drift_ppm_) : span{});
 }
 
 void node_clock::fire() {
   moved_ = true;
-  wheel_.advance(shows_, [](due fired) {
+  wheel_.advance(now(), [](due fired) {
     fired.to->enqueue(nullptr, caf::make_message_id(), std::move(fired.what),
                       nullptr);
   });
 }
 
 void node_clock::clear() {
-  wheel_ = timer_wheel<due>(shows_);
+  wheel_ = timer_wheel<due>(now());
   moved_ = true;
 }
 

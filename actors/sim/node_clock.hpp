@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
+#include "actors/sim/timeline.hpp"
 
 namespace praetor::actors::sim {
 
@@ -8,24 +9,24 @@ namespace praetor::actors::sim {
 /// slow and may leap forward, but never goes back.
 class node_clock final : public clock {
 public:
-  /// `reads` is what the clock shows at the start; monotonic clocks of
-  /// different machines are unrelated.
-  node_clock(instant start, span reads, std::int64_t drift_ppm);
+  /// `reads` is what the clock shows now; monotonic clocks of different
+  /// machines are unrelated.
+  node_clock(const timeline& truth, span reads, std::int64_t drift_ppm);
 
-  instant now() const override { return shows_; }
+  instant now() const override;
   timer_id after(span delay, caf::strong_actor_ptr to,
                  caf::message what) override;
   void cancel(timer_id timer) override;
 
-  /// Moves true time on to `when`.
-  void move_to(instant when);
-  /// The same in equal steps, of which each rounds its drift.
-  void move_by(span step, std::int64_t steps);
   void leap(span by);
-  void set_drift(std::int64_t ppm) { drift_ppm_ = ppm; }
+  void set_drift(std::int64_t ppm);
   /// The true time at which the next timer may be due; `instant::max()` when
   /// there is none.
-  instant next();
+  instant next() {
+    if (std::exchange(moved_, false))
+      next_ = find_next();
+    return next_;
+  }
   /// Fires the timers that are due.
   void fire();
   /// Drops all timers, which releases their actors.
@@ -37,8 +38,11 @@ private:
     caf::message what;
   };
 
-  instant true_time_;
-  instant shows_;
+  instant find_next() const;
+
+  const timeline& truth_;
+  instant set_at_; // the true time of the last leap or change of drift
+  instant set_to_; // what the clock showed then
   std::int64_t drift_ppm_;
   timer_wheel<due> wheel_;
   bool moved_ = true; // `next_` is to be found again

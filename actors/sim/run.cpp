@@ -125,6 +125,20 @@ std::string who_lags(world& one) {
   return text;
 }
 
+// Writes without an answer may take effect at any time, and a few dozen of them
+// make the search for an order take minutes. Most never took effect.
+std::vector<operation> without_lost_writes(std::vector<operation> all,
+                                           const auditor& checks) {
+  auto is_lost = [&](const part& one) {
+    return (one.what == verb::put || one.what == verb::cas) &&
+           !checks.was_written(one.key, one.value);
+  };
+  for (auto& one : all)
+    if (one.how == outcome::unknown && std::ranges::any_of(one.parts, is_lost))
+      one.how = outcome::nothing;
+  return all;
+}
+
 } // namespace
 
 void check_recovery(world& one) {
@@ -165,10 +179,14 @@ void check_history(world& one, run_result& result) {
   result.operations = all.size();
   auto judge = [&](const verdict& given) {
     result.states += given.states;
+    result.is_undecided |= given.is == verdict::undecided;
     if (given.is == verdict::violated)
       one.checks().violate(given.why);
   };
-  judge(check_linearizable(all));
+  // An order without the lost writes is one of the whole history too. Only the
+  // whole can show that there is none.
+  auto narrow = check_linearizable(without_lost_writes(all, one.checks()));
+  judge(narrow.is == verdict::ok ? narrow : check_linearizable(all));
   judge(check_index_order(all));
   judge(check_stale(all));
 }

@@ -28,6 +28,7 @@ struct run_result {
   client_counts users;
   std::uint64_t operations = 0; // in the checked history
   std::uint64_t states = 0;     // visited by its check
+  bool is_undecided = false;    // the check gave up
   modify_index entries = 0;     // applied
   std::uint64_t deeds = 0;      // requests of programs to their agents
   recorded_run recorded;

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <tuple>
 #include <vector>
 
 namespace praetor::actors::sim {
@@ -23,8 +22,14 @@ public:
   instant now() const { return now_; }
 
   void at(instant when, work what) {
-    events_.push_back({std::max(when, now_), next_++, std::move(what)});
-    std::push_heap(events_.begin(), events_.end(), later);
+    if (free_.empty()) {
+      free_.push_back(works_.size());
+      works_.emplace_back();
+    }
+    works_[free_.back()].swap(what);
+    events_.push_back({std::max(when, now_), next_++, free_.back()});
+    free_.pop_back();
+    std::push_heap(events_.begin(), events_.end(), later());
   }
   void after(span delay, work what) { at(now_ + delay, std::move(what)); }
 
@@ -40,26 +45,35 @@ public:
   /// Runs the next event, which must be due.
   void run_one() {
     PRAETOR_ASSERT(!events_.empty() && next() <= now_);
-    std::pop_heap(events_.begin(), events_.end(), later);
-    auto what = std::move(events_.back().what);
+    std::pop_heap(events_.begin(), events_.end(), later());
+    work what;
+    what.swap(works_[free_.emplace_back(events_.back().place)]);
     events_.pop_back();
     what();
   }
-  void clear() { events_.clear(); }
+  void clear() {
+    events_.clear();
+    works_.clear();
+    free_.clear();
+  }
 
 private:
   struct event {
     instant when;
     std::uint64_t order = 0;
-    work what;
+    std::size_t place = 0; // in `works_`, so that the heap moves only numbers
   };
-  static bool later(const event& a, const event& b) {
-    return std::tie(a.when, a.order) > std::tie(b.when, b.order);
-  }
+  struct later {
+    bool operator()(const event& a, const event& b) const {
+      return a.when != b.when ? a.when > b.when : a.order > b.order;
+    }
+  };
 
   instant now_ = time_begins;
   std::uint64_t next_ = 0;
   std::vector<event> events_;
+  std::vector<work> works_;
+  std::vector<std::size_t> free_; // places
 };
 
 } // namespace praetor::actors::sim

@@ -1,32 +1,21 @@
 #include "actors/sim/trace.hpp"
 
-#include <algorithm>
 #include <cstdio>
 #include <cstring>
 
 namespace praetor::actors::sim {
-namespace {
-
-constexpr std::uint64_t fnv_prime = 0x100000001B3ull;
-
-} // namespace
-
-// FNV-1a over words instead of bytes, with the high bits mixed into the low
-// ones.
-void trace::mix(std::uint64_t x) {
-  hash_ = (hash_ ^ x) * fnv_prime;
-  hash_ ^= hash_ >> 29;
-}
 
 void trace::note_bytes(std::string_view bytes) {
   mix(bytes.size());
-  while (!bytes.empty()) {
-    std::uint64_t word = 0;
-    auto taken = std::min(bytes.size(), sizeof word);
-    std::memcpy(&word, bytes.data(), taken);
+  std::uint64_t word = 0;
+  for (; bytes.size() >= sizeof word; bytes.remove_prefix(sizeof word)) {
+    std::memcpy(&word, bytes.data(), sizeof word);
     mix(word);
-    bytes.remove_prefix(taken);
   }
+  word = 0;
+  for (unsigned char byte : bytes)
+    word = word << 8 | byte;
+  mix(word);
 }
 
 void trace::write(instant at, const std::string& text) {

@@ -55,10 +55,14 @@ public:
   void note_bytes(std::string_view bytes);
 
 private:
-  void mix(std::uint64_t x);
+  // FNV-1a over words instead of bytes, with the high bits mixed into the low
+  // ones.
+  void mix(std::uint64_t x) {
+    hash_ = (hash_ ^ x) * 0x100000001B3ull;
+    hash_ ^= hash_ >> 29;
+  }
   void write(instant at, const std::string& text);
 
-  // Start and factor of FNV-1a.
   std::uint64_t hash_ = 0xCBF29CE484222325ull;
   line_sink sink_;
 };

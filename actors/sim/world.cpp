@@ -25,6 +25,14 @@ node_id id_of(std::size_t number) {
   return "node-" + std::to_string(number);
 }
 
+// Journals are as small as the logs, so that short runs fill them. A lab's are
+// those of real servers.
+storage::journal_bounds journal_of(const world_options& chosen) {
+  if (!chosen.is_audited)
+    return {};
+  return {.bytes = (chosen.eager_snapshots ? 16u : 128u) * 1024};
+}
+
 } // namespace
 
 system_config::system_config() {
@@ -41,7 +49,8 @@ world::world(world_options chosen)
   scheduler_ =
       dynamic_cast<caf::scheduler::test_coordinator*>(&system_->scheduler());
   PRAETOR_ASSERT(scheduler_);
-  checks_ = std::make_unique<auditor>(chosen_.nodes, time, kept);
+  checks_ =
+      std::make_unique<auditor>(chosen_.nodes, journal_of(chosen_), time, kept);
   std::vector<std::string> addresses;
   auto stations = chosen_.nodes + (chosen_.has_members ? chosen_.agents : 0);
   for (std::size_t i = 0; i < stations; ++i)
@@ -62,6 +71,7 @@ void world::make_nodes() {
   node_options one;
   one.injected = chosen_.injected;
   one.small_batches = small_batches;
+  one.remembered = journal_of(chosen_);
   one.config.data_dir = "/data";
   one.config.raft_snapshot_threshold =
       20 + static_cast<int>(chance_.below(150));
@@ -123,11 +133,6 @@ world::~world() {
 
 // -- time --------------------------------------------------------------------
 
-void world::step_clocks() {
-  for (auto* one : clocks_)
-    one->move_to(time.now());
-}
-
 // CAF's test scheduler runs actors in the order in which they became ready.
 // Threads do not promise that, so half of the seeds pick any that is ready.
 void world::settle() {
@@ -188,12 +193,8 @@ void world::skip_quiet(span glance, instant end) {
     return;
   auto quiet = std::min(find_next().when, end) - time.now() - span{1};
   auto glances = quiet / glance;
-  if (glances <= 0)
-    return;
-  step_clocks();
-  time.move_to(time.now() + glances * glance);
-  for (auto* one : clocks_)
-    one->move_by(glance, glances);
+  if (glances > 0)
+    time.move_to(time.now() + glances * glance);
 }
 
 bool world::run_for(span passing) {
@@ -204,11 +205,9 @@ bool world::run_for(span passing) {
       continue;
     if (next > end) {
       time.move_to(end);
-      step_clocks();
       return true;
     }
     time.move_to(next);
-    step_clocks();
     if (whose) {
       clocks_[*whose]->fire();
       net_->touch(*whose);

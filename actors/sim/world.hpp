@@ -120,7 +120,6 @@ private:
     std::optional<std::size_t> clock; // none: of the timeline
   };
   next_event find_next();
-  void step_clocks();
   void settle();
   void after_event();
   void note_situations(const char* fault);

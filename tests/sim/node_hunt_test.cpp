@@ -1,7 +1,7 @@
 // Hunts for seeds under which whole servers break a promise: the real actors
-// on simulated disks and a simulated network. Each seed runs in a process of
-// its own, as a failed assertion ends it. tests/sim/mutants proves that the
-// same hunt catches broken servers.
+// on simulated disks and a simulated network. Seeds run in processes of their
+// own, as a failed assertion ends one. tests/sim/mutants proves that the same
+// hunt catches broken servers.
 //
 // PRAETOR_SIM_SEEDS sets the number of seeds; --seed N runs that one.
 
@@ -44,7 +44,9 @@ TEST_CASE("no storm breaks a promise of whole servers" *
   auto chosen = short_runs();
   chosen.first_seed = tests::seed();
   chosen.seeds = chosen.first_seed == 1 ? seeds() : 1;
-  auto failed = hunt(chosen, [](auto&) {});
+  auto failed = hunt(chosen, [](auto& one) {
+    CHECK_MESSAGE(!one.is_undecided, "no verdict on seed ", one.seed);
+  });
   if (failed)
     FAIL("praetor sim --seconds 5 --seed ", failed->seed, "\n", failed->why);
 }
@@ -91,6 +93,35 @@ TEST_CASE("the same seed is the same run, and another is another" *
               static_cast<unsigned long long>(hashes[1]));
 }
 
+TEST_CASE("seeds that share a process run as they do alone" *
+          doctest::skip(is_slow)) {
+  auto chosen = short_runs();
+  chosen.each.storm_time = 1s;
+  chosen.seeds = 60;
+  chosen.jobs = 2;
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> shared, alone;
+  (void)hunt(chosen, [&](auto& x) { shared.emplace_back(x.seed, x.hash); });
+  chosen.goes_on = true;
+  (void)hunt(chosen, [&](auto& x) { alone.emplace_back(x.seed, x.hash); });
+  CHECK(shared.size() == chosen.seeds);
+  CHECK((shared == alone));
+}
+
+TEST_CASE("a hunt names the seed that ends its process" *
+          doctest::skip(is_slow)) {
+  auto chosen = short_runs();
+  chosen.seeds = 100;
+  for (std::uint64_t fatal : {1, 20, 21, 22}) {
+    chosen.each.rage = [=](world& where, storm&) {
+      PRAETOR_ASSERT(where.chosen().seed != fatal);
+    };
+    auto failed = hunt(chosen, [](auto&) {});
+    REQUIRE(failed);
+    CHECK(failed->seed == fatal);
+    CHECK(failed->why.find("assertion failed") != std::string::npos);
+  }
+}
+
 // The hash covers the bytes and times of all messages. All builds must get the
 // same one: release, debug and with sanitizers. It changes when servers behave
 // differently.
@@ -103,7 +134,7 @@ TEST_CASE("a run is the same in every build") {
   auto done = run(chosen);
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1");
-  CHECK(done.hash == 0x6F7C2768A004E496ull);
+  CHECK(done.hash == 0xD3D20B09C8B8C60Dull);
 }
 
 TEST_CASE("a run with members is the same in every build") {
@@ -117,7 +148,7 @@ TEST_CASE("a run with members is the same in every build") {
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1 "
        "--profile members");
-  CHECK(done.hash == 0xA3C7E2FD2B35E094ull);
+  CHECK(done.hash == 0x36F6882E13C19B2Bull);
 }
 
 } // namespace node_hunt_test

@@ -36,4 +36,14 @@ TEST_CASE(
   CHECK(!check_follow(real, told_of({0, 2, 3, 4}, 6)).empty()); // too early
 }
 
+TEST_CASE("a follower may miss what a journal forgot, and nothing else") {
+  auto late = told_of({0, 4}, 7);
+  late.forgotten = {{3, 5}};
+  CHECK(check_follow(real, late).empty());
+  late.forgotten = {{3, 4}};
+  CHECK(!check_follow(real, late).empty());
+  late.forgotten = {{2, 5}};
+  CHECK(!check_follow(real, late).empty());
+}
+
 } // namespace follows_test
