@@ -7,8 +7,11 @@
 
 namespace praetor::raft {
 
-void progress::matched(log_index upto) {
-  match = std::max(match, upto);
+void progress::matched(log_index upto, instant now) {
+  if (upto > match) {
+    match = upto;
+    matched_at = now;
+  }
   next = std::max(next, match.next());
   while (!in_flight.empty() && in_flight.front() <= match)
     in_flight.pop_front();

@@ -27,6 +27,8 @@ struct progress {
   bool is_voter = false;
   /// The last entry known to match and to be durable there (paper, figure 2).
   log_index match;
+  /// When the leader learned of it.
+  instant matched_at{};
   /// The next entry to send.
   log_index next{1};
   /// The last commit index sent.
@@ -53,7 +55,7 @@ struct progress {
   friend bool operator==(const progress&, const progress&) = default;
 
   /// The follower has acknowledged everything up to `upto`.
-  void matched(log_index upto);
+  void matched(log_index upto, instant now);
   /// The logs match at `at`: replicates from the next entry on.
   void replicate_after(log_index at);
   /// Probes again, with `from` as the next entry.

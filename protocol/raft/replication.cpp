@@ -176,7 +176,7 @@ void core::on(const append_entries_reply& answer) {
   if (!answer.success) {
     on_refusal(of, answer);
   } else {
-    of.matched(answer.match);
+    of.matched(answer.match, *now_);
     auto has_snapshot =
         of.how == sending::snapshot && of.match >= of.snapshot.last.index;
     if (of.how == sending::probe || has_snapshot)
@@ -190,9 +190,17 @@ void core::on(const append_entries_reply& answer) {
 // Backs `next` up by a whole conflicting term per refusal instead of one entry
 // (paper, section 5.3, last paragraphs).
 void core::on_refusal(progress& of, const append_entries_reply& answer) {
-  // Late refusals must not undo progress that was made since.
-  if (of.how == sending::snapshot || answer.refused <= of.match)
+  if (of.how == sending::snapshot)
     return;
+  if (answer.refused <= of.match) {
+    // Late refusals must not undo progress that was made since.
+    if (instant{span{answer.returned.sent_at}} <= of.matched_at)
+      return;
+    // The follower was asked after it had acknowledged the entry, so its disk
+    // has lost it: damage in a last batch passes for a torn write. Without
+    // this, it would refuse every append until another server leads.
+    of.match = {};
+  }
   if (of.how == sending::probe && answer.refused.next() != of.next)
     return;
   if (of.how == sending::replicate && answer.refused >= of.next)

@@ -67,7 +67,7 @@ void core::on(const install_snapshot_reply& answer) {
   if (of.how != sending::snapshot || answer.last != of.snapshot.last.index)
     return;
   if (answer.installed) {
-    of.matched(answer.last);
+    of.matched(answer.last, *now_);
     of.replicate_after(answer.last);
     advance_commit();
     return;

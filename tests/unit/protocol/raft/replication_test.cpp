@@ -162,6 +162,28 @@ TEST_CASE("an old refusal does not send the leader back") {
   CHECK(one.core.followers().at("b").next == before);
 }
 
+TEST_CASE("a follower gets again what it had acknowledged and its disk lost") {
+  auto one = leading();
+  one.propose("x");
+  one.save();
+  one.acknowledge("b", {2});
+  raft::append_entries_reply no{"b", "a", {1}};
+  no.refused = {2};
+  no.conflict = {{2}, {}};
+  // This answers a message that may have overtaken the entry.
+  no.returned.sent_at = one.now.time_since_epoch().count();
+  one.hear(no);
+  CHECK(one.core.followers().at("b").match == log_index{2});
+  one.tick(20ms);
+  no.returned = one.all_to<raft::append_entries>("b").at(0).returned;
+  one.hear(no);
+  auto again = one.all_to<raft::append_entries>("b");
+  REQUIRE(again.size() == 1);
+  CHECK(again[0].previous.index == log_index{1});
+  CHECK(again[0].entries.size() == 1);
+  CHECK(one.core.commit_index() == log_index{2});
+}
+
 TEST_CASE("a leader repeats what is lost until all have everything (5.3)") {
   auto one = leading();
   one.propose("x");
