@@ -341,8 +341,10 @@ void world::crash_in_save(std::size_t which, std::size_t calls,
   auto& one = *nodes_[which];
   if (!one.is_up())
     return;
-  if (!one.is_paused() && one.begin_torn_save(calls))
+  if (!one.is_paused() && one.begin_torn_save(calls)) {
     settle();
+    one.note_saved(); // a short save ends, and is acknowledged
+  }
   crash(which, how);
 }
 

@@ -65,11 +65,12 @@ TEST_CASE("no storm parts the catalogue from the agents" *
          "\n", failed->why);
 }
 
-// With these seeds a stray write damages the leader's newest snapshot, which
-// was once sent to a lagging follower for ever.
+// With the first seeds a stray write damages the leader's newest snapshot,
+// which was once sent to a lagging follower for ever. With the last one it
+// takes an entry from a follower that has acknowledged it.
 TEST_CASE("storms that once broke a promise break none") {
   spdlog::set_level(spdlog::level::off);
-  for (std::uint64_t seed : {6328, 11548, 300252}) {
+  for (std::uint64_t seed : {6328, 11548, 300252, 111919}) {
     run_options chosen;
     chosen.world.seed = seed;
     chosen.storm_time = 5s;
