@@ -1,5 +1,6 @@
 #include "protocol/base/bytes.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 
@@ -45,6 +46,47 @@ crc32c_by_processor(std::string_view bytes, std::uint32_t seed) {
 #endif
 
 } // namespace
+
+void gathering_writer::flush() {
+  out_.append(gathered_.data(), size_);
+  size_ = 0;
+}
+
+void gathering_writer::varint(std::uint64_t x) {
+  auto* end = put_varint(room_for(varint_bytes_max), x);
+  size_ = static_cast<std::size_t>(end - gathered_.data());
+}
+
+void gathering_writer::raw(std::string_view x) {
+  if (x.size() > gathered_.size()) {
+    flush();
+    out_.append(x);
+  } else if (!x.empty()) {
+    std::memcpy(room_for(x.size()), x.data(), x.size());
+    size_ += x.size();
+  }
+}
+
+[[gnu::flatten]] void gathering_writer::bytes(std::string_view x) {
+  PRAETOR_ASSERT(x.size() <= UINT32_MAX);
+  varint(x.size());
+  raw(x);
+}
+
+std::uint64_t byte_reader::long_varint() {
+  std::uint64_t x = 0;
+  for (std::size_t i = 0; i < std::min(in_.size(), varint_bytes_max); ++i) {
+    auto byte = static_cast<std::uint8_t>(in_[i]);
+    if (i + 1 == varint_bytes_max && byte > 1)
+      break;
+    x |= static_cast<std::uint64_t>(byte & 0x7F) << (7 * i);
+    if (byte < 0x80) {
+      in_.remove_prefix(i + 1);
+      return x;
+    }
+  }
+  return give_up();
+}
 
 std::uint32_t crc32c(std::string_view bytes, std::uint32_t seed) {
 #ifdef __x86_64__

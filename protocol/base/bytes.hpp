@@ -7,11 +7,35 @@
 
 #include "protocol/base/assert.hpp"
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
 
 namespace praetor {
+
+inline constexpr std::size_t varint_bytes_max = 10;
+
+/// Writes little-endian base 128, and returns the place after it.
+inline char* put_varint(char* at, std::uint64_t x) {
+  for (; x >= 0x80; x >>= 7)
+    *at++ = static_cast<char>(x | 0x80);
+  *at++ = static_cast<char>(x);
+  return at;
+}
+
+/// Writes eight bytes, the lowest first.
+inline void put_u64(char* at, std::uint64_t x) {
+#pragma GCC unroll 8 // the compiler then makes one store of it
+  for (std::size_t i = 0; i < sizeof x; ++i)
+    at[i] = static_cast<char>(x >> (8 * i));
+}
+
+/// Small magnitudes of either sign become small numbers.
+constexpr std::uint64_t zigzag(std::int64_t x) {
+  return (static_cast<std::uint64_t>(x) << 1) ^
+         static_cast<std::uint64_t>(x >> 63);
+}
 
 class byte_writer {
 public:
@@ -21,22 +45,13 @@ public:
   void u32(std::uint32_t x) { fixed(x, 4); }
   void u64(std::uint64_t x) { fixed(x, 8); }
   void boolean(bool x) { u8(x ? 1 : 0); }
-  /// Little-endian base 128, at most ten bytes.
   void varint(std::uint64_t x) {
     if (x < 0x80)
       return u8(static_cast<std::uint8_t>(x));
-    char all[10];
-    std::size_t size = 0;
-    for (; x >= 0x80; x >>= 7)
-      all[size++] = static_cast<char>(x | 0x80);
-    all[size++] = static_cast<char>(x);
-    out_.append(all, size);
+    char all[varint_bytes_max];
+    out_.append(all, static_cast<std::size_t>(put_varint(all, x) - all));
   }
-  /// Small magnitudes of either sign take few bytes (zigzag).
-  void svarint(std::int64_t x) {
-    varint((static_cast<std::uint64_t>(x) << 1) ^
-           static_cast<std::uint64_t>(x >> 63));
-  }
+  void svarint(std::int64_t x) { varint(zigzag(x)); }
   /// Without their length.
   void raw(std::string_view x) { out_.append(x); }
   void bytes(std::string_view x) {
@@ -48,13 +63,48 @@ public:
 private:
   void fixed(std::uint64_t x, std::size_t width) {
     char all[sizeof x];
-#pragma GCC unroll 8
-    for (std::size_t i = 0; i < sizeof x; ++i)
-      all[i] = static_cast<char>(x >> (8 * i));
+    put_u64(all, x);
     out_.append(all, width);
   }
 
   std::string& out_;
+};
+
+/// Writes the same bytes for records of many small fields: it gathers them, and
+/// appends many at once. The string is complete when the writer has ended.
+class gathering_writer {
+public:
+  explicit gathering_writer(std::string& out) : out_(out) {}
+  ~gathering_writer() { flush(); }
+  gathering_writer(const gathering_writer&) = delete;
+  gathering_writer& operator=(const gathering_writer&) = delete;
+
+  [[gnu::always_inline]] void u8(std::uint8_t x) {
+    *room_for(1) = static_cast<char>(x);
+    ++size_;
+  }
+  void u64(std::uint64_t x) {
+    put_u64(room_for(sizeof x), x);
+    size_ += sizeof x;
+  }
+  void boolean(bool x) { u8(x ? 1 : 0); }
+  void varint(std::uint64_t x);
+  void svarint(std::int64_t x) { varint(zigzag(x)); }
+  /// Without their length.
+  void raw(std::string_view x);
+  void bytes(std::string_view x);
+
+private:
+  [[gnu::always_inline]] char* room_for(std::size_t more) {
+    if (size_ + more > gathered_.size()) [[unlikely]]
+      flush();
+    return gathered_.data() + size_;
+  }
+  void flush();
+
+  std::string& out_;
+  std::size_t size_ = 0;
+  std::array<char, 256> gathered_;
 };
 
 class byte_reader {
@@ -83,16 +133,7 @@ public:
   std::uint64_t varint() {
     if (!in_.empty() && static_cast<std::uint8_t>(in_[0]) < 0x80)
       return u8();
-    std::uint64_t x = 0;
-    for (int shift = 0; shift < 70; shift += 7) {
-      auto byte = u8();
-      if (failed_ || (shift == 63 && byte > 1))
-        return give_up();
-      x |= static_cast<std::uint64_t>(byte & 0x7F) << shift;
-      if (byte < 0x80)
-        return x;
-    }
-    return give_up();
+    return long_varint();
   }
   std::int64_t svarint() {
     auto x = varint();
@@ -105,7 +146,7 @@ public:
       give_up();
       return {};
     }
-    auto x = in_.substr(0, size);
+    std::string_view x(in_.data(), size);
     in_.remove_prefix(size);
     return x;
   }
@@ -120,6 +161,7 @@ public:
   }
 
 private:
+  std::uint64_t long_varint();
   std::uint8_t give_up() {
     failed_ = true;
     in_ = {};

@@ -39,17 +39,19 @@ struct error {
   friend bool operator==(const error&, const error&) = default;
 };
 
-inline error fail(errc code, std::string text) {
+/// Cold: the compiler moves the ways to a failure out of the code that runs,
+/// and inlines nothing there.
+[[gnu::cold]] inline error fail(errc code, std::string text) {
   PRAETOR_ASSERT(code != errc::ok);
   return {code, std::move(text)};
 }
 
 /// The same failure, with what failed in front of its text.
-inline error named(const std::string& what, const error& why) {
+[[gnu::cold]] inline error named(const std::string& what, const error& why) {
   return fail(why.code, what + ": " + why.text);
 }
 
-inline error bad_input(std::string text) {
+[[gnu::cold]] inline error bad_input(std::string text) {
   return fail(errc::bad_input, std::move(text));
 }
 
@@ -59,6 +61,8 @@ class [[nodiscard]] result {
 public:
   result(T value) : value_(std::move(value)), has_value_(true) {}
   result(error why) : failure_(std::move(why)), has_value_(false) {}
+  /// With a default value, to be filled where it is.
+  explicit result(std::in_place_t) : value_(), has_value_(true) {}
 
   result(const result& other) requires std::is_copy_constructible_v<T>
       : has_value_(other.has_value_) {

@@ -16,8 +16,9 @@
 
 namespace praetor::model::archive {
 
+/// Made by `append` and `written`.
 struct writer {
-  byte_writer out;
+  gathering_writer out;
 
   void number(const std::uint64_t& x) { out.varint(x); }
   void integer(const int& x) { out.svarint(x); }
@@ -52,6 +53,21 @@ struct writer {
   }
 };
 
+/// Appends what `write` gives to the writer that it is called with.
+template <class Write>
+void append(std::string& bytes, Write write) {
+  writer to{gathering_writer(bytes)};
+  write(to);
+}
+
+/// The same as a string of its own.
+template <class Write>
+std::string written(Write write) {
+  std::string bytes;
+  append(bytes, write);
+  return bytes;
+}
+
 struct reader {
   byte_reader in;
   bool bad = false;
@@ -70,7 +86,12 @@ struct reader {
     x = std::bit_cast<double>(in.u64());
     bad = bad || !std::isfinite(x);
   }
-  void text(std::string& x) { x = in.bytes(); }
+  void text(std::string& x) {
+    auto found = in.view();
+    x.clear();
+    if (!found.empty())
+      x.append(found);
+  }
   void time(span& x) { x = span{in.svarint()}; }
   template <class Enum>
   void small(Enum& x, Enum last) {

@@ -321,40 +321,40 @@ tag tag_of(const keys_restore&) {
 }
 
 template <class T, class Read>
-result<command> decode_by(byte_reader in, Read read) {
+status decode_by(byte_reader in, command& into, Read read) {
   reader r{in};
-  T x;
-  read(r, x);
+  read(r, into.emplace<T>());
   if (r.failed())
     return fail(errc::corrupt, "command: a field is cut off or out of range");
   if (!r.in.at_end())
     return fail(errc::corrupt, "command: " + std::to_string(r.in.left()) +
                                    " bytes after its end");
-  return command{std::move(x)};
+  return {};
 }
 
 template <class T>
-result<command> decode_as(byte_reader in) {
-  return decode_by<T>(in, [](reader& r, T& x) { fields(r, x); });
+status decode_as(byte_reader in, command& into) {
+  return decode_by<T>(in, into, [](reader& r, T& x) { fields(r, x); });
 }
 
-result<command> decode_limited_key(byte_reader in) {
-  return decode_by<kv_operation>(in, [](reader& r, kv_operation& x) {
+status decode_limited_key(byte_reader in, command& into) {
+  return decode_by<kv_operation>(in, into, [](reader& r, kv_operation& x) {
     archive::fields(r, x, kv_verb::renew);
     limit(r, x);
   });
 }
 
-result<command> decode_limited_session(byte_reader in) {
-  return decode_by<session_create>(in, [](reader& r, session_create& x) {
+status decode_limited_session(byte_reader in, command& into) {
+  return decode_by<session_create>(in, into, [](reader& r, session_create& x) {
     fields(r, x);
     limit(r, x);
   });
 }
 
-result<command> decode_mixed(byte_reader in) {
-  return decode_by<transaction>(
-      in, [](reader& r, transaction& x) { r.list(x.operations, as_variant); });
+status decode_mixed(byte_reader in, command& into) {
+  return decode_by<transaction>(in, into, [](reader& r, transaction& x) {
+    r.list(x.operations, as_variant);
+  });
 }
 
 } // namespace
@@ -364,15 +364,16 @@ PRAETOR_COPIES(command);
 
 void encode_to(std::string& bytes, const command& what) {
   auto before = bytes.size();
-  writer w{byte_writer{bytes}};
   std::visit(
       [&](auto& x) {
-        auto kind = tag_of(x);
-        w.out.u8(static_cast<std::uint8_t>(kind));
-        fields(w, x);
-        if constexpr (limited<decltype(x)>)
-          if (kind == tag::limited_kv || kind == tag::limited_session)
-            limit(w, x);
+        archive::append(bytes, [&](writer& w) {
+          auto kind = tag_of(x);
+          w.out.u8(static_cast<std::uint8_t>(kind));
+          fields(w, x);
+          if constexpr (limited<decltype(x)>)
+            if (kind == tag::limited_kv || kind == tag::limited_session)
+              limit(w, x);
+        });
       },
       what);
   PRAETOR_ASSERT(bytes.size() > before);
@@ -385,53 +386,60 @@ std::string encode(const command& what) {
 }
 
 result<command> decode_command(std::string_view bytes) {
+  command found;
+  if (auto ok = decode_command(bytes, found); !ok)
+    return ok.failure();
+  return found;
+}
+
+status decode_command(std::string_view bytes, command& into) {
   byte_reader in(bytes);
   auto kind = in.u8();
   switch (static_cast<tag>(kind)) {
   case tag::kv:
-    return decode_as<kv_operation>(in);
+    return decode_as<kv_operation>(in, into);
   case tag::transaction:
-    return decode_as<transaction>(in);
+    return decode_as<transaction>(in, into);
   case tag::catalog_register:
-    return decode_as<catalog_register>(in);
+    return decode_as<catalog_register>(in, into);
   case tag::catalog_deregister:
-    return decode_as<catalog_deregister>(in);
+    return decode_as<catalog_deregister>(in, into);
   case tag::session_create:
-    return decode_as<session_create>(in);
+    return decode_as<session_create>(in, into);
   case tag::session_destroy:
-    return decode_as<session_destroy>(in);
+    return decode_as<session_destroy>(in, into);
   case tag::reap_tombstones:
-    return decode_as<reap_tombstones>(in);
+    return decode_as<reap_tombstones>(in, into);
   case tag::query_put:
-    return decode_as<query_put>(in);
+    return decode_as<query_put>(in, into);
   case tag::query_remove:
-    return decode_as<query_remove>(in);
+    return decode_as<query_remove>(in, into);
   case tag::restore_part:
-    return decode_as<restore_part>(in);
+    return decode_as<restore_part>(in, into);
   case tag::restore_abort:
-    return decode_as<restore_abort>(in);
+    return decode_as<restore_abort>(in, into);
   case tag::coordinate_update:
-    return decode_as<coordinate_update>(in);
+    return decode_as<coordinate_update>(in, into);
   case tag::acl_change:
-    return decode_as<acl_change>(in);
+    return decode_as<acl_change>(in, into);
   case tag::mesh_command:
-    return decode_as<mesh_command>(in);
+    return decode_as<mesh_command>(in, into);
   case tag::limited_kv:
-    return decode_limited_key(in);
+    return decode_limited_key(in, into);
   case tag::limited_session:
-    return decode_limited_session(in);
+    return decode_limited_session(in, into);
   case tag::session_renew:
-    return decode_as<session_renew>(in);
+    return decode_as<session_renew>(in, into);
   case tag::end_overdue:
-    return decode_as<end_overdue>(in);
+    return decode_as<end_overdue>(in, into);
   case tag::journal_note:
-    return decode_as<journal_note>(in);
+    return decode_as<journal_note>(in, into);
   case tag::keys_restore:
-    return decode_as<keys_restore>(in);
+    return decode_as<keys_restore>(in, into);
   case tag::mixed_transaction:
-    return decode_mixed(in);
+    return decode_mixed(in, into);
   case tag::autopilot_set:
-    return decode_as<autopilot_set>(in);
+    return decode_as<autopilot_set>(in, into);
   }
   return fail(errc::corrupt, "command: unknown tag " + std::to_string(kind) +
                                  ", at most " +
@@ -458,12 +466,9 @@ void begin_time_at(command& what, wall_ns now) {
 }
 
 std::string encode(const std::vector<transaction_result>& results) {
-  std::string bytes;
   if (results.empty())
-    return bytes;
-  writer w{byte_writer{bytes}};
-  w.list(results, as_variant);
-  return bytes;
+    return {};
+  return archive::written([&](writer& w) { w.list(results, as_variant); });
 }
 
 std::optional<std::vector<transaction_result>>

@@ -287,6 +287,8 @@ std::string encode(const command& what);
 /// Appends the same bytes.
 void encode_to(std::string& bytes, const command& what);
 result<command> decode_command(std::string_view bytes);
+/// The same in place, which saves moving a large value.
+status decode_command(std::string_view bytes, command& into);
 
 /// Whether the command begins a time to live, or begins it anew.
 bool begins_time(const command& what);

@@ -81,12 +81,11 @@ void fields(Archive& a, T& x) {
 
 template <class T>
 std::string encode_as(local_tag what, const T& x) {
-  std::string bytes;
-  writer w{byte_writer{bytes}};
-  w.out.u8(version);
-  w.out.u8(static_cast<std::uint8_t>(what));
-  PRAETOR_ASSERT(bytes.size() == 2);
-  fields(w, x);
+  auto bytes = archive::written([&](writer& w) {
+    w.out.u8(version);
+    w.out.u8(static_cast<std::uint8_t>(what));
+    fields(w, x);
+  });
   PRAETOR_ASSERT(bytes.size() > 2);
   return bytes;
 }
@@ -118,9 +117,7 @@ result<T> decode_as(local_tag what, std::string_view bytes) {
 } // namespace
 
 packed_definition::packed_definition(const check_definition& what) {
-  std::string bytes;
-  writer w{byte_writer{bytes}};
-  fields(w, what);
+  auto bytes = archive::written([&](writer& w) { fields(w, what); });
   bytes.shrink_to_fit();
   parts_ = std::make_shared<const parts>(
       parts{kind_of(what), what.ttl, std::move(bytes)});

@@ -191,9 +191,7 @@ void change_fields(reader& r, std::variant<Ts...>& x, std::uint8_t kind) {
 
 template <class T>
 std::string encode_one(const T& what) {
-  std::string bytes;
-  writer w{byte_writer{bytes}};
-  fields(w, what);
+  auto bytes = archive::written([&](writer& w) { fields(w, what); });
   PRAETOR_ASSERT(!bytes.empty());
   return bytes;
 }
@@ -218,10 +216,10 @@ result<T> decode_one(std::string_view bytes) {
 PRAETOR_COPIES(mesh_change);
 
 std::string encode_change(const mesh_change& what) {
-  std::string bytes;
-  writer w{byte_writer{bytes}};
-  w.out.u8(static_cast<std::uint8_t>(what.index()));
-  std::visit([&](auto& one) { fields(w, one); }, what);
+  auto bytes = archive::written([&](writer& w) {
+    w.out.u8(static_cast<std::uint8_t>(what.index()));
+    std::visit([&](auto& one) { fields(w, one); }, what);
+  });
   PRAETOR_ASSERT(bytes.size() > 1);
   return bytes;
 }

@@ -30,6 +30,31 @@ std::string begin(const stamp& when, std::size_t more) {
   return bytes;
 }
 
+// Takes the stamp off the front of the entry, if it has one. False if it is
+// damaged.
+bool take_stamp(std::string_view& entry, const author_ptr& likely,
+                stamp& into) {
+  if (!entry.starts_with(stamp_tag))
+    return true;
+  byte_reader in(entry.substr(1));
+  into.at = static_cast<wall_ns>(in.u64());
+  auto accessor = in.view();
+  auto node = in.view();
+  auto address = in.view();
+  entry.remove_prefix(entry.size() - in.left());
+  if (in.failed() || into.at <= 0)
+    return false;
+  if (accessor.empty() && node.empty() && address.empty())
+    return true;
+  bool is_known = likely && likely->accessor == accessor &&
+                  likely->node == node && likely->address == address;
+  into.by = is_known ? likely
+                     : std::make_shared<const author>(
+                           author{std::string(accessor), std::string(node),
+                                  std::string(address)});
+  return true;
+}
+
 } // namespace
 
 std::string with_stamp(const stamp& when, std::string_view command) {
@@ -40,7 +65,8 @@ std::string with_stamp(const stamp& when, std::string_view command) {
 }
 
 std::string encode(const stamp& when, const command& what) {
-  auto bytes = begin(when, 0);
+  auto* key = std::get_if<kv_operation>(&what);
+  auto bytes = begin(when, key ? key->key.size() + key->value.size() : 0);
   encode_to(bytes, what);
   return bytes;
 }
@@ -79,24 +105,13 @@ unstamped(const std::shared_ptr<const std::string>& command) {
               : command;
 }
 
-result<logged_command> decode_logged(std::string_view entry) {
-  logged_command out;
-  if (entry.starts_with(stamp_tag)) {
-    byte_reader in(entry.substr(1));
-    out.when.at = static_cast<wall_ns>(in.u64());
-    author by;
-    for (auto* one : {&by.accessor, &by.node, &by.address})
-      *one = in.bytes();
-    if (in.failed() || out.when.at <= 0)
-      return fail(errc::corrupt, "command: its stamp cannot be read");
-    if (by != author())
-      out.when.by = std::make_shared<const author>(std::move(by));
-    entry.remove_prefix(entry.size() - in.left());
-  }
-  auto what = decode_command(entry);
-  if (!what)
-    return what.failure();
-  out.what = *std::move(what);
+result<logged_command> decode_logged(std::string_view entry,
+                                     const author_ptr& likely) {
+  result<logged_command> out(std::in_place);
+  if (!take_stamp(entry, likely, out->when))
+    out = fail(errc::corrupt, "command: its stamp cannot be read");
+  else if (auto ok = decode_command(entry, out->what); !ok)
+    out = ok.failure();
   return out;
 }
 

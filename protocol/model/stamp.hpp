@@ -59,7 +59,9 @@ struct logged_command {
   command what;
 };
 
-/// Reads an entry of the log, with or without a stamp.
-result<logged_command> decode_logged(std::string_view entry);
+/// Reads an entry of the log, with or without a stamp. If its author is equal
+/// to the `likely` one, it shares that.
+result<logged_command> decode_logged(std::string_view entry,
+                                     const author_ptr& likely = {});
 
 } // namespace praetor::model

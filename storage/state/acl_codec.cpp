@@ -30,11 +30,10 @@ void fields(Archive& a, T& x) {
 
 template <class Record>
 std::string pack_as(acl_part kind, const Record& record) {
-  std::string bytes;
-  archive::writer out{byte_writer(bytes)};
-  out.out.u8(static_cast<std::uint8_t>(kind));
-  fields(out, record);
-  return bytes;
+  return archive::written([&](archive::writer& out) {
+    out.out.u8(static_cast<std::uint8_t>(kind));
+    fields(out, record);
+  });
 }
 
 error corrupt(const std::string& what, const std::string& why) {

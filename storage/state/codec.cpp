@@ -64,10 +64,12 @@ std::string state_encoder::next() {
 template <class Write>
 void state_encoder::add(state_record kind, Write write) {
   auto start = ready_.size();
-  ready_.append(size_bytes, '\0');
-  archive::writer out{byte_writer(ready_)};
-  out.out.u8(static_cast<std::uint8_t>(kind));
-  write(out);
+  archive::append(ready_, [&](archive::writer& out) {
+    for (std::size_t i = 0; i < size_bytes; ++i)
+      out.out.u8(0);
+    out.out.u8(static_cast<std::uint8_t>(kind));
+    write(out);
+  });
   auto size = ready_.size() - start - size_bytes;
   PRAETOR_ASSERT(size <= state_record_bytes_max);
   for (std::size_t i = 0; i < size_bytes; ++i)

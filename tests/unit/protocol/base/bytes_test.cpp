@@ -306,4 +306,22 @@ TEST_CASE("CRC-32C notices each flipped bit") {
   }
 }
 
+TEST_CASE("a writer that gathers writes the same bytes") {
+  auto write = [](auto& to) {
+    for (std::size_t size = 0; size < 600; ++size) {
+      to.varint(telling[size % std::size(telling)]);
+      to.bytes(std::string(size, static_cast<char>(size)));
+      to.u64(size << 40);
+      to.svarint(-static_cast<std::int64_t>(size));
+      to.boolean(size % 2 == 0);
+    }
+  };
+  std::string gathered = "before";
+  {
+    gathering_writer to(gathered);
+    write(to);
+  }
+  CHECK((gathered == "before" + written(write)));
+}
+
 } // namespace bytes_test

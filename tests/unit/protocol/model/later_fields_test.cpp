@@ -10,9 +10,7 @@ using namespace praetor::model;
 
 template <class Record>
 Record carried(const Record& one) {
-  std::string bytes;
-  archive::writer to{byte_writer{bytes}};
-  archive::fields(to, one);
+  auto bytes = archive::written([&](auto& to) { archive::fields(to, one); });
   archive::reader from{byte_reader(bytes)};
   Record back;
   archive::fields(from, back);
@@ -75,9 +73,7 @@ TEST_CASE("a server that does not know later fields keeps them") {
   node one;
   one.meta = string_map{{"k", "v"}};
   one.later_json = R"({"Locality":{"Region":"r"}})";
-  std::string bytes;
-  archive::writer to{byte_writer{bytes}};
-  archive::fields(to, one);
+  auto bytes = archive::written([&](auto& to) { archive::fields(to, one); });
   CHECK(bytes.find("Locality") != std::string::npos);
   CHECK(bytes.find(later::mark) != std::string::npos);
 }

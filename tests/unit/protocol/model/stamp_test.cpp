@@ -50,4 +50,13 @@ TEST_CASE("a stamp that is cut off is refused") {
     CHECK(!decode_logged(std::string_view(whole).substr(0, size)));
 }
 
+TEST_CASE("an entry shares the likely author only if that is its own") {
+  auto by = std::make_shared<const author>(author{"id", "n1", "10.0.0.1"});
+  auto other = std::make_shared<const author>(author{"id", "n1", "10.0.0.2"});
+  auto entry = encode(stamp{noon, by}, some_command());
+  CHECK(decode_logged(entry, by)->when.by == by);
+  CHECK(*decode_logged(entry, other)->when.by == *by);
+  CHECK(!decode_logged(encode(stamp{noon}, some_command()), by)->when.by);
+}
+
 } // namespace stamp_test
