@@ -123,7 +123,7 @@ bool core::meet_term(const message& received) {
          std::holds_alternative<install_snapshot>(received);
 }
 
-output core::take_output() {
+[[gnu::flatten]] output core::take_output() {
   flush_appends();
   output out;
   if (std::exchange(state_changed_, false))

@@ -9,7 +9,8 @@
 
 namespace praetor::raft {
 
-instant core::quorum_heard(instant by_self, instant by_nobody) const {
+[[gnu::flatten]] instant core::quorum_heard(instant by_self,
+                                            instant by_nobody) const {
   return reached_by_majority(
       by_self, [=](auto& of) { return of.contact.value_or(by_nobody); });
 }

@@ -2,10 +2,14 @@
 
 #include "protocol/base/assert.hpp"
 
+#include <algorithm>
+#include <utility>
+
 namespace praetor::raft {
 
 log::log(log_index base, term base_term) : base_(base), base_term_(base_term) {
   PRAETOR_ASSERT((base.value == 0) == (base_term.value == 0));
+  note_end();
 }
 
 result<log> log::recover(log_index base, term base_term,
@@ -34,16 +38,16 @@ result<log> log::recover(log_index base, term base_term,
   return made;
 }
 
-term log::last_term() const {
-  return entries_.empty() ? base_term_ : entries_.back().in_term;
+term log::earlier_term_at(log_index index) const {
+  return index == base_ ? base_term_ : at(index).in_term;
 }
 
-std::optional<term> log::term_at(log_index index) const {
-  if (index == base_)
-    return base_term_;
-  if (index < base_ || index > last_index())
-    return std::nullopt;
-  return at(index).in_term;
+void log::note_end() {
+  last_ = {base_.value + entries_.size()};
+  last_term_ = entries_.empty() ? base_term_ : entries_.back().in_term;
+  auto first =
+      std::ranges::lower_bound(entries_, last_term_, {}, &entry::in_term);
+  last_term_since_ = last_term_ == base_term_ ? base_ : first->index;
 }
 
 const entry& log::at(log_index index) const {
@@ -67,6 +71,9 @@ void log::append(entry one) {
   PRAETOR_ASSERT(one.index == last_index().next());
   PRAETOR_ASSERT(one.in_term >= last_term());
   PRAETOR_ASSERT(one.in_term.value > 0);
+  last_ = one.index;
+  if (std::exchange(last_term_, one.in_term) != one.in_term)
+    last_term_since_ = one.index;
   entries_.push_back(std::move(one));
 }
 
@@ -74,6 +81,7 @@ void log::truncate_suffix(log_index from) {
   PRAETOR_ASSERT(from > base_);
   PRAETOR_ASSERT(from <= last_index().next());
   entries_.resize(from.value - base_.value - 1);
+  note_end();
   PRAETOR_ASSERT(last_index().next() == from);
 }
 
@@ -88,6 +96,7 @@ void log::truncate_prefix(log_index upto) {
                  entries_.begin() +
                      static_cast<std::ptrdiff_t>(upto.value - base_.value));
   base_ = upto;
+  note_end();
   PRAETOR_ASSERT(last_index() == last);
 }
 

@@ -25,13 +25,17 @@ public:
 
   log_index base_index() const { return base_; }
   term base_term() const { return base_term_; }
-  log_index last_index() const { return {base_.value + entries_.size()}; }
-  term last_term() const;
+  log_index last_index() const { return last_; }
+  term last_term() const { return last_term_; }
   bool empty() const { return entries_.empty(); }
 
   /// The term of the entry at `index`, or of the base; nothing before the base
   /// and after the end.
-  std::optional<term> term_at(log_index index) const;
+  std::optional<term> term_at(log_index index) const {
+    if (index < base_ || index > last_)
+      return std::nullopt;
+    return index >= last_term_since_ ? last_term_ : earlier_term_at(index);
+  }
   const entry& at(log_index index) const;
   /// All entries, oldest first.
   auto begin() const { return entries_.begin(); }
@@ -49,8 +53,15 @@ public:
   friend bool operator==(const log&, const log&) = default;
 
 private:
+  term earlier_term_at(log_index index) const;
+  void note_end();
+
   log_index base_;
   term base_term_;
+  // Nearly all questions are for the end of the log.
+  log_index last_;
+  term last_term_;
+  log_index last_term_since_; // the base at the earliest
   /// The entry at position i has the index base + 1 + i. Terms never decrease.
   std::deque<entry> entries_;
 };

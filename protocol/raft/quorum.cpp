@@ -26,14 +26,4 @@ ballot count_votes(const std::vector<node_id>& voters,
   return voters.size() - refused < needed ? ballot::lost : ballot::open;
 }
 
-log_index majority_index(const std::vector<node_id>& voters,
-                         const std::map<node_id, log_index>& saved) {
-  std::vector<log_index> indexes;
-  for (auto& voter : voters) {
-    auto found = saved.find(voter);
-    indexes.push_back(found == saved.end() ? log_index{} : found->second);
-  }
-  return majority_value(std::span(indexes));
-}
-
 } // namespace praetor::raft

@@ -25,11 +25,6 @@ enum class ballot : unsigned char { open, won, lost };
 ballot count_votes(const std::vector<node_id>& voters,
                    const std::map<node_id, bool>& votes);
 
-/// The highest index that a majority of the voters has saved. A voter missing
-/// in `saved` has saved nothing.
-log_index majority_index(const std::vector<node_id>& voters,
-                         const std::map<node_id, log_index>& saved);
-
 /// The highest value that a majority has reached, given one for each voter.
 /// Changes their order.
 template <class Value>
@@ -37,7 +32,10 @@ Value majority_value(std::span<Value> reached) {
   auto needed = majority(reached.size());
   PRAETOR_ASSERT(needed <= reached.size());
   auto place = reached.begin() + static_cast<std::ptrdiff_t>(needed - 1);
-  std::nth_element(reached.begin(), place, reached.end(), std::greater<>());
+  // Insertion sort: there is a handful, and a leader asks after each message.
+  for (std::size_t i = 1; i < reached.size(); ++i)
+    for (auto at = i; at > 0 && reached[at - 1] < reached[at]; --at)
+      std::swap(reached[at - 1], reached[at]);
   return *place;
 }
 

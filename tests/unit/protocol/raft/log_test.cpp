@@ -156,4 +156,21 @@ TEST_CASE("every field of the hard state passes its inspection") {
   CHECK(got == sent);
 }
 
+TEST_CASE("a log knows the term of each entry, wherever it is cut") {
+  const std::uint64_t terms[] = {0, 1, 1, 2, 4, 4};
+  for (std::uint64_t base = 0; base <= 5; ++base)
+    for (auto last = base; last <= 5; ++last) {
+      auto cut = five();
+      cut.truncate_prefix({base});
+      cut.truncate_suffix({last + 1});
+      CHECK(cut.last_term() == term{terms[last]});
+      cut.append(command(last + 1, 5));
+      for (std::uint64_t at = 0; at <= last; ++at)
+        CHECK(cut.term_at({at}) ==
+              (at < base ? std::nullopt : std::optional(term{terms[at]})));
+      CHECK(cut.term_at({last + 1}) == term{5});
+      CHECK(!cut.term_at({last + 2}));
+    }
+}
+
 } // namespace raft_log_test

@@ -47,22 +47,15 @@ TEST_CASE("the vote of a server that does not vote is not counted") {
 }
 
 TEST_CASE("what a majority has saved is the middle (section 5.3)") {
-  std::vector<node_id> three{"a", "b", "c"};
-  using map = std::map<node_id, log_index>;
-  CHECK(raft::majority_index({"a"}, map{{"a", {5}}}) == log_index{5});
-  CHECK(raft::majority_index({"a"}, {}) == log_index{0});
-  CHECK(raft::majority_index(three, map{{"a", {5}}}) == log_index{0});
-  CHECK(raft::majority_index(three, map{{"a", {5}}, {"b", {3}}}) ==
-        log_index{3});
-  CHECK(raft::majority_index(three, map{{"a", {5}}, {"b", {3}}, {"c", {4}}}) ==
-        log_index{4});
-  CHECK(raft::majority_index({"a", "b"}, map{{"a", {5}}, {"b", {3}}}) ==
-        log_index{3});
-}
-
-TEST_CASE("a server that does not vote commits nothing") {
-  std::map<node_id, log_index> saved{{"a", {5}}, {"x", {9}}, {"y", {9}}};
-  CHECK(raft::majority_index({"a", "b", "c"}, saved) == log_index{0});
+  auto reached = [](std::vector<int> each) {
+    return raft::majority_value(std::span(each));
+  };
+  CHECK(reached({5}) == 5);
+  CHECK(reached({5, 3}) == 3);
+  CHECK(reached({5, 0, 0}) == 0);
+  CHECK(reached({0, 5, 3}) == 3);
+  CHECK(reached({5, 3, 4}) == 4);
+  CHECK(reached({1, 5, 3, 4}) == 3);
 }
 
 } // namespace quorum_test
