@@ -1,9 +1,9 @@
 #pragma once
 
-// A sequence that grows at its end and loses its oldest items, chunk by chunk.
-// Copies share their chunks. Only the last chunk is written to, behind all that
-// any copy reads; of two copies that both append, the second takes a chunk of
-// its own.
+// A sequence that grows at its end and loses its oldest items; their memory
+// goes chunk by chunk. Copies share their chunks. Only the last chunk is
+// written to, behind all that any copy reads; of two copies that both append,
+// the second takes a chunk of its own.
 
 #include "protocol/base/assert.hpp"
 
@@ -23,11 +23,12 @@ public:
 
   const Item& at(std::size_t position) const {
     PRAETOR_ASSERT(position < size_);
+    position += first_;
     return (*chunks_)[position / chunk_size]->items[position % chunk_size];
   }
 
   void append(Item one) {
-    auto used = size_ % chunk_size;
+    auto used = (first_ + size_) % chunk_size;
     if (used == 0)
       add(std::make_shared<chunk>());
     else if (auto expected = used;
@@ -41,14 +42,16 @@ public:
     ++size_;
   }
 
-  /// Whether the oldest chunk is full, so that it can be dropped.
-  bool has_full_chunk() const { return size_ >= chunk_size; }
-  /// Drops the oldest `chunk_size` items.
-  void drop_chunk() {
-    PRAETOR_ASSERT(has_full_chunk());
+  /// Drops the oldest items, at most `chunk_size`.
+  void drop(std::size_t count) {
+    PRAETOR_ASSERT(count <= size_ && count <= chunk_size);
+    size_ -= count;
+    first_ += count;
+    if (first_ < chunk_size)
+      return;
+    first_ -= chunk_size;
     chunks_ = std::make_shared<const std::vector<chunk_ptr>>(
         chunks_->begin() + 1, chunks_->end());
-    size_ -= chunk_size;
   }
 
 private:
@@ -77,6 +80,7 @@ private:
   }
 
   std::shared_ptr<const std::vector<chunk_ptr>> chunks_;
+  std::size_t first_ = 0; // in the first chunk
   std::size_t size_ = 0;
 };
 

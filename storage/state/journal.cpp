@@ -1,8 +1,10 @@
 #include "storage/state/journal.hpp"
 
+#include "protocol/base/bytes.hpp"
 #include "protocol/model/change_types.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace praetor::storage {
 namespace {
@@ -13,6 +15,9 @@ constexpr std::uint64_t allocation_bytes = 40;
 constexpr std::uint64_t tree_place_bytes = 160;
 // Among so many of the last changes, one with the same author is looked for.
 constexpr std::size_t authors_near = 8;
+
+// One more change is dropped at once for each so many bytes of the bounds.
+constexpr std::uint64_t bytes_per_dropped_change = 1024;
 
 // Of records whose texts are short, and seldom change.
 constexpr std::uint64_t usual_text_bytes = 256;
@@ -52,10 +57,9 @@ std::uint64_t cost_of(const std::string& key, const journal::versions& all) {
 // Sorts by the oldest version.
 std::string order_of(const std::string& key, const journal::versions& all) {
   PRAETOR_ASSERT(!all.empty());
-  std::string text;
-  for (auto byte = sizeof(modify_index); byte > 0; --byte)
-    text += static_cast<char>(all.front().index >> (8 * (byte - 1)));
-  return text + key;
+  std::string text(sizeof(modify_index), '\0');
+  put_u64(text.data(), __builtin_bswap64(all.front().index));
+  return text += key;
 }
 
 const std::string& key_of(const model::change& one) {
@@ -139,31 +143,35 @@ journal::versions_ptr journal::older_versions(std::string_view key) const {
   return found ? *found : nullptr;
 }
 
-// A chunk at a time, so that one change never pays for many.
+// A few at a time, so that one change never pays for many, and a small journal
+// keeps most of what it has.
 void journal::trim() {
-  using chunk = append_log<model::change>;
-  if (!recent_.has_full_chunk() || size() == chunk::chunk_size)
+  auto step = std::clamp<std::size_t>(bounds_.bytes / bytes_per_dropped_change,
+                                      1, recent_.chunk_size);
+  if (size() <= step)
     return;
   auto newest = at(size() - 1).at;
-  auto last = at(chunk::chunk_size - 1).at;
+  auto last = at(step - 1).at;
   bool is_old = newest - last > bounds_.age.count();
   if (is_old || bytes_ > bounds_.bytes / 4 * 3)
-    drop_recent();
-  for (std::size_t i = 0;
-       i < chunk::chunk_size && older_bytes_ > bounds_.bytes / 4; ++i)
+    drop_recent(step);
+  for (std::size_t i = 0; i < step && older_bytes_ > bounds_.bytes / 4; ++i)
     drop_older();
 }
 
-void journal::drop_recent() {
+void journal::drop_recent(std::size_t count) {
   // Changes of one index stay together, so that none is told without the rest.
-  for (std::size_t i = 0; i < recent_.chunk_size; ++i) {
+  std::map<std::string_view, std::vector<const model::change*>> of_keys;
+  for (std::size_t i = 0; i < count; ++i) {
     auto& one = at(i);
     bytes_ -= cost_of(one);
     begins_after_ = one.index;
     if (one.kind == model::change_kind::key && bounds_.versions > 0)
-      add_older(one);
+      of_keys[key_of(one)].push_back(&one);
   }
-  recent_.drop_chunk();
+  for (auto& [key, some] : of_keys)
+    add_older(some);
+  recent_.drop(count);
 }
 
 void journal::set_older(const std::string& key, versions kept) {
@@ -180,23 +188,26 @@ void journal::set_older(const std::string& key, versions kept) {
   older_.put(key, std::make_shared<const versions>(std::move(kept)));
 }
 
-void journal::add_older(const model::change& version) {
-  PRAETOR_ASSERT(version.kind == model::change_kind::key);
-  auto& key = key_of(version);
+void journal::add_older(std::span<const model::change* const> newer) {
+  auto& key = key_of(*newer.front());
+  auto room = std::max<std::uint64_t>(bounds_.versions, 1);
+  newer = newer.last(std::min<std::size_t>(newer.size(), room));
   versions next;
   if (auto known = older_versions(key)) {
-    auto count = std::min<std::size_t>(
-        known->size(), std::max<std::uint64_t>(bounds_.versions, 1) - 1);
-    next.reserve(count + 1);
+    auto count = std::min<std::size_t>(known->size(), room - newer.size());
+    next.reserve(count + newer.size());
     next.assign(known->end() - static_cast<std::ptrdiff_t>(count),
                 known->end());
   }
-  auto& added = next.emplace_back(version);
-  // The version before it is the one that was added before.
-  added.before = nullptr;
-  if (!added.after)
-    added.before =
-        std::make_shared<const model::kv_entry>(model::kv_entry{.key = key});
+  for (auto* version : newer) {
+    PRAETOR_ASSERT(version->kind == model::change_kind::key);
+    auto& added = next.emplace_back(*version);
+    // The version before it is the one that was added before.
+    added.before = nullptr;
+    if (!added.after)
+      added.before =
+          std::make_shared<const model::kv_entry>(model::kv_entry{.key = key});
+  }
   set_older(key, std::move(next));
 }
 
@@ -213,7 +224,7 @@ void journal::drop_older() {
 
 void journal::restore_older(model::change version) {
   PRAETOR_ASSERT(is_kept_ && size() == 0);
-  add_older(version);
+  add_older(std::array{&std::as_const(version)});
 }
 
 void journal::check_invariants() const {

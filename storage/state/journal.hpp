@@ -76,8 +76,9 @@ private:
   template <class Test>
   std::size_t first_where(Test test) const;
   void trim();
-  void drop_recent();
-  void add_older(const model::change& version);
+  void drop_recent(std::size_t count);
+  /// Versions of one key, oldest first.
+  void add_older(std::span<const model::change* const> newer);
   void drop_older();
   void set_older(const std::string& key, versions kept);
 

@@ -59,17 +59,17 @@ std::shared_ptr<const void> read_fields(archive::reader& in, change_kind kind) {
       in.bad = in.bad || !read;
       return read ? std::make_shared<const record>(*std::move(read)) : nullptr;
     } else {
-      record made;
-      fields(in, made);
-      return std::make_shared<const record>(std::move(made));
+      auto made = std::make_shared<record>();
+      fields(in, *made);
+      return made;
     }
   });
 }
 
 // The names under which a state has a record.
 struct record_names {
-  std::string first;
-  std::string second;
+  std::string_view first;
+  std::string_view second;
 };
 
 record_names names_of(const model::kv_entry& x) {
@@ -79,7 +79,7 @@ record_names names_of(const model::node& x) {
   return {x.name, ""};
 }
 record_names names_of(const model::config_entry& x) {
-  return {std::string(name_of(kind_of(x))), x.name};
+  return {name_of(kind_of(x)), x.name};
 }
 record_names names_of(const model::acl_token& x) {
   return {x.accessor, ""};
@@ -100,11 +100,12 @@ record_names names_of(const Record& x) {
 
 std::shared_ptr<const void> find(const state& in, change_kind kind,
                                  const record_names& names) {
-  auto& [first, second] = names;
+  if (kind == change_kind::key)
+    return in.shards[shard_of(names.first, in.shards.size())].get(names.first);
+  std::string first(names.first);
+  std::string second(names.second);
   auto& mesh = mesh_of(in);
   switch (kind) {
-  case change_kind::key:
-    return in.shards[shard_of(first, in.shards.size())].get(first);
   case change_kind::node:
     return in.catalog.node(first);
   case change_kind::service:
@@ -133,6 +134,7 @@ std::shared_ptr<const void> find(const state& in, change_kind kind,
     return in.acl.auth_method(first);
   case change_kind::autopilot:
     return in.autopilot;
+  case change_kind::key:
   case change_kind::leader:
   case change_kind::server:
   case change_kind::restore:
@@ -149,12 +151,12 @@ error corrupt_journal(const std::string& why) {
 
 journal_encoder::journal_encoder(const journal& what) {
   what.each_older_from("", [&](auto&, auto& versions) {
-    older_.insert(older_.end(), versions->begin(), versions->end());
+    for (auto& one : *versions)
+      older_.push_back(&one);
     return true;
   });
-  std::stable_sort(older_.begin(), older_.end(),
-                   [](auto& a, auto& b) { return a.index < b.index; });
-  records_.reserve(older_.size() + what.size());
+  std::ranges::stable_sort(older_, {}, &model::change::index);
+  records_ = address_numbers(2 * (older_.size() + what.size()));
 }
 
 void journal_encoder::write_record(archive::writer& out, change_kind kind,
@@ -163,20 +165,18 @@ void journal_encoder::write_record(archive::writer& out, change_kind kind,
   auto say = [&](place where) { out.out.u8(static_cast<std::uint8_t>(where)); };
   if (!record)
     return say(place::nowhere);
-  auto [known, is_new] = records_.try_emplace(record.get(), records_.size());
-  if (!is_new) {
+  if (auto known = records_.find_or_add(record.get())) {
     say(place::earlier);
-    return out.number(known->second);
+    return out.number(*known);
   }
-  PRAETOR_ASSERT(known->second + 1 == records_.size());
   auto names = model::with_type(kind, [&](auto type) {
     using type_of_record = typename decltype(type)::type;
     return names_of(*static_cast<const type_of_record*>(record.get()));
   });
   if (find(from, kind, names) == record) {
     say(place::state);
-    out.text(names.first);
-    return out.text(names.second);
+    out.out.bytes(names.first);
+    return out.out.bytes(names.second);
   }
   say(place::here);
   model::with_type(kind, [&](auto type) {
@@ -223,7 +223,7 @@ void journal_encoder::write_next(archive::writer& out, const state& from) {
   }
   auto at = at_++;
   bool is_older = at < older_.size();
-  write(out, is_older ? older_[at] : what.at(at - older_.size()), from,
+  write(out, is_older ? *older_[at] : what.at(at - older_.size()), from,
         is_older);
 }
 
@@ -282,10 +282,7 @@ std::shared_ptr<const void> journal_decoder::take_record(const state& from,
   if (where == place::here) {
     found = read_fields(in, kind);
   } else {
-    record_names names;
-    in.text(names.first);
-    in.text(names.second);
-    found = find(from, kind, names);
+    found = find(from, kind, {in.in.view(), in.in.view()});
   }
   in.bad = in.bad || !found;
   records_.push_back(found);

@@ -4,14 +4,14 @@
 // an earlier change has, too, is written once and shared again after reading.
 
 #include "protocol/model/archive.hpp"
+#include "storage/state/address_numbers.hpp"
 #include "storage/state/store.hpp"
-
-#include <unordered_map>
 
 namespace praetor::storage {
 
 class journal_encoder {
 public:
+  /// A copy of the journal must outlive the encoder.
   explicit journal_encoder(const journal& what);
 
   /// `from` is the state of the journal.
@@ -26,10 +26,10 @@ private:
                     const state& from);
 
   bool has_begun_ = false;
-  std::vector<model::change> older_; // by index
-  std::size_t at_ = 0;               // in `older_`, then in the journal
+  std::vector<const model::change*> older_; // by index
+  std::size_t at_ = 0;                      // in `older_`, then in the journal
   // The numbers of what was written.
-  std::unordered_map<const void*, std::uint64_t> records_;
+  address_numbers records_{0};
   std::map<model::author, std::uint64_t> authors_;
 };
 

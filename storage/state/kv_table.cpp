@@ -38,13 +38,13 @@ result<bool> kv_table::apply(modify_index at,
 
 // Every write says anew how long the key lives.
 void kv_table::limit(modify_index at, const model::kv_operation& operation) {
-  PRAETOR_ASSERT(entries_.find(operation.key));
-  if (operation.ttl > span{})
-    limits_.set(
-        operation.key,
-        {operation.ttl, operation.asked_at + operation.ttl.count(), at});
-  else
+  if (operation.ttl <= span{}) {
     limits_.erase(operation.key);
+    return;
+  }
+  PRAETOR_ASSERT(entries_.find(operation.key));
+  limits_.set(operation.key,
+              {operation.ttl, operation.asked_at + operation.ttl.count(), at});
 }
 
 // Neither wakes who watches the key nor changes its index.
@@ -70,10 +70,10 @@ result<bool> kv_table::carry_out(modify_index at,
                                  const model::kv_operation& operation,
                                  bool session_lives,
                                  model::change_set& changes) {
+  if (operation.verb == model::kv_verb::set)
+    return set(at, operation, changes);
   auto* found = entries_.find(operation.key);
   switch (operation.verb) {
-  case model::kv_verb::set:
-    return set(at, operation, changes);
   case model::kv_verb::cas:
     if (found ? (*found)->modified != operation.index : operation.index != 0)
       return false;
@@ -106,6 +106,7 @@ result<bool> kv_table::carry_out(modify_index at,
     return true;
   case model::kv_verb::renew:
     return renew(at, operation);
+  case model::kv_verb::set:
   case model::kv_verb::get:
   case model::kv_verb::get_tree:
   case model::kv_verb::get_or_empty:
@@ -117,7 +118,7 @@ result<bool> kv_table::carry_out(modify_index at,
   return fail(errc::bad_input, "the operation only reads");
 }
 
-void kv_table::put(modify_index at, model::kv_entry entry,
+void kv_table::put(modify_index at, model::kv_entry&& entry,
                    model::change_set& changes) {
   auto* old = entries_.find(entry.key);
   entry.created = old ? (*old)->created : at;
@@ -128,9 +129,9 @@ void kv_table::put(modify_index at, model::kv_entry entry,
     held_.put(held_key(*entry.session, entry.key), true);
   last_changed_ = at;
   changes.keys.push_back(entry.key);
-  auto key = entry.key;
   auto next = std::make_shared<const model::kv_entry>(std::move(entry));
   changes.entries.push_back({old ? *old : nullptr, next});
+  auto& key = next->key;
   entries_.put(key, std::move(next));
 }
 
@@ -151,23 +152,17 @@ void kv_table::remove(modify_index at, const entry_ptr& entry,
 bool kv_table::set(modify_index at, const model::kv_operation& operation,
                    model::change_set& changes) {
   auto old = get(operation.key);
-  model::kv_entry entry;
-  entry.key = operation.key;
-  entry.value = operation.value;
-  entry.flags = operation.flags;
+  // The same value is not a change and wakes no watcher, unless the key now has
+  // an end, or none any more.
+  if (old && old->value == operation.value && old->flags == operation.flags &&
+      old->lock_index == 0 &&
+      (limits_.find(operation.key) != nullptr) == (operation.ttl > span{}))
+    return true;
+  model::kv_entry entry{operation.key, operation.value, operation.flags};
   // As in Consul, a plain write leaves the lock with its holder, but resets its
   // count.
   if (old)
     entry.session = old->session;
-  if (old) {
-    entry.created = old->created;
-    entry.modified = old->modified;
-    // The same value is not a change and wakes no watcher, unless the key now
-    // has an end, or none any more.
-    bool had_end = limits_.find(operation.key) != nullptr;
-    if (*old == entry && had_end == (operation.ttl > span{}))
-      return true;
-  }
   put(at, std::move(entry), changes);
   return true;
 }

@@ -105,7 +105,8 @@ private:
                          bool session_lives, model::change_set& changes);
   void limit(modify_index at, const model::kv_operation& operation);
   bool renew(modify_index at, const model::kv_operation& operation);
-  void put(modify_index at, model::kv_entry entry, model::change_set& changes);
+  void put(modify_index at, model::kv_entry&& entry,
+           model::change_set& changes);
   void remove(modify_index at, const entry_ptr& entry,
               model::change_set& changes);
   bool set(modify_index at, const model::kv_operation& operation,

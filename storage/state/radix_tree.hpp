@@ -32,10 +32,10 @@ public:
   bool empty() const { return size_ == 0; }
 
   /// The value at the key, or null. Valid until this tree changes.
-  const Value* find(std::string_view key) const {
+  [[gnu::flatten]] const Value* find(std::string_view key) const {
     auto* at = &root_;
     for (;;) {
-      if (!*at || !key.starts_with((*at)->prefix()))
+      if (!*at || common_length(key, (*at)->prefix()) < (*at)->prefix().size())
         return nullptr;
       key.remove_prefix((*at)->prefix().size());
       if (key.empty())

@@ -108,9 +108,11 @@ void memory::compare_roster(const model::roster& before,
                             const model::roster& now) {
   using model::change_kind;
   using model::raft_server;
-  auto find = [](const model::roster& in, const raft_server& wanted) {
+  const raft_server none;
+  auto find = [&](const model::roster& in,
+                  const raft_server& wanted) -> const raft_server& {
     auto found = std::ranges::find(in.servers, wanted.id, &raft_server::id);
-    return found == in.servers.end() ? raft_server() : *found;
+    return found == in.servers.end() ? none : *found;
   };
   auto record = [](const raft_server& one) {
     return one.id.empty() ? nullptr : std::make_shared<const raft_server>(one);

@@ -220,7 +220,9 @@ std::size_t shard_of(std::string_view key, std::size_t shard_count) {
     hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211ull;
   // Keys that are used together often differ only in their last bytes, which
   // hardly reach the middle of the hash. So its low half takes part, too.
-  return static_cast<std::size_t>((hash ^ (hash >> 32)) % shard_count);
+  hash ^= hash >> 32;
+  return (shard_count & (shard_count - 1)) == 0 ? hash & (shard_count - 1)
+                                                : hash % shard_count;
 }
 
 std::optional<std::size_t> only_shard(const model::command& command,

@@ -195,6 +195,20 @@ TEST_SUITE("journal") {
     CHECK(!storage::keys_at(on, "", 1));
   }
 
+  TEST_CASE("a small journal is never overfull and never nearly empty") {
+    constexpr std::uint64_t room = 32 * 1024;
+    state on;
+    on.journal.set_bounds({room, std::chrono::hours(1), 0});
+    for (modify_index at = 1; at < 1000; ++at) {
+      run(on, put("key", std::to_string(at)), at);
+      REQUIRE(on.journal.bytes() <= room);
+      REQUIRE((at < 100 || on.journal.bytes() >= room / 3));
+      REQUIRE(on.journal.at(0).index == on.journal.begins_after() + 1);
+    }
+    on.journal.check_invariants();
+    CHECK(told(decoded(encoded(on))) == told(on));
+  }
+
   TEST_CASE("copies that both go on do not see each other's changes") {
     state first;
     run(first, put("a", "1"), 1);
