@@ -23,6 +23,9 @@ namespace {
 constexpr ::mode_t file_mode = 0600;
 constexpr ::mode_t directory_mode = 0700;
 
+// For a thousand small writes; a slow disk takes a millisecond for them.
+constexpr std::uint64_t zeros_ahead_bytes = 128 * 1024;
+
 errc code_of(int number) {
   PRAETOR_ASSERT(number != 0);
   switch (number) {
@@ -92,13 +95,14 @@ public:
   }
 
   status write_at(std::uint64_t offset, std::string_view bytes) override {
-    return write(bytes, [&] {
-      auto moved = ::pwrite(opened_.number(), bytes.data(), bytes.size(),
-                            static_cast<::off_t>(offset));
-      if (moved > 0)
-        offset += static_cast<std::uint64_t>(moved);
-      return moved;
-    });
+    if (auto ok = overwrite(offset, bytes); !ok)
+      return ok;
+    auto end = offset + bytes.size();
+    if (end <= unwritten_from_)
+      return {};
+    unwritten_from_ = end;
+    return bytes.size() < zeros_ahead_bytes / 2 ? write_zeros_ahead()
+                                                : status();
   }
 
   // If the file system cannot reserve space, the C library writes a byte into
@@ -114,8 +118,11 @@ public:
     int number = EINTR;
     while (number == EINTR)
       number = ::posix_fallocate(opened_.number(), from, more);
-    if (number == 0)
+    if (number == 0) {
+      unwritten_from_ = *have;
+      unwritten_end_ = size;
       return {};
+    }
     // The file may have grown in part.
     auto why = failed("reserve", path_, number);
     if (auto cut = truncate(*have); !cut)
@@ -163,6 +170,7 @@ public:
   }
 
   status truncate(std::uint64_t size) override {
+    unwritten_end_ = std::min(unwritten_end_, size);
     auto outcome = retry([&] {
       return ::ftruncate(opened_.number(), static_cast<::off_t>(size));
     });
@@ -172,6 +180,33 @@ public:
   }
 
 private:
+  status overwrite(std::uint64_t offset, std::string_view bytes) {
+    return write(bytes, [&] {
+      auto moved = ::pwrite(opened_.number(), bytes.data(), bytes.size(),
+                            static_cast<::off_t>(offset));
+      if (moved > 0)
+        offset += static_cast<std::uint64_t>(moved);
+      return moved;
+    });
+  }
+
+  // A file system notes that a reserved block was written for the first time,
+  // and a sync waits for that note, which doubles its time. This way one sync
+  // pays for many blocks.
+  status write_zeros_ahead() {
+    // A page at a time: Linux writes back at once what it was given at once.
+    static const std::string page(4096, '\0');
+    auto end = std::min(unwritten_from_ + zeros_ahead_bytes, unwritten_end_);
+    while (unwritten_from_ < end) {
+      auto size = std::min(page.size() - unwritten_from_ % page.size(),
+                           unwritten_end_ - unwritten_from_);
+      if (auto ok = overwrite(unwritten_from_, {page.data(), size}); !ok)
+        return ok;
+      unwritten_from_ += size;
+    }
+    return {};
+  }
+
   // Repeats the call until `bytes`, the rest that has to be written, is empty.
   template <class Call>
   status write(std::string_view& bytes, Call call) {
@@ -189,6 +224,9 @@ private:
 
   descriptor opened_;
   std::string path_;
+  // The space of the last `reserve` that nothing has been written to.
+  std::uint64_t unwritten_from_ = 0;
+  std::uint64_t unwritten_end_ = 0;
 };
 
 result<descriptor> open_descriptor(const std::string& path, int flags) {

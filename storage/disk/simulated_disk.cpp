@@ -20,6 +20,13 @@ error absent(const std::string& what) {
   return fail(errc::not_found, what + ": No such file or directory");
 }
 
+bool is_in(std::string_view directory, const std::string& path) {
+  auto slash = path.rfind('/');
+  return slash == std::string::npos || slash == 0
+             ? directory == directory_of(path)
+             : directory == std::string_view(path.data(), slash);
+}
+
 } // namespace
 
 class simulated_disk::handle final : public file {
@@ -135,9 +142,9 @@ void simulated_disk::apply(std::string& bytes, const change& one) {
     return;
   }
   // The sector before this one may have been lost, which leaves a gap of zeros.
-  bytes.resize(std::max(bytes.size(), one.at + one.bytes.size()), '\0');
-  std::copy(one.bytes.begin(), one.bytes.end(),
-            bytes.begin() + static_cast<std::ptrdiff_t>(one.at));
+  if (bytes.size() < one.at)
+    bytes.resize(one.at, '\0');
+  bytes.replace(one.at, one.bytes.size(), one.bytes);
 }
 
 void simulated_disk::node::make(change one) {
@@ -402,7 +409,7 @@ simulated_disk::list(const std::string& directory) {
     return absent("list " + directory);
   std::vector<std::string> found;
   for (auto& [path, one] : names_)
-    if (directory_of(path) == directory)
+    if (is_in(directory, path))
       found.push_back(path.substr(path.rfind('/') + 1));
   return found;
 }
@@ -420,11 +427,10 @@ status simulated_disk::create_directory(const std::string& directory) {
 status simulated_disk::sync_directory(const std::string& directory) {
   if (is_broken() || syncs_fail_)
     return broken("fsync " + directory);
-  std::erase_if(durable_names_, [&](auto& one) {
-    return directory_of(one.first) == directory;
-  });
+  std::erase_if(durable_names_,
+                [&](auto& one) { return is_in(directory, one.first); });
   for (auto& [path, one] : names_)
-    if (directory_of(path) == directory)
+    if (is_in(directory, path))
       durable_names_[path] = one;
   return {};
 }

@@ -18,11 +18,10 @@ constexpr std::size_t checksum_size = 4;
 // The header's checksum covers its own place, so a copied batch is not valid.
 std::uint32_t header_crc(const batch_place& place, std::string_view header) {
   PRAETOR_ASSERT(header.size() == batch_header_size - checksum_size);
-  std::string where;
-  byte_writer out(where);
-  out.u64(place.segment.value);
-  out.u64(place.offset);
-  return crc32c(header, crc32c(where));
+  char where[16];
+  put_u64(where, place.segment.value);
+  put_u64(where + 8, place.offset);
+  return crc32c(header, crc32c({where, sizeof where}));
 }
 
 } // namespace
@@ -92,6 +91,7 @@ std::string encode_batch_header(const batch_place& place,
   PRAETOR_ASSERT(place.offset >= segment_header_size);
   PRAETOR_ASSERT((header.count == 0) == (header.body_size == 0));
   std::string bytes;
+  bytes.reserve(batch_header_size + header.body_size); // the body follows
   byte_writer out(bytes);
   out.u32(batch_magic);
   out.u32(header.body_size);
@@ -136,7 +136,9 @@ bool has_batch_after(std::string_view bytes, const batch_place& place) {
 
 bool is_unused(std::string_view bytes, std::size_t offset) {
   PRAETOR_ASSERT(offset <= bytes.size());
-  return bytes.find_first_not_of('\0', offset) == std::string_view::npos;
+  // All bytes are equal if they are so to their successors.
+  auto rest = bytes.substr(offset);
+  return rest.empty() || (rest[0] == '\0' && rest.starts_with(rest.substr(1)));
 }
 
 std::size_t entry_size(const raft::entry& one) {

@@ -72,6 +72,30 @@ TEST_CASE("what was reserved of a real file reads as zeros and is written "
         std::string("heroic\0\0\0\0end", 13));
 }
 
+TEST_CASE("zeros that are written ahead harm no byte and not the size") {
+  scratch here;
+  storage::posix_disk disk;
+  auto opened = disk.open(here.path("a"), open_mode::create_new);
+  REQUIRE(opened);
+  auto& to = **opened;
+  std::string expected(500'001, '\0');
+  auto write = [&](std::size_t at, std::size_t size) {
+    expected.replace(at, size, size, 'x');
+    REQUIRE(to.write_at(at, std::string(size, 'x')));
+    CHECK((*disk.read_all(here.path("a"), 1 << 20) == expected));
+  };
+  REQUIRE(to.reserve(expected.size()));
+  write(0, 100);
+  write(200'000, 70'000);
+  write(150'000, 10);
+  write(270'000, 1);
+  expected.resize(402'000);
+  REQUIRE(to.truncate(expected.size()));
+  expected += "end";
+  REQUIRE(to.append("end"));
+  write(401'900, 10);
+}
+
 TEST_CASE("what cannot be reserved of a real file leaves it as it was") {
   scratch here;
   storage::posix_disk disk;
