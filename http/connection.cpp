@@ -1,32 +1,19 @@
 #include "http/connection.hpp"
 
+#include "http/connection_reader.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/assert.hpp"
-
-#include <boost/beast/http/basic_parser.hpp>
-#include <boost/beast/http/error.hpp>
 
 #include <algorithm>
 #include <array>
 
 namespace praetor::http {
 
-namespace beast = boost::beast;
-using beast::error_code;
-
 namespace {
-
-/// Reserved at once for a declared body; a larger one grows as it arrives, so
-/// that an idle promise costs nothing.
-constexpr std::uint64_t body_reserve_max = 64 * 1024;
 
 /// The shortest rest of a chunked body, "0\r\n\r\n". Beast's parser asserts
 /// that it sees this much at a chunk's border, so we hold back less.
 constexpr std::size_t chunked_end_bytes = 5;
-
-std::string_view to_std(beast::string_view text) {
-  return {text.data(), text.size()};
-}
 
 /// Which bytes Go lets pass in a Host header.
 bool is_valid_host(std::string_view host) {
@@ -65,110 +52,6 @@ struct connection::refusal {
   std::string_view detail = {};
   /// Instead of the status as the body.
   std::string_view body = {};
-};
-
-/// Beast's parser, filling a request.
-class connection::reader final : public beast::http::basic_parser<true> {
-public:
-  explicit reader(const limits& bounds) : bounds_(bounds) {
-    // We hand over whole heads and measure bodies ourselves.
-    header_limit(UINT32_MAX);
-    body_limit(boost::none);
-    eager(false);
-  }
-
-  request current;
-  /// Where the search for the end of the head goes on.
-  std::size_t searched = 0;
-  bool line_checked = false;
-  bool too_many_headers = false;
-  bool continue_expected = false;
-  /// The body is over the limit and thrown away.
-  bool discarding = false;
-  /// Nobody has said yet whether the body is read.
-  bool awaits_leave = false;
-  std::uint64_t open_max = UINT64_MAX; // longer chunked bodies need leave
-  /// The request is out; only the rest of its body is left to be drained.
-  bool handed_out = false;
-  std::uint64_t body_max = 0;
-  /// How much of the body is thrown away before the connection ends.
-  std::uint64_t drain_max = 0;
-
-  /// Beast must see chunked_end_bytes here.
-  bool at_chunk_border() const { return chunked() && chunk_left_ == 0; }
-
-private:
-  void on_request_impl(beast::http::verb verb, beast::string_view name,
-                       beast::string_view target, int version,
-                       error_code&) override {
-    current.verb = method_named(to_std(name));
-    current.method_text = to_std(name);
-    current.target = to_std(target);
-    current.http10 = version < 11;
-    current.head_only = current.verb == method::head;
-    current.headers.reserve(8); // what a usual client sends
-  }
-
-  void on_response_impl(int, beast::string_view, int, error_code&) override {
-    PRAETOR_ASSERT(false); // this parser reads requests
-  }
-
-  void on_field_impl(beast::http::field, beast::string_view name,
-                     beast::string_view value, error_code& failure) override {
-    if (is_header_done())
-      return; // trailers say nothing that we use
-    if (current.headers.size() >= bounds_.header_count) {
-      too_many_headers = true;
-      failure = beast::http::error::header_limit;
-      return;
-    }
-    current.headers.push_back(
-        {std::string(to_std(name)), std::string(to_std(value))});
-  }
-
-  void on_header_impl(error_code&) override {}
-
-  void on_body_init_impl(const boost::optional<std::uint64_t>& length,
-                         error_code&) override {
-    if (length && !discarding)
-      current.body.reserve(std::min(*length, body_reserve_max));
-  }
-
-  std::size_t on_body_impl(beast::string_view bytes, error_code&) override {
-    keep(to_std(bytes));
-    return bytes.size();
-  }
-
-  void on_chunk_header_impl(std::uint64_t size, beast::string_view,
-                            error_code&) override {
-    chunk_left_ = size;
-    awaits_leave = !discarding && current.body.size() + size > open_max;
-    if (discarding || size <= body_max - current.body.size())
-      return;
-    awaits_leave = false;
-    discarding = true;
-    current.body_too_large = true;
-    auto room = UINT64_MAX - current.body.size();
-    current.body_length = current.body.size() + std::min(size, room);
-    current.body = {};
-  }
-
-  std::size_t on_chunk_body_impl(std::uint64_t, beast::string_view bytes,
-                                 error_code&) override {
-    chunk_left_ -= bytes.size();
-    keep(to_std(bytes));
-    return bytes.size();
-  }
-
-  void on_finish_impl(error_code&) override {}
-
-  void keep(std::string_view bytes) {
-    if (!discarding)
-      current.body.append(bytes);
-  }
-
-  const limits& bounds_;
-  std::uint64_t chunk_left_ = 0;
 };
 
 connection::connection(const limits& bounds, const std::string* date)
@@ -220,18 +103,25 @@ void connection::refuse_body(body_refusal why) {
 }
 
 std::optional<request> connection::next() {
-  std::optional<request> out; // every `return` names it, which saves a move
+  auto found = next_shared();
+  return found ? std::optional(std::move(*found)) : std::nullopt;
+}
+
+std::shared_ptr<request> connection::next_shared() {
   if (!ready_ || open_)
-    return out;
+    return nullptr;
   PRAETOR_ASSERT(reader_ != nullptr);
-  out.emplace(std::move(reader_->current));
+  // A reader that goes on keeps a request of its own.
+  bool is_read = reader_->is_done() || input_ended_;
+  auto out = is_read ? std::move(reader_->made)
+                     : std::make_shared<request>(std::move(reader_->current));
   ready_ = false;
   open_ = true;
   keep_alive_ = out->keep_alive;
   head_only_ = out->head_only;
   http10_ = out->http10;
   reader_->handed_out = true;
-  if (reader_->is_done() || input_ended_)
+  if (is_read)
     reader_.reset();
   return out;
 }
@@ -359,8 +249,9 @@ bool connection::judge_head() {
 bool connection::measure_body() {
   auto& reading = *reader_;
   auto& head = reading.current;
-  reading.body_max = limits_->body_bytes_for ? limits_->body_bytes_for(head)
-                                             : limits_->body_bytes;
+  bool has_own_limit = limits_->body_bytes_for && !reading.is_done();
+  reading.body_max =
+      has_own_limit ? limits_->body_bytes_for(head) : limits_->body_bytes;
   head.body_max = reading.body_max;
   reading.drain_max = limits_->drain_bytes;
   drained_ = 0;

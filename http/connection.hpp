@@ -81,6 +81,8 @@ public:
 
   /// The next complete request; nothing while one is open.
   std::optional<request> next();
+  /// The same where it was read, or null.
+  std::shared_ptr<request> next_shared();
 
   /// Answers the open request.
   void respond(response&& answer);

@@ -92,18 +92,11 @@ const std::string* request::find_header(std::string_view name) const {
   return nullptr;
 }
 
-bool request::has_query(std::string_view key) const {
+const std::string* request::find_query(std::string_view key) const {
   for (const auto& [name, value] : query)
     if (name == key)
-      return true;
-  return false;
-}
-
-std::string_view request::query_value(std::string_view key) const {
-  for (const auto& [name, value] : query)
-    if (name == key)
-      return value;
-  return {};
+      return &value;
+  return nullptr;
 }
 
 header_lines::header_lines(std::initializer_list<header> all) {

@@ -74,9 +74,17 @@ struct request {
 
   /// The value of the first header of that name, in any case, or null.
   const std::string* find_header(std::string_view name) const;
-  bool has_query(std::string_view key) const;
+  // Routes ask for a dozen keys, and most requests have none.
+  bool has_query(std::string_view key) const {
+    return !query.empty() && find_query(key);
+  }
   /// The first value of the key, else "".
-  std::string_view query_value(std::string_view key) const;
+  std::string_view query_value(std::string_view key) const {
+    auto* found = query.empty() ? nullptr : find_query(key);
+    return found ? *found : std::string_view();
+  }
+  /// The same, or null.
+  const std::string* find_query(std::string_view key) const;
 };
 
 /// The headers of a response as they are sent, in the order of their adding.

@@ -130,15 +130,18 @@ parsed parse_options(const request& from, const node_context& node) {
 
 parsed parse_options_any_namespace(const request& from,
                                    const node_context& node) {
-  parsed_options options;
-  if (auto refused = parse_wait(from, node, options.read))
-    return refused;
-  if (auto refused = parse_consistency(from, options.read))
-    return refused;
+  parsed out; // the only value that is returned, so it is not moved
+  auto& options = std::get<parsed_options>(out);
+  auto refused = parse_wait(from, node, options.read);
+  if (!refused)
+    refused = parse_consistency(from, options.read);
   apply_settings(from, node, options.read);
-  options.datacenter = from.query_value("dc");
+  if (auto* named = from.find_query("dc"))
+    options.datacenter = *named;
   options.pretty = node.always_pretty || from.has_query("pretty");
-  return options;
+  if (refused)
+    out = std::move(refused);
+  return out;
 }
 
 std::optional<forward_action> other_datacenter(const std::string& named,
@@ -173,13 +176,13 @@ result<std::uint64_t> parse_uint(std::string_view text) {
   std::uint64_t value = 0;
   auto [end, code] =
       std::from_chars(text.data(), text.data() + text.size(), value);
-  auto quoted = "strconv.ParseUint: parsing \"" + std::string(text) + "\": ";
-  if (code == std::errc::result_out_of_range &&
-      end == text.data() + text.size())
-    return fail(errc::bad_input, quoted + "value out of range");
-  if (code != std::errc{} || end != text.data() + text.size())
-    return fail(errc::bad_input, quoted + "invalid syntax");
-  return value;
+  bool is_whole = end == text.data() + text.size();
+  if (code == std::errc{} && is_whole)
+    return value;
+  bool is_large = code == std::errc::result_out_of_range && is_whole;
+  return bad_input(
+      "strconv.ParseUint: parsing \"" + std::string(text) +
+      "\": " + (is_large ? "value out of range" : "invalid syntax"));
 }
 
 std::optional<bool> parse_bool(std::string_view text) {

@@ -7,7 +7,7 @@
 namespace praetor::http {
 
 /// Consul's words for an error, as it shows every one: the bare text.
-rendered_ptr error_reply(int status, std::string text);
+[[gnu::cold]] rendered_ptr error_reply(int status, std::string text);
 
 /// No body and no Content-Type.
 rendered_ptr empty_reply(int status);

@@ -330,6 +330,17 @@ rendered_ptr render(const read_action& asked,
   return out;
 }
 
+// The answer to most writes. It is compressed already, so all threads may share
+// it.
+static rendered_ptr plain_true() {
+  static const auto answer = [] {
+    auto made = json_reply("true", false);
+    (void)made->compressed();
+    return made;
+  }();
+  return answer;
+}
+
 rendered_ptr render(const write_action& asked, const model::outcome& outcome) {
   if (outcome.failure.code != errc::ok)
     return error_reply(status_of(outcome.failure.code), outcome.failure.text);
@@ -337,6 +348,9 @@ rendered_ptr render(const write_action& asked, const model::outcome& outcome) {
     return render_transaction(asked, outcome);
   if (asked.reply == write_reply::nothing)
     return empty_reply(200);
+  if (asked.reply == write_reply::boolean && outcome.accepted &&
+      !asked.pretty && !asked.tells_fence)
+    return plain_true();
   std::string body;
   json_writer json(body, asked.pretty);
   if (asked.reply == write_reply::session) {

@@ -9,11 +9,12 @@
 namespace praetor::http::routes {
 namespace {
 
-action get(const call& c, const parsed_options& options) {
-  read_action read;
+// Returns what is done instead, if the read is not.
+std::optional<action>
+describe_read(const call& c, const parsed_options& options, read_action& read) {
   read.options = options.read;
   read.pretty = options.pretty;
-  read.query.name = c.rest;
+  read.query.name.append(c.rest);
   if (c.from.has_query("history")) {
     read.query.kind = model::query_kind::key_history;
   } else if (c.from.has_query("at")) {
@@ -43,7 +44,15 @@ action get(const call& c, const parsed_options& options) {
   read_delta(c, read);
   if (read.query.delta_after && read.query.kind != model::query_kind::kv_list)
     return refuse(400, "delta needs recurse, without keys, history and at");
-  return read;
+  return std::nullopt;
+}
+
+// Actions are large: this one is made where the caller keeps it.
+action get(const call& c, const parsed_options& options) {
+  action out(std::in_place_type<read_action>);
+  if (auto instead = describe_read(c, options, std::get<read_action>(out)))
+    out = *std::move(instead);
+  return out;
 }
 
 // All parameters in the order of their names, as Go's url.Values encodes.
@@ -78,10 +87,12 @@ rendered_ptr value_too_large(const call& c) {
                               "options.html#kv_max_value_size.");
 }
 
-action write(model::kv_operation operation, const parsed_options& options) {
-  write_action out;
-  out.command = std::move(operation);
-  out.pretty = options.pretty;
+action write(model::kv_operation&& operation, const parsed_options& options) {
+  action out(std::in_place_type<write_action>);
+  auto& made = std::get<write_action>(out);
+  made.tells_fence = operation.verb == model::kv_verb::lock;
+  made.pretty = options.pretty;
+  made.command.emplace<model::kv_operation>(std::move(operation));
   return out;
 }
 
@@ -165,10 +176,7 @@ action put(const call& c, const parsed_options& options) {
   if (auto other = other_datacenter(options.datacenter, c.node))
     return *other;
   operation.value = c.from.body;
-  bool locks = operation.verb == model::kv_verb::lock;
-  auto out = write(std::move(operation), options);
-  std::get<write_action>(out).tells_fence = locks;
-  return out;
+  return write(std::move(operation), options);
 }
 
 action remove(const call& c, const parsed_options& options) {
