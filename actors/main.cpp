@@ -306,8 +306,11 @@ int main(int argc, char** argv) {
       _exit(1); // threads may run already
     }
   }
-  praetor::actors::own_spare_blocks.begin_keeping();
-  if (!args.empty() && args[0] == "sim")
+  bool simulates = !args.empty() && args[0] == "sim";
+  // Simulated servers crash all the time, and start again.
+  praetor::actors::own_spare_blocks.begin_keeping(
+      praetor::actors::spare_blocks::kept_bytes_max * (simulates ? 8 : 1));
+  if (simulates)
     return praetor::actors::sim::command({args.begin() + 1, args.end()},
                                          std::cout, std::cerr);
   if (!args.empty() && args[0] == "lab")

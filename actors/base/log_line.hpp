@@ -19,8 +19,9 @@ bool is_read(level of);
 
 /// Secrets in the line are hidden, and its control characters escaped: what
 /// users and peers have sent forges no line.
-void write(level of, std::string_view line);
-void write_filled(level of, fmt::string_view format, fmt::format_args values);
+[[gnu::cold]] void write(level of, std::string_view line);
+[[gnu::cold]] void write_filled(level of, fmt::string_view format,
+                                fmt::format_args values);
 
 template <class... Values>
 void write(level of, fmt::format_string<Values...> format,

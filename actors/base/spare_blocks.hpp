@@ -16,13 +16,18 @@ class spare_blocks {
 public:
   /// Larger blocks are rare enough for `malloc`.
   static constexpr std::size_t block_bytes_max = 1016;
-  /// Kept of each size; of all sizes 1 MiB.
-  static constexpr std::size_t kept_bytes_max = 16 * 1024;
+  /// Kept of each size: for the requests of some hundred clients at once.
+  static constexpr std::size_t kept_bytes_max = 128 * 1024;
 
   /// Until then nothing is kept: a thread that ends would lose it.
-  void begin_keeping() { room_ = kept_bytes_max; }
+  void begin_keeping(std::size_t bytes_max = kept_bytes_max) {
+    room_ = bytes_max;
+  }
   void end_keeping() {
     room_ = 0;
+    free_all();
+  }
+  void free_all() {
     for (auto& one : lists_) {
       while (one.first)
         std::free(pop(one));

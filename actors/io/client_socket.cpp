@@ -111,6 +111,7 @@ client_socket::~client_socket() {
 }
 
 void client_socket::close() {
+  write_held();
   if (is_closed())
     return;
   auto where = std::move(where_);
@@ -129,7 +130,7 @@ void client_socket::listen() {
   std::uint32_t wanted = 0;
   if (reading_)
     wanted |= EPOLLIN;
-  if (unsent_ > 0 || has_asked_)
+  if (unsent() > 0 || has_asked_)
     wanted |= EPOLLOUT;
   where_->change(socket_, this, std::exchange(events_, wanted), wanted);
 }
@@ -158,6 +159,7 @@ void client_socket::ask_turn() {
 }
 
 void client_socket::on_ready(std::uint32_t events) {
+  write_held();
   is_served_ = true;
   if ((events_ & EPOLLOUT) != 0 && (events & (EPOLLOUT | is_broken)) != 0) {
     has_asked_ = false;
@@ -200,7 +202,18 @@ void client_socket::send(std::vector<piece> pieces) {
     out_ = std::move(pieces);
   else
     std::move(pieces.begin(), pieces.end(), std::back_inserter(out_));
-  if (!is_first)
+  bool is_short = unsent_ <= write_batch::bytes_max;
+  if (is_first && is_short && write_batch::is_open()) {
+    is_held_ = true;
+    write_batch::hold(shared_from_this());
+  } else if (is_first || (is_held_ && !is_short)) {
+    is_held_ = true;
+    write_held();
+  }
+}
+
+void client_socket::write_held() {
+  if (!std::exchange(is_held_, false))
     return;
   flush();
   listen();
@@ -246,6 +259,7 @@ void client_socket::drop(std::size_t sent) {
 }
 
 void client_socket::shut_down() {
+  write_held();
   if (is_closed() || std::exchange(shutting_, true))
     return;
   if (unsent_ == 0)

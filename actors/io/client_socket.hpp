@@ -6,6 +6,7 @@
 // never copied; a large one that many ask for leaves by `body_files`.
 
 #include "actors/io/fair_poll.hpp"
+#include "actors/io/write_batch.hpp"
 #include "http/connection.hpp"
 
 #include <memory>
@@ -15,6 +16,7 @@
 namespace praetor::actors::io {
 
 class client_socket : public fair_poll::guest,
+                      public write_batch::writer,
                       public std::enable_shared_from_this<client_socket> {
 public:
   using piece = http::connection::piece;
@@ -33,8 +35,9 @@ public:
   void set_reading(bool on);
   /// Queues the pieces; they are written in order.
   void send(std::vector<piece> pieces);
-  /// Bytes that the kernel has not taken yet.
-  std::size_t unsent() const { return unsent_; }
+  /// Bytes that the kernel has not taken yet, apart from the few that only wait
+  /// for the end of a `write_batch`.
+  std::size_t unsent() const { return is_held_ ? 0 : unsent_; }
   /// Closes our direction after everything queued is written.
   void shut_down();
   /// Moves the socket to another fair_poll.
@@ -55,6 +58,7 @@ protected:
   void on_ready(std::uint32_t events) override;
 
 private:
+  void write_held() override;
   void listen();
   void read();
   void flush();
@@ -73,6 +77,7 @@ private:
   bool ended_ = false;     // nothing more is read
   bool has_asked_ = false; // for another turn to write
   bool is_served_ = false; // within `on_ready`
+  bool is_held_ = false;   // by a `write_batch`
   bool shutting_ = false;
 };
 

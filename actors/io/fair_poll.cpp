@@ -2,11 +2,17 @@
 
 #include "actors/io/turn.hpp"
 #include "actors/io/wake_batch.hpp"
+#include "actors/io/write_batch.hpp"
 
 #include <cerrno>
 #include <unistd.h>
 
 namespace praetor::actors::io {
+namespace {
+
+constexpr span socket_share = turn_part / 4;
+
+} // namespace
 
 fair_poll::fair_poll(loop& on)
     : loop_(on), epoll_(::epoll_create1(EPOLL_CLOEXEC)) {
@@ -68,7 +74,6 @@ void fair_poll::forget_retired() {
 // that few requests wait in memory. Each socket gets a limited share of time,
 // because other work may keep the actors busy.
 void fair_poll::serve() {
-  constexpr span share = turn_part / 4;
   if (auto& turns = turns_of(loop_);
       this == turns.watchers.get() && turns.behind_since &&
       loop_.now() - *turns.behind_since < watchers_wait_max)
@@ -78,15 +83,24 @@ void fair_poll::serve() {
     next_ = 0;
     count_ = static_cast<std::size_t>(std::max(found, 0));
   }
-  auto end = loop_.now() + turn_part;
+  serve_batch();
+  loop_.drain(socket_share); // a write may have failed
+}
+
+void fair_poll::serve_batch() {
+  auto time = loop_.now();
+  auto end = time + turn_part;
+  write_batch writes;
   wake_batch wakes;
   while (next_ < count_) {
     auto& one = batch_[next_++];
     if (one.data.ptr == nullptr) // its guest no longer waits
       continue;
     static_cast<guest*>(one.data.ptr)->on_ready(one.events);
-    loop_.drain(share);
-    if (loop_.now() >= end)
+    // A socket may have taken long without a message, as in a handshake.
+    auto after = loop_.drain_from(time, socket_share);
+    time = after > time ? after : loop_.now();
+    if (time >= end)
       return;
   }
 }

@@ -46,6 +46,7 @@ public:
 
 private:
   void serve();
+  void serve_batch();
   void forget_retired();
 
   loop& loop_;

@@ -44,8 +44,6 @@ bool write_failure(caf::actor_system& system, std::vector<char>& out,
 }
 
 result<caf::message> read(caf::actor_system& system, std::string_view payload) {
-  if (auto known = read_replication(payload))
-    return *std::move(known);
   if (auto ok = check_types(payload); !ok)
     return ok.failure();
   caf::message found;
@@ -106,6 +104,19 @@ result<caf::message> read_payload(caf::actor_system& system, frame_kind kind,
   if (!context)
     return context.failure();
   return caf::make_message(caf::error{code, category, *std::move(context)});
+}
+
+result<caf::mailbox_element_ptr> read_element(caf::actor_system& system,
+                                              frame_kind kind,
+                                              std::string_view payload) {
+  if (kind != frame_kind::failure)
+    if (auto known = read_replication(payload))
+      return known;
+  auto what = read_payload(system, kind, payload);
+  if (!what)
+    return what.failure();
+  return caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
+                                   *std::move(what));
 }
 
 } // namespace praetor::actors::io

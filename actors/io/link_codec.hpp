@@ -6,7 +6,7 @@
 #include "actors/io/link_frame.hpp"
 
 #include <caf/fwd.hpp>
-#include <caf/message.hpp>
+#include <caf/mailbox_element.hpp>
 
 namespace praetor::actors::io {
 
@@ -20,5 +20,11 @@ status append_frame(caf::actor_system& system, std::vector<char>& out,
 /// with one error.
 result<caf::message> read_payload(caf::actor_system& system, frame_kind kind,
                                   std::string_view payload);
+
+/// The same for a mailbox, without a sender. Reads appends and their answers
+/// faster.
+result<caf::mailbox_element_ptr> read_element(caf::actor_system& system,
+                                              frame_kind kind,
+                                              std::string_view payload);
 
 } // namespace praetor::actors::io

@@ -347,18 +347,17 @@ void connection::on_request(const frame_header& header,
                    "the actor \"" + caf::to_string(name) +
                        "\" is for servers, and the peer's certificate is not "
                        "that of one");
-  auto what = read_payload(core_->system, header.kind, payload);
+  auto what = read_element(core_->system, header.kind, payload);
   if (!what)
     return unheard(caf::sec::unknown_type, what.failure().text);
   if (is_request && !answers_) {
     box_ = std::make_shared<outbox>();
     answers_ = make_answer_ref(core_, shared_from_this(), box_);
   }
-  auto mid = caf::message_id{header.id | caf::message_id::default_async_value};
-  found->second->enqueue(
-      caf::make_mailbox_element(is_request ? answers_ : nullptr, mid, {},
-                                *std::move(what)),
-      &core_->on);
+  auto& one = **what;
+  one.mid = caf::message_id{header.id | caf::message_id::default_async_value};
+  one.sender = is_request ? answers_ : nullptr;
+  found->second->enqueue(*std::move(what), &core_->on);
 }
 
 void connection::on_answer(const frame_header& header,

@@ -110,8 +110,8 @@ void put_header(std::vector<char>& out, std::size_t frame_at,
   auto* at = out.data() + frame_at;
   put_number(at, out.size() - frame_at - frame_length_bytes, 4);
   at[4] = static_cast<char>(header.kind);
-  put_number(at + 5, header.id, 8);
-  put_number(at + 13, header.target, 8);
+  put_u64(at + 5, header.id);
+  put_u64(at + 13, header.target);
 }
 
 result<frame_header> decode_header(std::string_view frame) {

@@ -4,6 +4,7 @@
 #include "actors/io/loop_name.hpp"
 #include "actors/io/turn.hpp"
 #include "actors/io/wake_batch.hpp"
+#include "actors/io/write_batch.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/mailbox_element.hpp>
@@ -16,6 +17,9 @@ namespace praetor::actors::io {
 
 namespace {
 
+// Spare blocks are freed once a second, also after the last turn with work.
+constexpr std::uint64_t rest_ms = 1100;
+
 // All of them before the loop stops.
 void run_some(std::deque<std::function<void()>>& posted, bool all) {
   auto end = steady_now() + turn_part;
@@ -26,18 +30,6 @@ void run_some(std::deque<std::function<void()>>& posted, bool all) {
     posted.pop_front();
     next();
   }
-}
-
-// An actor with many messages lets others run in between.
-caf::resumable::resume_result run_some(caf::resumable& actor, loop& on,
-                                       instant end) {
-  constexpr int messages_max = 16;
-  auto how = actor.resume(&on, 1);
-  for (int count = 1; how == caf::resumable::resume_later &&
-                      count < messages_max && steady_now() < end;
-       ++count)
-    how = actor.resume(&on, 1);
-  return how;
 }
 
 } // namespace
@@ -61,6 +53,11 @@ loop::loop(caf::actor_system& system)
   timer_.data = this;
   uv_unref(reinterpret_cast<uv_handle_t*>(&timer_));
   ok = uv_timer_init(&uv_, &deadline_);
+  PRAETOR_ASSERT(ok == 0);
+  ok = uv_timer_init(&uv_, &rest_);
+  PRAETOR_ASSERT(ok == 0);
+  uv_unref(reinterpret_cast<uv_handle_t*>(&rest_));
+  ok = uv_idle_init(&uv_, &awake_);
   PRAETOR_ASSERT(ok == 0);
   ok = uv_loop_configure(&uv_, UV_METRICS_IDLE_TIME);
   PRAETOR_ASSERT(ok == 0);
@@ -91,8 +88,9 @@ loop::~loop() {
   delete &turns_of(*this);
 }
 
-void loop::start() {
+void loop::start(bool polls) {
   PRAETOR_ASSERT(!thread_.joinable());
+  polls_ = polls;
   thread_ = std::thread([this] { run(); });
 }
 
@@ -178,20 +176,40 @@ void loop::on_wake() {
     uv_stop(&uv_);
 }
 
+// An actor with many messages lets others run in between. The clock is read
+// once for each message: `time` is when the last one ended.
+caf::resumable::resume_result loop::run_actor(caf::resumable& actor,
+                                              instant& time, instant end) {
+  constexpr int messages_max = 16;
+  for (int count = 1;; ++count) {
+    auto how = actor.resume(this, 1);
+    auto began = std::exchange(time, now());
+    if (charged_)
+      std::exchange(charged_, nullptr)->add_busy(time - began);
+    if (how != caf::resumable::resume_later || count == messages_max ||
+        time >= end)
+      return how;
+  }
+}
+
 void loop::drain(span at_most) {
+  drain_from(now(), at_most);
+}
+
+instant loop::drain_from(instant time, span at_most) {
   if (draining_)
-    return;
+    return time;
   draining_ = true;
   wake_batch wakes;
   auto& turns = turns_of(*this);
   if (turns.clients->has_guests() || turns.watchers->has_guests())
     at_most = std::min(at_most, turn_part);
-  auto time = now();
+  turns.has_worked |= !ready_.empty();
   auto end = time + (stopping_ ? last_turn_max : at_most);
-  for (; !ready_.empty() && time < end; time = ready_.empty() ? time : now()) {
+  for (write_batch writes; !ready_.empty() && time < end;) {
     auto* next = ready_.front();
     ready_.pop_front();
-    auto how = run_some(*next, *this, end);
+    auto how = run_actor(*next, time, end);
     if (how == caf::resumable::resume_later)
       ready_.push_back(next);
     else if (how != caf::resumable::shutdown_execution_unit)
@@ -204,6 +222,7 @@ void loop::drain(span at_most) {
     turns.behind_since = time;
   if (!ready_.empty() || !turns.posted.empty())
     uv_async_send(&wake_);
+  return time;
 }
 
 instant loop::now() const {
@@ -246,6 +265,29 @@ void loop::on_timer() {
   drain();
 }
 
+void loop::poll_or_sleep(instant now) {
+  using enum poll_window::awaited;
+  auto& turns = turns_of(*this);
+  auto& window = turns.polling;
+  bool yields = window.is_open();
+  if (std::exchange(turns.has_worked, false)) {
+    window.on_work(now, wake_batch::take_has_woken() ? answer : anything);
+    // When all loops begin to tell watchers, the writer's client on this
+    // machine would get no core for its answer.
+    yields = turns.behind_since && now - *turns.behind_since < turn_max &&
+             !window.is_paused(now);
+  }
+  if (yields) {
+    std::this_thread::yield();
+    turn_began_ = uv_hrtime(); // that time was no part of a turn
+    window.on_yield(now, instant{std::chrono::nanoseconds(turn_began_)});
+  }
+  if (window.is_open())
+    uv_idle_start(&awake_, [](uv_idle_t*) {});
+  else
+    uv_idle_stop(&awake_);
+}
+
 // libuv calls this each time before it waits for sockets and timers.
 void loop::on_turn() {
   ++turns_of(*this).number;
@@ -255,13 +297,19 @@ void loop::on_turn() {
     auto took = (now - turn_began_) - std::min(now - turn_began_, idle - idle_);
     turns_.note(std::chrono::nanoseconds(took),
                 instant{std::chrono::nanoseconds(now)});
+    if (std::chrono::nanoseconds(took) > turn_part)
+      uv_timer_start(
+          &rest_, [](uv_timer_t*) {}, rest_ms, 0);
   }
   turn_began_ = now;
   idle_ = idle;
+  if (polls_)
+    poll_or_sleep(instant{std::chrono::nanoseconds(now)});
   if (now < loads_due_)
     return;
   constexpr std::uint64_t second = 1'000'000'000;
   loads_due_ = now + second;
+  own_spare_blocks.free_all();
   auto fresh = loads();
   std::lock_guard guard(mutex_);
   recent_loads_ = std::move(fresh);

@@ -6,6 +6,7 @@
 // configured scheduler, which in tests is CAF's deterministic one.
 
 #include "actors/base/clock.hpp"
+#include "actors/io/mailbox.hpp"
 #include "actors/io/turn_meter.hpp"
 
 #include <caf/event_based_actor.hpp>
@@ -42,6 +43,8 @@ struct actor_load {
   std::size_t actors = 0;  // of that name
 };
 
+class metered;
+
 class loop final : public caf::execution_unit, public clock {
 public:
   explicit loop(caf::actor_system& system);
@@ -49,8 +52,9 @@ public:
   loop(const loop&) = delete;
   loop& operator=(const loop&) = delete;
 
-  /// Starts the thread.
-  void start();
+  /// Starts the thread. One that `polls` does so for a moment before it sleeps,
+  /// where that pays (poll_window.hpp).
+  void start(bool polls = false);
   /// Ends the thread after its current turn; waiting messages are dropped. Not
   /// to be called on the loop's own thread.
   void stop();
@@ -67,6 +71,8 @@ public:
   /// Runs the actors that have messages, and begins no message after so long.
   /// Must be the last statement of every libuv callback that sends messages.
   void drain(span at_most = turn_max);
+  /// The same for a caller that knows the time; returns the time at its end.
+  instant drain_from(instant time, span at_most);
 
   // caf::execution_unit
   void exec_later(caf::resumable* ready) override;
@@ -79,6 +85,8 @@ public:
 
   /// Measures the load of the actor, which runs on this loop, under this name.
   void watch(std::string name, const caf::strong_actor_ptr& actor);
+  /// Adds the time of the message that is being handled to that actor's load.
+  void charge(metered& running) { charged_ = &running; }
   /// Loads of the watched actors by name; those with the same name are added
   /// up. On the loop's thread only.
   std::map<std::string, actor_load> loads() const;
@@ -98,20 +106,27 @@ private:
   };
 
   void run();
+  caf::resumable::resume_result run_actor(caf::resumable& actor, instant& time,
+                                          instant end);
   void on_wake();
   void on_timer();
   void on_turn();
+  void poll_or_sleep(instant now);
   void arm();
 
   uv_loop_t uv_{};
   uv_async_t wake_{};
   uv_timer_t timer_{};
   uv_timer_t deadline_{}; // of `turn`
+  uv_timer_t rest_{};     // makes a turn after the last one with much work
   uv_prepare_t turn_{};
+  uv_idle_t awake_{}; // while it is active, libuv does not sleep
+  bool polls_ = false;
   timer_wheel<due> wheel_;
   std::optional<instant> armed_;
   std::deque<caf::resumable*> ready_;
   bool draining_ = false;
+  metered* charged_ = nullptr;
 
   mutable std::mutex mutex_; // guards those below
   std::vector<caf::resumable*> inbox_;
@@ -139,6 +154,7 @@ public:
   /// thread only, which keeps others from running meanwhile.
   virtual std::size_t waiting() = 0;
   span busy() const { return busy_; }
+  void add_busy(span more) { busy_ += more; }
   void meter() { is_metered_ = true; }
 
 protected:
@@ -157,7 +173,7 @@ public:
 
   void enqueue(caf::mailbox_element_ptr what,
                caf::execution_unit* unit) override {
-    Base::enqueue(std::move(what), loop_ ? loop_ : unit);
+    put_in_mailbox(*this, std::move(what), loop_ ? loop_ : unit);
   }
   void launch(caf::execution_unit* unit, bool lazy, bool hide) override {
     // Spawning has given this thread CAF's logger, which we never use. With it,
@@ -171,12 +187,11 @@ public:
   caf::resumable::resume_result resume(caf::execution_unit* unit,
                                        std::size_t messages_max) override {
     if (!is_metered_)
-      return Base::resume(unit, messages_max);
-    auto began = steady_now();
+      return handle_mailbox(*this, unit, messages_max);
+    loop_->charge(*this);
     is_running_ = true;
-    auto how = Base::resume(unit, messages_max);
+    auto how = handle_mailbox(*this, unit, messages_max);
     is_running_ = false;
-    busy_ += steady_now() - began;
     return how;
   }
   // A blocked mailbox is empty, and must stay blocked: counting would unblock

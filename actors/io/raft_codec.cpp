@@ -3,9 +3,8 @@
 #include "protocol/base/bytes.hpp"
 #include "protocol/raft/messages.hpp"
 
-#include <caf/make_message.hpp>
-
-#include <cstring>
+#include <algorithm>
+#include <utility>
 
 namespace praetor::actors::io {
 namespace {
@@ -41,9 +40,11 @@ struct field_writer {
   }
   template <is_number T>
   void field(T& x) {
-#pragma GCC unroll 8
-    for (auto i = sizeof x; i > 0; --i)
-      to.byte(static_cast<std::uint64_t>(x) >> (8 * (i - 1)));
+    if constexpr (sizeof x == 1)
+      to.byte(static_cast<std::uint8_t>(x));
+    else
+      to.word(__builtin_bswap64(static_cast<std::uint64_t>(x)));
+    static_assert(sizeof x == 1 || sizeof x == 8);
   }
   void field(std::string& x) {
     size(x.size());
@@ -64,12 +65,14 @@ struct field_writer {
 
 struct byte_count {
   void byte(std::uint64_t) { ++size; }
+  void word(std::uint64_t x) { size += sizeof x; }
   void text(std::string_view x) { size += x.size(); }
   std::size_t size = 0;
 };
 
 struct byte_place {
   void byte(std::uint64_t x) { *at++ = static_cast<char>(x); }
+  void word(std::uint64_t x) { put_u64(std::exchange(at, at + sizeof x), x); }
   void text(std::string_view x) { at = std::copy(x.begin(), x.end(), at); }
   char* at = nullptr;
 };
@@ -93,7 +96,7 @@ struct field_reader {
     return !in.failed();
   }
   bool field(std::string& x) {
-    x = in.view();
+    x.append(in.view()); // of a new message
     return !in.failed();
   }
   bool field(std::vector<raft::entry>& all) {
@@ -112,7 +115,8 @@ struct field_reader {
 };
 
 template <class Message>
-bool write_as(std::string_view head, std::vector<char>& out, const void* what) {
+[[gnu::flatten]] void write_as(std::string_view head, std::vector<char>& out,
+                               const void* what) {
   // `inspect` takes a mutable reference, also to read.
   auto& message = *const_cast<Message*>(static_cast<const Message*>(what));
   field_writer<byte_count> counter{{head.size()}};
@@ -123,16 +127,17 @@ bool write_as(std::string_view head, std::vector<char>& out, const void* what) {
   writer.to.text(head);
   writer(message);
   PRAETOR_ASSERT(writer.to.at == out.data() + out.size());
-  return true;
 }
 
 template <class Message>
-std::optional<caf::message> read_as(std::string_view fields) {
+[[gnu::flatten]] caf::mailbox_element_ptr read_as(std::string_view fields) {
   field_reader reader{byte_reader(fields)};
-  Message found;
-  if (!reader(found) || !reader.in.at_end())
-    return std::nullopt;
-  return caf::make_message(std::move(found));
+  auto* made = new caf::mailbox_element_vals<Message>(
+      nullptr, caf::make_message_id(), {});
+  caf::mailbox_element_ptr found(made);
+  if (!reader(std::get<0>(made->data())) || !reader.in.at_end())
+    found.reset();
+  return found;
 }
 
 } // namespace
@@ -142,19 +147,21 @@ bool write_replication(std::vector<char>& out,
   auto* type = what.size() == 1 ? what.type(0).second : nullptr;
   // Addresses, not names: an equal type that lies elsewhere is left to CAF.
   if (type == &typeid(raft::append_entries))
-    return write_as<raft::append_entries>(append_head, out, what.get(0));
-  if (type == &typeid(raft::append_entries_reply))
-    return write_as<raft::append_entries_reply>(reply_head, out, what.get(0));
-  return false;
+    write_as<raft::append_entries>(append_head, out, what.get(0));
+  else if (type == &typeid(raft::append_entries_reply))
+    write_as<raft::append_entries_reply>(reply_head, out, what.get(0));
+  else
+    return false;
+  return true;
 }
 
-std::optional<caf::message> read_replication(std::string_view payload) {
+caf::mailbox_element_ptr read_replication(std::string_view payload) {
   if (payload.starts_with(append_head))
     return read_as<raft::append_entries>(payload.substr(append_head.size()));
   if (payload.starts_with(reply_head))
     return read_as<raft::append_entries_reply>(
         payload.substr(reply_head.size()));
-  return std::nullopt;
+  return nullptr;
 }
 
 } // namespace praetor::actors::io

@@ -4,9 +4,8 @@
 // send. The bytes are those of CAF's serializer, which takes several times as
 // long: it makes a virtual call for each field and looks each type up by name.
 
-#include <caf/message.hpp>
+#include <caf/mailbox_element.hpp>
 
-#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -17,7 +16,8 @@ namespace praetor::actors::io {
 bool write_replication(std::vector<char>& out,
                        const caf::type_erased_tuple& what);
 
-/// Nothing unless the payload is one whole message of these two types.
-std::optional<caf::message> read_replication(std::string_view payload);
+/// Null unless the payload is one whole message of these two types. It has no
+/// sender, and is no request.
+caf::mailbox_element_ptr read_replication(std::string_view payload);
 
 } // namespace praetor::actors::io

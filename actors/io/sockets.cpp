@@ -39,17 +39,19 @@ int open_socket(int family, int type) {
 } // namespace
 
 bool connection_counts::add(const std::string& address) {
-  if (per_client_max_ <= 0 || address.empty())
-    return true;
-  std::lock_guard guard(mutex_);
-  auto& count = counts_[address];
-  if (count >= per_client_max_)
-    return false;
-  ++count;
+  if (per_client_max_ > 0 && !address.empty()) {
+    std::lock_guard guard(mutex_);
+    auto& count = counts_[address];
+    if (count >= per_client_max_)
+      return false;
+    ++count;
+  }
+  ++total_;
   return true;
 }
 
 void connection_counts::remove(const std::string& address) {
+  --total_;
   if (per_client_max_ <= 0 || address.empty())
     return;
   std::lock_guard guard(mutex_);

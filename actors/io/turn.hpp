@@ -7,6 +7,7 @@
 
 #include "actors/io/fair_poll.hpp"
 #include "actors/io/loop.hpp"
+#include "actors/io/poll_window.hpp"
 
 namespace praetor::actors::io {
 
@@ -37,6 +38,8 @@ struct turn_state {
   /// Since when actors have had more messages than a turn has time for.
   std::optional<instant> behind_since;
   std::deque<std::function<void()>> posted; // functions from other threads
+  poll_window polling;
+  bool has_worked = false; // in the current turn
 };
 
 /// Also for the loop of a libuv handle.

@@ -5,6 +5,7 @@
 // second, and each wake costs both threads more than an answer does.
 
 #include <algorithm>
+#include <utility>
 #include <uv.h>
 #include <vector>
 
@@ -27,6 +28,7 @@ public:
   /// After each message for that loop. libuv makes no system call for one that
   /// has been woken already.
   static void wake(uv_async_t* whom) {
+    note_other_thread();
     if (depth_ == 0) {
       uv_async_send(whom);
     } else if (due_.empty() || due_.back() != whom) {
@@ -35,7 +37,13 @@ public:
     }
   }
 
+  /// This thread has given work to another one.
+  static void note_other_thread() { has_woken_ = true; }
+  /// Whether it has since the last call.
+  static bool take_has_woken() { return std::exchange(has_woken_, false); }
+
 private:
+  static inline thread_local bool has_woken_ = false;
   static inline thread_local int depth_ = 0;
   static inline thread_local std::vector<uv_async_t*> due_;
 };

@@ -12,5 +12,6 @@
 #define SPDLOG_NO_EXCEPTIONS
 #endif
 
-// A source without it would lay the same message out differently.
+// A source without these would lay the same message out differently.
+#include "actors/messages/message_match.hpp"
 #include "actors/messages/message_values.hpp"

@@ -31,13 +31,14 @@ void compare_with_caf(std::string_view payload) {
   auto ours = actors::io::read_replication(payload);
   std::vector<char> again;
   // Nobody writes a size with more bytes than it needs.
-  if (!ours || !actors::io::write_replication(again, *ours) ||
+  if (!ours || !actors::io::write_replication(again, ours->content()) ||
       again.size() != payload.size())
     return;
   caf::message theirs;
   caf::binary_deserializer source{system_of(), payload.data(), payload.size()};
   PRAETOR_ASSERT(!source(theirs));
-  PRAETOR_ASSERT(caf::to_string(theirs) == caf::to_string(*ours));
+  PRAETOR_ASSERT(caf::to_string(theirs) ==
+                 caf::to_string(ours->move_content_to_message()));
 }
 
 void try_payload(actors::io::frame_kind kind, std::string_view payload) {

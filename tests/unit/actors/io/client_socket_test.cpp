@@ -180,5 +180,32 @@ TEST_CASE_FIXTURE(socket_fixture, "who asks for a turn gets one, also after it "
   tests::wait_for(turn.get_future());
 }
 
+TEST_CASE_FIXTURE(socket_fixture, "short answers wait for the end of a batch, "
+                                  "and none is lost to a close") {
+  auto arrived = [&] {
+    char part[8192];
+    auto size = ::recv(client, part, sizeof part, MSG_DONTWAIT);
+    return std::string(part, static_cast<std::size_t>(std::max(size, 0L)));
+  };
+  run([&] {
+    {
+      io::write_batch batch;
+      one->send({{"one", nullptr}});
+      one->send({{"two", nullptr}});
+      CHECK(one->unsent() == 0);
+      CHECK(arrived() == "");
+    }
+    CHECK(arrived() == "onetwo");
+    io::write_batch batch;
+    std::string large(io::write_batch::bytes_max, 'x');
+    one->send({{"three", nullptr}});
+    one->send({{large, nullptr}});
+    CHECK((arrived() == "three" + large));
+    one->send({{"last", nullptr}});
+    one->close();
+  });
+  CHECK(read_all() == "last");
+}
+
 } // namespace client_socket_test
 } // namespace praetor::actors

@@ -61,10 +61,10 @@ struct codec_fixture {
     std::vector<char> bytes{'x'};
     REQUIRE(write_replication(bytes, message));
     CHECK(std::string(bytes.begin(), bytes.end()) == "x" + wanted);
-    std::optional<caf::message> read = read_replication(wanted);
+    caf::mailbox_element_ptr read = read_replication(wanted);
     REQUIRE(read);
-    REQUIRE(read->match_elements<Message>());
-    CHECK((read->get_as<Message>(0) == one));
+    REQUIRE(read->content().match_elements<Message>());
+    CHECK((read->content().get_as<Message>(0) == one));
   }
 };
 
