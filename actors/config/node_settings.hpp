@@ -17,8 +17,15 @@ inline constexpr int default_wan_port = 8302;
 /// Loop threads at most, until more are measured to help.
 inline constexpr unsigned loops_max = 4;
 
-/// How many this machine pays for.
-unsigned loop_count();
+/// The loops that serve clients, by the machine and the environment.
+struct loop_plan {
+  unsigned count = 1;
+  /// Those that serve HTTP while there are few connections. They leave a core
+  /// to the core loop and the log writer.
+  unsigned for_few = 1;
+  bool polls = false; // as `io::loop::start` has it
+};
+loop_plan plan_loops();
 
 dns::settings make_dns_settings(const agent_config& config,
                                 const std::string& node_name);

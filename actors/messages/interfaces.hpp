@@ -13,6 +13,7 @@
 #include "actors/messages/read_interfaces.hpp"
 #include "actors/messages/remote.hpp"
 #include "actors/messages/server_list.hpp"
+#include "actors/messages/state_interfaces.hpp"
 #include "actors/messages/watcher_list.hpp"
 #include "dns/answer.hpp"
 #include "http/action.hpp"
@@ -196,62 +197,7 @@ using bootstrapper_actor = caf::typed_actor<
     /// The periodic timer.
     caf::reacts_to<at::tick>>;
 
-// -- the state ----------------------------------------------------------------
-
-/// Committed entries in log order. Local.
-struct committed {
-  std::vector<raft::entry> entries;
-};
-
-/// The outcomes of their commands, in log order. Local.
-struct applied {
-  std::vector<std::pair<log_index, model::outcome>> outcomes;
-};
-
-/// Single-key operations for one shard, in log order. Local.
-struct shard_batch {
-  struct item {
-    log_index at;
-    modify_index change = 0; // modify index for the changed keys
-    model::kv_operation operation;
-    bool session_lives = false;
-    model::stamp when; // without one, the journal takes no notice
-  };
-  std::vector<item> items;
-};
-
-/// A shard's table after a batch, and the outcomes. Local.
-struct shard_done {
-  storage::kv_table table;
-  std::vector<std::pair<log_index, model::outcome>> outcomes;
-  model::change_set changes;
-  std::vector<model::change> remembered; // for the journal
-};
-
-/// A newly published state and what changed since the last one. Local.
-struct state_update {
-  state_ptr state;
-  std::shared_ptr<const model::change_set> changes;
-  std::vector<model::released_lock> released;
-};
-
-using kv_shard_actor =
-    caf::typed_actor<caf::replies_to<at::apply, shard_batch>::with<shard_done>,
-                     /// The state applier has applied a command that spans
-                     /// shards: this is the shard's new table.
-                     caf::reacts_to<at::adopt, storage::kv_table>>;
-
-using state_listener_actor =
-    caf::typed_actor<caf::reacts_to<at::publish, state_update>>;
-
-using state_applier_actor = caf::typed_actor<
-    /// Applies committed entries; answers after they are published.
-    caf::replies_to<at::apply, committed>::with<applied>,
-    /// Replaces the whole state by that of another server's snapshot; answers
-    /// its index once it is published. Local.
-    caf::replies_to<at::adopt, state_ptr>::with<log_index>,
-    /// Adds a listener for every state_update.
-    caf::reacts_to<at::subscribe, state_listener_actor>>;
+// -- the cluster --------------------------------------------------------------
 
 /// The answer to a blocking query. Local.
 struct watch_answer {
@@ -430,9 +376,10 @@ struct watch_request {
 
 using blocking_queries_actor = caf::typed_actor<
     caf::reacts_to<at::watch, watch_request>,
-    /// The watcher no longer waits for the answer with that
-    /// number.
+    /// The watcher no longer waits for the answer with that number.
     caf::reacts_to<at::unwatch, watcher_actor, std::uint64_t>,
+    /// It publishes the changes; they are asked for while somebody waits.
+    caf::reacts_to<at::subscribe, state_applier_actor>,
     caf::reacts_to<at::publish, state_update>,
     /// The wait of the watcher with this ticket is over.
     caf::reacts_to<at::expire, std::uint64_t>,
@@ -476,14 +423,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::save_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::storage::disk_space)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::snapshot_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::snapshot_place)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::state_ptr)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::raft::snapshot_chunk)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::committed)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::applied)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::shard_batch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::shard_done)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::state_update)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::storage::kv_table)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::http::agent_action)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::http::agent::profile)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::local_definitions)

@@ -68,8 +68,11 @@ public:
       now = *last;
     if (now.leader_known)
       had_leader_.store(true, std::memory_order_release);
+    is_leader_.store(now.is_leader, std::memory_order_release);
     leadership_.store(std::make_shared<const leadership>(std::move(now)));
   }
+  /// As `who_leads()->is_leader`, without a lock.
+  bool is_leader() const { return is_leader_.load(std::memory_order_acquire); }
   std::shared_ptr<const leadership> who_leads() const {
     return leadership_.load();
   }
@@ -171,6 +174,7 @@ private:
   static constexpr span::rep no_lease =
       instant::min().time_since_epoch().count();
 
+  std::atomic<bool> is_leader_{false};
   std::atomic<bool> had_leader_{false};
   std::atomic<bool> caught_up_{false};
   std::atomic<bool> older_servers_{false};

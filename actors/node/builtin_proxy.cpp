@@ -18,7 +18,7 @@ namespace {
 class builtin_proxy final : public http::cli::proxy_engine {
 public:
   builtin_proxy() {
-    for (unsigned i = 0; i < loop_count(); ++i)
+    for (auto left = plan_loops().count; left > 0; --left)
       workers_.push_back(std::make_unique<worker>(system_));
     for (auto& one : workers_)
       one->loop.start();

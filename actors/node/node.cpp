@@ -267,6 +267,7 @@ void node::parts::spawn_lanes() {
         io::spawn_main(system, on.get(), blocking_queries, services.readers,
                        services.time, random_seed());
     services.cluster = core.cluster;
+    services.raft = core.raft;
     services.snapshot_archiver =
         spawn_snapshot_archiver(system, core.cluster, *node_context);
     services.chance = prng(random_seed());
@@ -288,8 +289,7 @@ void node::parts::spawn_lanes() {
       return chance->next() | 1;
     };
     if (core.keeper)
-      caf::anon_send(core.keeper, at::subscribe::value,
-                     caf::actor_cast<state_listener_actor>(services.watches));
+      caf::anon_send(services.watches, at::subscribe::value, core.keeper);
     per_loop.push_back(std::move(one));
   }
 }
@@ -341,7 +341,7 @@ void node::parts::serve() {
   std::vector<http_loop> where;
   for (std::size_t i = 0; i < loops.size(); ++i)
     where.push_back({loops[i].get(), &per_loop[i]->services});
-  http.start(system, where);
+  http.start(system, where, plan.for_few);
   proxies.start(system, std::move(where));
   for (auto& one : dns_listeners)
     one->start(*loops.front());
@@ -384,7 +384,7 @@ result<std::unique_ptr<node>> node::make(agent_config config,
     made->kept = *std::move(kept);
   }
   made->core_loop = std::make_unique<io::loop>(made->system);
-  for (unsigned i = 0; i < loop_count(); ++i)
+  for (unsigned i = 0; i < made->plan.count; ++i)
     made->loops.push_back(std::make_unique<io::loop>(made->system));
   if (auto ok = made->open_ports(); !ok)
     return ok.failure();
@@ -437,9 +437,9 @@ void node::start(std::function<void()> on_leave,
   parts.carrier->start();
   parts.spawn_dns();
   define(parts.config, std::move(services), std::move(checks));
-  parts.core_loop->start();
+  parts.core_loop->start(parts.plan.polls);
   for (auto& one : parts.loops)
-    one->start();
+    one->start(parts.plan.polls);
   parts.serve();
 }
 

@@ -6,6 +6,7 @@
 #include "actors/agent/agent.hpp"
 #include "actors/agent/probes.hpp"
 #include "actors/agent/watch_service.hpp"
+#include "actors/config/node_settings.hpp"
 #include "actors/gossip/service.hpp"
 #include "actors/node/access.hpp"
 #include "actors/node/certificates.hpp"
@@ -50,6 +51,7 @@ public:
   caf::actor_system system{caf_config};
   /// Of Raft, gossip and the connections between nodes, which never queue
   /// behind clients.
+  loop_plan plan = plan_loops();
   std::unique_ptr<io::loop> core_loop;
   std::vector<std::unique_ptr<io::loop>> loops; // of the clients
   node_certificates certificates;

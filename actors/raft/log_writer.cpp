@@ -87,7 +87,7 @@ log_writer_actor::behavior_type log_writer(log_writer_ptr self,
   };
 }
 
-log_writer_actor::behavior_type no_log_writer(no_log_writer_ptr) {
+log_writer_actor::behavior_type no_log_writer(log_writer_ptr) {
   return {
       [](at::save, const save_request& what) { return end_of(what); },
       [](at::read) { return storage::disk_space{}; },

@@ -21,7 +21,7 @@ struct log_writer_state {
   std::shared_ptr<log_files> files;
 };
 
-using log_writer_ptr = log_writer_actor::stateful_pointer<log_writer_state>;
+using log_writer_ptr = io::pinned_ptr<log_writer_actor, log_writer_state>;
 
 /// Whether a save failed because the disk is full. Then none of its entries
 /// were written, everything saved before is intact, and the same request may be
@@ -33,8 +33,7 @@ log_writer_actor::behavior_type log_writer(log_writer_ptr self,
                                            std::shared_ptr<log_files> files);
 
 /// Saves nothing: -dev keeps no data beyond its process.
-using no_log_writer_ptr = io::pinned_ptr<log_writer_actor, log_writer_state>;
-log_writer_actor::behavior_type no_log_writer(no_log_writer_ptr self);
+log_writer_actor::behavior_type no_log_writer(log_writer_ptr self);
 
 } // namespace praetor::actors
 

@@ -183,8 +183,7 @@ void on_disk_full(raft_peer_ptr self, const caf::message& request) {
 }
 
 void request_save(raft_peer_ptr self, const caf::message& request, bool anew) {
-  self->request(caf::actor_cast<caf::actor>(self->state.writer), caf::infinite,
-                request)
+  request_kept<saved>(self, self->state.writer, request)
       .then([=](const saved& done) { on_saved(self, done, anew); },
             [=](caf::error& why) {
               // A peer that cannot save must not vote: stop, the node decides.
@@ -219,16 +218,13 @@ void save(raft_peer_ptr self, raft::output& out) {
   what.drop_upto = std::exchange(state.drop_upto, {});
   if (what.state)
     ++state.states_out;
-  if (what.state || !what.entries.empty() || what.drop_upto.value > 0)
-    save_soon(self, std::move(what));
+  save_soon(self, std::move(what));
 }
 
 // -- the rest of an output ---------------------------------------------------
 
 void send_messages(raft_peer_ptr self, std::vector<raft::message> messages) {
   auto& state = self->state;
-  if (messages.empty())
-    return;
   if (state.states_durable < state.states_out) {
     state.held.emplace_back(state.states_out, std::move(messages));
     return;
@@ -303,13 +299,13 @@ caf::typed_response_promise<read_index_reply> read(raft_peer_ptr self,
 }
 
 template <class Message>
-void on_message(raft_peer_ptr self, const Message& message) {
+void on_message(raft_peer_ptr self, Message& message) {
   auto& state = self->state;
   auto now = state.time->now();
   if constexpr (std::is_same_v<Message, raft::append_entries>)
     if (message.in_term == state.core->current_term())
       state.readers->set_contact(now);
-  state.core->step(message, now);
+  state.core->step(std::move(message), now);
   // A flush would be the very next message.
   if (!state.flush_is_due && self->mailbox().empty())
     perform(self);
@@ -414,12 +410,16 @@ void perform(raft_peer_ptr self) {
   // Readers know of every commit before anybody else hears of it.
   state.readers->set_lease(state.core->lease_end(), state.core->commit_index());
   measure_output(self, out);
-  save(self, out);
+  if (out.save_state || !out.save.empty() || state.drop_upto.value > 0)
+    save(self, out);
   take_snapshot(self, out);
-  send_messages(self, std::move(out.send));
-  apply(self, std::move(out.apply));
+  if (!out.send.empty())
+    send_messages(self, std::move(out.send));
+  if (!out.apply.empty())
+    apply(self, std::move(out.apply));
   answer_reads(self, out.reads);
-  answer_changers(self);
+  if (!state.changes.empty())
+    answer_changers(self);
   for (auto& news : out.reports)
     on_report(self, news);
 }
@@ -434,8 +434,8 @@ raft_peer(raft_peer_ptr self, std::shared_ptr<raft_peer_parts> parts) {
   self->send(self, at::tick::value);
   // CAF tries the handlers one after the other: the frequent ones come first.
   return {
-      [=](const raft::append_entries& m) { on_message(self, m); },
-      [=](const raft::append_entries_reply& m) { on_message(self, m); },
+      [=](raft::append_entries& m) { on_message(self, m); },
+      [=](raft::append_entries_reply& m) { on_message(self, m); },
       [=](at::propose, const proposal& given) { return propose(self, given); },
       [=](at::propose, const proposal& given,
           const tracing::write_origin& from) {
@@ -467,11 +467,11 @@ raft_peer(raft_peer_ptr self, std::shared_ptr<raft_peer_parts> parts) {
                           : raft::change_kind::add_nonvoter;
         return change_members(self, {kind, id});
       },
-      [=](const raft::request_vote& m) { on_message(self, m); },
-      [=](const raft::request_vote_reply& m) { on_message(self, m); },
-      [=](const raft::install_snapshot& m) { on_message(self, m); },
-      [=](const raft::install_snapshot_reply& m) { on_message(self, m); },
-      [=](const raft::timeout_now& m) { on_message(self, m); },
+      [=](raft::request_vote& m) { on_message(self, m); },
+      [=](raft::request_vote_reply& m) { on_message(self, m); },
+      [=](raft::install_snapshot& m) { on_message(self, m); },
+      [=](raft::install_snapshot_reply& m) { on_message(self, m); },
+      [=](raft::timeout_now& m) { on_message(self, m); },
   };
 }
 

@@ -116,20 +116,15 @@ void apply_next(raft_peer_ptr self) {
 } // namespace
 
 void apply(raft_peer_ptr self, std::vector<raft::entry> what) {
-  if (what.empty())
-    return;
   auto& state = self->state;
   bool waits = !state.to_apply.empty();
-  auto bytes = applied_bytes_max; // so the first one begins a part
-  for (auto& one : what) {
-    if (bytes >= applied_bytes_max) {
-      state.to_apply.emplace_back();
-      bytes = 0;
-    }
-    auto size = one.bytes().size() + raft::entry_overhead;
-    bytes += size;
-    state.bytes_since += size;
-    state.to_apply.back().push_back(std::move(one));
+  for (auto first = what.begin(), end = first; end != what.end(); first = end) {
+    std::size_t bytes = 0;
+    for (; end != what.end() && bytes < applied_bytes_max; ++end)
+      bytes += end->bytes().size() + raft::entry_overhead;
+    state.bytes_since += bytes;
+    state.to_apply.emplace_back(std::make_move_iterator(first),
+                                std::make_move_iterator(end));
   }
   if (!waits)
     apply_next(self);

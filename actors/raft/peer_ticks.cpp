@@ -34,8 +34,8 @@ void tick(raft_peer_ptr self) {
   auto now = state.time->now();
   auto due = std::exchange(state.tick_due, instant{});
   if (due != instant{} && now > due + raft_tick_late) {
-    state.time->cancel(state.tick_timer);
-    state.tick_timer = state.time->remind(self, span{}, at::tick::value);
+    tick_after(self, span{});
+    state.tick_due = {}; // that one is not put off again
     return;
   }
   state.core->tick(now);

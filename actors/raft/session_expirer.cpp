@@ -127,7 +127,7 @@ void on_state_update(session_expirer_ptr self, const state_update& note) {
     state.delayed[lock.key] = state.time->now() + lock.delay;
   if (note.changes->everything)
     arm_all(self, *note.state);
-  const std::string prefix = model::topic::session("");
+  static const std::string prefix = model::topic::session("");
   for (auto& topic : note.changes->topics) {
     if (!topic.starts_with(prefix))
       continue;

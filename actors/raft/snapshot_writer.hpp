@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/io/loop.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "storage/disk/disk.hpp"
 #include "storage/disk/snapshot_transfer.hpp"
@@ -52,7 +53,7 @@ struct snapshot_writer_state {
 };
 
 using snapshot_writer_ptr =
-    snapshot_writer_actor::stateful_pointer<snapshot_writer_state>;
+    io::pinned_ptr<snapshot_writer_actor, snapshot_writer_state>;
 
 /// Blocks for one chunk at a time, so it is spawned detached.
 snapshot_writer_actor::behavior_type

@@ -24,8 +24,6 @@ void finish(state_applier_ptr self) {
   auto& state = self->state;
   auto done = std::move(state.jobs.front());
   state.jobs.pop_front();
-  std::sort(done.done.outcomes.begin(), done.done.outcomes.end(),
-            [](auto& a, auto& b) { return a.first < b.first; });
   if (!done.changes.empty() && state.state.journal.is_kept())
     done.changes.topics.push_back(model::topic::changes);
   auto snapshot = std::make_shared<const storage::state>(state.state);
@@ -45,8 +43,8 @@ void finish(state_applier_ptr self) {
 // The shards work at the same time; the journal has the order of the log.
 void remember(state_applier_state& state, apply_job& current) {
   auto noted = std::exchange(current.remembered, {});
-  std::stable_sort(noted.begin(), noted.end(),
-                   [](auto& a, auto& b) { return a.index < b.index; });
+  if (!std::ranges::is_sorted(noted, {}, &model::change::index))
+    std::ranges::stable_sort(noted, {}, &model::change::index);
   for (auto& one : noted)
     state.state.journal.append(std::move(one));
 }
@@ -57,7 +55,12 @@ void on_shard_done(state_applier_ptr self, std::size_t shard,
   auto& current = state.jobs.front();
   state.state.shards[shard] = part.table;
   auto& outcomes = current.done.outcomes;
-  outcomes.insert(outcomes.end(), part.outcomes.begin(), part.outcomes.end());
+  for (auto& [at, outcome] : part.outcomes) {
+    auto place = std::partition_point(outcomes.begin(), outcomes.end(),
+                                      [&](auto& x) { return x.first < at; });
+    PRAETOR_ASSERT(place != outcomes.end() && place->first == at);
+    place->second = outcome;
+  }
   auto& keys = current.changes.keys;
   keys.insert(keys.end(), part.changes.keys.begin(), part.changes.keys.end());
   current.remembered.insert(current.remembered.end(), part.remembered.begin(),
@@ -114,7 +117,9 @@ void apply_here(state_applier_ptr self, apply_job& current, log_index at,
   current.done.outcomes.emplace_back(at, std::move(outcome));
 }
 
-void queue_for_shard(state_applier_ptr self, std::size_t shard, log_index at,
+// The outcome gets its place now, in the order of the log.
+void queue_for_shard(state_applier_ptr self, apply_job& current,
+                     std::size_t shard, log_index at,
                      model::logged_command& logged) {
   auto& state = self->state;
   auto& operation = std::get<model::kv_operation>(logged.what);
@@ -124,8 +129,13 @@ void queue_for_shard(state_applier_ptr self, std::size_t shard, log_index at,
   auto& journal = state.state.journal;
   if (storage::is_remembered(journal, index, logged.when))
     logged.when.at = storage::time_of(journal, logged.when);
-  state.batches[shard].items.push_back(
-      {at, index, std::move(operation), lives, std::move(logged.when)});
+  auto& items = state.batches[shard].items;
+  if (items.empty()) // for its share, and a half more
+    items.reserve(1 + (current.entries.size() - current.next) * 3 /
+                          (2 * state.shards.size()));
+  items.emplace_back(at, index, std::move(operation), lives,
+                     std::move(logged.when));
+  current.done.outcomes.emplace_back().first = at;
   state.state.applied = at.value;
 }
 
@@ -137,7 +147,7 @@ bool step(state_applier_ptr self, apply_job& current,
     return true;
   }
   PRAETOR_ASSERT(entry.data);
-  auto command = model::decode_logged(*entry.data);
+  auto command = model::decode_logged(*entry.data, self->state.last_author);
   if (!command) {
     // All servers have the same committed bytes, so all of them skip it.
     log::error("agent.store: entry {} is skipped: {}", entry.index.value,
@@ -149,9 +159,11 @@ bool step(state_applier_ptr self, apply_job& current,
     self->state.state.applied = entry.index.value;
     return true;
   }
+  if (command->when.by && command->when.by != self->state.last_author)
+    self->state.last_author = command->when.by;
   auto shards = self->state.shards.size();
   if (auto shard = storage::only_shard(command->what, shards)) {
-    queue_for_shard(self, *shard, entry.index, *command);
+    queue_for_shard(self, current, *shard, entry.index, *command);
     return true;
   }
   if (dispatch(self))
@@ -170,6 +182,12 @@ void share_out(state_applier_ptr self, const storage::state& from) {
     self->send(state.shards[i], at::adopt::value, from.shards[i]);
 }
 
+state_update all_changed(state_ptr now) {
+  auto changes = std::make_shared<model::change_set>();
+  changes->everything = true;
+  return {std::move(now), std::move(changes), {}};
+}
+
 // Replaces the whole state by another server's snapshot.
 void adopt(state_applier_ptr self) {
   auto& state = self->state;
@@ -178,11 +196,8 @@ void adopt(state_applier_ptr self) {
   PRAETOR_ASSERT(done.anew->applied >= state.state.applied);
   share_out(self, *done.anew);
   state.readers->publish(done.anew);
-  auto changes = std::make_shared<model::change_set>();
-  changes->everything = true;
-  state_update note{done.anew, std::move(changes), {}};
   for (auto& one : state.listeners)
-    self->send(one, at::publish::value, note);
+    self->send(one, at::publish::value, all_changed(done.anew));
   done.adopted.deliver(log_index{done.anew->applied});
 }
 
@@ -206,10 +221,11 @@ void work(state_applier_ptr self) {
 }
 
 caf::typed_response_promise<applied> enqueue(state_applier_ptr self,
-                                             const committed& batch) {
+                                             committed& batch) {
   auto promise = self->make_response_promise<applied>();
   auto& added = self->state.jobs.emplace_back();
-  added.entries = batch.entries;
+  added.entries = std::move(batch.entries);
+  added.done.outcomes.reserve(added.entries.size());
   added.promise = promise;
   if (self->state.jobs.size() == 1)
     work(self);
@@ -248,10 +264,18 @@ state_applier(state_applier_ptr self, std::vector<kv_shard_actor> shards,
   self->state.readers = std::move(readers);
   take_over(self);
   return {
-      [=](at::apply, const committed& batch) { return enqueue(self, batch); },
+      [=](at::apply, committed& batch) { return enqueue(self, batch); },
       [=](at::adopt, const state_ptr& anew) { return enqueue(self, anew); },
       [=](at::subscribe, const state_listener_actor& who) {
         self->state.listeners.push_back(who);
+      },
+      [=](at::watch, const state_listener_actor& who) {
+        self->state.listeners.push_back(who);
+        self->send(who, at::publish::value,
+                   all_changed(self->state.readers->newest().shared()));
+      },
+      [=](at::unwatch, const state_listener_actor& who) {
+        std::erase(self->state.listeners, who);
       },
   };
 }

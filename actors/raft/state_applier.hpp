@@ -32,6 +32,7 @@ struct state_applier_state {
   std::deque<job> jobs;
   std::vector<shard_batch> batches; // operations gathered for each shard
   std::size_t shards_busy = 0;
+  model::author_ptr last_author; // most writes have that of the one before
 };
 
 using state_applier_ptr =

@@ -27,6 +27,9 @@ constexpr int looks_per_message = 64;
 // The most groups that one message looks up for a change.
 constexpr int groups_per_message = 64;
 
+// After so many updates for which nobody waited, no more are asked for.
+constexpr int idle_updates_max = 16;
+
 void link(blocking_queries_state& state, group* one) {
   state.everybody.insert(one);
   auto& interest = one->interest;
@@ -233,10 +236,28 @@ void go_on(blocking_queries_ptr self) {
   tell_soon(self);
 }
 
+// Each update wakes this loop, which may have no client at all.
+void on_idle_update(blocking_queries_ptr self) {
+  auto& state = self->state;
+  if (!state.is_subscribed || ++state.idle_updates < idle_updates_max)
+    return;
+  state.is_subscribed = false;
+  self->send(state.source, at::unwatch::value,
+             caf::actor_cast<state_listener_actor>(self));
+}
+
+void subscribe(blocking_queries_ptr self) {
+  auto& state = self->state;
+  state.idle_updates = 0;
+  if (state.source && !std::exchange(state.is_subscribed, true))
+    self->send(state.source, at::watch::value,
+               caf::actor_cast<state_listener_actor>(self));
+}
+
 void on_state_update(blocking_queries_ptr self, const state_update& note) {
   auto& state = self->state;
   if (state.groups.empty())
-    return;
+    return on_idle_update(self);
   change news{note.state, {}, 0};
   auto look_at = [&](const group_index& index, const std::string& key) {
     if (index.contains(key))
@@ -306,6 +327,7 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   state.tickets.emplace(ticket, slot.get());
   state.numbers.emplace(std::pair{asked.who->id(), asked.number}, ticket);
   ++state.watchers;
+  subscribe(self);
 }
 
 void on_expire(blocking_queries_ptr self, std::uint64_t ticket) {
@@ -368,6 +390,11 @@ blocking_queries(blocking_queries_ptr self, response_cache* readers,
         return list_watchers(self->state, of);
       },
       [=](at::flush) { go_on(self); },
+      [=](at::subscribe, const state_applier_actor& source) {
+        self->state.source = source;
+        if (!self->state.groups.empty())
+          subscribe(self);
+      },
   };
 }
 

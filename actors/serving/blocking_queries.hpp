@@ -68,6 +68,9 @@ struct blocking_queries_state {
   response_cache* readers = nullptr;
   clock* time = nullptr;
   prng chance{1};
+  state_applier_actor source; // none: updates come unasked
+  bool is_subscribed = false;
+  int idle_updates = 0; // in a row, for which nobody waited
   std::uint64_t next_ticket = 1;
   std::size_t watchers = 0;
   std::deque<change> changes;    // the oldest first

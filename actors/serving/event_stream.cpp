@@ -61,8 +61,8 @@ void send_events(http_session_ptr self, const http::request& asked,
     state.connection->respond(std::move(head));
   }
   state.connection->stream(text);
-  state.round =
-      http::routes::next_round(asked, source ? source->index : what.index);
+  state.round = std::make_shared<http::request>(
+      http::routes::next_round(asked, source ? source->index : what.index));
 }
 
 } // namespace praetor::actors

@@ -144,8 +144,9 @@ http_service::secure_ptr http_service::secure() {
 }
 
 void http_service::start(caf::actor_system& system,
-                         std::vector<http_loop> loops) {
-  PRAETOR_ASSERT(!loops.empty());
+                         std::vector<http_loop> loops, std::size_t for_few) {
+  PRAETOR_ASSERT(for_few > 0 && for_few <= loops.size());
+  loops_for_few_ = for_few;
   system_ = &system;
   loops_ = std::move(loops);
   for (auto& one : greetings_)
@@ -161,7 +162,9 @@ void http_service::stop() {
 
 // Called on the first loop's thread; sessions are dealt out in turn.
 void http_service::on_socket(int socket, std::string peer, bool is_secure) {
-  auto& where = loops_[next_loop_++ % loops_.size()];
+  bool are_few = counts_->total() < few_connections_max * loops_for_few_;
+  auto& where =
+      loops_[next_loop_++ % (are_few ? loops_for_few_ : loops_.size())];
   auto work = [this, &where, socket, peer = std::move(peer),
                secure = is_secure ? secure() : nullptr] {
     begin(where, socket, peer, secure);

@@ -13,6 +13,11 @@
 
 namespace praetor::actors {
 
+/// Up to so many connections of a loop are few. Busy clients are served fastest
+/// by no more threads than there are free cores. Thousands of connections are
+/// mostly watchers, whom every core has to tell of a change.
+inline constexpr std::size_t few_connections_max = 512;
+
 /// A loop, and what its sessions share.
 struct http_loop {
   io::loop* on = nullptr;
@@ -24,9 +29,10 @@ public:
   /// Binds every address and reads the certificates.
   status open(const agent_config& config);
 
-  /// Deals new connections out over the lanes. The listeners live on the
-  /// first of them.
-  void start(caf::actor_system& system, std::vector<http_loop> loops);
+  /// Deals new connections out over the loops, or over the first `for_few` of
+  /// them while there are few. The listeners live on the first.
+  void start(caf::actor_system& system, std::vector<http_loop> loops,
+             std::size_t for_few);
 
   /// New connections are shown other certificates: those of the files, and
   /// what an authority has signed.
@@ -48,6 +54,7 @@ private:
 
   caf::actor_system* system_ = nullptr;
   std::vector<http_loop> loops_;
+  std::size_t loops_for_few_ = 1;
   std::size_t next_loop_ = 0;
   std::shared_ptr<io::connection_counts> counts_;
   std::vector<std::unique_ptr<io::listener>> listeners_;

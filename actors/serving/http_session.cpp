@@ -342,15 +342,15 @@ void pump(http_session_ptr self) {
   while (!state.open && !state.monitoring && taken < requests_per_message &&
          state.stream->queued_bytes() < unread_answer_bytes_max) {
     judge_body(self);
-    auto next = state.round ? std::exchange(state.round, std::nullopt)
-                            : state.connection->next();
+    auto next = state.round ? std::exchange(state.round, nullptr)
+                            : state.connection->next_shared();
     if (!next)
       break;
     unguard(state); // the next request has a time of its own
     ++taken;
     ++state.number;
     state.asks_leader = false;
-    state.open = std::make_shared<http::request>(std::move(*next));
+    state.open = std::move(next);
     state.times.begin(*state.services, *state.open);
     auto token = open_token(state);
     if (state.services->audit && http::is_write(*state.open))

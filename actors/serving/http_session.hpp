@@ -71,9 +71,9 @@ struct http_session_state {
   std::uint64_t forwarded = 0; // the ticket of the request that a server has
   bool is_remote = false;      // and it is one of another datacenter
   bool monitoring = false;
-  bool following = false;             // changes, in rounds
-  std::optional<http::request> round; // the next of them
-  bool input_ended = false;           // the client sends nothing more
+  bool following = false;               // changes, in rounds
+  std::shared_ptr<http::request> round; // the next of them
+  bool input_ended = false;             // the client sends nothing more
   bool finishing = false;
   bool lingering = false;     // finished, and all is written
   bool asks_leader = false;   // the leader carries out the open request

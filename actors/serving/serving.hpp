@@ -23,6 +23,7 @@ struct serving_parts {
   std::shared_ptr<const http::node_context> node_context;
   blocking_queries_actor watches;
   cluster_client_actor cluster;
+  raft_peer_actor raft; // takes writes while it leads; none: `cluster` does
   snapshot_archiver_actor snapshot_archiver;
   datacenters_actor datacenters; // none: there is only ours
   agent_actor agent;

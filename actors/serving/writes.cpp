@@ -201,6 +201,9 @@ void send_write(const open_request& to, const serving_parts& with,
   if (is_timed)
     request(to.actor(), with.cluster, at::lock::value, std::move(bytes))
         .then(std::move(awaited), answer_failure(to));
+  else if (with.raft && with.readers->source().is_leader())
+    request(to.actor(), with.raft, at::propose::value, std::move(bytes))
+        .then(std::move(awaited), answer_failure(to));
   else
     request(to.actor(), with.cluster, at::propose::value, std::move(bytes))
         .then(std::move(awaited), answer_failure(to));

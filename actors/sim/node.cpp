@@ -155,8 +155,7 @@ void node::spawn_client_api() {
   answers_ = std::make_unique<response_cache>(handles_.readers);
   watches_ = io::spawn_on(system, nullptr, blocking_queries, answers_.get(),
                           static_cast<actors::clock*>(&clock), chance_.next());
-  caf::anon_send(handles_.keeper, at::subscribe::value,
-                 caf::actor_cast<state_listener_actor>(watches_));
+  caf::anon_send(watches_, at::subscribe::value, handles_.keeper);
   auto parts = std::make_shared<client_api_parts>();
   parts->cluster = handles_.cluster;
   parts->watches = watches_;
@@ -203,6 +202,7 @@ void node::spawn_rpc_server() {
   serving_.node_context = std::move(node_context);
   serving_.watches = watches_;
   serving_.cluster = handles_.cluster;
+  serving_.raft = handles_.raft;
   serving_.agent = member_->agent();
   serving_.coordinates = handles_.coordinates;
   chosen_.members->on_start(chosen_.number, serving_, handles_.readers);

@@ -14,6 +14,7 @@ import struct
 import subprocess
 import time
 from collections.abc import Callable, Iterator
+from typing import TypeVar
 
 from measuring import MANY_CLIENTS, main, show
 
@@ -26,6 +27,7 @@ CLIENTS = 64
 ROUNDS = 30
 DNS_PORT = 8600
 A, SRV = 1, 33
+Server = TypeVar("Server", bound=Node)
 
 
 class Counted(Node):
@@ -104,9 +106,16 @@ def for_each(pattern: str, text: str) -> float:
     return int(found[1]) / CLIENTS / ROUNDS
 
 
+def start(kind: type[Server], options: argparse.Namespace) -> Server:
+    node = kind(options.bin, "-server", "-bootstrap", config=MANY_CLIENTS,
+                data_dir=keep_until_exit("praetor-bench-"))
+    node.environment["PRAETOR_POLL"] = "0"  # or waiting would be counted
+    node.start()
+    return node
+
+
 def instructions(options: argparse.Namespace) -> None:
-    node = Counted(options.bin, "-server", "-bootstrap", config=MANY_CLIENTS,
-                   data_dir=keep_until_exit("praetor-bench-")).start()
+    node = start(Counted, options)
     for name, one_round in workloads(node):
         node.control("--instr=on")
         repeat(one_round, 3)
@@ -123,8 +132,7 @@ def instructions(options: argparse.Namespace) -> None:
 
 def system_calls(options: argparse.Namespace) -> None:
     """Not by callgrind, under which each look at the clock is one."""
-    node = Node(options.bin, "-server", "-bootstrap", config=MANY_CLIENTS,
-                data_dir=keep_until_exit("praetor-bench-")).start()
+    node = start(Node, options)
     for name, one_round in workloads(node):
         with subprocess.Popen(
                 ["strace", "-f", "-c", "-U", "calls,name", "-p",

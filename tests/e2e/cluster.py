@@ -17,6 +17,8 @@ class Cluster:
             one = Node(binary, "-server", f"-bootstrap-expect={size}",
                        f"-node=s{number}", config=settings,
                        data_dir=home / f"data{number}")
+            if number % 2 == 1:  # as on a larger machine, however few ask
+                one.environment["PRAETOR_LOOPS"] = "2"
             for other in self.nodes[:2]:
                 one.flags.append(f"-retry-join={other.address}")
             self.nodes.append(one)

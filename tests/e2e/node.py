@@ -154,6 +154,7 @@ class Node:
         if config:
             self.define("settings", config)
         self.limits = limits
+        self.environment = {}
         self.process = None
         self.log_path = self.home / "log"
         self.log_path.touch()
@@ -177,9 +178,11 @@ class Node:
             for which, value in self.limits:
                 resource.setrlimit(which, (value, value))
 
+        more = [f"{name}={value}" for name, value in self.environment.items()]
+        command = ["env", *more, *self.command()] if more else self.command()
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(
-                self.command(), stdin=subprocess.DEVNULL, stdout=log,
+                command, stdin=subprocess.DEVNULL, stdout=log,
                 stderr=log, env=clean_environment(), preexec_fn=prepare,
                 restore_signals=False)
         return self

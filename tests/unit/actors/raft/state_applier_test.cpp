@@ -300,5 +300,21 @@ TEST_CASE_FIXTURE(keeper_fixture, "when a shard fails, nobody waits for ever") {
   CHECK_FALSE(world.is_alive(alone));
 }
 
+TEST_CASE_FIXTURE(keeper_fixture, "a listener that was away is told that "
+                                  "everything may have changed") {
+  std::vector<state_update> own;
+  auto listener = tests::record_updates(world, own);
+  world.tell(keeper, at::subscribe::value, listener);
+  world.tell(keeper, at::unwatch::value, listener);
+  apply({entry_of(1, set_operation("k", "1"))});
+  CHECK(own.empty());
+  world.tell(keeper, at::watch::value, listener);
+  apply({entry_of(2, set_operation("k", "2"))});
+  REQUIRE(own.size() == 2);
+  CHECK(own[0].state->applied == 1);
+  CHECK(own[0].changes->everything);
+  CHECK(own[1].changes->keys == std::vector<std::string>{"k"});
+}
+
 } // namespace state_applier_test
 } // namespace praetor::actors

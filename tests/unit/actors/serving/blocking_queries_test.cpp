@@ -260,5 +260,32 @@ TEST_CASE_FIXTURE(watch_fixture, "what nobody waits for is forgotten") {
   CHECK(state.numbers.empty());
 }
 
+TEST_CASE_FIXTURE(tests::watch_fixture, "updates are asked for only while "
+                                        "somebody has waited of late") {
+  std::string asked;
+  auto applier = world.stand_in<state_applier_actor>([&](auto*) {
+    return caf::message_handler{
+        [&](at::watch, const state_listener_actor&) { asked += "+"; },
+        [&](at::unwatch, const state_listener_actor&) { asked += "-"; }};
+  });
+  auto update = [&](int times) {
+    for (int i = 0; i < times; ++i)
+      world.tell(keeper, at::publish::value,
+                 state_update{raft.readers->newest().shared(),
+                              std::make_shared<model::change_set>()});
+  };
+  world.tell(keeper, at::subscribe::value, applier);
+  CHECK(asked == "");
+  watch(1, model::query_kind::kv_get, "a");
+  update(100);
+  world.tell(keeper, at::unwatch::value, session, std::uint64_t{1});
+  update(1);
+  CHECK(asked == "+");
+  update(100);
+  CHECK(asked == "+-");
+  watch(2, model::query_kind::kv_get, "a");
+  CHECK(asked == "+-+");
+}
+
 } // namespace blocking_queries_test
 } // namespace praetor::actors
