@@ -26,7 +26,7 @@ public:
 
   /// The first violation; empty while there is none.
   const std::string& violation() const { return violation_; }
-  void violate(std::string what);
+  [[gnu::cold]] void violate(std::string what);
 
   // -- what servers do
   void on_start(std::size_t which, modify_index applied) override;

@@ -61,6 +61,7 @@ private:
   std::vector<group> split();
   verdict check(const group& part);
   search_result search(const group& part, std::uint64_t upto);
+  search_result search(const std::vector<timed_step>& steps, std::size_t keys);
   std::uint64_t first_bad_end(const group& part);
   verdict explain(const group& part, std::uint64_t at);
   std::string state_text(const group& part, const timed_step& culprit,
@@ -170,7 +171,7 @@ std::vector<group> linearizability::split() {
   };
   for (auto& step : steps_) {
     auto root = tied.find(step.keys[0]);
-    auto made = step;
+    auto made = std::move(step);
     for (auto& key : made.keys)
       rename(key);
     for (auto& one : made.step.parts) {
@@ -206,8 +207,13 @@ search_result linearizability::search(const group& part, std::uint64_t upto) {
     if (step.step.is_pure)
       steps.pop_back();
   }
+  return search(steps, part.keys.size());
+}
+
+search_result linearizability::search(const std::vector<timed_step>& steps,
+                                      std::size_t keys) {
   auto left = limits_.states_max - std::min(states_, limits_.states_max);
-  auto found = find_order(steps, part.keys.size(), left);
+  auto found = find_order(steps, keys, left);
   states_ += found.states;
   return found;
 }
@@ -290,8 +296,7 @@ verdict linearizability::explain(const group& part, std::uint64_t at) {
 }
 
 verdict linearizability::check(const group& part) {
-  constexpr auto end = ~std::uint64_t{0};
-  auto found = search(part, end);
+  auto found = search(part.steps, part.keys.size());
   if (found.is == verdict::violated)
     return explain(part, first_bad_end(part));
   verdict out;

@@ -3,6 +3,7 @@
 #include "protocol/base/assert.hpp"
 
 #include <algorithm>
+#include <unordered_set>
 
 namespace praetor::actors::sim {
 namespace {
@@ -50,8 +51,8 @@ history_facts::history_facts(const std::vector<operation>& operations)
 }
 
 void history_facts::note_names() {
-  std::set<std::string> keys;
-  std::set<std::string> values;
+  std::unordered_set<std::string_view> keys;
+  std::unordered_set<std::string_view> values;
   for (auto& what : operations_)
     for (auto& one : what.parts) {
       if (one.what != verb::list)
@@ -64,6 +65,8 @@ void history_facts::note_names() {
     }
   keys_.assign(keys.begin(), keys.end());
   values_.assign(values.begin(), values.end());
+  std::ranges::sort(keys_);
+  std::ranges::sort(values_);
 }
 
 void history_facts::note_writers() {
@@ -178,7 +181,8 @@ verdict history_facts::applied_twice() const {
     for (auto& seen : sightings) {
       if (seen.modified == 0 || seen.modified == index_[writer])
         continue;
-      row shown{what.first, what.second, seen.modified};
+      row shown{std::string(what.first), std::string(what.second),
+                seen.modified};
       return violated("one write was applied twice: " + quoted(shown) +
                           " has index " + std::to_string(index_[writer]) +
                           " and index " + std::to_string(seen.modified) +
@@ -208,7 +212,10 @@ verdict check_stale(const std::vector<operation>& operations) {
 }
 
 verdict check_index_order(const std::vector<operation>& operations) {
-  history_facts facts(operations);
+  return history_facts(operations).index_order();
+}
+
+verdict history_facts::index_order() const {
   struct sight {
     std::uint64_t ended = 0;
     modify_index index = 0;
@@ -216,13 +223,13 @@ verdict check_index_order(const std::vector<operation>& operations) {
   };
   std::vector<sight> sights;
   std::vector<history::id> writes;
-  for (history::id i = 0; i < operations.size(); ++i) {
-    auto& what = operations[i];
-    if (facts.index(i) != 0)
+  for (history::id i = 0; i < operations_.size(); ++i) {
+    auto& what = operations_[i];
+    if (index_[i] != 0)
       writes.push_back(i);
     if (what.how != outcome::accepted)
       continue;
-    sights.push_back({what.ended, facts.index(i), i});
+    sights.push_back({what.ended, index_[i], i});
     for (auto& one : what.parts)
       for (auto& seen : one.rows)
         sights.push_back({what.ended, seen.modified, i});
@@ -230,29 +237,29 @@ verdict check_index_order(const std::vector<operation>& operations) {
   std::sort(sights.begin(), sights.end(),
             [](auto& a, auto& b) { return a.ended < b.ended; });
   std::sort(writes.begin(), writes.end(), [&](auto a, auto b) {
-    return operations[a].began < operations[b].began;
+    return operations_[a].began < operations_[b].began;
   });
   std::map<modify_index, history::id> taken;
   sight newest;
   auto next = sights.begin();
   for (auto which : writes) {
-    auto& what = operations[which];
+    auto& what = operations_[which];
     for (; next != sights.end() && next->ended < what.began; ++next)
       if (next->index > newest.index)
         newest = *next;
-    auto index = facts.index(which);
+    auto index = index_[which];
     if (newest.index >= index)
       return violated("index " + std::to_string(newest.index) +
                           " was known before the write began that has index " +
                           std::to_string(index) + "\n  " +
-                          describe(operations[newest.by]) + "\n  " +
+                          describe(operations_[newest.by]) + "\n  " +
                           describe(what),
                       {newest.by, which});
     auto [same, is_new] = taken.emplace(index, which);
     if (!is_new)
       return violated("two writes have index " + std::to_string(index) +
-                          "\n  " + describe(operations[same->second]) + "\n  " +
-                          describe(what),
+                          "\n  " + describe(operations_[same->second]) +
+                          "\n  " + describe(what),
                       {same->second, which});
   }
   return {};

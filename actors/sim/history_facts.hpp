@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -20,6 +21,7 @@ bool is_write(verb what);
 
 class history_facts {
 public:
+  /// The operations must outlive it.
   explicit history_facts(const std::vector<operation>& operations);
 
   /// All keys in requests and answers, sorted. A key's number is its position.
@@ -44,9 +46,17 @@ public:
   /// before, or a write that was applied twice. Checks either the stale reads
   /// or all others.
   verdict contradiction(bool of_stale_reads = false) const;
+  /// As `check_index_order`.
+  verdict index_order() const;
 
 private:
-  using value_of_key = std::pair<std::string, std::string>;
+  using value_of_key = std::pair<std::string_view, std::string_view>;
+  struct pair_hash {
+    std::size_t operator()(const value_of_key& x) const {
+      std::hash<std::string_view> hash;
+      return hash(x.first) * 31 + hash(x.second);
+    }
+  };
   struct sighting {
     modify_index modified = 0;
     history::id by = 0;
@@ -62,9 +72,10 @@ private:
   const std::vector<operation>& operations_;
   std::vector<std::string> keys_;
   std::vector<std::string> values_;
-  std::map<value_of_key, std::vector<history::id>> writers_;
+  std::unordered_map<value_of_key, std::vector<history::id>, pair_hash>
+      writers_;
   std::map<value_of_key, std::vector<sighting>> sightings_;
-  std::map<std::pair<std::string, modify_index>, int> values_at_;
+  std::map<std::pair<std::string_view, modify_index>, int> values_at_;
   std::set<int> ambiguous_;
   std::vector<modify_index> index_;
   std::vector<std::uint64_t> ended_;

@@ -4,6 +4,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstring>
+#include <malloc.h>
 #include <sstream>
 #include <sys/mman.h>
 #include <sys/resource.h>
@@ -16,6 +17,7 @@ namespace {
 // The limit of a failed run's output.
 constexpr std::size_t words_max = 32 * 1024;
 constexpr std::uint64_t process_seeds_max = 32;
+constexpr int kept_heap_bytes = 128 << 20;
 // Follows what a process tells of a seed that has passed.
 constexpr char passed_mark = '\f';
 
@@ -34,6 +36,9 @@ public:
     rlimit none{0, 0};
     setrlimit(RLIMIT_CORE, &none);
     dup2(words_, STDERR_FILENO);
+    // Each run frees all its memory, and the next one needs as much.
+    mallopt(M_TRIM_THRESHOLD, kept_heap_bytes);
+    mallopt(M_MMAP_THRESHOLD, kept_heap_bytes / 8);
     auto failure = work([this](std::string_view text) { write(told_, text); });
     write(words_, failure);
     _exit(failure.empty() ? 0 : 1);

@@ -15,7 +15,7 @@ struct hunted {
   std::uint64_t hash = 0;
   span time{};
   std::uint64_t messages = 0;
-  bool is_undecided = false; // whether its history is linearizable
+  bool is_undecided = false; // the search for an order gave up
   coverage covered;
 };
 

@@ -256,7 +256,8 @@ network::fate network::conclude(passage one, bool is_lost, instant when,
 }
 
 // Each message takes the same number of draws, whatever becomes of it.
-network::fate network::pass(passage one, io::priority by, bool has_no_answer) {
+[[gnu::flatten]] network::fate network::pass(passage one, io::priority by,
+                                             bool has_no_answer) {
   auto now = weather_of(one);
   bool lost = chance_.below(1000) < now.drop;
   bool twice = chance_.below(1000) < now.duplicate && has_no_answer;
@@ -266,7 +267,7 @@ network::fate network::pass(passage one, io::priority by, bool has_no_answer) {
   return conclude(one, lost, when, twice ? std::optional(again) : std::nullopt);
 }
 
-void network::send(letter one, io::priority by,
+void network::send(letter&& one, io::priority by,
                    const caf::type_erased_tuple& content) {
   bool is_asked = on_message || !rules.empty(); // hunts do without the kind
   auto [when, again] =
@@ -277,8 +278,23 @@ void network::send(letter one, io::priority by,
     return lose(one);
   note(one, 's');
   if (again)
-    time_.at(*again, [this, one] { arrive(one); });
-  time_.at(*when, [this, one = std::move(one)] { arrive(one); });
+    arrive_at(*again, letter(one));
+  arrive_at(*when, std::move(one));
+}
+
+// The event has only the letter's place, so it needs no memory of its own.
+void network::arrive_at(instant when, letter&& one) {
+  if (free_places_.empty()) {
+    free_places_.push_back(under_way_.size());
+    under_way_.emplace_back();
+  }
+  auto place = free_places_.back();
+  free_places_.pop_back();
+  under_way_[place] = std::move(one);
+  time_.at(when, [this, place] {
+    auto come = std::move(under_way_[free_places_.emplace_back(place)]);
+    arrive(come);
+  });
 }
 
 // A lost message without an answer goes unnoticed. A lost request or answer
@@ -358,25 +374,24 @@ void network::arrive(const letter& one) {
 void network::deliver(const letter& one) {
   auto payload = std::string_view(one.bytes.data(), one.bytes.size())
                      .substr(io::frame_header_bytes);
-  auto what = io::read_payload(system_, one.kind, payload);
-  PRAETOR_ASSERT(what);
+  auto read = io::read_element(system_, one.kind, payload);
+  PRAETOR_ASSERT(read);
+  auto& what = *read;
   auto& offers = stations_[one.to].offers;
   auto found = offers.find(one.name);
   if (found == offers.end())
     return lose(one);
   trace_.line(time_.now(), [&] {
     return std::to_string(one.from.server) + ">" + std::to_string(one.to) +
-           " " + caf::to_string(*what);
+           " " + caf::to_string(what->copy_content_to_message());
   });
-  if (one.id == 0) {
-    found->second->enqueue(nullptr, caf::make_message_id(), *std::move(what),
-                           nullptr);
-    return;
-  }
-  // The request is delivered even if its sender has given up, as the receiver
+  // A request is delivered even if its sender has given up, as the receiver
   // cannot know that.
-  found->second->enqueue(make_asker(*this, one.id, {one.to, one.to_life}),
-                         one.mid, *std::move(what), nullptr);
+  if (one.id > 0) {
+    what->sender = make_asker(*this, one.id, {one.to, one.to_life});
+    what->mid = one.mid;
+  }
+  found->second->enqueue(std::move(what), nullptr);
 }
 
 void network::answer(std::uint64_t id, sender by, caf::mailbox_element& what) {

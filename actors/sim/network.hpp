@@ -206,7 +206,9 @@ private:
                   bool may_overtake);
   fate conclude(passage one, bool is_lost, instant when,
                 std::optional<instant> again);
-  void send(letter one, io::priority by, const caf::type_erased_tuple& content);
+  void send(letter&& one, io::priority by,
+            const caf::type_erased_tuple& content);
+  void arrive_at(instant when, letter&& one);
   void lose(const letter& one);
   void arrive(const letter& one);
   void deliver(const letter& one);
@@ -225,6 +227,8 @@ private:
   std::vector<path> paths_;
   std::uint64_t next_request_ = 1;
   std::map<std::uint64_t, request> requests_;
+  std::vector<letter> under_way_;
+  std::vector<std::size_t> free_places_; // in `under_way_`
 };
 
 /// A proxy for an actor on another node.

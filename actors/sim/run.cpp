@@ -2,6 +2,7 @@
 
 #include "actors/sim/catalog_check.hpp"
 #include "actors/sim/fault_sequences.hpp"
+#include "actors/sim/history_facts.hpp"
 
 namespace praetor::actors::sim {
 namespace {
@@ -126,7 +127,7 @@ std::string who_lags(world& one) {
 }
 
 // Writes without an answer may take effect at any time, and a few dozen of them
-// make the search for an order take minutes. Most never took effect.
+// make the search for an order take seconds. Most never took effect.
 std::vector<operation> without_lost_writes(std::vector<operation> all,
                                            const auditor& checks) {
   auto is_lost = [&](const part& one) {
@@ -187,8 +188,9 @@ void check_history(world& one, run_result& result) {
   // whole can show that there is none.
   auto narrow = check_linearizable(without_lost_writes(all, one.checks()));
   judge(narrow.is == verdict::ok ? narrow : check_linearizable(all));
-  judge(check_index_order(all));
-  judge(check_stale(all));
+  history_facts facts(all);
+  judge(facts.index_order());
+  judge(facts.contradiction(true));
 }
 
 run_result run(const run_options& chosen) {

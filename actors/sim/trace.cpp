@@ -1,21 +1,13 @@
 #include "actors/sim/trace.hpp"
 
+#include "protocol/base/bytes.hpp"
+
 #include <cstdio>
-#include <cstring>
 
 namespace praetor::actors::sim {
 
 void trace::note_bytes(std::string_view bytes) {
-  mix(bytes.size());
-  std::uint64_t word = 0;
-  for (; bytes.size() >= sizeof word; bytes.remove_prefix(sizeof word)) {
-    std::memcpy(&word, bytes.data(), sizeof word);
-    mix(word);
-  }
-  word = 0;
-  for (unsigned char byte : bytes)
-    word = word << 8 | byte;
-  mix(word);
+  mix(std::uint64_t{crc32c(bytes)} << 32 ^ bytes.size());
 }
 
 void trace::write(instant at, const std::string& text) {

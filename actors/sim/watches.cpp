@@ -39,6 +39,8 @@ public:
       if (what.is_prefix ? one.key.starts_with(what.key) : one.key == what.key)
         changes_.push_back(&one);
     }
+    for (auto* one : changes_)
+      by_key_[one->key].push_back(one);
   }
 
   watch_verdict run(instant end);
@@ -52,24 +54,21 @@ private:
   const watch& what_;
   const watch_limits& limits_;
   std::vector<const applied_change*> changes_;
+  std::map<std::string_view, std::vector<const applied_change*>> by_key_;
   modify_index last_ = 0;
   modify_index newest_ = 0; // in an answer so far
   watch_verdict out_;
 };
 
 std::vector<row> watch_check::state_at(modify_index index) const {
-  std::map<std::string, row> rows;
-  for (auto* one : changes_) {
-    if (one->index > index)
-      break;
-    if (one->value)
-      rows[one->key] = {one->key, *one->value, one->index};
-    else
-      rows.erase(one->key);
-  }
   std::vector<row> out;
-  for (auto& [key, one] : rows)
-    out.push_back(one);
+  for (auto& [key, all] : by_key_) {
+    auto later =
+        std::ranges::upper_bound(all, index, {}, &applied_change::index);
+    if (auto* one = later == all.begin() ? nullptr : later[-1];
+        one && one->value)
+      out.push_back({one->key, *one->value, one->index});
+  }
   return out;
 }
 

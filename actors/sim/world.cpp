@@ -21,6 +21,16 @@ constexpr span restart_max = 1500ms;
 
 constexpr span formation_max = 10s;
 
+class job_queue final : public caf::execution_unit {
+public:
+  job_queue(caf::actor_system& system, std::deque<caf::resumable*>& jobs)
+      : execution_unit(&system), jobs_(jobs) {}
+  void exec_later(caf::resumable* ready) override { jobs_.push_back(ready); }
+
+private:
+  std::deque<caf::resumable*>& jobs_;
+};
+
 node_id id_of(std::size_t number) {
   return "node-" + std::to_string(number);
 }
@@ -137,11 +147,18 @@ world::~world() {
 // Threads do not promise that, so half of the seeds pick any that is ready.
 void world::settle() {
   auto& jobs = scheduler_->jobs;
+  job_queue unit(*system_, jobs);
   std::uint64_t steps = 0;
   while (!jobs.empty()) {
     if (shuffles_ && jobs.size() > 1)
       std::swap(jobs.front(), jobs[chance_.below(jobs.size())]);
-    scheduler_->run_once();
+    // As `run_once`, which makes an execution unit anew for each message.
+    auto* next = jobs.front();
+    jobs.pop_front();
+    if (next->resume(&unit, 1) == caf::resumable::resume_later)
+      jobs.push_front(next);
+    else
+      intrusive_ptr_release(next);
     if (++steps > steps_per_instant_max)
       return checks_->violate("the actors do not come to rest");
   }
@@ -177,7 +194,7 @@ void world::bury(std::size_t which) {
                          span{static_cast<std::int64_t>(chance_.below(width))});
 }
 
-world::next_event world::find_next() {
+[[gnu::flatten]] world::next_event world::find_next() {
   next_event found{time.next(), {}};
   for (std::size_t i = 0; i < clocks_.size(); ++i) {
     if (!net_->at(i).is_up || net_->at(i).is_paused)
