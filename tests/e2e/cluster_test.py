@@ -8,6 +8,7 @@ default keeps a full run of all tests short."""
 import http.client
 import os
 import random
+import shutil
 import signal
 import threading
 import time
@@ -35,6 +36,28 @@ def _(binary, home):
             for options in "", "&consistent":
                 check(is_value(reader, f"k{number}", b"v%d" % number, options),
                       f"k{number} is not read with {options!r}")
+
+
+@test("a follower whose disk has lost acknowledged entries gets them again")
+def _(binary, home):
+    all = Cluster(binary, home,
+                  config={"autopilot": {"cleanup_dead_servers": False}})
+    all.nodes[0].put("/v1/kv/a", b"1")
+    leader = all.leader()
+    follower = all.others(leader)[0]
+    data = home / f"data{all.nodes.index(follower)}"
+    until("the first write", lambda: is_value(follower, "a", b"1", "&stale"))
+    follower.send(signal.SIGSTOP)
+    shutil.copytree(data, home / "older")
+    follower.send(signal.SIGCONT)
+    leader.put("/v1/kv/a", b"2")
+    until("the second write", lambda: is_value(follower, "a", b"2", "&stale"))
+    follower.kill()
+    shutil.rmtree(data)
+    (home / "older").rename(data)
+    follower.start()
+    all.leader().put("/v1/kv/a", b"3")
+    until("the third write", lambda: is_value(follower, "a", b"3", "&stale"))
 
 
 @test("answers say how fresh they are")
