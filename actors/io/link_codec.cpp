@@ -17,7 +17,7 @@ constexpr std::size_t failure_fixed_bytes = 1 + 8;
 
 bool write(caf::actor_system& system, std::vector<char>& out,
            const caf::type_erased_tuple& what) {
-  if (write_replication(out, what))
+  if (write_frequent(out, what))
     return true;
   auto before = out.size();
   caf::binary_serializer sink{system, out};
@@ -44,6 +44,8 @@ bool write_failure(caf::actor_system& system, std::vector<char>& out,
 }
 
 result<caf::message> read(caf::actor_system& system, std::string_view payload) {
+  if (auto known = read_frequent(payload))
+    return known->move_content_to_message();
   if (auto ok = check_types(payload); !ok)
     return ok.failure();
   caf::message found;
@@ -110,7 +112,7 @@ result<caf::mailbox_element_ptr> read_element(caf::actor_system& system,
                                               frame_kind kind,
                                               std::string_view payload) {
   if (kind != frame_kind::failure)
-    if (auto known = read_replication(payload))
+    if (auto known = read_frequent(payload))
       return known;
   auto what = read_payload(system, kind, payload);
   if (!what)

@@ -21,8 +21,7 @@ status append_frame(caf::actor_system& system, std::vector<char>& out,
 result<caf::message> read_payload(caf::actor_system& system, frame_kind kind,
                                   std::string_view payload);
 
-/// The same for a mailbox, without a sender. Reads appends and their answers
-/// faster.
+/// The same for a mailbox, without a sender.
 result<caf::mailbox_element_ptr> read_element(caf::actor_system& system,
                                               frame_kind kind,
                                               std::string_view payload);

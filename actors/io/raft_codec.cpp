@@ -1,7 +1,7 @@
 #include "actors/io/raft_codec.hpp"
 
+#include "actors/messages/interfaces.hpp"
 #include "protocol/base/bytes.hpp"
-#include "protocol/raft/messages.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -11,10 +11,21 @@ namespace {
 
 using namespace std::string_view_literals;
 
-// CAF begins a message with two zero bytes and the names of its types, as a
-// text with its size.
-constexpr auto append_head = "\0\0\x21@<>+praetor::raft::append_entries"sv;
-constexpr auto reply_head = "\0\0\x27@<>+praetor::raft::append_entries_reply"sv;
+// A message of these values. CAF begins it with two zero bytes and the names of
+// its types, as a text with its size.
+template <class... Ts>
+struct form {
+  std::string_view head;
+};
+
+constexpr std::tuple forms{
+    form<raft::append_entries>{"\0\0\x21@<>+praetor::raft::append_entries"sv},
+    form<raft::append_entries_reply>{
+        "\0\0\x27@<>+praetor::raft::append_entries_reply"sv},
+    form<caf::atom_value, proposal>{"\0\0\x1B@<>+@atom+praetor::proposal"sv},
+    form<model::outcome>{"\0\0\x1B@<>+praetor::model::outcome"sv},
+    form<caf::atom_value, read_mode>{"\0\0\x1D@<>+@atom+praetor::read_proof"sv},
+    form<read_index_reply>{"\0\0\x17@<>+praetor::read_grant"sv}};
 
 // Index, term, kind and the size of the bytes.
 constexpr std::size_t entry_bytes_min = 8 + 8 + 1 + 1;
@@ -26,6 +37,7 @@ concept is_number = std::is_integral_v<T> || std::is_enum_v<T>;
 template <class Sink>
 struct field_writer {
   using result_type = void;
+  static constexpr bool reads_state = true;
   static constexpr bool writes_state = false;
 
   template <class... Ts>
@@ -50,7 +62,12 @@ struct field_writer {
     size(x.size());
     to.text(x);
   }
-  void field(std::vector<raft::entry>& all) {
+  void field(span& x) {
+    auto count = x.count();
+    field(count);
+  }
+  template <class T>
+  void field(std::vector<T>& all) {
     size(all.size());
     for (auto& one : all)
       field(one);
@@ -79,6 +96,7 @@ struct byte_place {
 
 struct field_reader {
   using result_type = bool;
+  static constexpr bool reads_state = false;
   static constexpr bool writes_state = true;
 
   template <class... Ts>
@@ -107,6 +125,18 @@ struct field_reader {
     return std::ranges::all_of(all, [this](auto& one) { return field(one); });
   }
   template <class T>
+  bool field(std::vector<T>& all) {
+    for (auto count = in.count(); count > 0 && !in.failed(); --count)
+      field(all.emplace_back());
+    return !in.failed();
+  }
+  bool field(span& x) {
+    span::rep count = 0;
+    bool ok = field(count);
+    x = span{count};
+    return ok;
+  }
+  template <class T>
   bool field(T& x) {
     return inspect(*this, x);
   }
@@ -114,54 +144,73 @@ struct field_reader {
   byte_reader in;
 };
 
-template <class Message>
-[[gnu::flatten]] void write_as(std::string_view head, std::vector<char>& out,
-                               const void* what) {
-  // `inspect` takes a mutable reference, also to read.
-  auto& message = *const_cast<Message*>(static_cast<const Message*>(what));
+template <class T>
+bool is_at(const caf::type_erased_tuple& what, std::size_t at) {
+  constexpr auto number = caf::type_nr<T>::value;
+  // Addresses, not names: an equal type that lies elsewhere is left to CAF.
+  return what.type(at) ==
+         caf::rtti_pair(number, number == 0 ? &typeid(T) : nullptr);
+}
+
+// `inspect` takes a mutable reference, also to read.
+template <class T>
+T& value_of(const caf::type_erased_tuple& what, std::size_t at) {
+  return *static_cast<T*>(const_cast<void*>(what.get(at)));
+}
+
+template <class... Ts>
+[[gnu::flatten]] void write_values(std::string_view head,
+                                   std::vector<char>& out, Ts&... values) {
   field_writer<byte_count> counter{{head.size()}};
-  counter(message);
+  counter(values...);
   auto before = out.size();
   out.resize(before + counter.to.size);
   field_writer<byte_place> writer{{out.data() + before}};
   writer.to.text(head);
-  writer(message);
+  writer(values...);
   PRAETOR_ASSERT(writer.to.at == out.data() + out.size());
 }
 
-template <class Message>
-[[gnu::flatten]] caf::mailbox_element_ptr read_as(std::string_view fields) {
-  field_reader reader{byte_reader(fields)};
-  auto* made = new caf::mailbox_element_vals<Message>(
-      nullptr, caf::make_message_id(), {});
+// False if the message has another form.
+template <class... Ts>
+bool write_as(form<Ts...> as, std::vector<char>& out,
+              const caf::type_erased_tuple& what) {
+  return [&]<std::size_t... Is>(std::index_sequence<Is...>) {
+    if (what.size() != sizeof...(Ts) || !(is_at<Ts>(what, Is) && ...))
+      return false;
+    write_values(as.head, out, value_of<Ts>(what, Is)...);
+    return true;
+  }
+  (std::index_sequence_for<Ts...>());
+}
+
+template <class... Ts>
+[[gnu::flatten]] caf::mailbox_element_ptr read_as(form<Ts...> as,
+                                                  std::string_view payload) {
+  if (!payload.starts_with(as.head))
+    return nullptr;
+  field_reader reader{byte_reader(payload.substr(as.head.size()))};
+  auto* made =
+      new caf::mailbox_element_vals<Ts...>(nullptr, caf::make_message_id(), {});
   caf::mailbox_element_ptr found(made);
-  if (!reader(std::get<0>(made->data())) || !reader.in.at_end())
+  if (!std::apply(reader, made->data()) || !reader.in.at_end())
     found.reset();
   return found;
 }
 
 } // namespace
 
-bool write_replication(std::vector<char>& out,
-                       const caf::type_erased_tuple& what) {
-  auto* type = what.size() == 1 ? what.type(0).second : nullptr;
-  // Addresses, not names: an equal type that lies elsewhere is left to CAF.
-  if (type == &typeid(raft::append_entries))
-    write_as<raft::append_entries>(append_head, out, what.get(0));
-  else if (type == &typeid(raft::append_entries_reply))
-    write_as<raft::append_entries_reply>(reply_head, out, what.get(0));
-  else
-    return false;
-  return true;
+bool write_frequent(std::vector<char>& out,
+                    const caf::type_erased_tuple& what) {
+  return std::apply(
+      [&](auto... each) { return (write_as(each, out, what) || ...); }, forms);
 }
 
-caf::mailbox_element_ptr read_replication(std::string_view payload) {
-  if (payload.starts_with(append_head))
-    return read_as<raft::append_entries>(payload.substr(append_head.size()));
-  if (payload.starts_with(reply_head))
-    return read_as<raft::append_entries_reply>(
-        payload.substr(reply_head.size()));
-  return nullptr;
+caf::mailbox_element_ptr read_frequent(std::string_view payload) {
+  caf::mailbox_element_ptr found;
+  std::apply([&](auto... each) { ((found = read_as(each, payload)) || ...); },
+             forms);
+  return found;
 }
 
 } // namespace praetor::actors::io

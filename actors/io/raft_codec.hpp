@@ -1,8 +1,9 @@
 #pragma once
 
-// Writes and reads appends and their answers, which are most of what servers
-// send. The bytes are those of CAF's serializer, which takes several times as
-// long: it makes a virtual call for each field and looks each type up by name.
+// Writes and reads most of what servers send: appends, the writes and reads
+// that they pass to the leader, and the answers. The bytes are those of CAF's
+// serializer, which takes several times as long: it makes a virtual call for
+// each field and looks each type up by name.
 
 #include <caf/mailbox_element.hpp>
 
@@ -13,11 +14,10 @@ namespace praetor::actors::io {
 
 /// Appends the payload of a frame. False, and appends nothing, for any other
 /// message.
-bool write_replication(std::vector<char>& out,
-                       const caf::type_erased_tuple& what);
+bool write_frequent(std::vector<char>& out, const caf::type_erased_tuple& what);
 
-/// Null unless the payload is one whole message of these two types. It has no
+/// Null unless the payload is one whole message of these types. It has no
 /// sender, and is no request.
-caf::mailbox_element_ptr read_replication(std::string_view payload);
+caf::mailbox_element_ptr read_frequent(std::string_view payload);
 
 } // namespace praetor::actors::io

@@ -28,10 +28,10 @@ caf::actor_system& system_of() {
 
 // What is read without CAF's deserializer means the same to it.
 void compare_with_caf(std::string_view payload) {
-  auto ours = actors::io::read_replication(payload);
+  auto ours = actors::io::read_frequent(payload);
   std::vector<char> again;
   // Nobody writes a size with more bytes than it needs.
-  if (!ours || !actors::io::write_replication(again, ours->content()) ||
+  if (!ours || !actors::io::write_frequent(again, ours->content()) ||
       again.size() != payload.size())
     return;
   caf::message theirs;

@@ -1,7 +1,7 @@
 #include "actors/io/raft_codec.hpp"
 
+#include "actors/messages/interfaces.hpp"
 #include "protocol/base/prng.hpp"
-#include "protocol/raft/messages.hpp"
 #include "tests/support/wire_config.hpp"
 
 #include <caf/actor_system.hpp>
@@ -59,9 +59,9 @@ struct codec_fixture {
     auto message = caf::make_message(one);
     auto wanted = by_caf(message);
     std::vector<char> bytes{'x'};
-    REQUIRE(write_replication(bytes, message));
+    REQUIRE(write_frequent(bytes, message));
     CHECK(std::string(bytes.begin(), bytes.end()) == "x" + wanted);
-    caf::mailbox_element_ptr read = read_replication(wanted);
+    caf::mailbox_element_ptr read = read_frequent(wanted);
     REQUIRE(read);
     REQUIRE(read->content().match_elements<Message>());
     CHECK((read->content().get_as<Message>(0) == one));
@@ -75,13 +75,41 @@ TEST_CASE_FIXTURE(codec_fixture, "appends and answers have the bytes of CAF") {
   }
 }
 
+TEST_CASE_FIXTURE(codec_fixture,
+                  "what is passed to the leader, and its answer, "
+                  "has the bytes of CAF") {
+  model::outcome full{chance.next(), false, fail(errc::conflict, text())};
+  full.results = {model::kv_entry{text(), text()}};
+  full.failures = {{3, text()}, {4, text()}};
+  full.released = {{text(), span{-5}}, {text(), span{1} * (1ll << 40)}};
+  full.ended_sessions = {text(), "", text()};
+  proposal command{std::make_shared<std::string>(text())};
+  read_index_reply grant{fail(errc::no_leader, text()), {chance.next()}};
+  for (auto& one :
+       {caf::make_message(at::propose::value, command),
+        caf::make_message(at::lock::value, proposal()), caf::make_message(full),
+        caf::make_message(model::outcome()),
+        caf::make_message(at::read::value, read_mode::quorum),
+        caf::make_message(grant)}) {
+    auto wanted = by_caf(one);
+    std::vector<char> bytes;
+    REQUIRE(write_frequent(bytes, one));
+    CHECK((std::string(bytes.begin(), bytes.end()) == wanted));
+    auto read = read_frequent(wanted);
+    REQUIRE(read);
+    CHECK((by_caf(read->move_content_to_message()) == wanted));
+    CHECK(!read_frequent(wanted.substr(0, wanted.size() - 1)));
+    CHECK(!read_frequent(wanted + "x"));
+  }
+}
+
 TEST_CASE_FIXTURE(codec_fixture, "other messages are left to CAF") {
   for (auto& other : {caf::make_message(raft::timeout_now{"a", "b", {1}}),
                       caf::make_message(reply(), 1), caf::make_message(1)}) {
     std::vector<char> bytes;
-    CHECK(!write_replication(bytes, other));
+    CHECK(!write_frequent(bytes, other));
     CHECK(bytes.empty());
-    CHECK(!read_replication(by_caf(other)));
+    CHECK(!read_frequent(by_caf(other)));
   }
 }
 
@@ -90,11 +118,11 @@ TEST_CASE_FIXTURE(codec_fixture, "an append that is not whole is not read") {
   one.entries.resize(2);
   auto bytes = by_caf(caf::make_message(one));
   for (std::size_t size = 0; size < bytes.size(); ++size)
-    CHECK(!read_replication(std::string_view(bytes).substr(0, size)));
-  CHECK(!read_replication(bytes + "x"));
+    CHECK(!read_frequent(std::string_view(bytes).substr(0, size)));
+  CHECK(!read_frequent(bytes + "x"));
   // It claims more entries than its bytes could hold.
   bytes[bytes.find('\2')] = 9;
-  CHECK(!read_replication(bytes));
+  CHECK(!read_frequent(bytes));
 }
 
 } // namespace raft_codec_test
