@@ -159,16 +159,13 @@ int leave(node& running, const sigset_t& taken) {
 
 // Waits for the signal that ends the node; returns the exit code.
 int wait_for_end(node& running, const sigset_t& taken, const arguments& args) {
-  // After the start, and again after the first round of most checks.
-  constexpr timespec settled[] = {{5, 0}, {7, 0}};
-  auto* next = std::begin(settled);
+  trim_schedule trims;
   for (;;) {
-    int which = 0;
-    if (next == std::end(settled)) {
-      if (sigwait(&taken, &which) != 0)
-        continue;
-    } else if (which = sigtimedwait(&taken, nullptr, next++); which < 0) {
-      give_back_memory();
+    timespec patience{trims.next_look().count(), 0};
+    int which = sigtimedwait(&taken, nullptr, &patience);
+    if (which < 0) {
+      if (trims.is_due(processor_time()))
+        give_back_memory();
       continue;
     }
     if (which == SIGHUP) {

@@ -1,11 +1,13 @@
 #include "actors/node/trim_memory.hpp"
 
 #include <cstdint>
+#include <ctime>
 #include <fstream>
 #include <malloc.h>
 #include <sstream>
 #include <string>
 #include <sys/mman.h>
+#include <utility>
 
 namespace praetor::actors {
 namespace {
@@ -56,6 +58,22 @@ std::size_t give_back_code() {
 void give_back_memory() {
   give_back_code();
   ::malloc_trim(0);
+}
+
+bool trim_schedule::is_due(span used) {
+  constexpr span busy_min = span(period) / 20;
+  constexpr span resting_max = span(period) / 100;
+  auto more = used - std::exchange(used_, used);
+  if (looks_++ < std::size(first_looks))
+    return true;
+  has_worked_ = has_worked_ || more >= busy_min;
+  return more <= resting_max && std::exchange(has_worked_, false);
+}
+
+span processor_time() {
+  timespec used{};
+  ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
+  return std::chrono::seconds(used.tv_sec) + span(used.tv_nsec);
 }
 
 } // namespace praetor::actors
