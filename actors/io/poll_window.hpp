@@ -2,7 +2,7 @@
 
 // Decides whether a loop polls for a moment before it sleeps. On a virtual
 // machine, waking a thread takes some 50 microseconds, and a write wakes seven.
-// A loop polls only while that has paid of late, so an idle one never does.
+// A loop polls only while that has paid of late, so an idle one rarely does.
 
 #include "protocol/base/time.hpp"
 

@@ -49,9 +49,9 @@ public:
   // -- while it runs ----------------------------------------------------------
   system_config caf_config{config};
   caf::actor_system system{caf_config};
+  loop_plan plan = plan_loops();
   /// Of Raft, gossip and the connections between nodes, which never queue
   /// behind clients.
-  loop_plan plan = plan_loops();
   std::unique_ptr<io::loop> core_loop;
   std::vector<std::unique_ptr<io::loop>> loops; // of the clients
   node_certificates certificates;
