@@ -11,6 +11,8 @@
 
 #include <atomic>
 #include <memory>
+#include <mutex>
+#include <vector>
 
 namespace praetor::actors {
 
@@ -48,14 +50,25 @@ struct leadership {
 
 class published_state {
 public:
-  published_state() : newest_(std::make_shared<const storage::state>()) {}
-
   void publish(state_ptr state) {
     PRAETOR_ASSERT(state);
-    newest_.store(std::move(state));
+    std::vector<state_ptr> old; // let go of after the lock: it may be large
+    std::lock_guard held(lock_);
+    std::swap(newest_, state);
+    std::swap(lent_, old);
     version_.fetch_add(1, std::memory_order_release);
   }
-  held_state newest() const { return held_state(newest_.load()); }
+  held_state newest() const {
+    std::lock_guard held(lock_);
+    return held_state(newest_);
+  }
+  /// The newest state by a pointer with a count of its own. One copy of it
+  /// stays here until the next state is published.
+  state_ptr lend() const {
+    std::lock_guard held(lock_);
+    return lent_.emplace_back(
+        newest_.get(), [kept = newest_](auto*) mutable { kept.reset(); });
+  }
   std::uint64_t version() const {
     return version_.load(std::memory_order_acquire);
   }
@@ -108,7 +121,7 @@ public:
   /// is known, an old state is better than none; an empty one is not.
   bool answers_stale_reads() const {
     return caught_up_.load(std::memory_order_acquire) ||
-           (!who_leads()->leader_known && newest_.load()->applied > 0);
+           (!who_leads()->leader_known && newest().shared()->applied > 0);
   }
 
   /// The room on the disk of the Raft log, and whether that is little.
@@ -183,7 +196,9 @@ private:
   std::atomic<bool> disk_nearly_full_{false};
   std::atomic<std::uint64_t> disk_free_{0};
   std::atomic<std::uint64_t> disk_total_{0};
-  shared_cell<storage::state> newest_;
+  mutable std::mutex lock_; // guards the next two
+  state_ptr newest_ = std::make_shared<const storage::state>();
+  mutable std::vector<state_ptr> lent_;
   std::atomic<std::uint64_t> version_{0};
   shared_cell<leadership> leadership_{std::make_shared<const leadership>()};
   shared_cell<std::vector<std::string>> datacenters_{
@@ -193,8 +208,9 @@ private:
   std::atomic<span::rep> contact_{0};
 };
 
-/// One thread's reader. It keeps the last state that it saw, so that a read
-/// without a change in between touches nothing that other threads write.
+/// One thread's reader. A read without a change in between touches nothing that
+/// other threads write. The reader does not own the state that it saw last: it
+/// may not be asked again for days.
 class state_reader {
 public:
   explicit state_reader(std::shared_ptr<const published_state> from)
@@ -202,15 +218,13 @@ public:
 
   held_state newest() {
     auto version = from_->version();
-    if (!seen_ || version != version_) {
-      // Loaded after the version, so the state is never older than it.
-      auto newest = from_->newest().shared();
-      auto* state = newest.get();
-      // Readers copy this pointer for each request: its count is their own.
-      seen_ = state_ptr(state, [kept = std::move(newest)](auto*) {});
+    auto state = version == version_ ? seen_.lock() : nullptr;
+    if (!state) {
+      // Lent after the version was read, so the state is never older than it.
+      seen_ = state = from_->lend();
       version_ = version;
     }
-    return held_state(seen_);
+    return held_state(std::move(state));
   }
   const published_state& source() const { return *from_; }
   const std::shared_ptr<const published_state>& shared_source() const {
@@ -219,7 +233,7 @@ public:
 
 private:
   std::shared_ptr<const published_state> from_;
-  state_ptr seen_;
+  std::weak_ptr<const storage::state> seen_;
   std::uint64_t version_ = 0;
 };
 

@@ -200,5 +200,19 @@ TEST_CASE("a reader that saw a state once sees every later one") {
   CHECK(reader.newest().shared()->applied == 5);
 }
 
+// With its journal, an old state may be as large as the newest.
+TEST_CASE("a reader that nobody asks keeps no old state alive") {
+  auto from = std::make_shared<published_state>();
+  std::weak_ptr<const storage::state> first = from->newest().shared();
+  state_reader idle(from), busy(from);
+  idle.newest();
+  auto in_use = busy.newest().shared();
+  from->publish(std::make_shared<storage::state>());
+  CHECK_FALSE(first.expired());
+  CHECK(busy.newest().shared() != in_use);
+  in_use.reset();
+  CHECK(first.expired());
+}
+
 } // namespace response_cache_test
 } // namespace praetor::actors
