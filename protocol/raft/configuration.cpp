@@ -20,8 +20,7 @@ bool is_set(const std::vector<node_id>& ids) {
   auto named = [](const node_id& id) {
     return !id.empty() && id.size() <= node_id_bytes_max;
   };
-  return std::is_sorted(ids.begin(), ids.end()) &&
-         std::adjacent_find(ids.begin(), ids.end()) == ids.end() &&
+  return std::ranges::adjacent_find(ids, std::greater_equal()) == ids.end() &&
          std::all_of(ids.begin(), ids.end(), named);
 }
 

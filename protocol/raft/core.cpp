@@ -132,15 +132,15 @@ bool core::meet_term(const message& received) {
     out.save = log_.slice(handed_, log_.last_index());
     handed_ = log_.last_index();
   }
-  out.chunks = std::exchange(chunks_, {});
-  out.install = std::exchange(install_, {});
-  out.send = std::exchange(send_, {});
+  out.chunks.swap(chunks_);
+  out.install.swap(install_);
+  out.send.swap(send_);
   if (auto upto = applicable_index(); upto > applied_) {
     out.apply = log_.slice(applied_, upto);
     applied_ = upto;
   }
   take_reads(out);
-  out.reports = std::exchange(reports_, {});
+  out.reports.swap(reports_);
   PRAETOR_ASSERT(out.save.empty() || out.save.back().index == handed_);
   PRAETOR_ASSERT(out.apply.empty() || out.apply.back().index == applied_);
   return out;

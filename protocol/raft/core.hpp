@@ -187,7 +187,6 @@ private:
   struct leadership {
     std::map<node_id, progress> followers;
     instant since{};
-    instant heartbeat_due{};
     /// When a quorum was last heard as of the last tick, and how long ago that
     /// was then.
     instant contact{};
@@ -281,7 +280,7 @@ private:
   void flush_appends();
   void send_appends(const node_id& to, progress& of);
   log_index batch_end(log_index after) const;
-  void send_append(const node_id& to, progress& of, log_index upto);
+  void send_append(const node_id& to, progress& of, log_index upto, bool asks);
   void on(const append_entries_reply& answer);
   void on_refusal(progress& of, const append_entries_reply& answer);
 

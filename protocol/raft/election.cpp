@@ -170,7 +170,6 @@ void core::become_leader() {
   led_ = state_.current;
   heard_at_.reset();
   lead_.since = lead_.contact = *now_;
-  lead_.heartbeat_due = *now_ + settings_.heartbeat;
   follow_members(log_.last_index().next());
   // Entries of earlier terms are committed only through one of this term
   // (paper, section 5.4.2). Without a no-op they and all reads would wait for

@@ -43,7 +43,7 @@ void core::on(const append_entries& sent) {
     return;
   hear_leader(sent.from);
   auto is_asked = sent.returned.round > echo_.round;
-  echo_ = sent.returned;
+  auto is_repeated = std::exchange(echo_, sent.returned) == sent.returned;
   if (incoming_ && incoming_->installing) {
     acknowledge();
     return;
@@ -56,7 +56,11 @@ void core::on(const append_entries& sent) {
   }
   auto end = take_entries(sent);
   accepted_ = std::max(accepted_, end);
+  auto committed = commit_;
   commit_upto(std::max(commit_, std::min(sent.commit, end)));
+  // The leader only tells of a commit, and an answer would tell it nothing.
+  if (sent.entries.empty() && is_repeated && commit_ > committed)
+    return;
   // New entries are acknowledged when they are saved, so that a batch costs
   // one answer. Heartbeats and rounds of reads are answered at once: they ask
   // who leads, and must not wait for the disk.

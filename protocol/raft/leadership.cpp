@@ -53,10 +53,14 @@ void core::tick_leader(instant now) {
     if (of.chunk_repeat && now >= *of.chunk_repeat && of.contact &&
         now < *of.contact + settings_.election_timeout)
       of.chunk_due = true;
-  if (now < lead_.heartbeat_due)
-    return;
-  lead_.heartbeat_due = now + settings_.heartbeat;
   for (auto& [id, of] : lead_.followers) {
+    // An append or a round of reads that was answered has served as one.
+    auto last =
+        std::max(of.heartbeat_at,
+                 of.how == sending::replicate ? of.contact : std::nullopt);
+    if (now < last.value_or(lead_.since) + settings_.heartbeat)
+      continue;
+    of.heartbeat_at = now;
     of.heartbeat_due = true;
     // A probe without an answer for a whole heartbeat counts as lost.
     of.is_asked = false;

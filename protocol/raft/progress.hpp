@@ -33,11 +33,15 @@ struct progress {
   log_index next{1};
   /// The last commit index sent.
   log_index commit_sent;
+  /// Of the last append that asked for an answer.
+  echo asked;
   /// While replicating: the last index of each unacknowledged append.
   std::deque<log_index> in_flight;
   /// While probing: a probe is unanswered.
   bool is_asked = false;
   bool heartbeat_due = false;
+  /// When the timer last made one due.
+  std::optional<instant> heartbeat_at;
 
   /// When the latest message that the follower has answered was sent. Leases
   /// and stepping down depend on it.

@@ -63,7 +63,9 @@ void core::fail_reads() {
 }
 
 void core::take_reads(output& out) {
-  out.reads = std::exchange(answers_, {});
+  out.reads.swap(answers_);
+  if (lead_.confirmed.empty())
+    return;
   for (auto& one : std::exchange(lead_.confirmed, {})) {
     PRAETOR_ASSERT(one.index <= commit_);
     if (one.index <= applied_)

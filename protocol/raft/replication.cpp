@@ -111,15 +111,15 @@ void core::send_appends(const node_id& to, progress& of) {
       send_chunk(to, of);
   } else if (held) {
     while (of.next <= log_.last_index() && of.has_room(settings_.in_flight_max))
-      send_append(to, of, batch_end({of.next.value - 1}));
+      send_append(to, of, batch_end({of.next.value - 1}), true);
   }
   // Followers answer reads too, so they learn of a new commit index at once.
   auto news = of.how == sending::replicate && of.commit_sent < commit_;
   // A heartbeat is sent even right after entries, whose acknowledgement waits
   // for the follower's disk. Without it, slow disks would look like a lost
   // quorum.
-  if (std::exchange(of.heartbeat_due, false) || news)
-    send_append(to, of, {of.next.value - 1});
+  if (auto asks = std::exchange(of.heartbeat_due, false); asks || news)
+    send_append(to, of, {of.next.value - 1}, asks);
 }
 
 log_index core::batch_end(log_index after) const {
@@ -138,7 +138,9 @@ log_index core::batch_end(log_index after) const {
 }
 
 /// Sends the entries from `of.next` to `upto`; a heartbeat when there are none.
-void core::send_append(const node_id& to, progress& of, log_index upto) {
+/// One that asks nothing repeats the last echo, by which the follower knows it.
+void core::send_append(const node_id& to, progress& of, log_index upto,
+                       bool asks) {
   log_place previous{{of.next.value - 1}, {}};
   // The term of an entry before this log is unknown. Index 0 matches in every
   // log, so the message is only a heartbeat.
@@ -147,13 +149,12 @@ void core::send_append(const node_id& to, progress& of, log_index upto) {
     previous = {};
   else
     previous.in_term = *known;
-  append_entries made{settings_.self,
-                      to,
-                      state_.current,
-                      previous,
-                      {},
-                      commit_,
-                      {now_->time_since_epoch().count(), lead_.round}};
+  if (asks)
+    of.asked = {now_->time_since_epoch().count(), lead_.round};
+  if (send_.empty())
+    send_.reserve(lead_.followers.size());
+  append_entries made{settings_.self, to,      state_.current, previous, {},
+                      commit_,        of.asked};
   of.commit_sent = commit_;
   if (upto >= of.next) {
     PRAETOR_ASSERT(known.has_value());

@@ -41,6 +41,65 @@ TEST_CASE("an entry is committed once a majority has it (5.3)") {
   CHECK(one.out.apply[0].bytes() == "x");
 }
 
+TEST_CASE("news of a commit repeats the last echo, and a heartbeat has a new "
+          "one") {
+  auto one = leading();
+  one.tick(1ms);
+  one.propose("x");
+  auto first = one.all_to<raft::append_entries>("b").at(0);
+  one.tick(1ms);
+  one.save();
+  one.acknowledge("c", {2});
+  auto news = one.all_to<raft::append_entries>("b").at(0);
+  CHECK(news.commit == log_index{2});
+  CHECK(news.returned == first.returned);
+  one.tick(one.core.chosen().heartbeat);
+  auto heartbeat = one.all_to<raft::append_entries>("b").at(0);
+  CHECK(heartbeat.returned.sent_at > first.returned.sent_at);
+}
+
+TEST_CASE("an append that was answered serves as a heartbeat") {
+  auto one = leading();
+  auto half = one.core.chosen().heartbeat / 2;
+  one.tick(half);
+  one.propose("x");
+  one.acknowledge("b", {2});
+  one.tick(half);
+  CHECK(one.all_to<raft::append_entries>("b").empty());
+  CHECK(one.all_to<raft::append_entries>("c").size() == 1);
+  one.tick(half);
+  CHECK(one.all_to<raft::append_entries>("b").size() == 1);
+  CHECK(one.all_to<raft::append_entries>("c").empty());
+}
+
+TEST_CASE("a follower does not answer mere news of a commit") {
+  lab one(three(), {{1}, {}});
+  auto sent = one.append({}, entries_of({1, 1}));
+  sent.returned = {7, 0};
+  one.hear(sent);
+  one.save();
+  auto news = one.append({{2}, {1}}, {}, {1});
+  news.returned = sent.returned;
+  one.hear(news);
+  CHECK(one.out.apply.size() == 1);
+  CHECK(one.sent.empty());
+  SUBCASE("but a heartbeat that left together with the last append") {
+    one.hear(news);
+    CHECK(only_reply(one).success);
+  }
+  SUBCASE("but news whose echo it has missed") {
+    news.commit = {2};
+    news.returned.sent_at = 8;
+    one.hear(news);
+    CHECK(only_reply(one).returned == news.returned);
+  }
+  SUBCASE("but news of entries that it lacks") {
+    news.previous.index = news.commit = {3};
+    one.hear(news);
+    CHECK_FALSE(only_reply(one).success);
+  }
+}
+
 TEST_CASE("a leader's disk works in parallel with the network, and counts "
           "only when it is done (thesis 10.2.1)") {
   auto one = leading();
