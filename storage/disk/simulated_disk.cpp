@@ -3,6 +3,7 @@
 #include "protocol/base/assert.hpp"
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 
 namespace praetor::storage {
@@ -20,8 +21,16 @@ error absent(const std::string& what) {
   return fail(errc::not_found, what + ": No such file or directory");
 }
 
+// `rfind` would take the bytes of a long name one by one.
+std::size_t last_slash(const std::string& path) {
+  auto* found = ::memrchr(path.data(), '/', path.size());
+  return found ? static_cast<std::size_t>(static_cast<const char*>(found) -
+                                          path.data())
+               : std::string::npos;
+}
+
 bool is_in(std::string_view directory, const std::string& path) {
-  auto slash = path.rfind('/');
+  auto slash = last_slash(path);
   return slash == std::string::npos || slash == 0
              ? directory == directory_of(path)
              : directory == std::string_view(path.data(), slash);
@@ -205,8 +214,9 @@ void simulated_disk::crash(crash_options how) {
   for (auto& [path, one] : names_) {
     if (how.scatter)
       scatter(*one, chance);
+    if (!one->unsynced.empty() || one == written_last_)
+      one->now = one->durable;
     one->unsynced.clear();
-    one->now = one->durable;
   }
   written_last_.reset();
 }
@@ -410,7 +420,7 @@ simulated_disk::list(const std::string& directory) {
   std::vector<std::string> found;
   for (auto& [path, one] : names_)
     if (is_in(directory, path))
-      found.push_back(path.substr(path.rfind('/') + 1));
+      found.push_back(path.substr(last_slash(path) + 1));
   return found;
 }
 
@@ -427,11 +437,19 @@ status simulated_disk::create_directory(const std::string& directory) {
 status simulated_disk::sync_directory(const std::string& directory) {
   if (is_broken() || syncs_fail_)
     return broken("fsync " + directory);
-  std::erase_if(durable_names_,
-                [&](auto& one) { return is_in(directory, one.first); });
+  // Both are sorted, and have most files in common.
+  auto known = durable_names_.begin();
+  auto forget_before = [&](const std::string* path) {
+    while (known != durable_names_.end() && (!path || known->first < *path))
+      known = is_in(directory, known->first) ? durable_names_.erase(known)
+                                             : std::next(known);
+  };
   for (auto& [path, one] : names_)
-    if (is_in(directory, path))
-      durable_names_[path] = one;
+    if (is_in(directory, path)) {
+      forget_before(&path);
+      known = std::next(durable_names_.insert_or_assign(known, path, one));
+    }
+  forget_before(nullptr);
   return {};
 }
 

@@ -293,11 +293,12 @@ status state_decoder::feed(std::string_view bytes) {
 status state_decoder::take(std::string_view record) {
   auto tag = record.empty() ? 0 : static_cast<unsigned char>(record[0]);
   auto kind = static_cast<state_record>(tag);
-  if (rank_of(kind) == state_record_order.size())
+  auto rank = rank_of(kind);
+  if (rank == state_record_order.size())
     return fail(errc::corrupt,
                 "state: a record of unknown kind " + std::to_string(tag));
   auto body = record.substr(1);
-  if (ended_ || rank_of(kind) < rank_of(stage_) ||
+  if (ended_ || (kind != stage_ && rank < rank_of(stage_)) ||
       begun_ == (kind == state_record::begin))
     return fail(errc::corrupt, "state: a record of kind " +
                                    std::to_string(tag) + " out of its order");

@@ -42,6 +42,12 @@ std::uint64_t bytes_behind(const Record&) {
   return usual_text_bytes;
 }
 
+template <class Record>
+std::uint64_t record_bytes(const Record* record) {
+  return record ? sizeof(Record) + 2 * allocation_bytes + bytes_behind(*record)
+                : 0;
+}
+
 std::uint64_t cost_of(const model::change& one) {
   return sizeof(one) + bytes_of(one.kind, one.before.get());
 }
@@ -50,16 +56,18 @@ std::uint64_t cost_of(const model::change& one) {
 std::uint64_t cost_of(const std::string& key, const journal::versions& all) {
   auto bytes = sizeof(all) + 2 * (tree_place_bytes + key.size());
   for (auto& one : all)
-    bytes += cost_of(one) + bytes_of(one.kind, one.after.get());
+    bytes += sizeof(one) + record_bytes(one.old<model::kv_entry>()) +
+             record_bytes(one.now<model::kv_entry>());
   return bytes;
 }
 
 // Sorts by the oldest version.
 std::string order_of(const std::string& key, const journal::versions& all) {
   PRAETOR_ASSERT(!all.empty());
-  std::string text(sizeof(modify_index), '\0');
+  std::string text(sizeof(modify_index) + key.size(), '\0');
   put_u64(text.data(), __builtin_bswap64(all.front().index));
-  return text += key;
+  key.copy(text.data() + sizeof(modify_index), key.size());
+  return text;
 }
 
 const std::string& key_of(const model::change& one) {
@@ -69,12 +77,11 @@ const std::string& key_of(const model::change& one) {
 } // namespace
 
 std::uint64_t bytes_of(model::change_kind kind, const void* record) {
-  if (!record)
+  if (!record) // a restore has none, and no type
     return 0;
   return model::with_type(kind, [&](auto type) {
     using record_type = typename decltype(type)::type;
-    return sizeof(record_type) + 2 * allocation_bytes +
-           bytes_behind(*static_cast<const record_type*>(record));
+    return record_bytes(static_cast<const record_type*>(record));
   });
 }
 
@@ -174,17 +181,22 @@ void journal::drop_recent(std::size_t count) {
   recent_.drop(count);
 }
 
-void journal::set_older(const std::string& key, versions kept) {
-  if (auto known = older_versions(key)) {
+// `known` are the versions of the key so far.
+void journal::set_older(const std::string& key, const versions_ptr& known,
+                        versions kept) {
+  bool keeps_place =
+      known && !kept.empty() && known->front().index == kept.front().index;
+  if (known)
     older_bytes_ -= cost_of(key, *known);
+  if (known && !keeps_place)
     older_order_.erase(order_of(key, *known));
-  }
   if (kept.empty()) {
     older_.erase(key);
     return;
   }
   older_bytes_ += cost_of(key, kept);
-  older_order_.put(order_of(key, kept), true);
+  if (!keeps_place)
+    older_order_.put(order_of(key, kept), true);
   older_.put(key, std::make_shared<const versions>(std::move(kept)));
 }
 
@@ -193,7 +205,8 @@ void journal::add_older(std::span<const model::change* const> newer) {
   auto room = std::max<std::uint64_t>(bounds_.versions, 1);
   newer = newer.last(std::min<std::size_t>(newer.size(), room));
   versions next;
-  if (auto known = older_versions(key)) {
+  auto known = older_versions(key);
+  if (known) {
     auto count = std::min<std::size_t>(known->size(), room - newer.size());
     next.reserve(count + newer.size());
     next.assign(known->end() - static_cast<std::ptrdiff_t>(count),
@@ -208,7 +221,7 @@ void journal::add_older(std::span<const model::change* const> newer) {
       added.before =
           std::make_shared<const model::kv_entry>(model::kv_entry{.key = key});
   }
-  set_older(key, std::move(next));
+  set_older(key, known, std::move(next));
 }
 
 void journal::drop_older() {
@@ -219,7 +232,7 @@ void journal::drop_older() {
   });
   auto known = older_versions(key);
   PRAETOR_ASSERT(known);
-  set_older(key, {known->begin() + 1, known->end()});
+  set_older(key, known, {known->begin() + 1, known->end()});
 }
 
 void journal::restore_older(model::change version) {

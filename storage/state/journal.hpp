@@ -47,6 +47,10 @@ public:
 
   /// The servers as a leader told them last.
   const model::roster& roster() const;
+  /// The same; null until one was told.
+  const std::shared_ptr<const model::roster>& shared_roster() const {
+    return roster_;
+  }
   void set_roster(model::roster now);
 
   /// The change at a position from 0, the oldest, to `size() - 1`.
@@ -80,7 +84,8 @@ private:
   /// Versions of one key, oldest first.
   void add_older(std::span<const model::change* const> newer);
   void drop_older();
-  void set_older(const std::string& key, versions kept);
+  void set_older(const std::string& key, const versions_ptr& known,
+                 versions kept);
 
   journal_bounds bounds_;
   std::shared_ptr<const model::roster> roster_; // null: nobody has told one
