@@ -5,12 +5,22 @@
 #include <new>
 
 using praetor::actors::own_spare_blocks;
+using praetor::actors::spare_blocks;
 
-void* operator new(std::size_t size) {
-  auto* block = own_spare_blocks.take(size);
-  if (!block) [[unlikely]]
+namespace {
+
+[[gnu::noinline]] void* make_block(std::size_t size) {
+  auto* block = spare_blocks::make(size);
+  if (!block)
     throw std::bad_alloc();
   return block;
+}
+
+} // namespace
+
+void* operator new(std::size_t size) {
+  auto* block = own_spare_blocks.take_kept(size);
+  return block ? block : make_block(size);
 }
 
 void operator delete(void* block, std::size_t size) noexcept {

@@ -21,39 +21,35 @@ public:
 
   /// Until then nothing is kept: a thread that ends would lose it.
   void begin_keeping(std::size_t bytes_max = kept_bytes_max) {
-    room_ = bytes_max;
-  }
-  void end_keeping() {
-    room_ = 0;
     free_all();
+    for (std::size_t step = 0; step < lists_.size(); ++step)
+      lists_[step].room = bytes_max / size_of(step);
   }
+  void end_keeping() { begin_keeping(0); }
   void free_all() {
-    for (auto& one : lists_) {
+    for (auto& one : lists_)
       while (one.first)
         std::free(pop(one));
-      one.bytes = 0;
-    }
   }
 
+  /// Null unless a block of that size is at hand.
+  void* take_kept(std::size_t size) {
+    if (size > block_bytes_max || !lists_[step_of(size)].first)
+      return nullptr;
+    return pop(lists_[step_of(size)]);
+  }
   /// Null if there is no memory.
-  void* take(std::size_t size) {
-    if (size > block_bytes_max)
-      return std::malloc(size);
-    auto& from = lists_[step_of(size)];
-    if (!from.first)
-      return std::malloc(rounded(size));
-    from.bytes -= rounded(size);
-    return pop(from);
+  static void* make(std::size_t size) {
+    return std::malloc(size > block_bytes_max ? size : size_of(step_of(size)));
   }
 
-  /// A block of `take` of any thread, with the size that was asked for.
+  /// A block that any thread has taken or made, with the size that it asked
+  /// for.
   void give_back(void* block, std::size_t size) {
-    if (size > block_bytes_max || !block)
+    if (size > block_bytes_max || !block || lists_[step_of(size)].room == 0)
       return std::free(block);
     auto& to = lists_[step_of(size)];
-    if (to.bytes + rounded(size) > room_)
-      return std::free(block);
-    to.bytes += rounded(size);
+    --to.room;
     std::memcpy(block, &to.first, sizeof to.first);
     to.first = block;
   }
@@ -61,24 +57,25 @@ public:
 private:
   struct list {
     void* first = nullptr; // each block begins with the address of the next
-    std::size_t bytes = 0;
+    std::size_t room = 0;  // for so many more
   };
 
   // glibc's blocks hold 8 + 16 n bytes, so rounding wastes none.
   static constexpr std::size_t step_of(std::size_t size) {
     return (size + 7) / 16;
   }
-  static constexpr std::size_t rounded(std::size_t size) {
-    return step_of(size) * 16 + 8;
+  static constexpr std::size_t size_of(std::size_t step) {
+    return step * 16 + 8;
   }
   static void* pop(list& from) {
     auto* block = from.first;
     std::memcpy(&from.first, block, sizeof from.first);
+    __builtin_prefetch(from.first); // far down a list, blocks have cooled
+    ++from.room;
     return block;
   }
 
   std::array<list, (block_bytes_max + 7) / 16 + 1> lists_{};
-  std::size_t room_ = 0;
 };
 
 /// The program's `new` and `delete` use these (actors/allocation.cpp).

@@ -43,9 +43,8 @@ bool write_failure(caf::actor_system& system, std::vector<char>& out,
   return write(system, out, caf::message{});
 }
 
-result<caf::message> read(caf::actor_system& system, std::string_view payload) {
-  if (auto known = read_frequent(payload))
-    return known->move_content_to_message();
+result<caf::message> read_by_caf(caf::actor_system& system,
+                                 std::string_view payload) {
   if (auto ok = check_types(payload); !ok)
     return ok.failure();
   caf::message found;
@@ -61,6 +60,12 @@ result<caf::message> read(caf::actor_system& system, std::string_view payload) {
                     " bytes that CAF cannot read: " + problem.what());
   }
   return found;
+}
+
+result<caf::message> read(caf::actor_system& system, std::string_view payload) {
+  if (auto known = read_frequent(payload))
+    return known->move_content_to_message();
+  return read_by_caf(system, payload);
 }
 
 } // namespace
@@ -111,10 +116,11 @@ result<caf::message> read_payload(caf::actor_system& system, frame_kind kind,
 result<caf::mailbox_element_ptr> read_element(caf::actor_system& system,
                                               frame_kind kind,
                                               std::string_view payload) {
-  if (kind != frame_kind::failure)
-    if (auto known = read_frequent(payload))
-      return known;
-  auto what = read_payload(system, kind, payload);
+  bool is_failure = kind == frame_kind::failure;
+  if (auto known = is_failure ? nullptr : read_frequent(payload))
+    return known;
+  auto what = is_failure ? read_payload(system, kind, payload)
+                         : read_by_caf(system, payload);
   if (!what)
     return what.failure();
   return caf::make_mailbox_element(nullptr, caf::make_message_id(), {},

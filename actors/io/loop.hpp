@@ -173,7 +173,8 @@ public:
 
   void enqueue(caf::mailbox_element_ptr what,
                caf::execution_unit* unit) override {
-    put_in_mailbox(*this, std::move(what), loop_ ? loop_ : unit);
+    put_in_mailbox(*this, std::move(what), loop_ ? loop_ : unit,
+                   !loop_ || loop_->on_thread());
   }
   void launch(caf::execution_unit* unit, bool lazy, bool hide) override {
     // Spawning has given this thread CAF's logger, which we never use. With it,

@@ -139,23 +139,34 @@ caf::mailbox_element_ptr take_next(scheduled_actor& self) {
   return urgent.empty() ? waiting.take_front() : nullptr;
 }
 
+void schedule(scheduled_actor& self, caf::execution_unit* unit) {
+  intrusive_ptr_add_ref(self.ctrl()); // of whoever runs it
+  if (unit)
+    unit->exec_later(&self);
+  else
+    self.home_system().scheduler().enqueue(&self);
+}
+
 } // namespace
 
 void put_in_mailbox(scheduled_actor& self, caf::mailbox_element_ptr what,
-                    caf::execution_unit* unit) {
+                    caf::execution_unit* unit, bool is_near) {
   if (self.getf(scheduled_actor::is_detached_flag)) {
     wake_batch::note_other_thread();
     return self.scheduled_actor::enqueue(std::move(what), unit);
   }
   auto id = what->mid;
+  // Only the thread that unblocks an actor touches its queues until it runs, so
+  // the message need not pass the inbox that all threads share.
+  if (is_near && id.is_normal_message() && self.mailbox().blocked() &&
+      self.mailbox().try_unblock()) {
+    ordinary_messages(self).push_back(std::move(what));
+    return schedule(self, unit);
+  }
   auto asker = id.is_request() ? what->sender : nullptr;
   auto how = self.mailbox().push_back(std::move(what));
   if (how == caf::intrusive::inbox_result::unblocked_reader) {
-    intrusive_ptr_add_ref(self.ctrl()); // of whoever runs it
-    if (unit)
-      unit->exec_later(&self);
-    else
-      self.home_system().scheduler().enqueue(&self);
+    schedule(self, unit);
   } else if (how == caf::intrusive::inbox_result::queue_closed && asker) {
     caf::detail::sync_request_bouncer bounce{caf::exit_reason()};
     bounce(asker, id);

@@ -9,9 +9,10 @@
 
 namespace praetor::actors::io {
 
-/// As `scheduled_actor::enqueue`. Any thread.
+/// As `scheduled_actor::enqueue`. Any thread; `is_near` if no other looks into
+/// the mailbox while the actor waits.
 void put_in_mailbox(caf::scheduled_actor& self, caf::mailbox_element_ptr what,
-                    caf::execution_unit* unit);
+                    caf::execution_unit* unit, bool is_near);
 
 /// As `scheduled_actor::resume`.
 caf::resumable::resume_result handle_mailbox(caf::scheduled_actor& self,

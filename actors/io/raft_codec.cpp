@@ -25,7 +25,10 @@ constexpr std::tuple forms{
     form<caf::atom_value, proposal>{"\0\0\x1B@<>+@atom+praetor::proposal"sv},
     form<model::outcome>{"\0\0\x1B@<>+praetor::model::outcome"sv},
     form<caf::atom_value, read_mode>{"\0\0\x1D@<>+@atom+praetor::read_proof"sv},
-    form<read_index_reply>{"\0\0\x17@<>+praetor::read_grant"sv}};
+    form<read_index_reply>{"\0\0\x17@<>+praetor::read_grant"sv},
+    form<raft::request_vote>{"\0\0\x1F@<>+praetor::raft::request_vote"sv},
+    form<raft::request_vote_reply>{
+        "\0\0\x25@<>+praetor::raft::request_vote_reply"sv}};
 
 // Index, term, kind and the size of the bytes.
 constexpr std::size_t entry_bytes_min = 8 + 8 + 1 + 1;
@@ -144,20 +147,6 @@ struct field_reader {
   byte_reader in;
 };
 
-template <class T>
-bool is_at(const caf::type_erased_tuple& what, std::size_t at) {
-  constexpr auto number = caf::type_nr<T>::value;
-  // Addresses, not names: an equal type that lies elsewhere is left to CAF.
-  return what.type(at) ==
-         caf::rtti_pair(number, number == 0 ? &typeid(T) : nullptr);
-}
-
-// `inspect` takes a mutable reference, also to read.
-template <class T>
-T& value_of(const caf::type_erased_tuple& what, std::size_t at) {
-  return *static_cast<T*>(const_cast<void*>(what.get(at)));
-}
-
 template <class... Ts>
 [[gnu::flatten]] void write_values(std::string_view head,
                                    std::vector<char>& out, Ts&... values) {
@@ -174,11 +163,14 @@ template <class... Ts>
 // False if the message has another form.
 template <class... Ts>
 bool write_as(form<Ts...> as, std::vector<char>& out,
-              const caf::type_erased_tuple& what) {
+              const caf::type_erased_tuple& what, std::size_t size) {
   return [&]<std::size_t... Is>(std::index_sequence<Is...>) {
-    if (what.size() != sizeof...(Ts) || !(is_at<Ts>(what, Is) && ...))
+    if (size != sizeof...(Ts))
       return false;
-    write_values(as.head, out, value_of<Ts>(what, Is)...);
+    void* found[sizeof...(Ts)];
+    if (!((found[Is] = value_at<Ts>(what, Is)) && ...))
+      return false;
+    write_values(as.head, out, *static_cast<Ts*>(found[Is])...);
     return true;
   }
   (std::index_sequence_for<Ts...>());
@@ -187,8 +179,6 @@ bool write_as(form<Ts...> as, std::vector<char>& out,
 template <class... Ts>
 [[gnu::flatten]] caf::mailbox_element_ptr read_as(form<Ts...> as,
                                                   std::string_view payload) {
-  if (!payload.starts_with(as.head))
-    return nullptr;
   field_reader reader{byte_reader(payload.substr(as.head.size()))};
   auto* made =
       new caf::mailbox_element_vals<Ts...>(nullptr, caf::make_message_id(), {});
@@ -202,14 +192,20 @@ template <class... Ts>
 
 bool write_frequent(std::vector<char>& out,
                     const caf::type_erased_tuple& what) {
+  auto size = what.size();
   return std::apply(
-      [&](auto... each) { return (write_as(each, out, what) || ...); }, forms);
+      [&](auto... each) { return (write_as(each, out, what, size) || ...); },
+      forms);
 }
 
 caf::mailbox_element_ptr read_frequent(std::string_view payload) {
   caf::mailbox_element_ptr found;
-  std::apply([&](auto... each) { ((found = read_as(each, payload)) || ...); },
-             forms);
+  std::apply(
+      [&](auto... each) {
+        ((payload.starts_with(each.head) && (found = read_as(each, payload))) ||
+         ...);
+      },
+      forms);
   return found;
 }
 

@@ -1,9 +1,9 @@
 #pragma once
 
-// Writes and reads most of what servers send: appends, the writes and reads
-// that they pass to the leader, and the answers. The bytes are those of CAF's
-// serializer, which takes several times as long: it makes a virtual call for
-// each field and looks each type up by name.
+// Writes and reads most of what servers send: appends, votes, the writes and
+// reads that they pass to the leader, and the answers. The bytes are those of
+// CAF's serializer, which takes several times as long: it makes a virtual call
+// for each field and looks each type up by name.
 
 #include <caf/mailbox_element.hpp>
 

@@ -49,11 +49,12 @@ void metrics_registry::hold(const std::string& name, std::uint64_t value) {
   held_.insert_or_assign(name, value);
 }
 
-void metrics_registry::smooth(const std::string& name, std::uint64_t value) {
+void metrics_registry::smooth(std::string_view name, std::uint64_t value) {
   constexpr std::uint64_t weight = 8; // of all before
   std::lock_guard guard(mutex_);
-  auto [at, is_first] = held_.try_emplace(name, value);
-  if (!is_first)
+  if (auto at = held_.find(name); at == held_.end())
+    held_.emplace(name, value);
+  else
     at->second = (at->second * (weight - 1) + value) / weight;
 }
 
@@ -64,7 +65,7 @@ void metrics_registry::drop(const std::string& name) {
 
 std::map<std::string, std::uint64_t> metrics_registry::held() const {
   std::lock_guard guard(mutex_);
-  return held_;
+  return {held_.begin(), held_.end()};
 }
 
 void metrics_registry::note(metric_kind kind, std::string_view name,

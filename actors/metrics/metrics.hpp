@@ -53,7 +53,7 @@ public:
   /// Sets a gauge that only its owner knows, until it is set again or dropped.
   void hold(const std::string& name, std::uint64_t value);
   /// Sets it to the mean of the latest values, in which newer ones count more.
-  void smooth(const std::string& name, std::uint64_t value);
+  void smooth(std::string_view name, std::uint64_t value);
   void drop(const std::string& name);
   std::map<std::string, std::uint64_t> held() const;
 
@@ -88,7 +88,7 @@ private:
   mutable std::mutex mutex_; // guards what follows
   entries counters_;
   entries timers_;
-  std::map<std::string, std::uint64_t> held_;
+  std::map<std::string, std::uint64_t, std::less<>> held_;
   std::vector<measurement> unsent_;
 };
 

@@ -375,7 +375,10 @@ void tick(leader_client_ptr self) {
     at->second.promise.deliver(read_index_reply{no_leader(), {}});
     at = state.behind.erase(at);
   }
-  try_held(self);
+  auto is_over = [&](auto& one) { return now >= one.until; };
+  if (!state.readers->who_leads()->leader.empty() ||
+      std::ranges::any_of(state.held, is_over))
+    try_held(self);
   if (!state.held.empty() || !state.behind.empty())
     tick_soon(self);
 }

@@ -349,7 +349,10 @@ void on_applied(raft_peer_ptr self, const applied& done, term reached,
   on_caught_up(self, reached);
   if (changed_members)
     announce(self);
-  if ((changed_members || !led) && note_roster(self))
+  if (led && !changed_members)
+    return;
+  self->state.roster_seen.reset();
+  if (note_roster(self))
     flush_soon(self);
 }
 
@@ -412,7 +415,8 @@ void perform(raft_peer_ptr self) {
   measure_output(self, out);
   if (out.save_state || !out.save.empty() || state.drop_upto.value > 0)
     save(self, out);
-  take_snapshot(self, out);
+  if (!out.chunks.empty() || out.install)
+    take_snapshot(self, out);
   if (!out.send.empty())
     send_messages(self, std::move(out.send));
   if (!out.apply.empty())

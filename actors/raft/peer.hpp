@@ -136,8 +136,8 @@ struct raft_peer_state : raft_peer_parts {
   raft::server_health health;
   instant health_due{};
   log_index roster_noted; // the newest entry by which we told the journal
-  /// The version of the state whose journal had the present roster.
-  std::optional<std::uint64_t> roster_seen;
+  /// The journal's roster, if it was found to be the present one.
+  std::shared_ptr<const model::roster> roster_seen;
   term journal_ended; // the term in which we did that last
 
   // -- what is measured

@@ -51,18 +51,16 @@ bool note_roster(raft_peer_ptr self) {
   }
   if (!state.leads || state.refused_save || state.readers->has_older_servers())
     return false;
-  auto version = state.readers->version();
-  if (state.roster_seen == version)
-    return false;
   auto newest = state.readers->newest();
   auto& journal = newest->journal;
-  if (newest->applied < state.roster_noted.value)
+  if (newest->applied < state.roster_noted.value ||
+      (state.roster_seen && state.roster_seen == journal.shared_roster()))
     return false;
   std::string bytes;
   if (state.wall) {
     model::journal_note note{roster_of(state, journal.roster())};
     if (note.now == journal.roster()) {
-      state.roster_seen = version;
+      state.roster_seen = journal.shared_roster();
       return false;
     }
     bytes = model::encode(model::stamp{state.wall()}, std::move(note));

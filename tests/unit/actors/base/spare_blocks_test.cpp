@@ -14,13 +14,15 @@ TEST_CASE("a block that was given back serves every size that it may be "
   // The address sanitizer sees one that is too short.
   for (std::size_t size = 0; size <= 2 * spare_blocks::block_bytes_max;
        ++size) {
-    auto* block = spare.take(size);
+    auto* block = spare.take_kept(size);
+    if (!block)
+      block = spare.make(size);
     std::memset(block, 1, size);
     spare.give_back(block, size);
   }
-  auto* first = spare.take(25);
+  auto* first = spare.make(25);
   spare.give_back(first, 25);
-  CHECK(spare.take(40) == first);
+  CHECK(spare.take_kept(40) == first);
   spare.give_back(first, 40);
   spare.end_keeping();
 }
@@ -32,12 +34,13 @@ TEST_CASE("no more blocks are kept than the bound allows") {
   other.begin_keeping();
   std::vector<void*> blocks;
   for (std::size_t i = 0; i < 3 * kept; ++i)
-    blocks.push_back(one.take(size));
+    blocks.push_back(one.make(size));
   for (auto* block : blocks)
     other.give_back(block, size);
   // The last one that was kept comes first.
   for (auto i = kept; i-- > 0;)
-    CHECK(other.take(size) == blocks[i]);
+    CHECK(other.take_kept(size) == blocks[i]);
+  CHECK_FALSE(other.take_kept(size));
   for (std::size_t i = 0; i < kept; ++i)
     one.give_back(blocks[i], size);
   other.end_keeping();

@@ -75,6 +75,15 @@ TEST_CASE_FIXTURE(codec_fixture, "appends and answers have the bytes of CAF") {
   }
 }
 
+TEST_CASE_FIXTURE(codec_fixture, "votes have the bytes of CAF") {
+  for (bool trial : {false, true}) {
+    check_both_ways(raft::request_vote{
+        text(), text(), {chance.next()}, place(), trial, !trial});
+    check_both_ways(raft::request_vote_reply{
+        text(), text(), {chance.next()}, trial, !trial});
+  }
+}
+
 TEST_CASE_FIXTURE(codec_fixture,
                   "what is passed to the leader, and its answer, "
                   "has the bytes of CAF") {
