@@ -27,10 +27,10 @@ std::string number_text(std::uint64_t x) {
 
 std::uint64_t digest(const storage::state& of) {
   storage::state_encoder encoder(of);
-  trace sum;
+  std::uint64_t sum = 0;
   for (auto bytes = encoder.next(); !bytes.empty(); bytes = encoder.next())
-    sum.note_bytes(bytes);
-  return sum.hash();
+    sum = std::rotl(sum, 1) ^ std::hash<std::string>()(bytes);
+  return sum;
 }
 
 void auditor::violate(std::string what) {

@@ -4,8 +4,8 @@
 //
 //   check_linearizable  one order of all default and consistent operations
 //                       agrees with real time and explains every answer
-//   check_index_order   ModifyIndexes grow in the order of real time
-//   check_stale         stale reads return something that was once true
+//   history_facts       ModifyIndexes grow in the order of real time, and stale
+//                       reads return something that was once true
 //
 // An operation without an answer may take effect at any time after its request,
 // or never.
@@ -127,7 +127,5 @@ struct check_limits {
 
 verdict check_linearizable(const std::vector<operation>& operations,
                            const check_limits& limits = {});
-verdict check_index_order(const std::vector<operation>& operations);
-verdict check_stale(const std::vector<operation>& operations);
 
 } // namespace praetor::actors::sim

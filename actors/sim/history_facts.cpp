@@ -52,21 +52,22 @@ history_facts::history_facts(const std::vector<operation>& operations)
 
 void history_facts::note_names() {
   std::unordered_set<std::string_view> keys;
-  std::unordered_set<std::string_view> values;
+  auto note_value = [this](std::string_view text) {
+    if (value_numbers_.try_emplace(text, values_.size()).second)
+      values_.push_back(text);
+  };
   for (auto& what : operations_)
     for (auto& one : what.parts) {
       if (one.what != verb::list)
         keys.insert(one.key);
-      values.insert(one.value);
+      note_value(one.value);
       for (auto& seen : one.rows) {
         keys.insert(seen.key);
-        values.insert(seen.value);
+        note_value(seen.value);
       }
     }
   keys_.assign(keys.begin(), keys.end());
-  values_.assign(values.begin(), values.end());
   std::ranges::sort(keys_);
-  std::ranges::sort(values_);
 }
 
 void history_facts::note_writers() {
@@ -135,11 +136,13 @@ std::vector<int> history_facts::keys_below(const std::string& prefix) const {
 }
 
 int history_facts::value(const std::string& text) const {
-  return place_in(values_, text);
+  auto found = value_numbers_.find(text);
+  PRAETOR_ASSERT(found != value_numbers_.end());
+  return found->second;
 }
 
-const std::string& history_facts::value_text(int number) const {
-  return values_[static_cast<std::size_t>(number)];
+std::string history_facts::value_text(int number) const {
+  return std::string(values_[static_cast<std::size_t>(number)]);
 }
 
 std::optional<int> history_facts::value_at(const std::string& key,
@@ -205,14 +208,6 @@ verdict history_facts::contradiction(bool of_stale_reads) const {
           return bad;
   }
   return applied_twice();
-}
-
-verdict check_stale(const std::vector<operation>& operations) {
-  return history_facts(operations).contradiction(true);
-}
-
-verdict check_index_order(const std::vector<operation>& operations) {
-  return history_facts(operations).index_order();
 }
 
 verdict history_facts::index_order() const {

@@ -30,7 +30,7 @@ public:
   std::vector<int> keys_below(const std::string& prefix) const;
   /// Values have numbers too.
   int value(const std::string& text) const;
-  const std::string& value_text(int number) const;
+  std::string value_text(int number) const;
   /// The number of the key's value at the index, if an answer showed it.
   std::optional<int> value_at(const std::string& key, modify_index index) const;
 
@@ -46,7 +46,7 @@ public:
   /// before, or a write that was applied twice. Checks either the stale reads
   /// or all others.
   verdict contradiction(bool of_stale_reads = false) const;
-  /// As `check_index_order`.
+  /// Whether ModifyIndexes grow in the order of real time.
   verdict index_order() const;
 
 private:
@@ -71,7 +71,8 @@ private:
 
   const std::vector<operation>& operations_;
   std::vector<std::string> keys_;
-  std::vector<std::string> values_;
+  std::vector<std::string_view> values_; // in the order of their appearance
+  std::unordered_map<std::string_view, int> value_numbers_;
   std::unordered_map<value_of_key, std::vector<history::id>, pair_hash>
       writers_;
   std::map<value_of_key, std::vector<sighting>> sightings_;

@@ -61,6 +61,7 @@ std::unique_ptr<io::carrier> network::start(std::size_t which) {
   one.is_up = true;
   one.is_paused = false;
   ++one.life;
+  time_.note_timers_changed();
   return std::make_unique<carrier_of>(*this, sender{which, one.life});
 }
 
@@ -68,6 +69,7 @@ void network::stop(std::size_t which) {
   auto& one = stations_[which];
   PRAETOR_ASSERT(one.is_up);
   one.is_up = one.is_paused = false;
+  time_.note_timers_changed();
   one.offers.clear();
   one.held.clear();
   // The node's own requests need no answer any more. Requests to it fail at
@@ -85,11 +87,13 @@ void network::stop(std::size_t which) {
 
 void network::pause(std::size_t which) {
   stations_[which].is_paused = true;
+  time_.note_timers_changed();
 }
 
 void network::resume(std::size_t which) {
   auto& one = stations_[which];
   one.is_paused = false;
+  time_.note_timers_changed();
   for (auto& work : std::exchange(one.held, {}))
     time_.at(time_.now(), std::move(work));
 }
@@ -106,7 +110,7 @@ void network::at_server(std::size_t which, instant when, timeline::work what) {
       });
       return;
     }
-    one.is_touched = true;
+    touch(which);
     what();
   });
 }
@@ -361,7 +365,7 @@ void network::arrive(const letter& one) {
     target.held.push_back([this, one] { arrive(one); });
     return;
   }
-  target.is_touched = true;
+  touch(one.to);
   note(one, 'd');
   ++trace_.counts.delivered;
   if (one.kind == io::frame_kind::message ||

@@ -83,7 +83,7 @@ public:
 
   std::uint64_t seed() const { return seed_; }
   caf::actor_system& system() { return system_; }
-  const timeline& time() const { return time_; }
+  timeline& time() const { return time_; }
   instant now() const { return time_.now(); }
   std::size_t size() const { return stations_.size(); }
   const station& at(std::size_t which) const { return stations_[which]; }
@@ -115,11 +115,19 @@ public:
     return time_.now() < way(from, to).clogged_until;
   }
 
-  /// Marks a node to which something came. The second function says whether one
-  /// was marked, and removes the mark.
-  void touch(std::size_t which) { stations_[which].is_touched = true; }
-  bool take_touched(std::size_t which) {
-    return std::exchange(stations_[which].is_touched, false);
+  /// Marks a node to which something came. The second function takes the
+  /// mark from one node, if there is any.
+  void touch(std::size_t which) {
+    if (!std::exchange(stations_[which].is_touched, true))
+      touched_.push_back(which);
+  }
+  std::optional<std::size_t> take_touched() {
+    if (touched_.empty())
+      return std::nullopt;
+    auto which = touched_.back();
+    touched_.pop_back();
+    stations_[which].is_touched = false;
+    return which;
   }
 
   /// Releases all actors.
@@ -223,6 +231,7 @@ private:
   std::uint64_t seed_;
   prng chance_;
   std::vector<station> stations_;
+  std::vector<std::size_t> touched_;
   std::map<std::string, std::size_t> by_address_;
   std::vector<path> paths_;
   std::uint64_t next_request_ = 1;

@@ -48,11 +48,6 @@ private:
   storage::disk& from_;
 };
 
-bool is_dead(const caf::strong_actor_ptr& one) {
-  PRAETOR_ASSERT(one);
-  return one->get()->getf(caf::abstract_actor::is_terminated_flag);
-}
-
 template <class Handle>
 caf::strong_actor_ptr strong(const Handle& one) {
   return caf::actor_cast<caf::strong_actor_ptr>(one);
@@ -347,7 +342,8 @@ const std::string& node::name() const {
 }
 
 bool node::has_given_up() const {
-  return is_up() && is_dead(strong(handles_.raft));
+  return is_up() && caf::actor_cast<caf::abstract_actor*>(handles_.raft)
+                        ->getf(caf::abstract_actor::is_terminated_flag);
 }
 
 const raft::core* node::core() const {

@@ -24,33 +24,40 @@ span needed(span shown, std::int64_t ppm) {
 
 } // namespace
 
-node_clock::node_clock(const timeline& truth, span reads,
-                       std::int64_t drift_ppm)
+node_clock::node_clock(timeline& truth, span reads, std::int64_t drift_ppm)
     : truth_(truth), set_at_(truth.now()), set_to_(reads),
       drift_ppm_(drift_ppm), wheel_(set_to_) {}
 
 instant node_clock::now() const {
-  auto passed = truth_.now() - set_at_;
-  return set_to_ + passed + drifted(passed, drift_ppm_);
+  if (std::exchange(read_at_, truth_.now()) != truth_.now()) {
+    auto passed = truth_.now() - set_at_;
+    reads_ = set_to_ + passed + drifted(passed, drift_ppm_);
+  }
+  return reads_;
+}
+
+void node_clock::note_moved() {
+  moved_ = true;
+  truth_.note_timers_changed();
 }
 
 timer_id node_clock::after(span delay, caf::strong_actor_ptr to,
                            caf::message what) {
-  moved_ = true;
+  note_moved();
   return wheel_.add(now() + std::max(delay, span{}),
                     due{std::move(to), std::move(what)});
 }
 
 void node_clock::cancel(timer_id timer) {
-  moved_ = true;
+  note_moved();
   wheel_.cancel(timer);
 }
 
 void node_clock::leap(span by) {
   PRAETOR_ASSERT(by >= span{});
-  set_to_ = now() + by;
+  set_to_ = reads_ = now() + by;
   set_at_ = truth_.now();
-  moved_ = true;
+  note_moved();
 }
 
 void node_clock::set_drift(std::int64_t ppm) {
@@ -67,7 +74,7 @@ instant node_clock::find_next() const {
 }
 
 void node_clock::fire() {
-  moved_ = true;
+  note_moved();
   wheel_.advance(now(), [](due fired) {
     fired.to->enqueue(nullptr, caf::make_message_id(), std::move(fired.what),
                       nullptr);
@@ -76,7 +83,7 @@ void node_clock::fire() {
 
 void node_clock::clear() {
   wheel_ = timer_wheel<due>(now());
-  moved_ = true;
+  note_moved();
 }
 
 } // namespace praetor::actors::sim

@@ -11,7 +11,7 @@ class node_clock final : public clock {
 public:
   /// `reads` is what the clock shows now; monotonic clocks of different
   /// machines are unrelated.
-  node_clock(const timeline& truth, span reads, std::int64_t drift_ppm);
+  node_clock(timeline& truth, span reads, std::int64_t drift_ppm);
 
   instant now() const override;
   timer_id after(span delay, caf::strong_actor_ptr to,
@@ -39,11 +39,15 @@ private:
   };
 
   instant find_next() const;
+  void note_moved();
 
-  const timeline& truth_;
+  timeline& truth_;
   instant set_at_; // the true time of the last leap or change of drift
   instant set_to_; // what the clock showed then
   std::int64_t drift_ppm_;
+  // Actors read the clock many times in one instant.
+  mutable instant read_at_ = instant::min();
+  mutable instant reads_;
   timer_wheel<due> wheel_;
   bool moved_ = true; // `next_` is to be found again
   instant next_ = instant::max();

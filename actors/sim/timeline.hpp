@@ -6,8 +6,8 @@
 #include "protocol/base/assert.hpp"
 #include "protocol/base/time.hpp"
 
-#include <algorithm>
 #include <functional>
+#include <utility>
 #include <vector>
 
 namespace praetor::actors::sim {
@@ -21,17 +21,7 @@ public:
 
   instant now() const { return now_; }
 
-  [[gnu::flatten]] void at(instant when, work what) {
-    if (free_.empty()) {
-      free_.push_back(works_.size());
-      works_.emplace_back();
-    }
-    works_[free_.back()].swap(what);
-    auto& heap = when - now_ < soon_max ? soon_ : later_;
-    heap.push_back({std::max(when, now_), next_++, free_.back()});
-    free_.pop_back();
-    std::push_heap(heap.begin(), heap.end(), is_after());
-  }
+  void at(instant when, work what);
   void after(span delay, work what) { at(now_ + delay, std::move(what)); }
 
   /// The time of the next event; `instant::max()` when there is none.
@@ -45,21 +35,16 @@ public:
     now_ = when;
   }
   /// Runs the next event, which must be due.
-  [[gnu::flatten]] void run_one() {
-    PRAETOR_ASSERT(next() <= now_);
-    auto& heap = is_next_soon() ? soon_ : later_;
-    std::pop_heap(heap.begin(), heap.end(), is_after());
-    work what;
-    what.swap(works_[free_.emplace_back(heap.back().place)]);
-    heap.pop_back();
-    what();
+  void run_one();
+
+  /// The timers of nodes lie beside this queue. Whoever changes them, or which
+  /// of them may fire, says so.
+  void note_timers_changed() { have_timers_changed_ = true; }
+  bool take_timers_changed() {
+    return std::exchange(have_timers_changed_, false);
   }
-  void clear() {
-    soon_.clear();
-    later_.clear();
-    works_.clear();
-    free_.clear();
-  }
+
+  void clear();
 
 private:
   struct event {
@@ -83,6 +68,7 @@ private:
 
   instant now_ = time_begins;
   std::uint64_t next_ = 0;
+  bool have_timers_changed_ = true;
   std::vector<event> soon_;
   std::vector<event> later_;
   std::vector<work> works_;

@@ -21,6 +21,8 @@ constexpr span restart_max = 1500ms;
 
 constexpr span formation_max = 10s;
 
+constexpr std::uint64_t journal_bytes_min = 4096;
+
 class job_queue final : public caf::execution_unit {
 public:
   job_queue(caf::actor_system& system, std::deque<caf::resumable*>& jobs)
@@ -35,12 +37,13 @@ node_id id_of(std::size_t number) {
   return "node-" + std::to_string(number);
 }
 
-// Journals are as small as the logs, so that short runs fill them. A lab's are
-// those of real servers.
+// Each seed draws the size of its journals, as it does that of its logs: from a
+// few changes to more than a log holds. A lab's are those of real servers.
 storage::journal_bounds journal_of(const world_options& chosen) {
   if (!chosen.is_audited)
     return {};
-  return {.bytes = (chosen.eager_snapshots ? 16u : 128u) * 1024};
+  auto doublings = prng(~chosen.seed).below(chosen.eager_snapshots ? 3 : 6);
+  return {.bytes = journal_bytes_min << doublings};
 }
 
 } // namespace
@@ -169,9 +172,10 @@ void world::after_event() {
   settle();
   if (on_event)
     on_event();
-  for (auto& one : nodes_) {
-    if (!net_->take_touched(one->number()))
+  while (auto which = net_->take_touched()) {
+    if (*which >= size())
       continue;
+    auto& one = nodes_[*which];
     one->note_saved();
     if (one->has_given_up())
       bury(one->number());
@@ -194,15 +198,24 @@ void world::bury(std::size_t which) {
                          span{static_cast<std::int64_t>(chance_.below(width))});
 }
 
-[[gnu::flatten]] world::next_event world::find_next() {
-  next_event found{time.next(), {}};
+world::next_event world::find_next_timer() {
+  next_event found{instant::max(), {}};
   for (std::size_t i = 0; i < clocks_.size(); ++i) {
     if (!net_->at(i).is_up || net_->at(i).is_paused)
       continue;
-    if (auto due = std::max(clocks_[i]->next(), time.now()); due < found.when)
+    if (auto due = clocks_[i]->next(); due < found.when)
       found = {due, i};
   }
   return found;
+}
+
+world::next_event world::find_next() {
+  if (time.take_timers_changed())
+    next_timer_ = find_next_timer();
+  auto due = std::max(next_timer_.when, time.now());
+  auto other = time.next();
+  return due < other ? next_event{due, next_timer_.clock}
+                     : next_event{other, {}};
 }
 
 void world::skip_quiet(span glance, instant end) {

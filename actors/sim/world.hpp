@@ -119,6 +119,7 @@ private:
     instant when;
     std::optional<std::size_t> clock; // none: of the timeline
   };
+  next_event find_next_timer();
   next_event find_next();
   void settle();
   void after_event();
@@ -139,6 +140,7 @@ private:
   std::vector<std::unique_ptr<node>> nodes_;
   std::vector<std::unique_ptr<agent_node>> agents_;
   std::vector<node_clock*> clocks_; // of all of them
+  next_event next_timer_;           // of those that may fire
   std::unique_ptr<clients> users_;
   bool shuffles_ = false;
   std::vector<bool> damaged_; // whether a disk was ever damaged

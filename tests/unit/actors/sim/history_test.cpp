@@ -1,4 +1,4 @@
-#include "actors/sim/history.hpp"
+#include "actors/sim/history_facts.hpp"
 
 #include "tests/unit/actors/sim/history_run.hpp"
 
@@ -9,6 +9,14 @@
 
 namespace praetor::actors::sim {
 namespace history_test {
+
+verdict check_stale(const std::vector<operation>& operations) {
+  return history_facts(operations).contradiction(true);
+}
+
+verdict check_index_order(const std::vector<operation>& operations) {
+  return history_facts(operations).index_order();
+}
 
 // One operation after the other, unless a test says otherwise.
 struct story {
