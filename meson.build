@@ -45,7 +45,8 @@ endif
 unit_names = run_command(write_units, '--list', unit_mode,
   check: true).stdout().split()
 # Meson runs again when a file that it has read changes.
-import('fs').read('scripts/units.txt')
+fs = import('fs')
+fs.read('scripts/units.txt')
 written_units = custom_target('units', output: unit_names,
   command: [write_units, '@OUTDIR@'] + unit_mode, build_always_stale: true)
 units_of = {}
@@ -57,6 +58,31 @@ hot_options = ['unity=off']
 cold_options = hot_options
 if get_option('optimization') != '0'
   cold_options += 'optimization=1'
+endif
+# The compiler lays the hot libraries out by a profile of scripts/train. A
+# function that has changed since, or is not in it, is compiled as usual.
+profile = meson.current_source_dir() / 'scripts/profile.gcda'
+trained = []
+counting_sources = []
+counting_links = []
+if get_option('profile') == 'generate'
+  trained = ['-fprofile-generate']
+  counting_sources = files('scripts/write_counts.cpp')
+  counting_links = trained + '-Wl,--wrap=_exit'
+elif (get_option('profile') == 'use' and get_option('optimization') == '2'
+    and not is_instrumented and cxx.get_id() == 'gcc'
+    and cxx.version().startswith('12.2'))
+  # With these two lines, a new profile has the libraries compiled anew.
+  fs.read(profile, encoding: 'latin-1')
+  trained = ['-DPROFILE_' + fs.hash(profile, 'md5')]
+  # ccache gives up when the second is spelled with -f.
+  trained += ['-fprofile-use', '--profile-partial-training',
+    '-fprofile-correction', '-Wno-missing-profile', '-Wno-coverage-mismatch',
+    # These come with a profile, and take long for little.
+    '-fno-unroll-loops', '-fno-peel-loops', '-fno-split-loops',
+    '-fno-unswitch-loops', '-fno-tracer', '-fno-ipa-cp-clone',
+    '-fno-gcse-after-reload', '-fno-predictive-commoning',
+    '-fvect-cost-model=very-cheap', '-fno-tree-loop-distribution']
 endif
 # Our code throws nothing. Cleaning up after each call that might would take a
 # fifth of the time to compile.

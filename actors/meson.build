@@ -27,12 +27,13 @@ foreach part : ['actors', 'sim']
   libs += {part: []}
   foreach name, options : {part: hot_options, part + '_cold': cold_options}
     libs += {part: libs[part] + static_library('praetor_' + name,
-      units_of[name], cpp_args: actors_args + no_exceptions,
+      units_of[name],
+      cpp_args: actors_args + no_exceptions + (name == part ? trained : []),
       override_options: options, dependencies: actors_uses)}
   endforeach
 endforeach
 catching_lib = static_library('praetor_catching', units_of['catching'],
-  cpp_args: actors_args, override_options: hot_options,
+  cpp_args: actors_args + trained, override_options: hot_options,
   dependencies: actors_uses)
 actors_libs = libs['actors'] + catching_lib
 # Units begin with the prelude by themselves; tests get it here.
@@ -45,7 +46,8 @@ sim_dep = declare_dependency(link_with: libs['sim'], dependencies: actors_dep)
 # Its own `new` and `delete`, where no sanitizer brings them.
 allocation = is_instrumented ? [] : static_library('praetor_allocation',
   'allocation.cpp', override_options: hot_options, dependencies: protocol_dep)
-praetor_exe = executable('praetor', units_of['program'], cpp_args: actors_args,
+praetor_exe = executable('praetor', units_of['program'], counting_sources,
+  cpp_args: actors_args, link_args: counting_links,
   override_options: cold_options, link_whole: allocation,
   link_with: libs['sim'] + actors_libs, dependencies: actors_uses,
   install: true)

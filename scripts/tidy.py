@@ -378,7 +378,8 @@ def read_tree(root):
             for name in sorted(names):
                 code = name.endswith((".hpp", ".cpp", ".py", "meson.build",
                                       *WEB))
-                if not code and folder in MAY_INCLUDE:
+                is_binary = name.endswith(".gcda")
+                if is_binary or (not code and folder in MAY_INCLUDE):
                     continue
                 path = os.path.join(where, name)
                 with open(path, encoding="utf-8", errors="replace") as file:

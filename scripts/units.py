@@ -2,7 +2,7 @@
 """Writes the units of scripts/units.txt, each a list of #include lines.
 
     units.py --list          prints their names, LIBRARY-UNIT.cpp
-    units.py FOLDER          writes those that have changed
+    units.py FOLDER          writes those that have changed; links the profile
     units.py FOLDER --apart  and gives edited sources units of their own
 
 With --each after --list or FOLDER, every source has a unit of its own.
@@ -12,11 +12,13 @@ compiles its room once more without it; every later one compiles it alone.
 """
 
 import fnmatch
+import json
 import pathlib
 import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
+PROFILE = ROOT / "scripts/profile.gcda"
 # Of one library. The sources of a wider change stay in their rooms.
 APART_MAX = 4
 
@@ -97,6 +99,19 @@ def write(units: Units, folder: pathlib.Path) -> None:
             path.write_text(text)
 
 
+def link_profile(folder: pathlib.Path) -> None:
+    """The compiler looks for its profile beside each object file."""
+    steps = folder / "compile_commands.json"
+    for step in json.loads(steps.read_text()) if steps.exists() else []:
+        link = (folder / step["output"]).with_suffix(".gcda")
+        if link.is_symlink():  # a counting program would write through it
+            link.unlink()
+        if "-fprofile-use" in step["command"]:
+            link.parent.mkdir(parents=True, exist_ok=True)
+            link.unlink(missing_ok=True)
+            link.symlink_to(PROFILE)
+
+
 def main(arguments: list[str]) -> None:
     if not arguments or arguments[1:] not in ([], ["--apart"], ["--each"]):
         sys.exit(__doc__)
@@ -110,6 +125,7 @@ def main(arguments: list[str]) -> None:
         print(*units)
     else:
         write(units, pathlib.Path(arguments[0]))
+        link_profile(pathlib.Path(arguments[0]))
 
 
 if __name__ == "__main__":

@@ -101,8 +101,8 @@ def linters(binary):
     equal(found.code, 0, found.out + found.err)
     scripts = [path for where in ("scripts", "scripts/packaging/debian", ".ci")
                for path in (SOURCES / where).iterdir()
-               if path.is_file() and "sh" in path.read_text().partition("\n")[0]
-               .partition("#!")[2]]
+               if path.is_file() and b"sh" in path.read_bytes()
+               .partition(b"\n")[0].partition(b"#!")[2]]
     check(len(scripts) > 5, f"few scripts: {scripts}")
     found = run("shellcheck", *map(str, scripts))
     equal(found.code, 0, found.out)

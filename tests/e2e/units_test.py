@@ -2,6 +2,7 @@
 """scripts/units.py, on a small project of its own: each source is compiled
 once, and an edit recompiles little."""
 
+import json
 import pathlib
 import shutil
 
@@ -70,6 +71,18 @@ def sets_apart(home):
     equal(times(home), before)
     commit(home)
     equal(write(home, "--apart"), WHOLE)
+
+
+@test("the profile is linked beside the objects that are compiled with it")
+def links_profile(home):
+    make_project(home)
+    (home / "out/compile_commands.json").write_text(json.dumps([
+        {"output": "hot.p/a.cpp.o", "command": "c++ -fprofile-use -c a.cpp"},
+        {"output": "cold.p/b.cpp.o", "command": "c++ -c b.cpp"}]))
+    for _ in range(2):
+        succeed(home / "scripts/units.py", home / "out", cwd=home)
+    equal([(path.name, path.resolve()) for path in home.glob("out/*/*")],
+          [("a.cpp.gcda", home.resolve() / "scripts/profile.gcda")])
 
 
 @test("with --each, every source has a unit of its own in its library")
