@@ -197,10 +197,11 @@ class Node:
             raise AssertionError(f"the agent ended with "
                                  f"{self.process.returncode}: {self.log()}")
         try:
-            return self.http("GET", "/v1/status/leader").body not in (
-                b'""', b"")
+            answer = self.http("GET", "/v1/status/leader")
         except OSError:
             return False
+        # A client agent answers with an error until it knows a server.
+        return answer.status == 200 and answer.json() != ""
 
     def wait(self, seconds=DEADLINE):
         """Waits for the process to end by itself; returns the exit code."""
@@ -497,13 +498,16 @@ def run_one(sentence, function, binary):
     offers = {"binary": binary, "home": pathlib.Path(home)}
     wanted = inspect.signature(function).parameters
     began = time.monotonic()
+    cause = ""
     try:
         function(**{name: offers[name] for name in wanted})
         word = "ok"
     except Skipped as why:
         word = f"skipped ({why})"
-    except Exception:  # whatever it was, the other tests must run
+    except Exception as why:  # whatever it was, the other tests must run
         word = "FAILED"
+        # This line is repeated at the end of a run, where a cut log keeps it.
+        cause = f": {type(why).__name__}: " + " ".join(str(why).split())[:300]
         traceback.print_exc(file=sys.stdout)
         for node in made:
             print(f"the log of {node.address} ends with:\n"
@@ -511,7 +515,8 @@ def run_one(sentence, function, binary):
     finally:
         kill_all()
         shutil.rmtree(home, ignore_errors=True)
-    print(f"{word}: {sentence} ({time.monotonic() - began:.1f} s)", flush=True)
+    print(f"{word}: {sentence} ({time.monotonic() - began:.1f} s){cause}",
+          flush=True)
     return word
 
 

@@ -20,12 +20,7 @@ def cluster(binary, home):
                             data_dir=home / f"s{i}").launch())
     client = Node(binary, "-node=c", f"-retry-join={servers[0].address}",
                   config=made["client"], data_dir=home / "c").start()
-
-    def leader_of():
-        found = client.http("GET", "/v1/status/leader")
-        return found.status == 200 and found.json()
-
-    leader = until("a leader", leader_of)
+    leader = client.get("/v1/status/leader")
     client.put("/v1/kv/a", "1" * 100_000)
     for one in servers:
         if leader.startswith(one.address + ":"):
