@@ -90,7 +90,8 @@ def engine(binary, home):
 
 
 def leader(address):
-    return json.loads(ask(address, "/v1/status/leader")[1] or '""')
+    status, body = ask(address, "/v1/status/leader")
+    return json.loads(body) if status == 200 else ""
 
 
 def start_cluster(docker):
