@@ -280,7 +280,7 @@ private:
   void flush_appends();
   void send_appends(const node_id& to, progress& of);
   log_index batch_end(log_index after) const;
-  void send_append(const node_id& to, progress& of, log_index upto, bool asks);
+  void send_append(const node_id& to, progress& of, log_index upto);
   void on(const append_entries_reply& answer);
   void on_refusal(progress& of, const append_entries_reply& answer);
 

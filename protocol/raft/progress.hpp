@@ -33,8 +33,9 @@ struct progress {
   log_index next{1};
   /// The last commit index sent.
   log_index commit_sent;
-  /// Of the last append that asked for an answer.
-  echo asked;
+  /// What appends carry. It is new in each that asks for an answer, so a
+  /// follower knows mere news of a commit by an echo that it has seen.
+  echo echo_sent;
   /// While replicating: the last index of each unacknowledged append.
   std::deque<log_index> in_flight;
   /// While probing: a probe is unanswered.

@@ -102,6 +102,7 @@ void core::flush_appends() {
 
 void core::send_appends(const node_id& to, progress& of) {
   auto held = of.next > log_.base_index();
+  echo fresh{now_->time_since_epoch().count(), lead_.round};
   // A snapshot goes only to followers that answer: it is too much to send in
   // vain.
   if (of.how != sending::snapshot && !held && of.contact)
@@ -110,16 +111,21 @@ void core::send_appends(const node_id& to, progress& of) {
     if (std::exchange(of.chunk_due, false))
       send_chunk(to, of);
   } else if (held) {
-    while (of.next <= log_.last_index() && of.has_room(settings_.in_flight_max))
-      send_append(to, of, batch_end({of.next.value - 1}), true);
+    while (of.next <= log_.last_index() &&
+           of.has_room(settings_.in_flight_max)) {
+      of.echo_sent = fresh;
+      send_append(to, of, batch_end({of.next.value - 1}));
+    }
   }
   // Followers answer reads too, so they learn of a new commit index at once.
   auto news = of.how == sending::replicate && of.commit_sent < commit_;
   // A heartbeat is sent even right after entries, whose acknowledgement waits
   // for the follower's disk. Without it, slow disks would look like a lost
   // quorum.
-  if (auto asks = std::exchange(of.heartbeat_due, false); asks || news)
-    send_append(to, of, {of.next.value - 1}, asks);
+  if (of.heartbeat_due)
+    of.echo_sent = fresh;
+  if (std::exchange(of.heartbeat_due, false) || news)
+    send_append(to, of, {of.next.value - 1});
 }
 
 log_index core::batch_end(log_index after) const {
@@ -138,9 +144,7 @@ log_index core::batch_end(log_index after) const {
 }
 
 /// Sends the entries from `of.next` to `upto`; a heartbeat when there are none.
-/// One that asks nothing repeats the last echo, by which the follower knows it.
-void core::send_append(const node_id& to, progress& of, log_index upto,
-                       bool asks) {
+void core::send_append(const node_id& to, progress& of, log_index upto) {
   log_place previous{{of.next.value - 1}, {}};
   // The term of an entry before this log is unknown. Index 0 matches in every
   // log, so the message is only a heartbeat.
@@ -149,12 +153,10 @@ void core::send_append(const node_id& to, progress& of, log_index upto,
     previous = {};
   else
     previous.in_term = *known;
-  if (asks)
-    of.asked = {now_->time_since_epoch().count(), lead_.round};
   if (send_.empty())
     send_.reserve(lead_.followers.size());
-  append_entries made{settings_.self, to,      state_.current, previous, {},
-                      commit_,        of.asked};
+  append_entries made{settings_.self, to,          state_.current, previous, {},
+                      commit_,        of.echo_sent};
   of.commit_sent = commit_;
   if (upto >= of.next) {
     PRAETOR_ASSERT(known.has_value());
