@@ -68,6 +68,13 @@ result<caf::message> read(caf::actor_system& system, std::string_view payload) {
   return read_by_caf(system, payload);
 }
 
+result<caf::mailbox_element_ptr> as_element(result<caf::message> what) {
+  if (!what)
+    return what.failure();
+  return caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
+                                   *std::move(what));
+}
+
 } // namespace
 
 status append_frame(caf::actor_system& system, std::vector<char>& out,
@@ -116,15 +123,11 @@ result<caf::message> read_payload(caf::actor_system& system, frame_kind kind,
 result<caf::mailbox_element_ptr> read_element(caf::actor_system& system,
                                               frame_kind kind,
                                               std::string_view payload) {
-  bool is_failure = kind == frame_kind::failure;
-  if (auto known = is_failure ? nullptr : read_frequent(payload))
+  if (kind == frame_kind::failure)
+    return as_element(read_payload(system, kind, payload));
+  if (auto known = read_frequent(payload))
     return known;
-  auto what = is_failure ? read_payload(system, kind, payload)
-                         : read_by_caf(system, payload);
-  if (!what)
-    return what.failure();
-  return caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
-                                   *std::move(what));
+  return as_element(read_by_caf(system, payload));
 }
 
 } // namespace praetor::actors::io

@@ -415,8 +415,7 @@ void perform(raft_peer_ptr self) {
   measure_output(self, out);
   if (out.save_state || !out.save.empty() || state.drop_upto.value > 0)
     save(self, out);
-  if (!out.chunks.empty() || out.install)
-    take_snapshot(self, out);
+  take_snapshot(self, out);
   if (!out.send.empty())
     send_messages(self, std::move(out.send));
   if (!out.apply.empty())

@@ -198,6 +198,8 @@ void send_piece(raft_peer_ptr self, const raft::install_snapshot& message) {
 
 void take_snapshot(raft_peer_ptr self, raft::output& out) {
   auto& state = self->state;
+  if (out.chunks.empty() && !out.install)
+    return;
   if (!state.snapshots) { // the leader asks again for ever, and says so
     if (out.install)
       state.core->snapshot_refused();
