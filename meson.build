@@ -87,6 +87,11 @@ endif
 # Our code throws nothing. Cleaning up after each call that might would take a
 # fifth of the time to compile.
 no_exceptions = ['-fno-exceptions']
+# A folder has two libraries, which differ by these endings of their names.
+heats = {
+  '': {'args': no_exceptions + trained, 'options': hot_options},
+  '_cold': {'args': no_exceptions, 'options': cold_options},
+}
 
 threads = dependency('threads')
 

@@ -25,11 +25,11 @@ actors_uses = [http_dep, dns_dep, storage_dep, caf_io, libuv, spdlog, crypto,
 libs = {}
 foreach part : ['actors', 'sim']
   libs += {part: []}
-  foreach name, options : {part: hot_options, part + '_cold': cold_options}
+  foreach ending, heat : heats
+    name = part + ending
     libs += {part: libs[part] + static_library('praetor_' + name,
-      units_of[name],
-      cpp_args: actors_args + no_exceptions + (name == part ? trained : []),
-      override_options: options, dependencies: actors_uses)}
+      units_of[name], cpp_args: actors_args + heat['args'],
+      override_options: heat['options'], dependencies: actors_uses)}
   endforeach
 endforeach
 catching_lib = static_library('praetor_catching', units_of['catching'],

@@ -12,10 +12,10 @@ subdir('ui')
 
 http_uses = [protocol_dep, boost_json, zlib, crypto, curl, dl, re2, nghttp2]
 http_libs = []
-foreach name, options : {'http': hot_options, 'http_cold': cold_options}
+foreach ending, heat : heats
+  name = 'http' + ending
   http_libs += static_library('praetor_' + name, units_of[name],
-    name == 'http' ? ui_assets : [],
-    cpp_args: no_exceptions + (name == 'http' ? trained : []),
-    override_options: options, dependencies: http_uses)
+    name == 'http' ? ui_assets : [], cpp_args: heat['args'],
+    override_options: heat['options'], dependencies: http_uses)
 endforeach
 http_dep = declare_dependency(link_with: http_libs, dependencies: http_uses)

@@ -1,9 +1,9 @@
 protocol_libs = []
-foreach name, options : {'protocol': hot_options, 'protocol_cold': cold_options}
+foreach ending, heat : heats
+  name = 'protocol' + ending
   protocol_libs += static_library('praetor_' + name, units_of[name],
-    include_directories: root_include,
-    cpp_args: no_exceptions + (name == 'protocol' ? trained : []),
-    override_options: options)
+    include_directories: root_include, cpp_args: heat['args'],
+    override_options: heat['options'])
 endforeach
 protocol_dep = declare_dependency(link_with: protocol_libs,
   include_directories: root_include)
