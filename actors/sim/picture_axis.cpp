@@ -93,10 +93,15 @@ void picture_axis::break_rows() {
 }
 
 bool picture_axis::is_folded(instant when) const {
-  auto next =
-      std::upper_bound(folds_.begin(), folds_.end(), when,
-                       [](instant at, const fold& x) { return at < x.from; });
-  return next != folds_.begin() && when < std::prev(next)->upto;
+  auto next = std::ranges::upper_bound(folds_, when, {}, &stretch::upto);
+  return next != folds_.end() && next->from <= when;
+}
+
+picture_axis::stretch picture_axis::unfolded_from(instant when) const {
+  auto next = std::ranges::upper_bound(folds_, when, {}, &stretch::upto);
+  if (next != folds_.end() && next->from < when)
+    when = (next++)->upto;
+  return {when, next == folds_.end() ? knots_.back().when : next->from};
 }
 
 double picture_axis::line_at(instant when) const {

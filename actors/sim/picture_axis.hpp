@@ -32,19 +32,17 @@ public:
   /// The moment at a place.
   instant when(const place& where) const;
 
-  struct row {
+  struct stretch {
     instant from{};
     instant upto{};
   };
-  const std::vector<row>& rows() const { return rows_; }
+  const std::vector<stretch>& rows() const { return rows_; }
 
-  /// A stretch without events that is long against the space it gets.
-  struct fold {
-    instant from{};
-    instant upto{};
-  };
-  const std::vector<fold>& folds() const { return folds_; }
+  /// Stretches without events that are long against the space they get.
+  const std::vector<stretch>& folds() const { return folds_; }
   bool is_folded(instant when) const;
+  /// From a moment to the next fold; from inside a fold, what follows it.
+  stretch unfolded_from(instant when) const;
   span grain() const { return grain_; }
 
 private:
@@ -60,8 +58,8 @@ private:
   span grain_{};
   std::vector<knot> knots_;
   std::vector<double> breaks_; // where rows begin, and where the last ends
-  std::vector<row> rows_;
-  std::vector<fold> folds_;
+  std::vector<stretch> rows_;
+  std::vector<stretch> folds_;
 };
 
 } // namespace praetor::actors::sim

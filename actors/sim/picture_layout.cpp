@@ -58,6 +58,7 @@ private:
             double size = small);
   bool label(page_shelves& where, double x, double y, const std::string& what,
              const std::string& look);
+  void end_shelves(const page_shelves& shelves, std::string name);
 
   void add_head();
   void add_legend();
@@ -174,6 +175,17 @@ bool score::label(page_shelves& where, double x, double y,
   return true;
 }
 
+// Names what stands on the shelves, and says how much found no room.
+void score::end_shelves(const page_shelves& shelves, std::string name) {
+  if (shelves.used() > 0)
+    text(16, y_ + 10, std::move(name), "faint");
+  if (auto more = shelves.refused(); more > 0) {
+    text(16, y_ + shelf + 10, "+" + std::to_string(more) + " more", "faint");
+    out_.texts.back().hint = "--from and --until draw a shorter time";
+  }
+  y_ += shelf * double(shelves.used());
+}
+
 // -- above the nodes ---------------------------------------------------------
 
 void score::add_head() {
@@ -222,7 +234,6 @@ void score::add_legend() {
 
 void score::add_cluster_faults() {
   page_shelves shelves(fault_shelves);
-  auto top = y_;
   for (auto& one : run_.faults) {
     auto x = in_row(one.from, one.upto);
     if (one.node || !x)
@@ -236,14 +247,13 @@ void score::add_cluster_faults() {
         shelves.take(std::min(x->from, at - 2), std::max(x->upto, at + wide));
     if (!on)
       continue;
-    auto y = top + shelf * double(*on);
+    auto y = y_ + shelf * double(*on);
     box(*x, y, shelf - 3, "f band", hint);
     text(at, y + 10, one.text, fits ? "f in" : "f");
     out_.texts.back().hint = hint;
   }
-  if (shelves.used() > 0)
-    text(16, top + 10, "faults", "faint");
-  y_ += shelf * double(shelves.used()) + 2;
+  end_shelves(shelves, "faults");
+  y_ += 2;
 }
 
 // Time stands below the nodes: a moment now and then, how long each fold is,
@@ -257,20 +267,26 @@ void score::add_times() {
       continue;
     box({x->from + 3, x->upto - 3}, y_ + 4, nodes_end() - y_ - 4, "fold",
         "nothing new, " + times(one.from, one.upto));
-    auto what = "+" + short_time(one.upto - one.from); // no moment
+    auto& row = axis_.rows()[row_];
+    auto what = "+" + short_time(std::min(one.upto, row.upto) -
+                                 std::max(one.from, row.from));
     auto middle = (x->from + x->upto - text_width(what, small)) / 2;
     label(labels, std::max(left, middle), nodes_end() + 11, what, "faint");
   }
   add_moments(labels, moment_gap, moment_gap);
 }
 
+// A moment inside a fold would contradict the length that the fold states.
 void score::add_moments(page_shelves& labels, double x, double distance) {
   for (; x < width - 30; x += distance) {
     auto here = axis_.when({row_, x});
-    auto next = axis_.when({row_, std::min(x + moment_gap, width)});
-    auto at = run_.begin + round_time(here - run_.begin, next - here);
+    auto open = axis_.unfolded_from(here);
+    auto begin = open.from == here ? x : axis_.at(open.from).x;
+    auto beside = std::min(begin + moment_gap, width);
+    auto room = std::min(axis_.when({row_, beside}), open.upto) - open.from;
+    auto at = run_.begin + round_time(open.from - run_.begin, room);
     auto place = axis_.at(at);
-    if (place.row != row_ || at < axis_.rows()[row_].from)
+    if (place.row != row_ || place.x > width - 30)
       continue;
     auto line = left + place.x;
     if (label(labels, line + 2, nodes_end() + 11, time(at) + " s", "faint"))
@@ -303,9 +319,12 @@ void score::add_roles(std::size_t node, page_shelves& labels) {
     box(*x, y - thick / 2, thick, "role " + name,
         run_.nodes[node] + ": " + name + ", term " + std::to_string(is.term) +
             ", " + times(is.at, upto));
-    if (is.role == drawn_role::leader && std::exchange(led, is.term) != is.term)
-      label(labels, x->from, y - 7, "leads term " + std::to_string(is.term),
-            "strong");
+    if (is.role != drawn_role::leader || std::exchange(led, is.term) == is.term)
+      continue;
+    auto what = "leads term " + std::to_string(is.term);
+    for (auto at = x->from; at <= x->upto; at += 4)
+      if (label(labels, at, y - 7, what, "strong"))
+        break;
   }
   // Leaders first, as there may not be room for all.
   for (auto& [is, upto] : parts)
@@ -419,9 +438,7 @@ void score::add_requests() {
     box({x->from, std::max(x->upto, x->from + 3)}, y + 12, 2, "c " + look,
         hint);
   }
-  if (shelves.used() > 0)
-    text(16, y_ + 10, "clients", "faint");
-  y_ += shelf * double(shelves.used());
+  end_shelves(shelves, "clients");
 }
 
 void score::add_row() {
@@ -453,8 +470,10 @@ std::optional<std::size_t> page_shelves::take(double from, double upto) {
   };
   auto found = std::find_if(taken_.begin(), taken_.end(), has_room);
   if (found == taken_.end()) {
-    if (taken_.size() == most_)
+    if (taken_.size() == most_) {
+      ++refused_;
       return std::nullopt;
+    }
     found = taken_.emplace(taken_.end());
   }
   found->push_back({from, upto});

@@ -56,6 +56,7 @@ public:
   /// Nothing when there is no room.
   std::optional<std::size_t> take(double from, double upto);
   std::size_t used() const { return taken_.size(); }
+  std::size_t refused() const { return refused_; }
 
 private:
   struct stretch {
@@ -63,6 +64,7 @@ private:
     double upto = 0;
   };
   std::size_t most_;
+  std::size_t refused_ = 0;
   std::vector<std::vector<stretch>> taken_;
 };
 

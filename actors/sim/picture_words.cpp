@@ -84,7 +84,7 @@ std::string seconds_since(instant begin, instant at) {
 
 std::string short_time(span time) {
   char text[32];
-  if (time < 1s)
+  if (time < 999500us) // what is rounded to less than a second
     std::snprintf(text, sizeof text, "%.0f ms", in_seconds(time) * 1000);
   else
     std::snprintf(text, sizeof text, "%.1f s", in_seconds(time));

@@ -6,6 +6,8 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
+
 namespace praetor::actors::sim {
 namespace picture_test {
 
@@ -99,6 +101,53 @@ TEST_CASE("texts never overlap, and a minute of storm fits on a screen") {
                     std::abs(a.y - b.y) < 8;
     }
     CHECK(overlaps == 0);
+  }
+}
+
+TEST_CASE("a picture counts the requests and faults that it has no room for") {
+  auto run = some_run();
+  run.operations.assign(50, run.operations[0]);
+  run.faults.assign(10, run.faults[1]);
+  auto picture = draw(run);
+  CHECK(count(picture, ">1: put x 1 ok<") == 6);
+  CHECK(count(picture, ">+44 more<") == 1);
+  CHECK(count(picture, ">cut a | b c<") == 3);
+  CHECK(count(picture, ">+7 more<") == 1);
+  CHECK(count(draw(some_run()), " more<") == 0);
+}
+
+TEST_CASE("a leader's term gives way to a fault that begins with it") {
+  auto run = some_run();
+  run.faults.push_back({ms(1300), ms(1400), 2, "slow disk"});
+  auto picture = draw(run);
+  CHECK(count(picture, ">slow disk<") == 1);
+  CHECK(count(picture, ">leads term 2<") == 1);
+}
+
+TEST_CASE("no moment stands inside a fold, where it would contradict it") {
+  auto page = lay_out(some_run(), {});
+  std::size_t moments = 0;
+  for (auto& rule : page.boxes) {
+    if (rule.look != "rule")
+      continue;
+    ++moments;
+    for (auto& fold : page.boxes)
+      CHECK_FALSE((fold.look == "fold" && fold.x < rule.x &&
+                   rule.x < fold.x + fold.width));
+  }
+  CHECK(moments >= 4);
+  picture_options quiet{.from = 3456ms, .upto = 8s, .only = {}};
+  CHECK(count(draw(some_run(), quiet), ">3.456 s<") == 1);
+  CHECK(short_time(999'700us) == "1.0 s");
+}
+
+TEST_CASE("each row of a storm begins with a moment") {
+  for (std::uint64_t seed = 1; seed < 6; ++seed) {
+    auto page = lay_out(storm(seed), {});
+    auto rows = std::ranges::count(page.texts, "clients", &page_text::text);
+    CHECK(rows == std::ranges::count_if(page.boxes, [](auto& one) {
+            return one.look == "rule" && one.x < 160;
+          }));
   }
 }
 
