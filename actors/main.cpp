@@ -48,6 +48,19 @@ using arguments = std::vector<std::string>;
 constexpr int leave_signal = SIGUSR1;
 constexpr int left_signal = SIGUSR2;
 
+// Why a leave signal was sent, unless a client asked for it.
+std::atomic<bool> has_failed_to_join = false;
+std::atomic<bool> is_broken = false; // then the node ends without leaving
+
+void ask_to_leave() {
+  ::kill(::getpid(), leave_signal);
+}
+
+void end_because(std::atomic<bool>& cause) {
+  cause = true;
+  ask_to_leave();
+}
+
 // All threads inherit the mask, so the main thread alone takes signals.
 sigset_t block_signals() {
   sigset_t taken;
@@ -177,6 +190,10 @@ int wait_for_end(node& running, const sigset_t& taken, const arguments& args) {
       continue;
     }
     notify_stopping();
+    if (is_broken) {
+      log::error("agent: This server cannot use its log any more. Exiting");
+      return 1;
+    }
     if (which != leave_signal)
       log::info("agent: Caught: signal={}",
                 which == SIGINT ? "interrupt" : "terminated");
@@ -250,20 +267,15 @@ int run_agent(const arguments& args, const http::cli::product& self) {
                           static_cast<std::uint64_t>(std::max(per_client, 0)));
       !few.empty())
     log::warn("agent: {}", few);
-  static std::atomic<bool> failed{false};
-  auto leave = [] { ::kill(::getpid(), leave_signal); };
   running.start(
-      leave, [&running, &args] { return reload(running, args); },
-      [leave] {
-        failed = true;
-        leave();
-      });
+      ask_to_leave, [&running, &args] { return reload(running, args); },
+      [] { end_because(has_failed_to_join); }, [] { end_because(is_broken); });
   if (!quiet)
     std::printf("==> %s agent running!\n", self.name.c_str());
   std::fflush(stdout);
   notify_ready();
   auto code = wait_for_end(running, taken, args);
-  if (failed)
+  if (has_failed_to_join)
     code = 1;
   // An orderly stop has a deadline: a thread that hangs must not keep us.
   std::signal(SIGALRM, [](int) { _exit(1); });

@@ -404,7 +404,8 @@ result<std::unique_ptr<node>> node::make(agent_config config,
 
 void node::start(std::function<void()> on_leave,
                  std::function<status()> on_reload,
-                 std::function<void()> on_failure) {
+                 std::function<void()> on_failure,
+                 std::function<void()> on_broken) {
   auto& parts = *parts_;
   parts.system.await_actors_before_shutdown(false);
   // Definitions can be many, and the agent has them in a form of its own.
@@ -418,6 +419,11 @@ void node::start(std::function<void()> on_leave,
   parts.measured = spawn_metrics(parts.system, parts.config);
   parts.spawn_trace_sender();
   parts.spawn_state();
+  if (parts.config.server) {
+    auto on_end = [on_broken](const caf::error&) { on_broken(); };
+    parts.core.raft->attach_functor(on_end);
+    parts.core.keeper->attach_functor(on_end);
+  }
   parts.access.spawn(parts.system, parts.loops, parts.config, parts.core);
   parts.spawn_bootstrapper();
   parts.spawn_certificate_keeper();

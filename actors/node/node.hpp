@@ -26,10 +26,11 @@ public:
   node& operator=(const node&) = delete;
 
   /// Starts the threads and actors. On any thread `on_leave` is called when a
-  /// client asks the node to leave, `on_reload` to read the files again, and
-  /// `on_failure` when the node cannot go on.
+  /// client asks the node to leave, `on_reload` to read the files again,
+  /// `on_failure` when it gives up joining, and `on_broken` when a server can
+  /// no longer save or apply its log.
   void start(std::function<void()> on_leave, std::function<status()> on_reload,
-             std::function<void()> on_failure);
+             std::function<void()> on_failure, std::function<void()> on_broken);
 
   /// Takes the definitions of the configuration files anew, and the settings
   /// that may change while it runs.

@@ -131,11 +131,14 @@ public:
   }
 
   // EINTR counts as an error, because it is unknown whether the pages were
-  // written.
+  // written. Linux keeps pages that it could not write as if they were clean,
+  // and the next start would take them for what the disk has.
   status sync() override {
-    if (::fdatasync(opened_.number()) != 0)
-      return failed("fdatasync", path_);
-    return {};
+    if (::fdatasync(opened_.number()) == 0)
+      return {};
+    auto why = failed("fdatasync", path_);
+    ::posix_fadvise(opened_.number(), 0, 0, POSIX_FADV_DONTNEED);
+    return why;
   }
 
   result<std::uint64_t> size() const override {

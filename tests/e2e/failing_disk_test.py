@@ -1,0 +1,81 @@
+#!/usr/bin/env python3
+"""A server on a device that takes writes and then cannot store them, as a thin
+volume does whose pool has run out."""
+
+import contextlib
+import http.client
+import os
+
+from builds import do, need, succeed
+from node import Node, Skipped, check, contains, equal, kill_all, main, test
+
+DEVICE_BYTES = 200 << 20
+POOL = "24m"
+
+
+@contextlib.contextmanager
+def mounted(folder, *what):
+    folder.mkdir(exist_ok=True)
+    if do("mount", *what, folder)[0] != 0:
+        raise Skipped("a file system of its own needs root and loop devices")
+    try:
+        yield folder
+    finally:
+        kill_all()
+        succeed("umount", folder)
+
+
+def use_up(pool):
+    with (contextlib.suppress(OSError),
+          open(pool / "others", "wb", buffering=0) as others):
+        while True:
+            others.write(bytes(1 << 16))
+
+
+def is_acknowledged(node, value):
+    try:
+        return node.http("PUT", "/v1/kv/lost", value).status == 200
+    except (OSError, http.client.HTTPException):
+        return False
+
+
+def segments(data):
+    """None if the system refuses them, as it would to a restart."""
+    try:
+        return [one.read_bytes() for one in sorted(data.glob("raft/log/*.wal"))]
+    except OSError:
+        return None
+
+
+@test("a server whose sync fails exits, and leaves nothing in the page cache "
+      "that its disk lacks")
+def exits(binary, home):
+    need("mkfs.ext4")
+    with mounted(home / "pool", "-t", "tmpfs", "-o", f"size={POOL}",
+                 "none") as pool:
+        device = pool / "device"
+        device.touch()
+        os.truncate(device, DEVICE_BYTES)
+        succeed("mkfs.ext4", "-q", "-b", "4096", "-O", "^has_journal", device)
+        with mounted(home / "disk", "-o", "loop", device) as disk:
+            node = Node(binary, "-server", "-bootstrap-expect=1",
+                        data_dir=disk / "data").start()
+            node.put("/v1/kv/kept", "1")
+            succeed("sync", "--file-system", disk)
+            use_up(pool)
+            check(not is_acknowledged(node, b"v" * 500_000), "a lost write")
+            equal(node.wait(), 1, "exit code")
+            contains(node.log(), "cannot use its log any more")
+            check("starting leave" not in node.log(), "it left the cluster")
+            (pool / "others").unlink()
+            cached = segments(disk / "data")
+        with mounted(home / "disk", "-o", "loop", device) as disk:
+            check(cached in (None, segments(disk / "data")),
+                  "a restart would have read what is not on the disk")
+            node = Node(binary, "-server", "-bootstrap-expect=1",
+                        data_dir=disk / "data").start()
+            equal(node.http("GET", "/v1/kv/kept?raw").ok().text, "1")
+
+
+if __name__ == "__main__":
+    main()
