@@ -12,6 +12,7 @@
 #include "actors/config/runnable.hpp"
 #include "actors/config/template.hpp"
 #include "actors/config/validate.hpp"
+#include "actors/lab/agent_process.hpp"
 #include "actors/lab/command.hpp"
 #include "actors/node/builtin_proxy.hpp"
 #include "actors/node/node.hpp"
@@ -302,6 +303,11 @@ int main(int argc, char** argv) {
   const praetor::http::cli::streams console{std::cin, std::cout, std::cerr};
   if (auto code = praetor::http::cli::complete(args, console, self))
     return *code;
+  if (args.size() > 1 && args[0] == "lab" && args[1] == "agent") {
+    if (auto ok = praetor::actors::lab::enter_machine(); !ok)
+      return praetor::actors::fail_start(ok.failure().text);
+    args.erase(args.begin());
+  }
   bool asks_help = false;
   for (auto& one : args)
     asks_help = asks_help || one == "-h" || one == "-help" || one == "--help";

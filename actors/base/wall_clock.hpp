@@ -2,6 +2,7 @@
 
 // The time of day, for records that outlive this process.
 
+#include "actors/base/lab_machine.hpp"
 #include "protocol/base/wall_time.hpp"
 
 #include <chrono>
@@ -9,6 +10,8 @@
 namespace praetor::actors {
 
 inline wall_ns wall_now() {
+  if (own_lab_machine) [[unlikely]]
+    return own_lab_machine->wall;
   return std::chrono::duration_cast<std::chrono::nanoseconds>(
              std::chrono::system_clock::now().time_since_epoch())
       .count();

@@ -76,7 +76,7 @@ void fair_poll::forget_retired() {
 void fair_poll::serve() {
   if (auto& turns = turns_of(loop_);
       this == turns.watchers.get() && turns.behind_since &&
-      loop_.now() - *turns.behind_since < watchers_wait_max)
+      steady_now() - *turns.behind_since < watchers_wait_max)
     return;
   if (next_ == count_) {
     auto found = ::epoll_wait(epoll_, batch_.data(), sockets_per_turn_max, 0);
@@ -88,7 +88,7 @@ void fair_poll::serve() {
 }
 
 void fair_poll::serve_batch() {
-  auto time = loop_.now();
+  auto time = steady_now();
   auto end = time + turn_part;
   write_batch writes;
   wake_batch wakes;
@@ -99,7 +99,7 @@ void fair_poll::serve_batch() {
     static_cast<guest*>(one.data.ptr)->on_ready(one.events);
     // A socket may have taken long without a message, as in a handshake.
     auto after = loop_.drain_from(time, socket_share);
-    time = after > time ? after : loop_.now();
+    time = after > time ? after : steady_now();
     if (time >= end)
       return;
   }

@@ -1,6 +1,7 @@
 #include "actors/io/gossip_stream.hpp"
 
 #include "actors/io/read_buffer.hpp"
+#include "actors/io/sockets.hpp"
 #include "protocol/gossip/settings.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -132,6 +133,7 @@ void gossip_stream::connect_next() {
     socket_ = new uv_tcp_t{};
     uv_tcp_init(loop_.raw(), socket_);
     socket_->data = this;
+    bind_in_lab(*socket_);
     auto* request = new held<uv_connect_t>;
     request->stream = self_;
     request->uv.data = request;

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/io/read_buffer.hpp"
+#include "actors/io/sockets.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -69,6 +70,7 @@ void connection::dial(const sockaddr* where, std::weak_ptr<dialler> who) {
   if (!open(where->sa_family))
     return close("no socket is left");
   set_options();
+  bind_in_lab(tcp_);
   connecting_.data = this; // the handle keeps us until it is closed
   auto failed = uv_tcp_connect(
       &connecting_, &tcp_, where, [](uv_connect_t* request, int status) {

@@ -1,5 +1,6 @@
 #include "actors/io/loop.hpp"
 
+#include "actors/base/lab_machine.hpp"
 #include "actors/base/spare_blocks.hpp"
 #include "actors/io/loop_name.hpp"
 #include "actors/io/turn.hpp"
@@ -39,8 +40,9 @@ instant steady_now() {
       std::chrono::steady_clock::now().time_since_epoch())};
 }
 
-loop::loop(caf::actor_system& system)
-    : execution_unit(&system), wheel_(steady_now()) {
+loop::loop(caf::actor_system& system) : execution_unit(&system), wheel_(now()) {
+  if (auto* machine = own_lab_machine)
+    due_in_lab_ = &machine->due.at(machine->loops++);
   [[maybe_unused]] auto ok = uv_loop_init(&uv_);
   PRAETOR_ASSERT(ok == 0);
   ok = uv_async_init(&uv_, &wake_, [](uv_async_t* handle) {
@@ -183,7 +185,7 @@ caf::resumable::resume_result loop::run_actor(caf::resumable& actor,
   constexpr int messages_max = 16;
   for (int count = 1;; ++count) {
     auto how = actor.resume(this, 1);
-    auto began = std::exchange(time, now());
+    auto began = std::exchange(time, steady_now());
     if (charged_)
       std::exchange(charged_, nullptr)->add_busy(time - began);
     if (how != caf::resumable::resume_later || count == messages_max ||
@@ -193,7 +195,7 @@ caf::resumable::resume_result loop::run_actor(caf::resumable& actor,
 }
 
 void loop::drain(span at_most) {
-  drain_from(now(), at_most);
+  drain_from(steady_now(), at_most);
 }
 
 instant loop::drain_from(instant time, span at_most) {
@@ -226,6 +228,8 @@ instant loop::drain_from(instant time, span at_most) {
 }
 
 instant loop::now() const {
+  if (own_lab_machine) [[unlikely]]
+    return own_lab_machine->now;
   return steady_now();
 }
 
@@ -246,6 +250,10 @@ void loop::arm() {
     return;
   armed_ = next;
   auto wait = std::max(span{}, *next - now());
+  if (due_in_lab_) [[unlikely]] {
+    *due_in_lab_ = *next;
+    wait = own_lab_machine->real_wait(wait);
+  }
   auto milliseconds =
       std::chrono::ceil<std::chrono::milliseconds>(wait).count();
   uv_update_time(&uv_);
@@ -257,6 +265,8 @@ void loop::arm() {
 
 void loop::on_timer() {
   armed_.reset();
+  if (due_in_lab_) [[unlikely]]
+    *due_in_lab_ = instant::max();
   wheel_.advance(now(), [](due fired) {
     fired.to->enqueue(nullptr, caf::make_message_id(), std::move(fired.what),
                       nullptr);

@@ -71,13 +71,13 @@ public:
   /// Runs the actors that have messages, and begins no message after so long.
   /// Must be the last statement of every libuv callback that sends messages.
   void drain(span at_most = turn_max);
-  /// The same for a caller that knows the time; returns the time at its end.
+  /// The same for a caller that knows `steady_now()`; returns that at its end.
   instant drain_from(instant time, span at_most);
 
   // caf::execution_unit
   void exec_later(caf::resumable* ready) override;
 
-  // clock; on the loop's thread only
+  // clock; on the loop's thread only. In a lab it is not `steady_now`.
   instant now() const override;
   timer_id after(span delay, caf::strong_actor_ptr to,
                  caf::message what) override;
@@ -124,6 +124,7 @@ private:
   bool polls_ = false;
   timer_wheel<due> wheel_;
   std::optional<instant> armed_;
+  std::atomic<instant>* due_in_lab_ = nullptr; // tells a lab of `armed_`
   std::deque<caf::resumable*> ready_;
   bool draining_ = false;
   metered* charged_ = nullptr;

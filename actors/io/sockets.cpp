@@ -1,6 +1,7 @@
 #include "actors/io/sockets.hpp"
 
 #include "actors/base/descriptors.hpp"
+#include "actors/base/lab_machine.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/io/turn.hpp"
 
@@ -255,6 +256,16 @@ result<int> bind_udp(const std::string& address, int port) {
   int bytes = 1 << 20;
   setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof bytes);
   return socket;
+}
+
+// If it fails, so does the call.
+void bind_in_lab(uv_tcp_t& socket) {
+  if (!own_lab_machine)
+    return;
+  sockaddr_in from{};
+  from.sin_family = AF_INET;
+  from.sin_addr.s_addr = own_lab_machine->address;
+  uv_tcp_bind(&socket, reinterpret_cast<const sockaddr*>(&from), 0);
 }
 
 } // namespace praetor::actors::io

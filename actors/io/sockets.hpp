@@ -86,6 +86,9 @@ private:
 /// A bound UDP socket, non-blocking.
 result<int> bind_udp(const std::string& address, int port);
 
+/// Before a call to another node: in a lab, says which agent calls.
+void bind_in_lab(uv_tcp_t& socket);
+
 /// The error text of a failed bind: "listen tcp 1.2.3.4:80: bind: address
 /// already in use".
 error listen_error(const char* network, const std::string& address, int port,

@@ -3,26 +3,48 @@
 #include <csignal>
 #include <cstring>
 #include <fcntl.h>
-#include <filesystem>
-#include <fstream>
-#include <netinet/in.h>
-#include <sstream>
+#include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 namespace praetor::actors::lab {
 namespace {
 
-// An address as /proc/net/tcp writes it.
-std::string proc_text(const sockaddr_in& at) {
-  char text[16];
-  std::snprintf(text, sizeof text, "%08X:%04X", at.sin_addr.s_addr,
-                ntohs(at.sin_port));
-  return text;
+// Where the child finds its machine's memory.
+constexpr int machine_descriptor = 3;
+
+error call_failed(const std::string& call) {
+  return fail(errc::io, call + ": " + std::strerror(errno));
+}
+
+result<void*> map_machine(int memory) {
+  auto* at = ::mmap(nullptr, sizeof(lab_machine), PROT_READ | PROT_WRITE,
+                    MAP_SHARED, memory, 0);
+  if (at == MAP_FAILED)
+    return call_failed("mmap");
+  return at;
 }
 
 } // namespace
+
+result<agent_process> agent_process::make(std::vector<std::string> flags,
+                                          std::string log) {
+  agent_process made;
+  made.arguments_ = {"praetor", "lab", "agent"};
+  made.arguments_.insert(made.arguments_.end(), flags.begin(), flags.end());
+  made.log_ = std::move(log);
+  made.memory_ = ::memfd_create("lab-machine", MFD_CLOEXEC);
+  if (made.memory_ < 0 || ::ftruncate(made.memory_, sizeof(lab_machine)) != 0)
+    return call_failed("memfd_create");
+  auto at = map_machine(made.memory_);
+  if (!at)
+    return at.failure();
+  made.machine_ = new (*at) lab_machine;
+  made.machine_->forget_agent();
+  return made;
+}
 
 status agent_process::start() {
   if (is_up())
@@ -33,7 +55,7 @@ status agent_process::start() {
   words.push_back(nullptr);
   auto child = ::fork();
   if (child < 0)
-    return fail(errc::io, std::string("fork: ") + std::strerror(errno));
+    return call_failed("fork");
   if (child > 0) {
     pid_ = child;
     return {};
@@ -43,6 +65,7 @@ status agent_process::start() {
   int log = ::open(log_.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600);
   ::dup2(log, STDOUT_FILENO);
   ::dup2(log, STDERR_FILENO);
+  ::dup2(memory_, machine_descriptor);
   ::execv("/proc/self/exe", words.data());
   _exit(127);
 }
@@ -51,8 +74,16 @@ void agent_process::kill() {
   if (!is_up())
     return;
   ::kill(pid_, SIGKILL);
-  ::waitpid(std::exchange(pid_, 0), nullptr, 0);
+  ::waitpid(pid_, nullptr, 0);
+  on_end();
+}
+
+// As with a simulated node, only a slow disk outlasts the agent.
+void agent_process::on_end() {
+  pid_ = 0;
   is_paused_ = false;
+  machine_->is_disk_full = machine_->do_syncs_fail = false;
+  machine_->forget_agent();
 }
 
 void agent_process::set_paused(bool on) {
@@ -63,42 +94,22 @@ void agent_process::set_paused(bool on) {
 }
 
 bool agent_process::is_up() {
-  if (pid_ != 0 && ::waitpid(pid_, nullptr, WNOHANG) == pid_) {
-    pid_ = 0;
-    is_paused_ = false;
-  }
+  if (pid_ != 0 && ::waitpid(pid_, nullptr, WNOHANG) == pid_)
+    on_end();
   return pid_ != 0;
 }
 
-bool agent_process::has_socket(const std::string& inode) const {
-  namespace fs = std::filesystem;
-  std::error_code gone; // descriptors come and go meanwhile
-  auto wanted = "socket:[" + inode + "]";
-  fs::directory_iterator one("/proc/" + std::to_string(pid_) + "/fd", gone);
-  for (; one != fs::directory_iterator(); one.increment(gone))
-    if (fs::read_symlink(one->path(), gone) == wanted)
-      return true;
-  return false;
-}
-
-std::optional<std::string> inode_of_peer(int socket) {
-  sockaddr_in here{}, there{};
-  socklen_t size = sizeof here;
-  if (::getsockname(socket, reinterpret_cast<sockaddr*>(&here), &size) != 0 ||
-      ::getpeername(socket, reinterpret_cast<sockaddr*>(&there), &size) != 0)
-    return {};
-  auto wanted = proc_text(there) + " " + proc_text(here);
-  std::ifstream table("/proc/net/tcp");
-  for (std::string line; std::getline(table, line);) {
-    if (line.find(wanted) == line.npos)
-      continue;
-    constexpr int inode_column = 10;
-    std::istringstream columns(line);
-    std::string word;
-    for (int i = 0; i < inode_column; ++i)
-      columns >> word;
-    return word;
-  }
+status enter_machine() {
+  struct stat facts {};
+  if (::fcntl(machine_descriptor, F_GET_SEALS) < 0 ||
+      ::fstat(machine_descriptor, &facts) != 0 ||
+      facts.st_size != sizeof(lab_machine))
+    return bad_input("only a lab starts \"lab agent\": see -processes");
+  auto at = map_machine(machine_descriptor);
+  if (!at)
+    return at.failure();
+  ::close(machine_descriptor);
+  own_lab_machine = static_cast<lab_machine*>(*at);
   return {};
 }
 

@@ -3,11 +3,11 @@
 // A real agent as a child of the lab, through crashes and restarts. It never
 // outlives the lab.
 
+#include "actors/base/lab_machine.hpp"
 #include "protocol/base/result.hpp"
 
 #include <sys/types.h>
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,9 +15,10 @@ namespace praetor::actors::lab {
 
 class agent_process {
 public:
-  /// The agent's output is added to the file `log`.
-  agent_process(std::vector<std::string> arguments, std::string log)
-      : arguments_(std::move(arguments)), log_(std::move(log)) {}
+  /// `flags` are those of `praetor agent`. Its output is added to the file
+  /// `log`.
+  static result<agent_process> make(std::vector<std::string> flags,
+                                    std::string log);
 
   status start();
   /// As `kill -9`.
@@ -27,17 +28,23 @@ public:
   /// Notices if the agent has ended by itself.
   bool is_up();
   bool is_paused() const { return is_paused_; }
-  /// Whether it has the socket with that inode open.
-  bool has_socket(const std::string& inode) const;
+  lab_machine& machine() const { return *machine_; }
 
 private:
+  agent_process() = default;
+  void on_end();
+
   std::vector<std::string> arguments_;
   std::string log_;
+  // The machine's memory. Both stay until the lab's process ends.
+  int memory_ = -1;
+  lab_machine* machine_ = nullptr;
   pid_t pid_ = 0; // 0: it is down
   bool is_paused_ = false;
 };
 
-/// The inode of the socket at the other end of a connection on this machine.
-std::optional<std::string> inode_of_peer(int socket);
+/// In the child, `praetor lab agent`: takes the machine that the lab has
+/// passed.
+status enter_machine();
 
 } // namespace praetor::actors::lab

@@ -49,8 +49,7 @@ struct lab_wishes {
     flags.number("clients", clients, "Client agents, named on from there.");
     flags.number("seed", seed, "Draws delays and losses.");
     flags.boolean("processes", has_processes,
-                  "Run each node as a real agent. Their time, clocks and disks "
-                  "are the machine's, and take no faults.");
+                  "Run each node as a real agent, with a data directory.");
     flags.boolean("until-eof", ends_with_input,
                   "End when standard input does, as it does when the program "
                   "that started the lab dies.");
@@ -80,8 +79,6 @@ struct lab_wishes {
     if (clients > lab_nodes_max - servers)
       return bad_input("a lab has at most " + std::to_string(lab_nodes_max) +
                        " nodes, -servers and -clients together");
-    if (has_processes && speed != 1)
-      return bad_input("-speed: " + sim::only_simulated("time"));
     return {};
   }
 };

@@ -23,6 +23,14 @@ instant pacer::arrival() const {
   return std::max(time_.now(), paced(io::steady_now()));
 }
 
+void pacer::set_speed(double speed) {
+  PRAETOR_ASSERT(speed > 0);
+  if (std::exchange(speed_, speed) == speed)
+    return;
+  start_ = time_.now();
+  real_start_ = io::steady_now();
+}
+
 bool pacer::reach(instant next) {
   auto real = io::steady_now();
   auto wait = scaled(next - paced(real), 1 / speed_);

@@ -28,6 +28,9 @@ public:
   /// Up to that time, nothing is waited for.
   void hurry(instant until) { hurries_until_ = until; }
 
+  /// From the present moment on.
+  void set_speed(double speed);
+
   io::loop& loop() { return loop_; }
   /// Called after each look at the sockets.
   std::function<void()> on_turn = [] {};

@@ -1,5 +1,6 @@
 // A lab's cluster of real agents, each a process with a data directory.
 
+#include "actors/base/wall_clock.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/lab/agent_process.hpp"
 #include "actors/lab/cluster.hpp"
@@ -9,7 +10,9 @@
 #include "http/client/client.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
+#include "storage/disk/posix_disk.hpp"
 
+#include <arpa/inet.h>
 #include <cstring>
 #include <filesystem>
 #include <future>
@@ -21,9 +24,17 @@ using namespace std::chrono_literals;
 using http::member_of;
 using http::cli::text_of;
 
+// These two are of real time.
 constexpr span agents_start_max = 60s;
 // An agent tells its own state sooner, if it runs at all.
 constexpr span own_answer_max = 1s;
+
+// The agents' clocks move in steps: of so much real time, and at most so far.
+constexpr span clock_step = 1ms;
+constexpr span clock_step_max = 10ms;
+
+// No agent keeps up with this, so time runs as fast as they can.
+constexpr double full_speed = 1000;
 
 boost::json::value json_of(const std::string& text) {
   auto read = http::cli::parse_json(text);
@@ -69,13 +80,29 @@ sim::told told_of(const http::client::response& got) {
   return out;
 }
 
+// Flips a bit of what the oldest file in the folder holds.
+void rot(const std::string& folder, std::uint64_t seed) {
+  storage::posix_disk disk;
+  auto names = disk.list(folder);
+  if (!names || names->empty())
+    return;
+  auto path = folder + "/" + names->front();
+  auto bytes = disk.read_all(path, std::numeric_limits<int>::max());
+  auto file = disk.open(path, storage::open_mode::existing);
+  auto last = bytes ? bytes->find_last_not_of('\0') : std::string::npos;
+  if (!file || last == std::string::npos)
+    return;
+  auto at = prng(seed).below(last + 1);
+  (void)(*file)->write_at(at,
+                          std::string(1, static_cast<char>((*bytes)[at] ^ 1)));
+}
+
 class processes final : public cluster, private sim::testbed {
 public:
   explicit processes(const layout& plan)
       : plan_(plan), net_(system_, time_, trace_, plan.seed,
                           std::vector<std::string>(plan.size())),
-        relay_(pace_, time_, net_, plan,
-               [this](int socket) { return caller_of(socket); }) {}
+        relay_(pace_, time_, net_, plan) {}
 
   sim::testbed& bed() override { return *this; }
   pacer& pace() override { return pace_; }
@@ -90,12 +117,22 @@ public:
     folder_ = folder;
     if (auto ok = relay_.open(); !ok)
       return ok;
-    for (std::size_t i = 0; i < plan_.size(); ++i)
-      agents_.emplace_back(arguments_of(i), log_of(i));
+    for (std::size_t i = 0; i < plan_.size(); ++i) {
+      auto made = agent_process::make(flags_of(i), log_of(i));
+      if (!made)
+        return made.failure();
+      made->machine().address = ::inet_addr(hidden_host_of(plan_, i).c_str());
+      agents_.push_back(*std::move(made));
+      clocks_.emplace_back(time_, time_.now().time_since_epoch(), 0);
+    }
+    show_time();
     for (auto& one : agents_)
       if (auto ok = one.start(); !ok)
         return ok;
-    return await_formation();
+    auto ok = await_formation();
+    day_one_ = wall_now() - time_.now().time_since_epoch().count();
+    speed_ = plan_.speed;
+    return ok;
   }
 
   void end() override {
@@ -110,11 +147,9 @@ private:
     return folder_ + "/" + layout::name_of(node) + ".log";
   }
 
-  std::vector<std::string> arguments_of(std::size_t node) const {
+  std::vector<std::string> flags_of(std::size_t node) const {
     auto number = [](auto x) { return std::to_string(x); };
     std::vector<std::string> out = {
-        "praetor",
-        "agent",
         "-ui",
         "-node=" + layout::name_of(node),
         "-node-id=" + layout::id_of(node),
@@ -139,14 +174,14 @@ private:
   }
 
   status await_formation() {
-    auto end = time_.now() + agents_start_max;
+    auto end = io::steady_now() + agents_start_max;
     for (std::size_t i = 0; i < plan_.size();) {
       if (!agents_[i].is_up()) {
         auto said = http::read_file(log_of(i));
         return fail(errc::io, "the agent " + layout::name_of(i) +
                                   " has ended: " + (said ? *said : ""));
       }
-      if (time_.now() > end)
+      if (io::steady_now() > end)
         return fail(errc::unavailable, "the nodes have not found one another");
       auto known = read(i, {.path = "/v1/catalog/nodes"});
       auto peers = read(i, {.path = "/v1/status/peers"});
@@ -159,12 +194,27 @@ private:
     return {};
   }
 
-  std::optional<std::size_t> caller_of(int socket) {
-    if (auto inode = inode_of_peer(socket))
-      for (std::size_t i = 0; i < agents_.size(); ++i)
-        if (agents_[i].has_socket(*inode))
-          return i;
-    return {};
+  // Sets the pace, and returns how far the clocks may move at once.
+  span choose_step() {
+    auto holds_up = [](agent_process& one) {
+      return !one.machine().keeps_up() && !one.is_paused() && one.is_up();
+    };
+    bool is_held = speed_ > 1 && std::ranges::any_of(agents_, holds_up);
+    auto speed = is_held ? 1 : speed_;
+    pace_.set_speed(speed);
+    return std::min(std::chrono::ceil<span>(clock_step * speed),
+                    clock_step_max);
+  }
+
+  void show_time() {
+    for (std::size_t i = 0; i < agents_.size(); ++i) {
+      auto& machine = agents_[i].machine();
+      auto now = clocks_[i].now();
+      machine.now = now;
+      machine.wall =
+          day_one_ ? *day_one_ + now.time_since_epoch().count() : wall_now();
+      machine.speed = speed_;
+    }
   }
 
   // The relay goes on meanwhile: the answer may need other nodes.
@@ -176,9 +226,11 @@ private:
     what.stop = &stops;
     auto got = std::async(std::launch::async,
                           [&] { return http::client::client(how).call(what); });
-    for (auto end = time_.now() + at_most;
-         got.wait_for(0s) != std::future_status::ready; run_for(1ms))
-      stops = time_.now() > end;
+    auto end = time_.now() + at_most;
+    // Hastened time does not make an agent answer sooner.
+    auto real_end = io::steady_now() + std::min(at_most, own_answer_max);
+    for (; got.wait_for(0s) != std::future_status::ready; run_for(1ms))
+      stops = time_.now() > end && io::steady_now() > real_end;
     auto answer = got.get();
     return answer ? std::optional(*std::move(answer)) : std::nullopt;
   }
@@ -197,17 +249,22 @@ private:
   // An event may call it again, and so pass the end of the outer call.
   bool run_for(span passing) override {
     for (auto end = time_.now() + passing; time_.now() < end;) {
-      auto next = std::min(time_.next(), end);
+      auto next = std::min({time_.next(), end, time_.now() + choose_step()});
       if (!pace_.reach(next))
         continue;
       time_.move_to(next);
       if (time_.next() <= next)
         time_.run_one();
+      show_time();
     }
     return true;
   }
 
-  std::string skip(span) override { return sim::only_simulated("time"); }
+  void skip(span passing) override {
+    speed_ = full_speed;
+    run_for(passing);
+    speed_ = plan_.speed;
+  }
 
   sim::node_view look_at(std::size_t node) override {
     sim::node_view out{agents_[node].is_up(), agents_[node].is_paused()};
@@ -229,6 +286,30 @@ private:
   }
   void set_paused(std::size_t node, bool on) override {
     agents_[node].set_paused(on);
+  }
+
+  sim::node_clock& clock_of(std::size_t node) override { return clocks_[node]; }
+
+  void change_disk(std::size_t node, const sim::disk_step& how) override {
+    agents_[node].is_up(); // an end that is noticed later would undo this
+    auto& machine = agents_[node].machine();
+    switch (how.state) {
+    case sim::disk_state::ok:
+      machine.is_disk_full = machine.do_syncs_fail = false;
+      machine.sync_time = span{};
+      break;
+    case sim::disk_state::full:
+      machine.is_disk_full = true;
+      break;
+    case sim::disk_state::failing_sync:
+      machine.do_syncs_fail = true;
+      break;
+    case sim::disk_state::rot:
+      rot(folder_ + "/" + layout::name_of(node) + "/raft/log", plan_.seed);
+      break;
+    case sim::disk_state::slow:
+      machine.sync_time = how.time;
+    }
   }
 
   void transfer(std::size_t from, std::optional<std::size_t> to) override {
@@ -262,6 +343,11 @@ private:
   pacer pace_{loop_, time_, 1};
   relay relay_;
   std::vector<agent_process> agents_;
+  std::deque<sim::node_clock> clocks_; // by node
+  double speed_ = full_speed;
+  // What the calendar showed when the clocks showed 0. Until the cluster is
+  // formed there is none, and the calendar is the machine's.
+  std::optional<wall_ns> day_one_;
 };
 
 } // namespace

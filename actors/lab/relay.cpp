@@ -12,6 +12,9 @@ namespace {
 // More than a packet of gossip has.
 constexpr std::size_t packet_bytes_max = 64 * 1024;
 
+// A broken connection ends at most so long after its cut.
+constexpr span cut_look = std::chrono::milliseconds(1);
+
 struct place {
   place(const std::string& host, int port) {
     bool is_address = io::to_socket_address(host, port, storage, size);
@@ -61,9 +64,11 @@ private:
     socklen_t size = sizeof from;
     auto* address = reinterpret_cast<sockaddr*>(&from);
     auto got = ::recvfrom(socket_, bytes, sizeof bytes, 0, address, &size);
-    for (std::size_t i = 0; got > 0 && i < owner_.plan_.size(); ++i)
-      if (io::address_text(address) == hidden_host_of(owner_.plan_, i))
-        owner_.on_datagram(i, node_, {bytes, static_cast<std::size_t>(got)});
+    if (got <= 0)
+      return;
+    if (auto sender = owner_.node_at(io::address_text(address)))
+      owner_.on_datagram(*sender, node_,
+                         {bytes, static_cast<std::size_t>(got)});
   }
 
   relay& owner_;
@@ -102,7 +107,7 @@ private:
   };
 
   void soon(sim::timeline::work what) {
-    owner_.time_.at(owner_.pace_.arrival(), std::move(what));
+    owner_.time_.after({}, std::move(what));
   }
 
   bool is_cut(int side) const {
@@ -114,11 +119,20 @@ private:
       one.socket->end();
   }
 
+  void close_after_cut() {
+    if (!is_cut(0) && !is_cut(1))
+      return close();
+    if (!ends_[0].socket->is_closed() || !ends_[1].socket->is_closed())
+      owner_.time_.after(
+          cut_look, [self = shared_from_this()] { self->close_after_cut(); });
+  }
+
   // Nobody hears through a cut that the other end is gone.
   void on_end(int side) {
-    if (!is_cut(side))
-      owner_.time_.at(ends_[side].last,
-                      [self = shared_from_this()] { self->close(); });
+    if (is_cut(side))
+      return close_after_cut();
+    owner_.time_.at(ends_[side].last,
+                    [self = shared_from_this()] { self->close(); });
   }
 
   // The size of the first message; 0 while it is not all there.
@@ -149,12 +163,12 @@ private:
   // TCP leaves nothing out. So a connection that has lost more than a message
   // without an answer is silent until the cut is over, and then ends.
   void pass(int side, std::string bytes) {
-    if (is_broken_ && !is_cut(0) && !is_cut(1))
-      close();
     if (is_broken_)
       return;
     auto [fate, may_be_lost] = draw_fate(side, bytes);
     is_broken_ = !fate.arrives && !may_be_lost;
+    if (is_broken_)
+      close_after_cut();
     auto& last = ends_[side].last;
     for (auto when : {fate.arrives, fate.again})
       if (when) {
@@ -193,10 +207,8 @@ private:
   end ends_[2]; // the caller's, and the other
 };
 
-relay::relay(pacer& pace, sim::timeline& time, sim::network& net, layout plan,
-             finder caller_of)
-    : pace_(pace), time_(time), net_(net), plan_(plan),
-      caller_of_(std::move(caller_of)) {}
+relay::relay(pacer& pace, sim::timeline& time, sim::network& net, layout plan)
+    : pace_(pace), time_(time), net_(net), plan_(plan) {}
 
 relay::~relay() = default;
 
@@ -208,8 +220,9 @@ status relay::open() {
     sockets_.push_back(std::make_unique<datagrams>(*this, i, *socket));
     for (int port : {server_port, gossip_port}) {
       auto made = io::listener::tcp(
-          plan_.host_of(i), port,
-          [this, i, port](int one, std::string) { on_socket(one, i, port); });
+          plan_.host_of(i), port, [this, i, port](int one, std::string caller) {
+            on_socket(one, caller, i, port);
+          });
       if (!made)
         return made.failure();
       listeners_.emplace_back(*std::move(made))->start_here(pace_.loop());
@@ -218,8 +231,17 @@ status relay::open() {
   return {};
 }
 
-void relay::on_socket(int socket, std::size_t to, int port) {
-  auto from = caller_of_(socket);
+std::optional<std::size_t>
+relay::node_at(const std::string& hidden_host) const {
+  for (std::size_t i = 0; i < plan_.size(); ++i)
+    if (hidden_host == hidden_host_of(plan_, i))
+      return i;
+  return std::nullopt;
+}
+
+void relay::on_socket(int socket, const std::string& caller, std::size_t to,
+                      int port) {
+  auto from = node_at(caller);
   int onward = from ? dial({hidden_host_of(plan_, to), port}) : -1;
   if (onward < 0) {
     ::close(socket);
@@ -234,7 +256,7 @@ void relay::on_datagram(std::size_t from, std::size_t to, std::string bytes) {
   auto deliver = [this, from, to, bytes = std::move(bytes)] {
     sockets_[from]->send({hidden_host_of(plan_, to), gossip_port}, bytes);
   };
-  time_.at(pace_.arrival(), [this, from, to, deliver] {
+  time_.after({}, [this, from, to, deliver] {
     auto fate =
         net_.pass({from, to, sim::traffic::gossip}, io::priority::bulk, true);
     for (auto when : {fate.arrives, fate.again})

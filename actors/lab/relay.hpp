@@ -14,16 +14,12 @@ namespace praetor::actors::lab {
 inline constexpr int server_port = 18300;
 inline constexpr int gossip_port = 18301;
 
-/// Where an agent really listens for other nodes.
+/// Where an agent really listens for other nodes, and calls them from.
 std::string hidden_host_of(const layout& plan, std::size_t node);
 
 class relay {
 public:
-  /// Finds the node that has opened an accepted connection.
-  using finder = std::function<std::optional<std::size_t>(int socket)>;
-
-  relay(pacer& pace, sim::timeline& time, sim::network& net, layout plan,
-        finder caller_of);
+  relay(pacer& pace, sim::timeline& time, sim::network& net, layout plan);
   ~relay();
 
   status open();
@@ -32,14 +28,15 @@ private:
   class datagrams;
   class connection;
 
-  void on_socket(int socket, std::size_t to, int port);
+  std::optional<std::size_t> node_at(const std::string& hidden_host) const;
+  void on_socket(int socket, const std::string& caller, std::size_t to,
+                 int port);
   void on_datagram(std::size_t from, std::size_t to, std::string bytes);
 
   pacer& pace_;
   sim::timeline& time_;
   sim::network& net_;
   layout plan_;
-  finder caller_of_;
   std::vector<std::unique_ptr<io::listener>> listeners_;
   std::vector<std::unique_ptr<datagrams>> sockets_; // by node
 };

@@ -102,7 +102,7 @@ private:
 
   std::function<wall_ns()> wall_of(std::size_t node) {
     return [this, node] {
-      return day_one_ + clock_of(node)->now().time_since_epoch().count();
+      return day_one_ + clock_of(node).now().time_since_epoch().count();
     };
   }
 
@@ -135,10 +135,9 @@ private:
     };
   }
 
-  std::string skip(span passing) override {
+  void skip(span passing) override {
     pace_.hurry(world_.time.now() + passing);
     run_for(passing);
-    return {};
   }
 
   std::string start(std::size_t node) override {

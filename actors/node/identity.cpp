@@ -1,5 +1,6 @@
 #include "actors/node/identity.hpp"
 
+#include "actors/base/own_disk.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/host_node_id.hpp"
 #include "protocol/base/uuid.hpp"
@@ -36,8 +37,7 @@ result<std::string> find_node_id(const agent_config& config) {
 std::shared_ptr<local_files> open_local_files(const agent_config& config) {
   if (config.dev_mode || config.data_dir.empty())
     return nullptr;
-  return std::make_shared<local_files>(std::make_shared<storage::posix_disk>(),
-                                       config.data_dir);
+  return std::make_shared<local_files>(make_own_disk(), config.data_dir);
 }
 
 } // namespace praetor::actors

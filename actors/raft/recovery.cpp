@@ -1,6 +1,7 @@
 #include "actors/raft/recovery.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/own_disk.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/raft/peers_file.hpp"
@@ -279,8 +280,10 @@ result<recovered_server> recover(const agent_config& config,
 result<recovered_server> recover(const agent_config& config,
                                  const std::string& node_id) {
   recovery_means means;
-  means.log = std::make_unique<storage::posix_disk>();
-  means.snapshots = std::make_unique<storage::posix_disk>();
+  means.log = make_own_disk();
+  means.snapshots = make_own_disk();
+  if (own_lab_machine)
+    means.log_segment_bytes = lab_segment_bytes;
   means.seed = random_seed();
   if (config.dev_mode)
     return recover(config, node_id, std::move(means));

@@ -76,8 +76,9 @@ std::string player::await_leader(span at_most) {
 std::string player::act(const step_action& what) {
   if (auto* one = std::get_if<wait_step>(&what)) {
     if (one->is_skipped)
-      return bed_.skip(one->time);
-    bed_.run_for(one->time);
+      bed_.skip(one->time);
+    else
+      bed_.run_for(one->time);
     return {};
   }
   if (auto* one = std::get_if<wait_leader_step>(&what))

@@ -142,53 +142,26 @@ struct player::fault_maker {
     return with(x.node, [&](number which) { bed.set_paused(which, false); });
   }
 
-  template <class Act>
-  std::string with_clock(const node_name& name, Act act) {
-    return with(name, [&](number which) {
-      auto* own = bed.clock_of(which);
-      return own ? (act(*own), "") : only_simulated("clocks");
-    });
-  }
   // Servers read only the monotonic clock, which never goes back.
   std::string operator()(const clock_step& x) {
-    return with_clock(x.node,
-                      [&](auto& own) { own.leap(std::max(x.by, span{})); });
+    return with(x.node, [&](number which) {
+      bed.clock_of(which).leap(std::max(x.by, span{}));
+    });
   }
   std::string operator()(const drift_step& x) {
-    return with_clock(x.node, [&](auto& own) {
-      own.set_drift(static_cast<std::int64_t>(x.share * 1e6));
+    return with(x.node, [&](number which) {
+      bed.clock_of(which).set_drift(static_cast<std::int64_t>(x.share * 1e6));
     });
   }
 
-  std::string change_disk(number which, const disk_step& x) {
-    auto* disk = bed.disk_of(which);
-    auto* pace = bed.pace_of(which);
-    if (!disk)
-      return only_simulated("disks");
-    if (!pace && (x.state == disk_state::slow || x.state == disk_state::rot))
-      return "a client agent has no log";
-    switch (x.state) {
-    case disk_state::ok:
-      disk->mend();
-      if (pace)
-        *pace = {};
-      break;
-    case disk_state::full:
-      disk->set_room(0);
-      break;
-    case disk_state::failing_sync:
-      disk->fail_syncs(true);
-      break;
-    case disk_state::rot:
-      (void)disk->decay(net.seed(), "/data/raft/log");
-      break;
-    case disk_state::slow:
-      *pace = {x.time, x.time};
-    }
-    return {};
-  }
   std::string operator()(const disk_step& x) {
-    return with(x.node, [&](number which) { return change_disk(which, x); });
+    return with(x.node, [&](number which) -> std::string {
+      if (which >= bed.servers() &&
+          (x.state == disk_state::slow || x.state == disk_state::rot))
+        return "a client agent has no log";
+      bed.change_disk(which, x);
+      return {};
+    });
   }
 
   std::string operator()(const transfer_step& x) {

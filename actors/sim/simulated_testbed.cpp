@@ -56,11 +56,6 @@ told simulated_testbed::ask(std::size_t server, const client_step& what,
   return got->value_or(told{});
 }
 
-std::string simulated_testbed::skip(span passing) {
-  run_for(passing);
-  return {};
-}
-
 void simulated_testbed::crash(std::size_t node) {
   if (is_server(node))
     where_.crash(node, {});
@@ -70,10 +65,10 @@ void simulated_testbed::crash(std::size_t node) {
 
 // A server that cannot start stays down, as an expectation may want it to.
 std::string simulated_testbed::start(std::size_t node) {
-  if (is_server(node))
-    (void)where_.start(node);
-  else
+  if (!is_server(node))
     where_.start_agent(node);
+  else if (!where_.is_lost(node))
+    (void)where_.start(node);
   return {};
 }
 
@@ -89,17 +84,32 @@ void simulated_testbed::transfer(std::size_t from,
   where_.at(from).transfer_leadership(to ? where_.at(*to).id() : node_id{});
 }
 
-node_clock* simulated_testbed::clock_of(std::size_t node) {
-  return is_server(node) ? &where_.at(node).clock
-                         : &where_.agent_at(node).clock;
+node_clock& simulated_testbed::clock_of(std::size_t node) {
+  return is_server(node) ? where_.at(node).clock : where_.agent_at(node).clock;
 }
 
-storage::simulated_disk* simulated_testbed::disk_of(std::size_t node) {
-  return is_server(node) ? &where_.at(node).disk : &where_.agent_at(node).disk;
-}
-
-disk_pace* simulated_testbed::pace_of(std::size_t node) {
-  return is_server(node) ? &where_.at(node).pace : nullptr;
+void simulated_testbed::change_disk(std::size_t node, const disk_step& how) {
+  auto& disk =
+      is_server(node) ? where_.at(node).disk : where_.agent_at(node).disk;
+  switch (how.state) {
+  case disk_state::ok:
+    disk.mend();
+    if (is_server(node))
+      where_.at(node).pace = {};
+    break;
+  case disk_state::full:
+    disk.set_room(0);
+    break;
+  case disk_state::failing_sync:
+    disk.fail_syncs(true);
+    break;
+  case disk_state::rot:
+    where_.note_damaged(node);
+    (void)disk.decay(net().seed(), "/data/raft/log");
+    break;
+  case disk_state::slow:
+    where_.at(node).pace = {how.time, how.time};
+  }
 }
 
 } // namespace praetor::actors::sim

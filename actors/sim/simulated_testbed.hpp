@@ -21,14 +21,13 @@ public:
   bool run_for(span passing) override { return where_.run_for(passing); }
   told ask(std::size_t server, const client_step& what, span at_most) override;
 
-  std::string skip(span passing) override;
+  void skip(span passing) override { run_for(passing); }
   void crash(std::size_t node) override;
   std::string start(std::size_t node) override;
   void set_paused(std::size_t node, bool on) override;
   void transfer(std::size_t from, std::optional<std::size_t> to) override;
-  node_clock* clock_of(std::size_t node) override;
-  storage::simulated_disk* disk_of(std::size_t node) override;
-  disk_pace* pace_of(std::size_t node) override;
+  node_clock& clock_of(std::size_t node) override;
+  void change_disk(std::size_t node, const disk_step& how) override;
 
 private:
   bool is_server(std::size_t node) const { return node < where_.size(); }

@@ -38,24 +38,18 @@ public:
   virtual told ask(std::size_t server, const client_step& what,
                    span at_most) = 0;
 
-  // -- faults; a text says why one cannot happen ------------------------------
+  // -- faults -----------------------------------------------------------------
 
   /// Lets time pass without waiting for it.
-  virtual std::string skip(span passing) = 0;
+  virtual void skip(span passing) = 0;
   virtual void crash(std::size_t node) = 0;
+  /// Returns why the node cannot be started, or "".
   virtual std::string start(std::size_t node) = 0;
   virtual void set_paused(std::size_t node, bool on) = 0;
   virtual void transfer(std::size_t from, std::optional<std::size_t> to) = 0;
-  // Null where they are the machine's.
-  virtual node_clock* clock_of(std::size_t) { return nullptr; }
-  virtual storage::simulated_disk* disk_of(std::size_t) { return nullptr; }
-  virtual disk_pace* pace_of(std::size_t) { return nullptr; }
+  virtual node_clock& clock_of(std::size_t node) = 0;
+  /// Only a server's disk rots or is slow.
+  virtual void change_disk(std::size_t node, const disk_step& how) = 0;
 };
-
-/// The refusal of a fault of "time", "clocks" or "disks".
-inline std::string only_simulated(const std::string& what) {
-  return "real processes have the " + what +
-         " of this machine: start the lab without -processes";
-}
 
 } // namespace praetor::actors::sim

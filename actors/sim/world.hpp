@@ -106,6 +106,8 @@ public:
   /// Whether this server's disk may be damaged; then it counts as damaged. The
   /// disks of a majority must stay whole.
   bool may_damage(std::size_t which);
+  /// A story damages as many disks as it likes.
+  void note_damaged(std::size_t which) { damaged_[which] = true; }
   /// Whether the server is down for good, as it found its log damaged.
   bool is_lost(std::size_t which) const { return lost_[which]; }
 

@@ -38,6 +38,16 @@ def start(binary, *flags):
     return Lab(*flags)
 
 
+def in_both(sentence):
+    """A test of both kinds of labs; it gets the flags that choose one."""
+    def keep(function):
+        test(f"{sentence}, in one process")(lambda binary: function(binary))
+        test(f"{sentence}, among real agents")(
+            lambda binary: function(binary, "-processes"))
+
+    return keep
+
+
 def ask(address, method, path, body=None, **options):
     """An answer, or None from a node that refuses or stays silent."""
     client = http.client.HTTPConnection(
@@ -110,9 +120,39 @@ def real_faults(binary, home):
     with lab:
         split_and_heal(lab)
         pause_and_crash(lab)
-        for step in ("disk a full", "clock a +1s", "skip 1s"):
-            equal(refusal_of(lab, step)[0], 409, step)
     equal(list(home.iterdir()), [], "what the lab has left")
+
+
+@in_both("a clock's leap ends its own node's check, and time ends the other")
+def clocks(binary, *kind):
+    def status_at(node):
+        return ask(lab.address(node), "GET",
+                   "/v1/agent/checks").ok().json()["job"]["Status"]
+
+    with start(binary, "-servers=1", "-clients=2", *kind) as lab:
+        for node, ttl in (("b", "1h"), ("c", "1m")):
+            ask(lab.address(node), "PUT", "/v1/agent/check/register",
+                json.dumps({"Name": "job", "TTL": ttl,
+                            "Status": "passing"})).ok()
+        lab.do("clock b +61m")
+        until("the end of b's check", lambda: status_at("b") == "critical")
+        equal(status_at("c"), "passing", "the check of c")
+        lab.do("skip 61s")
+        until("the end of c's check", lambda: status_at("c") == "critical")
+
+
+@in_both("keys end by the lab's hastened time")
+def hastened(binary, *kind):
+    with start(binary, "-speed=20", *kind) as lab:
+        ask(lab.address("b"), "PUT", "/v1/kv/x?ttl=100s", "1").ok()
+        lab.do("wait 100s", "expect within 10s get x = nothing")
+
+
+@in_both("a server whose log has rotted stays down")
+def rots(binary, *kind):
+    with start(binary, "-servers=1", *kind) as lab:
+        lab.do("repeat 30", "put x " + "v" * 1000, "end", "crash a",
+               "disk a rot", "restart a", "expect within 10s a is down")
 
 
 @test("a service leaves DNS when its check runs out, or its node is cut off")
@@ -147,9 +187,9 @@ def single_messages(binary):
         watch.close()
 
 
-@test("full disks refuse writes, and slow ones make them wait")
-def disks(binary):
-    with start(binary, "-servers=1") as lab:
+@in_both("full disks refuse writes, and slow ones make them wait")
+def disks(binary, *kind):
+    with start(binary, "-servers=1", *kind) as lab:
         node = lab.address("a")
         lab.do("disk a slow 2s")
         equal(ask(node, "PUT", "/v1/kv/x", "1", seconds=0.3), None, "slow")
@@ -158,10 +198,10 @@ def disks(binary):
         lab.do("disk a ok", "skip 30s", "expect within 10s put x 3")
 
 
-@test("every story that is shipped ends well in a lab")
-def stories(binary):
+@in_both("every story that is shipped ends well")
+def stories(binary, *kind):
     for one in STORIES:
-        contains(run(binary, "lab", "-speed=20", f"-script={one}",
+        contains(run(binary, "lab", "-speed=20", *kind, f"-script={one}",
                      seconds=120).ok().out, "passed", str(one))
 
 
@@ -197,6 +237,7 @@ def command_line(binary):
     for flag, why in (("-servers=0", "from 1 to 9"), ("-speed=0", "0.01"),
                       ("-clients=99", "at most 26")):
         contains(run(binary, "lab", flag).err, why)
+    contains(run(binary, "lab", "agent", "-dev").err, "only a lab starts")
 
 
 @test("a lab ends with the program that started it")

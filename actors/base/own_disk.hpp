@@ -1,0 +1,21 @@
+#pragma once
+
+// The disk on which an agent keeps its log, snapshots and registrations.
+
+#include "actors/base/lab_machine.hpp"
+#include "storage/disk/disk.hpp"
+
+namespace praetor::actors {
+
+/// A full disk still takes what fits into the log's segment, so a lab's
+/// segments are small.
+inline constexpr std::size_t lab_segment_bytes = 8 * 1024;
+
+/// The disk with the faults that the lab's machine has at each moment.
+std::unique_ptr<storage::disk> with_faults(std::unique_ptr<storage::disk> sound,
+                                           lab_machine& of);
+
+/// This machine's, or in a lab one with faults.
+std::unique_ptr<storage::disk> make_own_disk();
+
+} // namespace praetor::actors
