@@ -83,6 +83,10 @@ void propose(agent_ptr self, const agent::proposal& what) {
   };
   auto command = std::make_shared<const model::command>(
       std::visit([](auto& one) { return model::command(one); }, what.command));
+  // The leader takes out a node that leaves, which this would bring back.
+  if (parts.readers->is_leaving() &&
+      std::holds_alternative<model::catalog_register>(*command))
+    return done();
   auto by = what.by;
   if (!parts.access)
     return send(self, *command, what.text, done,

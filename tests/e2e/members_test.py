@@ -8,6 +8,7 @@ import json
 import signal
 import threading
 
+from cluster import Cluster
 from node import Node, check, contains, equal, main, test, until
 
 
@@ -135,6 +136,24 @@ def _(binary, home):
     equal(client.stop(signal.SIGINT, 60), 0, "the exit code of a leave")
     client.start()
     until("the client is back", lambda: alive(server) == {"s1", "c1"})
+
+
+@test("an agent that is leaving does not put its node back into the catalogue")
+def stays_away(binary, home):
+    cluster = Cluster(binary, home, config={
+        "leave_on_terminate": True, "performance": {"leave_drain_time": "3s"}})
+    leader = cluster.leader()
+    leaver = cluster.others(leader)[0]
+    name = leaver.get("/v1/agent/self")["Config"]["NodeName"]
+    until("it is alive in the catalogue",
+          lambda: leader.get(f"/v1/health/node/{name}"))
+    leaver.send(signal.SIGTERM)
+    until("it is taken out", lambda: not leader.get(f"/v1/health/node/{name}"))
+    leaver.put("/v1/agent/service/register", {"Name": "late"})
+    equal(leaver.wait(60), 0, "the exit code of a leave")
+    changes = leader.get("/v1/changes?kind=service")
+    equal([one for one in changes if one["Name"] == f"{name}/late"], [])
+    equal(leader.get(f"/v1/catalog/node/{name}"), None, "its node")
 
 
 @test("a command runs at all agents that let it, and they tell how it went")
