@@ -9,8 +9,8 @@ import shutil
 import subprocess
 import time
 
-from node import (check, contains, equal, kill_all, main, Node, Skipped, test,
-                  until)
+from disks import small_disk, use_up
+from node import check, contains, equal, main, Node, Skipped, test, until
 
 ACL = {"acl": {"enabled": True, "default_policy": "deny",
                "tokens": {"master": "root"}}}
@@ -150,25 +150,8 @@ def rotation(binary, home):
 
 
 def with_small_disk(home, use):
-    disk = home / "disk"
-    disk.mkdir()
-    mount = ["mount", "-t", "tmpfs", "-o", "size=64k", "none", disk]
-    if subprocess.run(mount, check=False, capture_output=True).returncode != 0:
-        raise Skipped("a file system of its own needs root")
-    try:
+    with small_disk(home / "disk", "64k") as disk:
         use(disk)
-    finally:
-        kill_all()
-        subprocess.run(["umount", disk], check=True)
-
-
-def fill(disk):
-    with open(disk / "other", "wb", buffering=0) as file:
-        try:
-            while file.write(b"x" * 512):
-                pass
-        except OSError:
-            pass
 
 
 def lost_lines(node):
@@ -182,7 +165,7 @@ def best_effort(binary, home):
         path = disk / "audit.json"
         node = Node(binary, config=audit(path)).start()
         node.put("/v1/kv/a", b"v")
-        fill(disk)
+        use_up(disk)
         for number in range(20):
             node.put(f"/v1/kv/{number}", b"v" * 10)
         kept = len(lines(path))  # whole lines alone
@@ -207,7 +190,7 @@ def enforced(binary, home):
         equal([line["stage"] for line in lines(path)],
               ["OperationStart", "OperationComplete"])
         equal(len({line["id"] for line in lines(path)}), 1, "ids")
-        fill(disk)
+        use_up(disk)
         for number in range(20):
             answer = node.http("PUT", "/v1/kv/b", str(number).encode())
             if answer.text.startswith("refused"):

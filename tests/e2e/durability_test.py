@@ -8,8 +8,9 @@ import signal
 import subprocess
 import threading
 
-from node import (check, contains, equal, kill_all, main, Node, receive, test,
-                  text64, until)
+from disks import small_disk
+from node import (check, contains, equal, main, Node, receive, test, text64,
+                  until)
 
 SERVER = ["-server", "-bootstrap-expect=1"]
 WRITERS = 4
@@ -426,17 +427,8 @@ def unusable_directory(binary, home):
 @test("a full disk refuses writes, serves reads, loses nothing it confirmed, "
       "and takes writes again when there is room")
 def full_disk(binary, home):
-    data = home / "data"
-    data.mkdir()
-    mount = ["mount", "-t", "tmpfs", "-o", f"size={SMALL_DISK}", "none", data]
-    if subprocess.run(mount, check=False, capture_output=True).returncode != 0:
-        print("skipped: a file system of its own needs root", flush=True)
-        return
-    try:
+    with small_disk(home / "data", SMALL_DISK) as data:
         fill_the_disk(server(binary, home).start(), data)
-    finally:
-        kill_all()
-        subprocess.run(["umount", data], check=True)
 
 
 def fill_the_disk(node, data):
@@ -467,17 +459,8 @@ def fill_the_disk(node, data):
 
 @test("a server says that its disk is nearly full while it still takes writes")
 def nearly_full_disk(binary, home):
-    data = home / "data"
-    data.mkdir()
-    mount = ["mount", "-t", "tmpfs", "-o", "size=64m", "none", data]
-    if subprocess.run(mount, check=False, capture_output=True).returncode != 0:
-        print("skipped: a file system of its own needs root", flush=True)
-        return
-    try:
+    with small_disk(home / "data", "64m") as data:
         watch_the_disk(server(binary, home).start(), data)
-    finally:
-        kill_all()
-        subprocess.run(["umount", data], check=True)
 
 
 def watch_the_disk(node, data):

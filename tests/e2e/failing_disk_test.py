@@ -2,34 +2,15 @@
 """A server on a device that takes writes and then cannot store them, as a thin
 volume does whose pool has run out."""
 
-import contextlib
 import http.client
 import os
 
-from builds import do, need, succeed
-from node import Node, Skipped, check, contains, equal, kill_all, main, test
+from builds import need, succeed
+from disks import mounted, small_disk, use_up
+from node import Node, check, contains, equal, main, test
 
 DEVICE_BYTES = 200 << 20
 POOL = "24m"
-
-
-@contextlib.contextmanager
-def mounted(folder, *what):
-    folder.mkdir(exist_ok=True)
-    if do("mount", *what, folder)[0] != 0:
-        raise Skipped("a file system of its own needs root and loop devices")
-    try:
-        yield folder
-    finally:
-        kill_all()
-        succeed("umount", folder)
-
-
-def use_up(pool):
-    with (contextlib.suppress(OSError),
-          open(pool / "others", "wb", buffering=0) as others):
-        while True:
-            others.write(bytes(1 << 16))
 
 
 def is_acknowledged(node, value):
@@ -51,8 +32,7 @@ def segments(data):
       "that its disk lacks")
 def exits(binary, home):
     need("mkfs.ext4")
-    with mounted(home / "pool", "-t", "tmpfs", "-o", f"size={POOL}",
-                 "none") as pool:
+    with small_disk(home / "pool", POOL) as pool:
         device = pool / "device"
         device.touch()
         os.truncate(device, DEVICE_BYTES)
@@ -67,7 +47,7 @@ def exits(binary, home):
             equal(node.wait(), 1, "exit code")
             contains(node.log(), "cannot use its log any more")
             check("starting leave" not in node.log(), "it left the cluster")
-            (pool / "others").unlink()
+            (pool / "other").unlink()
             cached = segments(disk / "data")
         with mounted(home / "disk", "-o", "loop", device) as disk:
             check(cached in (None, segments(disk / "data")),

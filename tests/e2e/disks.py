@@ -1,0 +1,32 @@
+"""Small file systems for tests that fill a disk."""
+
+import contextlib
+
+from builds import do, succeed
+from node import Skipped, kill_all
+
+
+@contextlib.contextmanager
+def mounted(folder, *what):
+    """Mounts `what` at the folder. All agents are killed before it goes."""
+    folder.mkdir(exist_ok=True)
+    code, said = do("mount", *what, folder)
+    if code != 0:
+        raise Skipped(f"a file system of its own is refused: {said.strip()}")
+    try:
+        yield folder
+    finally:
+        kill_all()
+        succeed("umount", folder)
+
+
+def small_disk(folder, size):
+    return mounted(folder, "-t", "tmpfs", "-o", f"size={size}", "none")
+
+
+def use_up(disk):
+    """Takes all room that is left, by the file "other"."""
+    with (contextlib.suppress(OSError),
+          open(disk / "other", "wb", buffering=0) as file):
+        while file.write(b"x" * 512):
+            pass
