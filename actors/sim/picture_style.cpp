@@ -76,7 +76,8 @@ std::string picture_style() {
 }
 
 const std::string_view page_head = R"(<style>
-body { margin: 0 auto; max-width: 1200px; color-scheme: light dark;
+html { color-scheme: light dark }
+body { margin: 0 auto; max-width: 1200px;
   font: 13px Helvetica, Arial, sans-serif }
 form { padding: 8px 16px; display: flex; gap: 14px; flex-wrap: wrap }
 input[type=search] { flex: 1; min-width: 12em }
