@@ -148,12 +148,12 @@ void expire(session_expirer_ptr self, const session_id& id) {
   propose_quietly(self, model::session_destroy{id}, "the end of a session");
 }
 
-caf::typed_response_promise<read_index_reply> renew(session_expirer_ptr self,
-                                                    const session_id& id) {
-  auto promise = self->make_response_promise<read_index_reply>();
+using renewal_promise = caf::typed_response_promise<read_index_reply>;
+
+void renew_as_leader(session_expirer_ptr self, const session_id& id,
+                     renewal_promise promise) {
   auto answer = [&](error failure, modify_index applied) {
     promise.deliver(read_index_reply{std::move(failure), {applied}});
-    return promise;
   };
   if (!self->state.leads)
     return answer(fail(errc::no_leader, "No cluster leader"), 0);
@@ -162,12 +162,26 @@ caf::typed_response_promise<read_index_reply> renew(session_expirer_ptr self,
   if (!session)
     return answer(fail(errc::not_found, "Session id '" + id + "' not found"),
                   newest->applied);
-  if (newest->session_limits.find(id)) {
-    renew_exactly(self, id, promise);
-    return promise;
-  }
+  if (newest->session_limits.find(id))
+    return renew_exactly(self, id, promise);
   arm(self, *newest, *session);
-  return answer({errc::ok, {}}, newest->applied);
+  answer({errc::ok, {}}, newest->applied);
+}
+
+// A leader that is cut off may have a successor, who would count the time and
+// know nothing of the renewal. So it proves that it leads, as for a read.
+renewal_promise renew(session_expirer_ptr self, const session_id& id) {
+  auto promise = self->make_response_promise<read_index_reply>();
+  request(self, self->state.raft, at::read::value, read_mode::lease)
+      .then(
+          [=](const read_index_reply& proof) mutable {
+            if (proof.failure.code == errc::ok)
+              renew_as_leader(self, id, promise);
+            else
+              promise.deliver(proof);
+          },
+          [=](caf::error& why) mutable { promise.deliver(std::move(why)); });
+  return promise;
 }
 
 void lead(session_expirer_ptr self, bool leads) {

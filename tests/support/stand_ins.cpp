@@ -164,6 +164,10 @@ fake_raft::fake_raft(actor_world& world) : world_(world) {
     return message_handler{
         [take](at::propose, const proposal& given) { return take(given); },
         [take](at::lock, const proposal& given) { return take(given); },
+        [this](at::read, read_mode) {
+          return read_index_reply{refusal.value_or(error{errc::ok, {}}),
+                                  {state_.applied}};
+        },
         [](at::unwatch, std::uint64_t) {
           // Nobody waits here.
         },

@@ -80,7 +80,7 @@ public:
   std::vector<actors::state_listener_actor> listeners;
   /// Proposals wait until `release`.
   bool holds = false;
-  /// What all proposals meet instead.
+  /// What all proposals and reads meet instead.
   std::optional<error> refusal;
 
   /// Applies what waits, in order, and runs everybody.

@@ -84,6 +84,13 @@ TEST_CASE_FIXTURE(keeper_fixture, "a renewal gives the whole time again") {
   CHECK_FALSE(renew(one));
 }
 
+TEST_CASE_FIXTURE(keeper_fixture, "a leader that cannot prove that it leads "
+                                  "renews nothing") {
+  raft.put(create_session(one, "10s"));
+  raft.refusal = fail(errc::no_leader, "No cluster leader");
+  CHECK_FALSE(renew(one));
+}
+
 TEST_CASE_FIXTURE(keeper_fixture, "an unknown session cannot be renewed") {
   CHECK_FALSE(renew(two));
 }
