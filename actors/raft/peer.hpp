@@ -18,8 +18,7 @@ inline constexpr auto raft_name = caf::atom("raft");
 /// How often the core is told the time: a fraction of the shortest election. A
 /// server whose election is still far waits longer.
 inline constexpr span raft_tick = std::chrono::milliseconds(20);
-/// A tick that comes this late shows that the machine stood still. What the
-/// leader has sent meanwhile is read before anybody stands for election.
+/// A tick that comes this late shows that the machine stood still.
 inline constexpr span raft_tick_late = std::chrono::milliseconds(60);
 /// Of a leader without followers, who has nobody to keep waiting.
 inline constexpr span raft_tick_alone = std::chrono::milliseconds(200);
@@ -95,6 +94,7 @@ struct raft_peer_state : raft_peer_parts {
   std::vector<leadership_listener_actor> listeners; // hear (lead, bool)
   bool flush_is_due = false;
   instant tick_due{};
+  bool tick_was_put_off = false; // the next one is not
   timer_id tick_timer;
 
   // -- who waits

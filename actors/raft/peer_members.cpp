@@ -73,6 +73,7 @@ std::string names_of(const raft_peer_state& state,
 error bootstrap(raft_peer_ptr self, const std::vector<node_id>& voters) {
   auto ok = self->state.core->bootstrap({voters, {}});
   perform(self);
+  tick_soon(self); // it stands for election at once
   return ok ? error{errc::ok, {}} : ok.failure();
 }
 

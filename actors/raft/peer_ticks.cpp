@@ -22,6 +22,12 @@ span time_to_tick(const raft::core& core, instant now) {
   return std::max(raft_tick, idle - raft_tick_late - span{1});
 }
 
+// After a standstill, what has come meanwhile is read first. A leader on the
+// same machine has stood still too, and gets the time to speak again.
+span time_after_standstill(const raft::core& core) {
+  return core.is_leader() ? span{} : 2 * core.chosen().heartbeat;
+}
+
 } // namespace
 
 void tick_soon(raft_peer_ptr self) {
@@ -33,11 +39,10 @@ void tick(raft_peer_ptr self) {
   auto& state = self->state;
   auto now = state.time->now();
   auto due = std::exchange(state.tick_due, instant{});
-  if (due != instant{} && now > due + raft_tick_late) {
-    tick_after(self, span{});
-    state.tick_due = {}; // that one is not put off again
-    return;
-  }
+  state.tick_was_put_off =
+      !state.tick_was_put_off && due != instant{} && now > due + raft_tick_late;
+  if (state.tick_was_put_off)
+    return tick_after(self, time_after_standstill(*state.core));
   state.core->tick(now);
   note_roster(self);
   perform(self);

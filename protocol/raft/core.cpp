@@ -97,6 +97,8 @@ void core::step(const message& received, instant now) {
       sender(received) == settings_.self || sender(received).empty() ||
       term_of(received).value > term_max)
     return;
+  lead_.unheard = {};
+  lead_.is_quiet = false;
   if (auto* asked = std::get_if<request_vote>(&received)) {
     on(*asked);
     return;

@@ -155,8 +155,11 @@ public:
   }
   /// The latest instant at which a quorum still accepted this leader.
   instant quorum_contact() const;
-  /// For how long the leader, or a leader's quorum, may be silent by now.
+  /// For how long the leader, or all of a leader's followers, may be silent by
+  /// now before another server is to lead.
   span silence_max() const;
+  /// For how long after `quorum_contact` a leader stays one.
+  span lead_without_quorum_max() const { return patience_.most(); }
   /// An instant before which `tick` has nothing to do, whatever happens
   /// meanwhile, unless this server is elected. Nothing if none is known.
   std::optional<instant> idle_until() const;
@@ -191,6 +194,11 @@ private:
     /// was then.
     instant contact{};
     span silence{};
+    /// The last tick, and for how long this server has run without a message.
+    instant ticked{};
+    span unheard{};
+    /// Nothing is sent until somebody is heard.
+    bool is_quiet = false;
     /// The current round of reads; every append carries its number.
     std::uint64_t round = 0;
     std::vector<waiting_read> reads;
@@ -268,6 +276,7 @@ private:
 
   // leadership.cpp
   void tick_leader(instant now);
+  void fall_quiet_if_deaf(instant now);
   instant quorum_heard(instant by_self, instant by_nobody) const;
   void note_contact(progress& of, const echo& returned);
   void tell_successor();

@@ -169,7 +169,7 @@ void core::become_leader() {
   incoming_.reset();
   led_ = state_.current;
   heard_at_.reset();
-  lead_.since = lead_.contact = *now_;
+  lead_.since = lead_.contact = lead_.ticked = *now_;
   follow_members(log_.last_index().next());
   // Entries of earlier terms are committed only through one of this term
   // (paper, section 5.4.2). Without a no-op they and all reads would wait for

@@ -1,11 +1,13 @@
-// A leader's timers: it sends heartbeats, steps down when no quorum answers
-// (thesis, section 6.2), and transfers leadership on request (section 3.10).
+// A leader's timers: it sends heartbeats, falls quiet and later steps down when
+// no quorum answers (thesis, section 6.2), and transfers leadership on request
+// (section 3.10).
 
 #include "protocol/base/assert.hpp"
 #include "protocol/raft/core.hpp"
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 namespace praetor::raft {
 
@@ -34,10 +36,21 @@ void core::note_contact(progress& of, const echo& returned) {
   of.round = std::max(of.round, returned.round);
 }
 
+// The heartbeats of a leader that hears nobody would keep its followers from
+// electing another. If they were only slow, their answers or pre-votes end the
+// quiet, and the writes under way go on.
+void core::fall_quiet_if_deaf(instant now) {
+  // While this server stood still, nobody had anything to answer.
+  lead_.unheard +=
+      std::min(now - std::exchange(lead_.ticked, now), settings_.heartbeat);
+  lead_.is_quiet = std::min(lead_.unheard, lead_.silence) >= silence_max();
+}
+
 void core::tick_leader(instant now) {
   PRAETOR_ASSERT(role_ == role::leader);
   auto contact = quorum_contact();
-  if (contact + silence_max() <= now) {
+  // Late, as all writes under way fail. Safety does not depend on it.
+  if (contact + lead_without_quorum_max() <= now) {
     step_down({});
     return;
   }
@@ -47,6 +60,7 @@ void core::tick_leader(instant now) {
   }
   lead_.silence = now - lead_.contact;
   PRAETOR_ASSERT(lead_.silence >= span{});
+  fall_quiet_if_deaf(now);
   if (!lead_.successor.empty() && now >= lead_.successor_due)
     lead_.successor.clear();
   for (auto& [id, of] : lead_.followers)

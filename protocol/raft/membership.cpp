@@ -102,6 +102,8 @@ status core::bootstrap(const configuration& first) {
     enter_term({1}, {});
   append(entry_kind::configuration,
          std::make_shared<const std::string>(encode(first)));
+  // Nobody else can stand yet, so there is no leader to wait for.
+  election_due_ = now_;
   report_change();
   return {};
 }

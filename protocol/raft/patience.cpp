@@ -12,7 +12,6 @@ patience::patience(span timeout) : timeout_(timeout) {
 
 void patience::outlasted(span silence, instant now) {
   PRAETOR_ASSERT(silence >= span{});
-  // Who was silent for longer was cut off or restarted, not slow.
   silences_.note(silence <= most() ? silence : span{}, now);
 }
 

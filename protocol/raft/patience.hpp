@@ -29,11 +29,12 @@ public:
   /// may need longer to save and to send their votes.
   span limit(std::uint64_t elections_failed) const;
 
+  /// Who is silent for longer is cut off or dead, not slow.
+  span most() const { return patience_growth_max * timeout_; }
+
   friend bool operator==(const patience&, const patience&) = default;
 
 private:
-  span most() const { return patience_growth_max * timeout_; }
-
   span timeout_;
   recent_peak silences_{patience_memory};
 };

@@ -93,7 +93,7 @@ void core::commit_upto(log_index reached) {
 // Called when the output is taken rather than at each append, so that all
 // entries since then go in one message.
 void core::flush_appends() {
-  if (role_ != role::leader)
+  if (role_ != role::leader || lead_.is_quiet)
     return;
   for (auto& [id, of] : lead_.followers)
     send_appends(id, of);

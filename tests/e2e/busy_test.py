@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 """A busy machine: of three servers one is dead, ten programs want the
 processors for themselves, a crowd waits for a key, long lists are read, and
-writers write. The leader stays. PRAETOR_BUSY_SECONDS sets how long this goes
-on."""
+writers write; or servers stand still for a moment. The leader stays.
+PRAETOR_BUSY_SECONDS sets how long the machine is busy."""
 
 import concurrent.futures
 import contextlib
 import os
 import resource
+import signal
 import socket
 import subprocess
 import time
@@ -20,6 +21,7 @@ WRITERS = 24
 GREEDY = 10
 CROWD = 1000
 LONG_VALUES = 20  # of 500 kB each
+STANDSTILL = 0.5  # seconds: longer than any election timeout
 
 
 def term(node):
@@ -102,6 +104,27 @@ def _(binary, home):
         print(f"  {sum(one.result() for one in jobs)} writes, "
               f"{lists.result()} long lists, a crowd told "
               f"{crowd.result()} times", flush=True)
+    equal(term(left), before, "the term, which rises with each election")
+
+
+@test("servers that stand still for a moment cost neither a term nor a write")
+def _(binary, home):
+    all = Cluster(binary, home)
+    leader = all.leader()
+    lost, left = all.others(leader)
+    lost.kill()
+    before = term(leader)
+    with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
+        for stopped in [left], [leader], [leader, left]:
+            end = time.monotonic() + 2 * STANDSTILL
+            jobs = [pool.submit(write, [leader, left], number, end)
+                    for number in range(WRITERS)]
+            for one in stopped:
+                one.send(signal.SIGSTOP)
+            time.sleep(STANDSTILL)
+            for one in stopped:
+                one.send(signal.SIGCONT)
+            check(sum(one.result() for one in jobs), "nothing was written")
     equal(term(left), before, "the term, which rises with each election")
 
 

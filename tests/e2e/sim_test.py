@@ -51,7 +51,7 @@ def _(binary, home):
     for part in ("leads term", "put greeting hello ok", "down"):
         contains(whole, part)
     contains(draw("run.html"), "<script>")
-    late = draw("late.svg", "--from", "600ms", "--only", "clients,b")
+    late = draw("late.svg", "--from", "200ms", "--only", "clients,b")
     check("put greeting hello" not in late, "a part has what was before it")
     for more, why in ((["--only", "z"], '"z" must be one of a, b, c, votes'),
                       (["--from", "9s", "--until", "8"], "later than --from"),

@@ -135,7 +135,7 @@ TEST_CASE("a run is the same in every build") {
   auto done = run(chosen);
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1");
-  CHECK(done.hash == 0xCD5BC94270BE2525ull);
+  CHECK(done.hash == 0x4A333A1BE78C60B8ull);
 }
 
 TEST_CASE("a run with members is the same in every build") {
@@ -149,7 +149,7 @@ TEST_CASE("a run with members is the same in every build") {
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1 "
        "--profile members");
-  CHECK(done.hash == 0x7A4F151B46A354C8ull);
+  CHECK(done.hash == 0x14598F0142B36EB9ull);
 }
 
 } // namespace node_hunt_test

@@ -106,7 +106,7 @@ void cluster::tick(server& who) {
   who.core->tick(clock_of(who));
   auto& core = *who.core;
   if (core.is_leader() &&
-      core.quorum_contact() + core.silence_max() <= clock_of(who))
+      core.quorum_contact() + core.lead_without_quorum_max() <= clock_of(who))
     stop(who.id + " leads although no quorum hears it");
   at_server(who, tick_every, [this](server& s) { tick(s); });
 }

@@ -416,7 +416,7 @@ void check_calm(cluster& all, prng& chance, std::uint64_t seed) {
   if (all.leader() != leader || all.core(leader).current_term() != in_term)
     give_up(seed, "a server that was away deposed a healthy leader");
   all.isolate(leader);
-  all.run_for(all.core(leader).silence_max() + 250ms);
+  all.run_for(all.core(leader).lead_without_quorum_max() + 250ms);
   if (all.core(leader).is_leader())
     give_up(seed, "a leader that nobody hears leads on");
   if (all.await_leader().empty())

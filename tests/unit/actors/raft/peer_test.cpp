@@ -246,6 +246,15 @@ TEST_CASE_FIXTURE(follower_fixture, "whoever stood still reads what the leader "
   CHECK(readers->who_leads()->leader == "b");
 }
 
+TEST_CASE_FIXTURE(follower_fixture, "whoever stood still leaves the leader two "
+                                    "heartbeats to speak again, and no more") {
+  slow.late = 10 * timeout;
+  await_tick();
+  slow.late *= 2;
+  CHECK(await_tick() >= 2 * core->chosen().heartbeat);
+  CHECK(core->current_role() == raft::role::pre_candidate);
+}
+
 TEST_CASE_FIXTURE(follower_fixture, "a follower seldom ticks, and still stands "
                                     "for election in time") {
   CHECK(await_tick() > timeout / 2);

@@ -192,13 +192,13 @@ TEST_CASE("a restart forgets whom it heard, so it gives no vote for an "
   CHECK(only_reply(one).granted);
 }
 
-TEST_CASE("a leader that no quorum hears steps down after an election "
-          "timeout (thesis 6.2)") {
+TEST_CASE("a leader that no quorum hears steps down after ten election "
+          "timeouts (thesis 6.2)") {
   auto one = of_three();
   one.lead();
   one.tick(70ms);
   one.acknowledge("b", {1});
-  one.tick(149ms);
+  one.tick(1499ms);
   CHECK(one.core.is_leader());
   one.tick(1ms);
   CHECK(!one.core.is_leader());
@@ -210,7 +210,7 @@ TEST_CASE("answers to what left long ago do not keep a leader") {
   one.lead();
   raft::append_entries_reply old{"b", "a", {1}, true};
   old.returned.sent_at = one.now.time_since_epoch().count();
-  one.tick(149ms);
+  one.tick(1499ms);
   one.hear(old);
   one.tick(1ms);
   CHECK(!one.core.is_leader());

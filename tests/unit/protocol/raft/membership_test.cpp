@@ -215,6 +215,8 @@ TEST_CASE("who begins a cluster puts its members into the first entry, and "
   CHECK(one.core.current_term() == term{1});
   CHECK(one.core.voted_for().empty());
   one.save();
+  one.tick({});
+  CHECK(one.all<raft::request_vote>().size() == 2);
   one.step([&](raft::core& c) { begun = c.bootstrap({{"a"}, {}}); });
   CHECK(begun.failure().code == errc::conflict);
 }

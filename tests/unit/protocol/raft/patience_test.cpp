@@ -71,17 +71,72 @@ TEST_CASE("a follower votes after an election timeout, however patient it is") {
   CHECK(replies[0].granted);
 }
 
+// Returns for how long a leader that hears nothing goes on sending.
+span time_until_quiet(lab& one) {
+  auto began = one.now;
+  auto last = began;
+  while (one.now < began + 500ms) {
+    one.tick(10ms);
+    if (!one.sent.empty())
+      last = one.now;
+  }
+  return last - began;
+}
+
+TEST_CASE(
+    "a leader that hears nobody falls quiet, so that another is elected") {
+  lab one(tests::lab_settings({"a", "b", "c"}));
+  one.lead();
+  CHECK(time_until_quiet(one) == 140ms);
+  one.propose("x");
+  CHECK(one.sent.empty());
+  CHECK(one.core.is_leader());
+  CHECK(!one.core.lease_read(one.now));
+}
+
+TEST_CASE("a quiet leader goes on in its term as soon as somebody is heard") {
+  lab one(tests::lab_settings({"a", "b", "c"}));
+  one.lead();
+  one.acknowledge("b", {1});
+  time_until_quiet(one);
+  one.propose("x");
+  one.save();
+  SUBCASE("a late answer") {
+    one.acknowledge("b", {1});
+  }
+  SUBCASE("a pre-vote") {
+    one.hear(raft::request_vote{"b", "a", {2}, {{1}, {1}}, true, false});
+  }
+  auto sent = one.all_to<raft::append_entries>("b");
+  REQUIRE(!sent.empty());
+  CHECK(sent[0].entries.size() == 1);
+  one.acknowledge("b", {2});
+  CHECK(one.core.commit_index() == log_index{2});
+  CHECK(one.core.current_term() == term{1});
+}
+
+TEST_CASE("a leader that stood still sends heartbeats at once") {
+  lab one(tests::lab_settings({"a", "b", "c"}));
+  one.lead();
+  one.tick(1s);
+  CHECK(one.all<raft::append_entries>().size() == 2);
+}
+
+TEST_CASE("a sole voter never falls quiet for a non-voter") {
+  auto chosen = tests::lab_settings({"a"});
+  chosen.nonvoters = {"b"};
+  lab one(chosen);
+  CHECK(time_until_quiet(one) == 500ms);
+}
+
 TEST_CASE("a leader bears with followers that were late before") {
   lab one(tests::lab_settings({"a", "b", "c"}));
   one.lead();
   one.tick(140ms);
   one.acknowledge("b", {1});
-  one.tick(1ms);
+  one.tick(0ms);
   CHECK(one.core.silence_max() == 280ms);
-  one.tick(270ms);
-  CHECK(one.core.is_leader());
-  one.tick(10ms);
-  CHECK(!one.core.is_leader());
+  CHECK(time_until_quiet(one) == 260ms);
 }
 
 TEST_CASE("a new leader's term begins with the usual patience") {
