@@ -292,6 +292,17 @@ int run_agent(const arguments& args, const http::cli::product& self) {
   _exit(code);
 }
 
+int agent_command(const arguments& args, const http::cli::product& self) {
+  own_spare_blocks.end_keeping(); // this may be the copy of a lab
+  try {
+    return run_agent(args, self);
+  } catch (const std::exception& why) {
+    // A library's, of something that no check has foreseen.
+    fail_start(std::string("Error starting agent: ") + why.what());
+    _exit(1); // threads may run already
+  }
+}
+
 } // namespace
 } // namespace praetor::actors
 
@@ -311,16 +322,8 @@ int main(int argc, char** argv) {
   bool asks_help = false;
   for (auto& one : args)
     asks_help = asks_help || one == "-h" || one == "-help" || one == "--help";
-  if (!args.empty() && args[0] == "agent" && !asks_help) {
-    try {
-      return praetor::actors::run_agent({args.begin() + 1, args.end()}, self);
-    } catch (const std::exception& why) {
-      // A library's, of something that no check has foreseen.
-      praetor::actors::fail_start(std::string("Error starting agent: ") +
-                                  why.what());
-      _exit(1); // threads may run already
-    }
-  }
+  if (!args.empty() && args[0] == "agent" && !asks_help)
+    return praetor::actors::agent_command({args.begin() + 1, args.end()}, self);
   bool simulates = !args.empty() && args[0] == "sim";
   // Simulated servers crash all the time, and start again.
   praetor::actors::own_spare_blocks.begin_keeping(
@@ -329,8 +332,10 @@ int main(int argc, char** argv) {
     return praetor::actors::sim::command({args.begin() + 1, args.end()},
                                          std::cout, std::cerr);
   if (!args.empty() && args[0] == "lab")
-    return praetor::actors::lab::command({args.begin() + 1, args.end()},
-                                         console);
+    return praetor::actors::lab::command(
+        {args.begin() + 1, args.end()}, console, [&](auto& flags) {
+          return praetor::actors::agent_command(flags, self);
+        });
   // For scripts/openapi: no command for users.
   if (args == std::vector<std::string>{"openapi"}) {
     std::cout << praetor::http::openapi_document(true) << '\n';

@@ -18,6 +18,13 @@ struct lab_machine {
   static constexpr span sleep_max = std::chrono::milliseconds(10);
   /// Time is not hastened while an agent is later with a timer.
   static constexpr span lateness_max = std::chrono::milliseconds(40);
+  /// An agent that is later than this gets no processor, and would soon pass
+  /// for dead.
+  static constexpr span lateness_of_stalled = std::chrono::milliseconds(80);
+  /// Time does not stop for it: it may never come back.
+  static constexpr double speed_of_stalled = 0.05;
+  /// No agent keeps up with this, so time runs as fast as they can.
+  static constexpr double full_speed = 1000;
 
   // -- written by the lab
   std::atomic<instant> now;
@@ -33,7 +40,6 @@ struct lab_machine {
   // -- written by the agent
   std::atomic<std::size_t> loops = 0;
   std::array<std::atomic<instant>, 8> due; // the next timer of each loop
-  std::atomic<int> real_syncs = 0;         // under way
 
   /// How long to sleep in real time for a timer that is due after `wait`.
   span real_wait(span wait) const {
@@ -41,20 +47,23 @@ struct lab_machine {
         wait / speed.load(), sleep_max));
   }
 
-  /// Whether time may run faster than the real one. Otherwise a busy machine or
-  /// a real disk would look like a fault. An agent without timers is starting.
-  bool keeps_up() const {
+  /// How fast the lab's time may run for this agent, so that a busy machine
+  /// does not look like a fault. An agent without timers is starting.
+  double speed_max() const {
     auto first = instant::max();
     for (auto& one : due)
       first = std::min(first, one.load());
-    return real_syncs == 0 && first != instant::max() &&
-           first >= now.load() - lateness_max;
+    if (first == instant::max())
+      return 1;
+    auto lateness = now.load() - first;
+    return lateness > lateness_of_stalled ? speed_of_stalled
+           : lateness > lateness_max      ? 1
+                                          : full_speed;
   }
 
   /// Before an agent starts.
   void forget_agent() {
     loops = 0;
-    real_syncs = 0;
     std::ranges::fill(due, instant::max());
   }
 };

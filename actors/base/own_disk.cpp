@@ -11,15 +11,11 @@ error no_space(const std::string& call) {
   return fail(errc::disk_full, call + ": No space left on device");
 }
 
-template <class Sync>
-status sync_with_faults(lab_machine& machine, const std::string& path,
-                        Sync really) {
+// Nothing of a lab outlasts the machine, so the real disk is not waited for.
+status sync_outcome(const lab_machine& machine, const std::string& path) {
   if (machine.do_syncs_fail)
     return fail(errc::io, "fsync " + path + ": Input/output error");
-  ++machine.real_syncs;
-  auto ok = really();
-  --machine.real_syncs;
-  return ok;
+  return {};
 }
 
 class faulty_file final : public storage::file {
@@ -44,7 +40,7 @@ public:
     auto began = machine_.now.load();
     while (machine_.now.load() < began + machine_.sync_time.load())
       std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    return sync_with_faults(machine_, path_, [&] { return sound_->sync(); });
+    return sync_outcome(machine_, path_);
   }
   result<std::uint64_t> size() const override { return sound_->size(); }
   result<std::string> read_at(std::uint64_t offset,
@@ -68,67 +64,46 @@ private:
   lab_machine& machine_;
 };
 
-class faulty_disk final : public storage::disk {
+class faulty_disk final : public storage::posix_disk {
 public:
-  faulty_disk(std::unique_ptr<disk> sound, lab_machine& of)
-      : sound_(std::move(sound)), machine_(of) {}
+  explicit faulty_disk(lab_machine& of) : machine_(of) {}
 
   result<std::unique_ptr<storage::file>>
   open(const std::string& path, storage::open_mode mode) override {
     using enum storage::open_mode;
     if (machine_.is_disk_full && mode != existing &&
-        !sound_->open(path, existing))
+        !posix_disk::open(path, existing))
       return no_space("open " + path);
-    auto opened = sound_->open(path, mode);
+    auto opened = posix_disk::open(path, mode);
     if (opened)
       *opened =
           std::make_unique<faulty_file>(std::move(*opened), path, machine_);
     return opened;
   }
-  result<std::string> read_all(const std::string& path,
-                               std::size_t size_max) override {
-    return sound_->read_all(path, size_max);
-  }
-  status rename(const std::string& from, const std::string& to) override {
-    return sound_->rename(from, to);
-  }
-  status remove(const std::string& path) override {
-    return sound_->remove(path);
-  }
-  result<std::vector<std::string>> list(const std::string& directory) override {
-    return sound_->list(directory);
-  }
-  status create_directory(const std::string& directory) override {
-    return sound_->create_directory(directory);
-  }
   status sync_directory(const std::string& directory) override {
-    return sync_with_faults(machine_, directory,
-                            [&] { return sound_->sync_directory(directory); });
+    return sync_outcome(machine_, directory);
   }
   result<storage::disk_space> space(const std::string& directory) override {
-    auto room = sound_->space(directory);
+    auto room = posix_disk::space(directory);
     if (room && machine_.is_disk_full)
       room->free = 0;
     return room;
   }
 
 private:
-  std::unique_ptr<disk> sound_;
   lab_machine& machine_;
 };
 
 } // namespace
 
-std::unique_ptr<storage::disk> with_faults(std::unique_ptr<storage::disk> sound,
-                                           lab_machine& of) {
-  return std::make_unique<faulty_disk>(std::move(sound), of);
+std::unique_ptr<storage::disk> make_lab_disk(lab_machine& of) {
+  return std::make_unique<faulty_disk>(of);
 }
 
 std::unique_ptr<storage::disk> make_own_disk() {
-  auto real = std::make_unique<storage::posix_disk>();
   if (own_lab_machine)
-    return with_faults(std::move(real), *own_lab_machine);
-  return real;
+    return make_lab_disk(*own_lab_machine);
+  return std::make_unique<storage::posix_disk>();
 }
 
 } // namespace praetor::actors

@@ -7,13 +7,12 @@
 
 namespace praetor::actors {
 
-/// A full disk still takes what fits into the log's segment, so a lab's
-/// segments are small.
+/// Segments in labs and simulations are small: a full disk still takes what
+/// fits into the last one, and short runs create and delete several.
 inline constexpr std::size_t lab_segment_bytes = 8 * 1024;
 
-/// The disk with the faults that the lab's machine has at each moment.
-std::unique_ptr<storage::disk> with_faults(std::unique_ptr<storage::disk> sound,
-                                           lab_machine& of);
+/// The real disk, with the faults that the lab's machine has at each moment.
+std::unique_ptr<storage::disk> make_lab_disk(lab_machine& of);
 
 /// This machine's, or in a lab one with faults.
 std::unique_ptr<storage::disk> make_own_disk();

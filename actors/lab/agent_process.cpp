@@ -32,8 +32,7 @@ result<void*> map_machine(int memory) {
 result<agent_process> agent_process::make(std::vector<std::string> flags,
                                           std::string log) {
   agent_process made;
-  made.arguments_ = {"praetor", "lab", "agent"};
-  made.arguments_.insert(made.arguments_.end(), flags.begin(), flags.end());
+  made.flags_ = std::move(flags);
   made.log_ = std::move(log);
   made.memory_ = ::memfd_create("lab-machine", MFD_CLOEXEC);
   if (made.memory_ < 0 || ::ftruncate(made.memory_, sizeof(lab_machine)) != 0)
@@ -47,12 +46,28 @@ result<agent_process> agent_process::make(std::vector<std::string> flags,
 }
 
 status agent_process::start() {
+  std::vector<const char*> words = {"praetor", "lab", "agent"};
+  for (auto& one : flags_)
+    words.push_back(one.c_str());
+  words.push_back(nullptr);
+  return start_child([&] {
+    ::dup2(memory_, machine_descriptor);
+    ::execv("/proc/self/exe", const_cast<char**>(words.data()));
+    return 127;
+  });
+}
+
+status agent_process::start_as_copy(const agent_main& run) {
+  return start_child([&] {
+    ::closefrom(STDERR_FILENO + 1);
+    own_lab_machine = machine_;
+    return run(flags_);
+  });
+}
+
+status agent_process::start_child(const std::function<int()>& run) {
   if (is_up())
     return {};
-  std::vector<char*> words;
-  for (auto& one : arguments_)
-    words.push_back(one.data());
-  words.push_back(nullptr);
   auto child = ::fork();
   if (child < 0)
     return call_failed("fork");
@@ -65,9 +80,7 @@ status agent_process::start() {
   int log = ::open(log_.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600);
   ::dup2(log, STDOUT_FILENO);
   ::dup2(log, STDERR_FILENO);
-  ::dup2(memory_, machine_descriptor);
-  ::execv("/proc/self/exe", words.data());
-  _exit(127);
+  _exit(run());
 }
 
 void agent_process::kill() {

@@ -8,10 +8,14 @@
 
 #include <sys/types.h>
 
+#include <functional>
 #include <string>
 #include <vector>
 
 namespace praetor::actors::lab {
+
+/// Runs `praetor agent` with these flags, and returns the exit code.
+using agent_main = std::function<int(const std::vector<std::string>&)>;
 
 class agent_process {
 public:
@@ -21,6 +25,9 @@ public:
                                     std::string log);
 
   status start();
+  /// Saves loading the program, which is half of an agent's start. Only a
+  /// process without threads and event loops may be copied.
+  status start_as_copy(const agent_main& run);
   /// As `kill -9`.
   void kill();
   void set_paused(bool on);
@@ -32,9 +39,10 @@ public:
 
 private:
   agent_process() = default;
+  status start_child(const std::function<int()>& run);
   void on_end();
 
-  std::vector<std::string> arguments_;
+  std::vector<std::string> flags_;
   std::string log_;
   // The machine's memory. Both stay until the lab's process ends.
   int memory_ = -1;

@@ -2,7 +2,7 @@
 
 // The two kinds of clusters that a lab can have.
 
-#include "actors/lab/layout.hpp"
+#include "actors/lab/agents.hpp"
 #include "actors/lab/pacer.hpp"
 #include "actors/sim/testbed.hpp"
 
@@ -13,7 +13,7 @@ public:
   virtual ~cluster() = default;
   virtual sim::testbed& bed() = 0;
   virtual pacer& pace() = 0;
-  /// Starts the nodes, and returns when all are in the catalogue.
+  /// Returns when all nodes run and are in the catalogue.
   virtual status begin() = 0;
   /// Leaves nothing behind that would outlive this process.
   virtual void end() {}
@@ -22,6 +22,6 @@ public:
 /// The nodes of the simulator, in this process.
 std::unique_ptr<cluster> make_simulated(const layout& plan);
 /// Real agents, whose messages pass this process.
-std::unique_ptr<cluster> make_processes(const layout& plan);
+std::unique_ptr<cluster> make_processes(const layout& plan, agents started);
 
 } // namespace praetor::actors::lab

@@ -85,16 +85,18 @@ struct lab_wishes {
 
 std::atomic<bool> is_to_end = false;
 
-void expect_end(bool with_input) {
+void end_on_signals() {
   std::signal(SIGPIPE, SIG_IGN);
   for (int one : {SIGINT, SIGTERM, SIGHUP})
     std::signal(one, [](int) { is_to_end = true; });
-  if (with_input)
-    std::thread([] {
-      for (char c = 0; ::read(STDIN_FILENO, &c, 1) > 0;) {
-      }
-      is_to_end = true;
-    }).detach();
+}
+
+void end_with_input() {
+  std::thread([] {
+    for (char c = 0; ::read(STDIN_FILENO, &c, 1) > 0;) {
+    }
+    is_to_end = true;
+  }).detach();
 }
 
 // Takes the first addresses that no other lab has.
@@ -119,17 +121,25 @@ int refuse(const http::cli::streams& to, const error& why) {
 }
 
 int run_lab(const lab_wishes& chosen, const std::vector<sim::step>& story,
-            const http::cli::streams& to) {
+            const http::cli::streams& to, const agent_main& run_agent) {
   layout plan{chosen.servers, chosen.clients, chosen.seed, chosen.speed};
   std::optional<control> commands;
   auto listener = claim_addresses(
       plan, [&](int socket, std::string) { commands->serve(socket); });
   if (!listener)
     return refuse(to, listener.failure());
+  end_on_signals();
+  agents real;
+  if (chosen.has_processes)
+    if (auto ok = real.start(plan, run_agent); !ok) {
+      real.end();
+      return refuse(to, ok.failure());
+    }
   spdlog::set_level(spdlog::level::off); // its lines name no node
-  expect_end(chosen.ends_with_input);
-  auto nodes =
-      chosen.has_processes ? make_processes(plan) : make_simulated(plan);
+  if (chosen.ends_with_input)
+    end_with_input();
+  auto nodes = chosen.has_processes ? make_processes(plan, std::move(real))
+                                    : make_simulated(plan);
   nodes->pace().on_turn = [&] {
     if (is_to_end)
       leave(*nodes, chosen.script.empty() ? 0 : 1);
@@ -156,7 +166,7 @@ int run_lab(const lab_wishes& chosen, const std::vector<sim::step>& story,
 } // namespace
 
 int command(const std::vector<std::string>& arguments,
-            const http::cli::streams& to) {
+            const http::cli::streams& to, const agent_main& run_agent) {
   if (!arguments.empty() && !arguments[0].starts_with('-'))
     return remote_command(arguments, to);
   lab_wishes chosen;
@@ -185,7 +195,7 @@ int command(const std::vector<std::string>& arguments,
   }
   if (auto ok = chosen.check(); !ok)
     return refuse(to, ok.failure());
-  return run_lab(chosen, story, to);
+  return run_lab(chosen, story, to, run_agent);
 }
 
 } // namespace praetor::actors::lab

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/lab/agent_process.hpp"
 #include "http/cli/cli.hpp"
 
 namespace praetor::actors::lab {
@@ -7,7 +8,7 @@ namespace praetor::actors::lab {
 /// `praetor lab`, without these two words. A lab that has begun ends the
 /// process itself.
 int command(const std::vector<std::string>& arguments,
-            const http::cli::streams& to);
+            const http::cli::streams& to, const agent_main& run_agent);
 
 // -- remote.cpp: commands for a lab that runs ---------------------------------
 

@@ -1,21 +1,14 @@
 // A lab's cluster of real agents, each a process with a data directory.
 
 #include "actors/base/wall_clock.hpp"
-#include "actors/config/node_settings.hpp"
-#include "actors/lab/agent_process.hpp"
+#include "actors/lab/agent_call.hpp"
 #include "actors/lab/cluster.hpp"
 #include "actors/lab/relay.hpp"
 #include "actors/sim/world.hpp"
 #include "http/cli/text.hpp"
-#include "http/client/client.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
 #include "storage/disk/posix_disk.hpp"
-
-#include <arpa/inet.h>
-#include <cstring>
-#include <filesystem>
-#include <future>
 
 namespace praetor::actors::lab {
 namespace {
@@ -33,8 +26,9 @@ constexpr span own_answer_max = 1s;
 constexpr span clock_step = 1ms;
 constexpr span clock_step_max = 10ms;
 
-// No agent keeps up with this, so time runs as fast as they can.
-constexpr double full_speed = 1000;
+constexpr span formation_look = 2ms;
+
+constexpr double full_speed = lab_machine::full_speed;
 
 boost::json::value json_of(const std::string& text) {
   auto read = http::cli::parse_json(text);
@@ -99,9 +93,10 @@ void rot(const std::string& folder, std::uint64_t seed) {
 
 class processes final : public cluster, private sim::testbed {
 public:
-  explicit processes(const layout& plan)
-      : plan_(plan), net_(system_, time_, trace_, plan.seed,
-                          std::vector<std::string>(plan.size())),
+  processes(const layout& plan, agents started)
+      : plan_(plan), agents_(std::move(started)),
+        net_(system_, time_, trace_, plan.seed,
+             std::vector<std::string>(plan.size())),
         relay_(pace_, time_, net_, plan) {}
 
   sim::testbed& bed() override { return *this; }
@@ -109,105 +104,58 @@ public:
 
   status begin() override {
     loop_.turn({});
-    std::error_code ignored;
-    auto folder = std::filesystem::temp_directory_path(ignored).string() +
-                  "/praetor-lab-XXXXXX";
-    if (!::mkdtemp(folder.data()))
-      return fail(errc::io, "mkdtemp " + folder + ": " + std::strerror(errno));
-    folder_ = folder;
     if (auto ok = relay_.open(); !ok)
       return ok;
-    for (std::size_t i = 0; i < plan_.size(); ++i) {
-      auto made = agent_process::make(flags_of(i), log_of(i));
-      if (!made)
-        return made.failure();
-      made->machine().address = ::inet_addr(hidden_host_of(plan_, i).c_str());
-      agents_.push_back(*std::move(made));
+    for (std::size_t i = 0; i < plan_.size(); ++i)
       clocks_.emplace_back(time_, time_.now().time_since_epoch(), 0);
-    }
-    show_time();
-    for (auto& one : agents_)
-      if (auto ok = one.start(); !ok)
-        return ok;
     auto ok = await_formation();
     day_one_ = wall_now() - time_.now().time_since_epoch().count();
     speed_ = plan_.speed;
     return ok;
   }
 
-  void end() override {
-    for (auto& one : agents_)
-      one.kill();
-    std::error_code ignored;
-    std::filesystem::remove_all(folder_, ignored);
-  }
+  void end() override { agents_.end(); }
 
 private:
-  std::string log_of(std::size_t node) const {
-    return folder_ + "/" + layout::name_of(node) + ".log";
-  }
-
-  std::vector<std::string> flags_of(std::size_t node) const {
-    auto number = [](auto x) { return std::to_string(x); };
-    std::vector<std::string> out = {
-        "-ui",
-        "-node=" + layout::name_of(node),
-        "-node-id=" + layout::id_of(node),
-        "-data-dir=" + folder_ + "/" + layout::name_of(node),
-        "-bind=" + hidden_host_of(plan_, node),
-        "-advertise=" + plan_.host_of(node),
-        "-client=" + plan_.host_of(node),
-        "-retry-interval=50ms",
-        "-hcl=ports { http = " + number(http_port) +
-            " dns = " + number(dns_port) + " server = " + number(server_port) +
-            " serf_lan = " + number(gossip_port) +
-            " serf_wan = -1 } limits { http_max_conns_per_client = 0 }"};
-    if (node < plan_.servers)
-      out.insert(out.end(),
-                 {"-server", "-bootstrap-expect=" + number(plan_.servers),
-                  "-hcl=autopilot { cleanup_dead_servers = false }"});
-    for (std::size_t i = 0; i < plan_.servers; ++i)
-      if (i != node)
-        out.push_back("-retry-join=" +
-                      host_and_port(plan_.host_of(i), gossip_port));
-    return out;
-  }
-
   status await_formation() {
     auto end = io::steady_now() + agents_start_max;
     for (std::size_t i = 0; i < plan_.size();) {
       if (!agents_[i].is_up()) {
-        auto said = http::read_file(log_of(i));
+        auto said = http::read_file(agents_.log_of(i));
         return fail(errc::io, "the agent " + layout::name_of(i) +
                                   " has ended: " + (said ? *said : ""));
       }
       if (io::steady_now() > end)
         return fail(errc::unavailable, "the nodes have not found one another");
-      auto known = read(i, {.path = "/v1/catalog/nodes"});
-      auto peers = read(i, {.path = "/v1/status/peers"});
-      if (http::items_of(known).size() == plan_.size() &&
-          http::items_of(peers).size() == plan_.servers)
+      auto count = [&](const char* path) {
+        return http::items_of(read(i, {.path = path})).size();
+      };
+      bool is_formed = count("/v1/catalog/nodes") == plan_.size() &&
+                       count("/v1/status/peers") == plan_.servers;
+      // Hastened time is work for the agents, and the next one is formed too.
+      speed_ = is_formed ? 1 : full_speed;
+      if (is_formed)
         ++i;
       else
-        run_for(10ms);
+        run_for(formation_look);
     }
     return {};
   }
 
   // Sets the pace, and returns how far the clocks may move at once.
   span choose_step() {
-    auto holds_up = [](agent_process& one) {
-      return !one.machine().keeps_up() && !one.is_paused() && one.is_up();
-    };
-    bool is_held = speed_ > 1 && std::ranges::any_of(agents_, holds_up);
-    auto speed = is_held ? 1 : speed_;
+    auto speed = speed_;
+    for (auto& one : agents_.all())
+      if (auto most = one.machine().speed_max();
+          most < speed && !one.is_paused() && one.is_up())
+        speed = most;
     pace_.set_speed(speed);
     return std::min(std::chrono::ceil<span>(clock_step * speed),
                     clock_step_max);
   }
 
   void show_time() {
-    for (std::size_t i = 0; i < agents_.size(); ++i) {
+    for (std::size_t i = 0; i < plan_.size(); ++i) {
       auto& machine = agents_[i].machine();
       auto now = clocks_[i].now();
       machine.now = now;
@@ -217,26 +165,31 @@ private:
     }
   }
 
-  // The relay goes on meanwhile: the answer may need other nodes.
+  // Moves the clocks towards `end`, or serves the sockets.
+  void advance(instant end) {
+    auto next = std::min({time_.next(), end, time_.now() + choose_step()});
+    if (!pace_.reach(next))
+      return;
+    time_.move_to(next);
+    if (time_.next() <= next)
+      time_.run_one();
+    show_time();
+  }
+
   std::optional<http::client::response>
-  call(std::size_t node, http::client::request what, span at_most) {
-    http::client::settings how;
-    how.host = host_and_port(plan_.host_of(node), http_port);
-    std::atomic<bool> stops = false;
-    what.stop = &stops;
-    auto got = std::async(std::launch::async,
-                          [&] { return http::client::client(how).call(what); });
+  call(std::size_t node, const http::client::request& what, span at_most) {
+    agent_call asked(loop_, plan_.host_of(node), http_port, what);
     auto end = time_.now() + at_most;
     // Hastened time does not make an agent answer sooner.
     auto real_end = io::steady_now() + std::min(at_most, own_answer_max);
-    for (; got.wait_for(0s) != std::future_status::ready; run_for(1ms))
-      stops = time_.now() > end && io::steady_now() > real_end;
-    auto answer = got.get();
-    return answer ? std::optional(*std::move(answer)) : std::nullopt;
+    while (!asked.is_over() &&
+           (time_.now() <= end || io::steady_now() <= real_end))
+      advance(instant::max());
+    return asked.answer();
   }
 
-  boost::json::value read(std::size_t node, http::client::request what) {
-    auto got = call(node, std::move(what), own_answer_max);
+  boost::json::value read(std::size_t node, const http::client::request& what) {
+    auto got = call(node, what, own_answer_max);
     return json_of(got ? got->body : "");
   }
 
@@ -248,15 +201,8 @@ private:
 
   // An event may call it again, and so pass the end of the outer call.
   bool run_for(span passing) override {
-    for (auto end = time_.now() + passing; time_.now() < end;) {
-      auto next = std::min({time_.next(), end, time_.now() + choose_step()});
-      if (!pace_.reach(next))
-        continue;
-      time_.move_to(next);
-      if (time_.next() <= next)
-        time_.run_one();
-      show_time();
-    }
+    for (auto end = time_.now() + passing; time_.now() < end;)
+      advance(end);
     return true;
   }
 
@@ -305,7 +251,7 @@ private:
       machine.do_syncs_fail = true;
       break;
     case sim::disk_state::rot:
-      rot(folder_ + "/" + layout::name_of(node) + "/raft/log", plan_.seed);
+      rot(agents_.data_of(node) + "/raft/log", plan_.seed);
       break;
     case sim::disk_state::slow:
       machine.sync_time = how.time;
@@ -316,7 +262,7 @@ private:
     http::client::request what{"POST", "/v1/operator/raft/transfer-leader"};
     if (to)
       what.query.emplace_back("id", layout::id_of(*to));
-    call(from, std::move(what), own_answer_max);
+    call(from, what, own_answer_max);
   }
 
   sim::told ask(std::size_t node, const sim::client_step& what,
@@ -333,7 +279,7 @@ private:
   }
 
   layout plan_;
-  std::string folder_;
+  agents agents_;
   sim::system_config config_;
   caf::actor_system system_{config_};
   sim::timeline time_;
@@ -342,7 +288,6 @@ private:
   io::loop loop_{system_};
   pacer pace_{loop_, time_, 1};
   relay relay_;
-  std::vector<agent_process> agents_;
   std::deque<sim::node_clock> clocks_; // by node
   double speed_ = full_speed;
   // What the calendar showed when the clocks showed 0. Until the cluster is
@@ -352,8 +297,8 @@ private:
 
 } // namespace
 
-std::unique_ptr<cluster> make_processes(const layout& plan) {
-  return std::make_unique<processes>(plan);
+std::unique_ptr<cluster> make_processes(const layout& plan, agents started) {
+  return std::make_unique<processes>(plan, std::move(started));
 }
 
 } // namespace praetor::actors::lab

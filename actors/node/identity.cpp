@@ -4,13 +4,11 @@
 #include "actors/base/random.hpp"
 #include "actors/config/host_node_id.hpp"
 #include "protocol/base/uuid.hpp"
-#include "storage/disk/posix_disk.hpp"
 
 namespace praetor::actors {
 
 result<std::string> find_node_id(const agent_config& config) {
   bool keep = !config.dev_mode && !config.data_dir.empty();
-  storage::posix_disk disk;
   auto fresh = [&] {
     if (!config.node_id.empty())
       return config.node_id;
@@ -28,7 +26,8 @@ result<std::string> find_node_id(const agent_config& config) {
       return known;
   }
   auto id = fresh();
-  if (auto ok = storage::replace_file(disk, config.data_dir, "node-id", id);
+  if (auto ok = storage::replace_file(*make_own_disk(), config.data_dir,
+                                      "node-id", id);
       !ok)
     return ok.failure();
   return id;

@@ -4,6 +4,7 @@
 // are those of a real node, started anew each time. Two interceptors stand
 // between them: one lets saves take time, the other shows what is applied.
 
+#include "actors/base/own_disk.hpp"
 #include "actors/serving/serving.hpp"
 #include "actors/sim/client_api.hpp"
 #include "actors/sim/member.hpp"
@@ -37,8 +38,7 @@ struct node_options {
   std::int64_t drift_ppm = 0;
   /// The calendar when its clock read zero.
   wall_ns day_one = 1'700'000'000'000'000'000;
-  /// Segments are small, so that short runs create and delete several.
-  std::size_t segment_bytes = 8 * 1024;
+  std::size_t segment_bytes = lab_segment_bytes;
   storage::journal_bounds remembered;
   /// For a server with gossip and an agent; null for one without.
   const member_settings* members = nullptr;

@@ -7,7 +7,7 @@
 
 namespace praetor::storage {
 
-class posix_disk final : public disk {
+class posix_disk : public disk {
 public:
   result<std::unique_ptr<file>> open(const std::string& path,
                                      open_mode mode) override;

@@ -2,13 +2,17 @@
 """The command `praetor lab`: its faults as a program meets them, its stories,
 and the files for four languages."""
 
+import contextlib
 import http.client
 import json
 import os
 import pathlib
+import signal
 import socket
 import subprocess
 import sys
+import time
+import unittest.mock
 
 from builds import need, succeed
 from node import (
@@ -36,6 +40,20 @@ def start(binary, *flags):
     from praetor_lab import Lab
     os.environ["PRAETOR_BIN"] = binary
     return Lab(*flags)
+
+
+def start_in(folder, binary, *flags):
+    with unittest.mock.patch.dict(os.environ, TMPDIR=str(folder)):
+        return start(binary, *flags)
+
+
+def writer_of(log):
+    """The process whose output is that file."""
+    for one in pathlib.Path("/proc").iterdir():
+        with contextlib.suppress(OSError, ValueError):
+            if (one / "fd" / "1").samefile(log):
+                return int(one.name)
+    raise AssertionError(f"nobody writes {log}")
 
 
 def in_both(sentence):
@@ -112,15 +130,23 @@ def simulated_faults(binary):
 
 @test("a program sees the same among real agents, which end with the lab")
 def real_faults(binary, home):
-    os.environ["TMPDIR"] = str(home)
-    try:
-        lab = start(binary, "-clients=1", "-processes")
-    finally:
-        del os.environ["TMPDIR"]
-    with lab:
+    with start_in(home, binary, "-clients=1", "-processes") as lab:
         split_and_heal(lab)
         pause_and_crash(lab)
     equal(list(home.iterdir()), [], "what the lab has left")
+
+
+@test("a real leader that gets no processor for a moment stays the leader")
+def stalled(binary, home):
+    with start_in(home, binary, "-processes") as lab:
+        lab.do("transfer to a", "expect within 5s leader is a")
+        term = lab.nodes()[0]["Term"]
+        leader = writer_of(next(home.glob("*/a.log")))
+        os.kill(leader, signal.SIGSTOP)
+        time.sleep(0.6)  # longer than any election timeout
+        os.kill(leader, signal.SIGCONT)
+        lab.do("put x 1")
+        equal({one["Term"] for one in lab.nodes()}, {term}, "the terms")
 
 
 @in_both("a clock's leap ends its own node's check, and time ends the other")

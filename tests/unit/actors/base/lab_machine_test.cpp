@@ -7,19 +7,18 @@ namespace lab_machine_test {
 
 using namespace std::chrono_literals;
 
-TEST_CASE("an agent keeps up unless it starts, is late, or waits for a disk") {
+TEST_CASE("time is slower for an agent that starts, is late or has stalled") {
   lab_machine machine;
   machine.forget_agent();
   machine.now = instant{1h};
-  CHECK_FALSE(machine.keeps_up());
+  CHECK(machine.speed_max() == 1);
   machine.due[0] = instant{2h};
   machine.due[1] = instant{1h - lab_machine::lateness_max};
-  CHECK(machine.keeps_up());
-  machine.real_syncs = 1;
-  CHECK_FALSE(machine.keeps_up());
-  machine.real_syncs = 0;
+  CHECK(machine.speed_max() == lab_machine::full_speed);
   machine.now = instant{1h + 1ms};
-  CHECK_FALSE(machine.keeps_up());
+  CHECK(machine.speed_max() == 1);
+  machine.due[1] = instant{1h - lab_machine::lateness_of_stalled};
+  CHECK(machine.speed_max() == lab_machine::speed_of_stalled);
 }
 
 TEST_CASE("a loop in a lab sleeps by the lab's speed, and never long") {
