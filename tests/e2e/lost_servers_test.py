@@ -108,10 +108,11 @@ def _(binary, home):
 
 @test("a living server that an operator removed stays out, whoever leads next")
 def _(binary, home):
-    all, leader = make_cluster(binary, home)
-    out, heir = all.others(leader)
+    all, _ = make_cluster(binary, home)
     until("all have seen that none is about to fail",
-          lambda: stable_seconds(leader) > CALM_SECONDS)
+          lambda: stable_seconds(all.leader()) > CALM_SECONDS, 60)
+    leader = all.leader()
+    out, heir = all.others(leader)
     gone = id_in(home / f"data{all.nodes.index(out)}")
     leader.http("DELETE", f"/v1/operator/raft/peer?id={gone}").ok()
     until("it has no vote", lambda: gone not in voters(leader))
