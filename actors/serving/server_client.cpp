@@ -5,6 +5,7 @@
 
 #include "actors/messages/ask.hpp"
 #include "actors/messages/reply_parts.hpp"
+#include "actors/raft/leader_requests.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -131,15 +132,32 @@ void begin(server_client_ptr self, bool changes_nothing,
   send(self, one);
 }
 
-// Sends the message to an actor of the first server.
+template <class Reply>
+bool lacks_leader(const Reply& given) {
+  return given.failure.code == errc::no_leader;
+}
+bool lacks_leader(const remote_reply& given) {
+  return given.status == 500 && given.body.ends_with(no_leader().text);
+}
+bool lacks_leader(const remote_packet&) {
+  return false;
+}
+
+// Sends the message to an actor of the first server. One that has waited for a
+// leader in vain may be cut off from the other servers, and is asked last.
 template <class Reply, class Handle, class F, class... Ts>
 void ask(server_client_ptr self, const job_ptr& one, Handle server::*which,
          F done, const Ts&... what) {
   auto& first = self->state.servers.front();
   auto id = first.id;
   request(self, first.*which, what...)
-      .then([done](const Reply& given) mutable { done(given); },
-            [=](caf::error& why) { on_lost_reply(self, one, id, why); });
+      .then(
+          [=](const Reply& given) mutable {
+            if (lacks_leader(given))
+              demote(self, id);
+            done(given);
+          },
+          [=](caf::error& why) { on_lost_reply(self, one, id, why); });
 }
 
 template <class Reply>

@@ -37,7 +37,7 @@ struct server_client_parts {
 };
 
 /// The gateway of an agent without a state: has a server do everything, and
-/// another one when that cannot be reached.
+/// another one when that cannot be reached or has no leader.
 struct server_client_state : server_client_parts {
   server_client_state() = default;
   static inline const char* name = "server_client";

@@ -197,6 +197,16 @@ def discovery(binary):
                   f"addresses after {steps}")
 
 
+@test("a client agent leaves a server that is cut off from the other servers")
+def leaderless_server(binary):
+    with start(binary, "-clients=9", "-speed=20") as lab:
+        clients = [one["HTTP"] for one in lab.nodes()[3:]]
+        lab.do("cut a | b c", "wait 5s")
+        for one in clients:
+            check(any(ask(one, "PUT", "/v1/kv/x", "1").status == 200
+                      for _ in range(3)), f"{one} fails again and again")
+
+
 @test("the next two appends from one node to another are lost, and no others")
 def single_messages(binary):
     with start(binary) as lab:
