@@ -118,6 +118,8 @@ TEST_CASE("a quiet leader goes on in its term as soon as somebody is heard") {
 TEST_CASE("a leader that stood still sends heartbeats at once") {
   lab one(tests::lab_settings({"a", "b", "c"}));
   one.lead();
+  one.acknowledge("b", {1});
+  one.acknowledge("c", {1});
   one.tick(1s);
   CHECK(one.all<raft::append_entries>().size() == 2);
 }
