@@ -12,10 +12,10 @@ struct stored {
 // The store, and the clients that use it.
 class runner {
 public:
-  explicit runner(const run_options& options)
+  explicit runner(const history_options& options)
       : options_(options), chance_(options.seed), clients_(options.clients) {}
 
-  run_result run() {
+  made_history run() {
     while (out_.seen.operations().size() < options_.operations)
       step(clients_[chance_.below(clients_.size())]);
     return std::move(out_);
@@ -144,10 +144,10 @@ private:
     }
   }
 
-  run_options options_;
+  history_options options_;
   prng chance_;
   std::vector<client> clients_;
-  run_result out_;
+  made_history out_;
   std::map<std::string, stored> store_;
   modify_index index_ = 10;
   std::uint64_t values_ = 0;
@@ -156,13 +156,14 @@ private:
 
 } // namespace history_run_test
 
-run_result make_run(const run_options& options) {
+made_history make_run(const history_options& options) {
   return history_run_test::runner(options).run();
 }
 
-std::optional<history::id>
-spoil(const run_result& run, std::vector<operation>& operations, prng& chance) {
-  std::vector<std::pair<history::id, const run_result::life*>> choices;
+std::optional<history::id> spoil(const made_history& run,
+                                 std::vector<operation>& operations,
+                                 prng& chance) {
+  std::vector<std::pair<history::id, const made_history::life*>> choices;
   for (history::id i = 0; i < operations.size(); ++i) {
     auto& what = operations[i];
     if (what.how != outcome::accepted || what.is_transaction ||

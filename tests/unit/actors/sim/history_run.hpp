@@ -15,7 +15,7 @@
 
 namespace praetor::actors::sim {
 
-struct run_options {
+struct history_options {
   std::uint64_t seed = 1;
   std::size_t operations = 300;
   std::uint32_t clients = 6;
@@ -25,7 +25,7 @@ struct run_options {
   std::uint64_t lost_percent = 3;
 };
 
-struct run_result {
+struct made_history {
   history seen;
   struct life {
     std::string key;
@@ -38,11 +38,12 @@ struct run_result {
   std::vector<life> past;
 };
 
-run_result make_run(const run_options& options);
+made_history make_run(const history_options& options);
 
 /// Gives one read a value that was gone before the read began. Returns which,
 /// or nothing if there is no such read.
-std::optional<history::id>
-spoil(const run_result& run, std::vector<operation>& operations, prng& chance);
+std::optional<history::id> spoil(const made_history& run,
+                                 std::vector<operation>& operations,
+                                 prng& chance);
 
 } // namespace praetor::actors::sim

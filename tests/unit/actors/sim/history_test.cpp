@@ -358,7 +358,7 @@ TEST_CASE("a search beyond its limit is undecided") {
 
 TEST_CASE("what an execution in some order showed is linearizable") {
   for (std::uint64_t i = 0; i < 60; ++i) {
-    run_options options;
+    history_options options;
     options.seed = tests::seed() * 1000 + i;
     options.operations = 300;
     options.unique_values = i % 3 != 0;
@@ -380,7 +380,7 @@ TEST_CASE("what an execution in some order showed is linearizable") {
 TEST_CASE("one read of a value that was overwritten spoils the history") {
   int spoilt = 0;
   for (std::uint64_t i = 0; i < 60; ++i) {
-    run_options options;
+    history_options options;
     options.seed = tests::seed() * 2000 + i;
     options.operations = 300;
     options.shows_indexes = i % 2 == 0;
@@ -400,7 +400,7 @@ TEST_CASE("one read of a value that was overwritten spoils the history") {
 }
 
 TEST_CASE("a long history takes about one state for each operation") {
-  run_options options;
+  history_options options;
   options.seed = 3; // a count, so always the same history
   options.operations = 2000;
   auto run = make_run(options);
