@@ -12,6 +12,8 @@
 namespace praetor::actors::sim {
 namespace {
 
+using namespace std::chrono_literals;
+
 // Sizes in pixels. A picture of any run fits on a screen of this height.
 constexpr double screen = 1060;
 constexpr double left = 76;
@@ -32,7 +34,7 @@ constexpr std::size_t arrows_max = 240;
 // Votes are news only so near to a change of role. A node that nobody hears
 // asks for votes for ever, as a leader tries for ever to reach one that is
 // down.
-constexpr span news_near = std::chrono::milliseconds(20);
+constexpr span news_near = 20ms;
 
 class score {
 public:
@@ -289,6 +291,9 @@ void score::add_moments(page_shelves& labels, double x, double distance) {
     if (place.row != row_ || place.x > width - 30)
       continue;
     auto line = left + place.x;
+    // Beside folds, which are long, a millisecond is exact enough.
+    if (open.upto - open.from < 1ms && axis_.is_folded(open.from - 1ns))
+      at = run_.begin + round_time(at - run_.begin, 1ms);
     if (label(labels, line + 2, nodes_end() + 11, time(at) + " s", "faint"))
       box({line, line + 1}, y_, nodes_end() + 12 - y_, "rule", {});
   }

@@ -141,6 +141,13 @@ TEST_CASE("no moment stands inside a fold, where it would contradict it") {
   CHECK(short_time(999'700us) == "1.0 s");
 }
 
+TEST_CASE("a moment between two folds is told to the millisecond") {
+  auto run = some_run();
+  run.faults = {{ms(4000) + 44'625us, ms(7000) + 122'197us, {}, "cut a | b c"}};
+  auto picture = draw(run);
+  CHECK(count(picture, ">4.045 s<") + count(picture, ">7.123 s<") == 2);
+}
+
 TEST_CASE("each row of a storm begins with a moment") {
   for (std::uint64_t seed = 1; seed < 6; ++seed) {
     auto page = lay_out(storm(seed), {});
