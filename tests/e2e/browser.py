@@ -176,6 +176,12 @@ class Browser:
               lambda: self.js(mark, selector, text))
         self.click("[data-here]")
 
+    def point_at(self, selector):
+        move = {"type": "pointerMove", "x": 0, "y": 0,
+                "origin": {ELEMENT: self.element(selector)}}
+        self.call("POST", "/actions", {"actions": [
+            {"type": "pointer", "id": "mouse", "actions": [move]}]})
+
     def fill(self, selector, text):
         """Replaces the content of a field."""
         element = self.element(selector)
