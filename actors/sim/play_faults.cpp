@@ -190,7 +190,9 @@ struct player::fault_maker {
 };
 
 std::string player::make_fault(const step_action& what) {
-  return std::visit(fault_maker{*this, bed_, bed_.net()}, what);
+  auto why = std::visit(fault_maker{*this, bed_, bed_.net()}, what);
+  bed_.react();
+  return why;
 }
 
 } // namespace praetor::actors::sim

@@ -21,6 +21,7 @@ public:
   bool run_for(span passing) override { return where_.run_for(passing); }
   told ask(std::size_t server, const client_step& what, span at_most) override;
 
+  void react() override { where_.after_event(); }
   void skip(span passing) override { run_for(passing); }
   void crash(std::size_t node) override;
   std::string start(std::size_t node) override;

@@ -40,6 +40,8 @@ public:
 
   // -- faults -----------------------------------------------------------------
 
+  /// Lets the nodes do what a fault has given them to do, before time goes on.
+  virtual void react() {}
   /// Lets time pass without waiting for it.
   virtual void skip(span passing) = 0;
   virtual void crash(std::size_t node) = 0;

@@ -81,6 +81,9 @@ public:
   /// stays before `end`.
   void skip_quiet(span glance, instant end);
   bool run_until(const std::function<bool()>& is_true, span limit);
+  /// Runs the actors that have work, and checks the nodes that have changed.
+  /// Whoever changes the world between two events calls it.
+  void after_event();
   bool is_sound() const { return checks_->violation().empty(); }
 
   /// Starts all servers and forms the cluster.
@@ -124,7 +127,6 @@ private:
   next_event find_next_timer();
   next_event find_next();
   void settle();
-  void after_event();
   void note_situations(const char* fault);
   void bury(std::size_t which);
   void on_corrupt(std::size_t which, const error& why);

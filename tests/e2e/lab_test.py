@@ -181,6 +181,14 @@ def rots(binary, *kind):
                "disk a rot", "restart a", "expect within 10s a is down")
 
 
+@in_both("servers come back after all of them were down for a minute")
+def outage(binary, *kind):
+    with start(binary, *kind) as lab:
+        lab.do("put x 1", "crash a", "crash b", "crash c", "skip 1m",
+               "restart a", "restart b", "wait leader 30s",
+               "expect within 10s get x = 1")
+
+
 @test("a service leaves DNS when its check runs out, or its node is cut off")
 def discovery(binary):
     with start(binary, "-clients=2") as lab:
