@@ -191,7 +191,10 @@ struct player::fault_maker {
 
 std::string player::make_fault(const step_action& what) {
   auto why = std::visit(fault_maker{*this, bed_, bed_.net()}, what);
-  bed_.react();
+  // A seed's faults wait for the next event, and its story must be the same
+  // run.
+  if (!storm_)
+    bed_.react();
   return why;
 }
 

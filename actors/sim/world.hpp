@@ -82,7 +82,6 @@ public:
   void skip_quiet(span glance, instant end);
   bool run_until(const std::function<bool()>& is_true, span limit);
   /// Runs the actors that have work, and checks the nodes that have changed.
-  /// Whoever changes the world between two events calls it.
   void after_event();
   bool is_sound() const { return checks_->violation().empty(); }
 

@@ -1,4 +1,7 @@
-#include "actors/sim/play.hpp"
+#include "actors/sim/shrink.hpp"
+
+#include "tests/sim/short_runs.hpp"
+#include "tests/support/seed.hpp"
 
 #include <doctest/doctest.h>
 #include <spdlog/spdlog.h>
@@ -49,8 +52,8 @@ std::string random_faults(prng& chance) {
 }
 
 TEST_CASE("a cluster recovers from any story once all is mended") {
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
-    prng chance(seed);
+  for (std::uint64_t i = 0; i < 200; ++i) {
+    prng chance(tests::seed() + i);
     auto text = "wait leader\nput x 1\n" + random_faults(chance) +
                 "heal\ndisk a ok\ndisk b ok\ndisk c ok\n"
                 "resume a\nresume b\nresume c\nwait 10s\n"
@@ -80,6 +83,17 @@ TEST_CASE("a fault is recorded from its step to the step that ends it") {
   CHECK(run.faults[0].upto - run.faults[0].from == 3ms);
   for (std::size_t node = 0; node < 3; ++node)
     CHECK(fall_of(run, node) == run.end - 2s);
+}
+
+TEST_CASE("the story of a seed is the same run as the seed") {
+  auto chosen = tests::short_runs().each;
+  for (std::uint64_t i = 0; i < 100; ++i) {
+    chosen.world.seed = tests::seed() + i;
+    CAPTURE(chosen.world.seed);
+    auto story = parse_script(story_of(chosen));
+    REQUIRE(story);
+    CHECK(play(*story).hash == run(chosen).hash);
+  }
 }
 
 } // namespace play_test
