@@ -228,6 +228,8 @@ void world::skip_quiet(span glance, instant end) {
 }
 
 bool world::run_for(span passing) {
+  if (on_event) // faults strike between events
+    on_event();
   auto end = time.now() + passing;
   while (is_sound()) {
     auto [next, whose] = find_next();

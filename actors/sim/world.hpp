@@ -65,7 +65,8 @@ public:
   auditor& checks() { return *checks_; }
   clients& users() { return *users_; }
 
-  /// Called after every event and for each fault, for recordings.
+  /// For recordings: called before time passes and after every event, and for
+  /// each fault.
   std::function<void()> on_event;
   std::function<void(const char*)> on_fault;
 

@@ -85,6 +85,13 @@ TEST_CASE("a fault is recorded from its step to the step that ends it") {
     CHECK(fall_of(run, node) == run.end - 2s);
 }
 
+TEST_CASE("the faults of a storm are recorded when they happen") {
+  auto run = recorded("nodes 3\nstorm\nwait 17ms\ncut a | b c\nwait 3ms\n"
+                      "heal\nwait 1s\n");
+  REQUIRE(run.faults.size() == 1);
+  CHECK(run.faults[0].upto - run.faults[0].from == 3ms);
+}
+
 TEST_CASE("the story of a seed is the same run as the seed") {
   auto chosen = tests::short_runs().each;
   for (std::uint64_t i = 0; i < 100; ++i) {
