@@ -238,6 +238,11 @@ class Browser:
     def screenshot(self):
         return base64.b64decode(self.call("GET", "/screenshot"))
 
+    def keep_picture(self, name):
+        """Saves a screenshot if PRAETOR_PICTURES names a folder."""
+        if folder := os.environ.get("PRAETOR_PICTURES"):
+            pathlib.Path(folder, f"{name}.png").write_bytes(self.screenshot())
+
 
 def check_console(browser):
     said = browser.complaints()

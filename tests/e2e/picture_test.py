@@ -2,35 +2,31 @@
 """The page that `praetor sim --picture run.html` writes, in a browser.
 PRAETOR_PICTURES names a folder for pictures of it."""
 
-import contextlib
-import os
 import pathlib
 
-from browser import Browser, check_console
+from browser import check_console
 from node import check, contains, equal, main, run, test
+from ui_checks import COLOURS
+from ui_pages import browser
 
 STORY = pathlib.Path(__file__).parent.parent / "sim/scripts/killed_leader.sim"
 
-# The lowest contrast of a text to the ground, as WCAG 2 computes it.
-LEAST_CONTRAST = """
-  const light = (shape) => getComputedStyle(shape).fill.match(/\\d+/g)
-    .map((part) => part / 255)
-    .map((c) => c <= 0.04045 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4)
-    .reduce((sum, c, i) => sum + c * [0.2126, 0.7152, 0.0722][i], 0.05);
-  const ground = light(document.querySelector(".ground"));
-  return Math.min(...[...document.querySelectorAll("text")].map(
-    (text) => Math.max(light(text) / ground, ground / light(text))));
+# The lowest contrast of a text to the ground.
+LEAST_CONTRAST = COLOURS + """
+const fill = shape => parse(getComputedStyle(shape).fill);
+const ground = fill(document.querySelector('.ground'));
+return Math.min(...[...document.querySelectorAll('text')].map(
+  text => contrast(fill(text), ground)));
 """
 
 
-@contextlib.contextmanager
 def page_of(binary, home, *what):
     page = home / "run.html"
     run(binary, "sim", *what, "--picture", str(page), seconds=120).ok()
-    with contextlib.closing(Browser(height=1300)) as tab:
-        tab.open(page.as_uri())
-        yield tab
-        check_console(tab)
+    tab = browser()
+    tab.resize(1280, 1100)
+    tab.open(page.as_uri())
+    return tab
 
 
 def style_of(tab, selector, name):
@@ -40,34 +36,34 @@ def style_of(tab, selector, name):
 
 @test("a page explains what the pointer is on, and hides what is not wanted")
 def explains(binary, home):
-    with page_of(binary, home, "--script", str(STORY)) as tab:
-        equal(style_of(tab, "#hint", "display"), "none", "the hint at first")
-        tab.point_at("text.c")
-        contains(tab.text("#hint"), "put greeting hello ok, 0.0")
+    tab = page_of(binary, home, "--script", str(STORY))
+    equal(style_of(tab, "#hint", "display"), "none", "the hint at first")
+    tab.point_at("text.c")
+    contains(tab.text("#hint"), "put greeting hello ok, 0.0")
 
-        tab.click_text("votes", "label")
-        equal(style_of(tab, ".vote", "display"), "none", "votes")
-        check(style_of(tab, ".append", "display") != "none", "no appends")
+    tab.click_text("votes", "label")
+    equal(style_of(tab, ".vote", "display"), "none", "votes")
+    check(style_of(tab, ".append", "display") != "none", "no appends")
 
-        tab.fill("input[type=search]", "PUT greeting")
-        equal(tab.js("return [...document.querySelectorAll("
-                     "'text.c:not(.other)')].map((one) => one.textContent)"),
-              ["put greeting hello ok", "put greeting again ok"], "requests")
+    tab.fill("input[type=search]", "PUT greeting")
+    equal(tab.js("return [...document.querySelectorAll("
+                 "'text.c:not(.other)')].map((one) => one.textContent)"),
+          ["put greeting hello ok", "put greeting again ok"], "requests")
+    check_console(tab)
 
 
 @test("the texts of a storm can be read by day and by night")
 def contrasts(binary, home):
-    with page_of(binary, home, "--seed", "7") as tab:
-        grounds = set()
-        for name in "light", "dark":
-            tab.prefer_dark(name == "dark")
-            if folder := os.environ.get("PRAETOR_PICTURES"):
-                pathlib.Path(folder, f"storm-{name}.png").write_bytes(
-                    tab.screenshot())
-            grounds.add(style_of(tab, ".ground", "fill"))
-            least = tab.js(LEAST_CONTRAST)
-            check(least >= 4.5, f"a contrast of {least} on {name} ground")
-        equal(len(grounds), 2, "different grounds")
+    tab = page_of(binary, home, "--seed", "7")
+    grounds = set()
+    for name in "light", "dark":
+        tab.prefer_dark(name == "dark")
+        tab.keep_picture(f"storm-{name}")
+        grounds.add(style_of(tab, ".ground", "fill"))
+        least = tab.js(LEAST_CONTRAST)
+        check(least >= 4.5, f"a contrast of {least} on {name} ground")
+    equal(len(grounds), 2, "different grounds")
+    check_console(tab)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,6 @@ clients, the mesh and backups. PRAETOR_PICTURES names a folder for pictures of
 the pages."""
 
 import os
-import pathlib
 import time
 
 from browser import ENTER, check_console
@@ -23,9 +22,7 @@ def look_at(tab, name):
     for width, dark in (360, True), (1280, False):
         tab.resize(width, 900)
         tab.prefer_dark(dark)
-        if folder := os.environ.get("PRAETOR_PICTURES"):
-            pathlib.Path(folder, f"{name}-{width}.png").write_bytes(
-                tab.screenshot())
+        tab.keep_picture(f"{name}-{width}")
         check_accessible(tab, f"{name} at {width}")
         check_by_axe(tab, f"{name} at {width}")
     check_console(tab)

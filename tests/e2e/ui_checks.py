@@ -12,21 +12,29 @@ NAMED_ROLES = {"button", "link", "textbox", "searchbox", "combobox",
                "columnheader", "rowheader"}
 TABS_MAX = 25  # how far Tab is followed
 
-# Contrast by WCAG 2.1, 1.4.3, for every visible text. Backgrounds here are
-# plain colours, some on top of others.
-CONTRAST = """
+# Colours as the browser computes them, and their contrast by WCAG 2.1, 1.4.3.
+COLOURS = """
 const parse = text => {
   const n = text.match(/[\\d.]+/g).map(Number);
   const scale = text.startsWith('color(') ? 255 : 1;
   return [n[0] * scale, n[1] * scale, n[2] * scale, n[3] ?? 1];
 };
-const over = (top, under) => [0, 1, 2].map(i =>
-  top[i] * top[3] + under[i] * (1 - top[3])).concat(1);
 const light = c => {
   const [r, g, b] = c.map(v => v / 255).map(v =>
     v <= 0.04045 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4);
   return 0.2126 * r + 0.7152 * g + 0.0722 * b;
 };
+const contrast = (one, other) => {
+  const a = light(one), b = light(other);
+  return (Math.max(a, b) + 0.05) / (Math.min(a, b) + 0.05);
+};
+"""
+
+# The contrast of every visible text. Backgrounds here are plain colours, some
+# on top of others.
+CONTRAST = COLOURS + """
+const over = (top, under) => [0, 1, 2].map(i =>
+  top[i] * top[3] + under[i] * (1 - top[3])).concat(1);
 const back = el => {
   const layers = [];
   for (let at = el; at; at = at.parentElement)
@@ -41,9 +49,7 @@ for (let node; (node = walk.nextNode());) {
   const box = el.getBoundingClientRect();
   if (!node.data.trim() || !el.checkVisibility({ visibilityProperty: true })
       || box.width < 2 || el.closest('option, noscript, :disabled')) continue;
-  const a = light(over(parse(style.color), back(el)));
-  const b = light(back(el));
-  const ratio = (Math.max(a, b) + 0.05) / (Math.min(a, b) + 0.05);
+  const ratio = contrast(over(parse(style.color), back(el)), back(el));
   const large = parseFloat(style.fontSize) >= 24
     || parseFloat(style.fontSize) >= 18.66 && style.fontWeight >= 700;
   if (ratio < (large ? 3 : 4.5))
