@@ -12,11 +12,17 @@ patience::patience(span timeout) : timeout_(timeout) {
 
 void patience::outlasted(span silence, instant now) {
   PRAETOR_ASSERT(silence >= span{});
-  silences_.note(silence <= most() ? silence : span{}, now);
+  auto carried = silence <= most() ? silence : span{};
+  for (auto& peak : silences_) {
+    peak.note({}, now); // drops expired silences before the comparison
+    auto displaced = std::min(carried, peak.longest());
+    peak.note(carried, now);
+    carried = displaced;
+  }
 }
 
 span patience::limit(std::uint64_t elections_failed) const {
-  auto usual = std::max(timeout_, 2 * silences_.longest());
+  auto usual = std::max(timeout_, 2 * silences_.back().longest());
   auto times = std::min<std::uint64_t>(elections_failed, patience_growth_max);
   auto limit = std::min(usual * static_cast<span::rep>(times + 1), most());
   PRAETOR_ASSERT(limit >= timeout_);

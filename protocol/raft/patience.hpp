@@ -6,6 +6,7 @@
 
 #include "protocol/base/recent_peak.hpp"
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 
@@ -16,6 +17,9 @@ inline constexpr int patience_growth_max = 10;
 /// A silence is remembered for this time at least, and for twice as long at
 /// most.
 inline constexpr span patience_memory = std::chrono::seconds(30);
+/// Only a delay that occurs this often raises the election timeout. An isolated
+/// pause says little about the next one, and must not slow down a failover.
+inline constexpr std::size_t patience_repeats = 3;
 
 class patience {
 public:
@@ -24,9 +28,9 @@ public:
   /// The other server speaks again after this silence, so it was alive.
   void outlasted(span silence, instant now);
 
-  /// The election timeout, or twice the longest silence remembered; for each
-  /// election that came to nothing, the same again: those who could have won
-  /// may need longer to save and to send their votes.
+  /// The election timeout, or twice the longest silence that has recurred. Each
+  /// failed election adds the same again, because the candidates may need
+  /// longer to save and send their votes.
   span limit(std::uint64_t elections_failed) const;
 
   /// Who is silent for longer is cut off or dead, not slow.
@@ -36,7 +40,10 @@ public:
 
 private:
   span timeout_;
-  recent_peak silences_{patience_memory};
+  /// The longest recent silences, in descending order.
+  std::array<recent_peak, patience_repeats> silences_{
+      recent_peak{patience_memory}, recent_peak{patience_memory},
+      recent_peak{patience_memory}};
 };
 
 } // namespace praetor::raft

@@ -11,12 +11,35 @@ using namespace std::chrono_literals;
 using raft::patience;
 using tests::lab;
 
-TEST_CASE("patience is twice the longest silence of late") {
+void outlast_repeatedly(patience& limits, span silence, instant now) {
+  for (std::size_t i = 0; i < raft::patience_repeats; ++i)
+    limits.outlasted(silence, now);
+}
+
+void hear_late_repeatedly(lab& follower) {
+  follower.hear(follower.append({}, {}, {}, 1));
+  for (std::size_t i = 0; i < raft::patience_repeats; ++i) {
+    follower.tick(140ms);
+    follower.hear(follower.append({}, {}, {}, 1));
+  }
+}
+
+TEST_CASE("isolated pauses do not raise the election timeout") {
+  patience limits(200ms);
+  limits.outlasted(700ms, instant{1s});
+  limits.outlasted(60ms, instant{2s});
+  limits.outlasted(400ms, instant{3s});
+  CHECK(limits.limit(0) == 200ms);
+  limits.outlasted(900ms, instant{4s});
+  CHECK(limits.limit(0) == 800ms);
+}
+
+TEST_CASE("patience is twice the longest recurring silence of late") {
   patience calm(200ms);
   CHECK(calm.limit(0) == 200ms);
-  calm.outlasted(60ms, instant{1s});
+  outlast_repeatedly(calm, 60ms, instant{1s});
   CHECK(calm.limit(0) == 200ms);
-  calm.outlasted(300ms, instant{2s});
+  outlast_repeatedly(calm, 300ms, instant{2s});
   calm.outlasted(60ms, instant{3s});
   CHECK(calm.limit(0) == 600ms);
   calm.outlasted(60ms, instant{31s});
@@ -27,16 +50,16 @@ TEST_CASE("patience is twice the longest silence of late") {
 
 TEST_CASE("patience forgets what lies before a long pause") {
   patience one(200ms);
-  one.outlasted(300ms, instant{1s});
-  one.outlasted(60ms, instant{1h});
+  outlast_repeatedly(one, 300ms, instant{1s});
+  one.outlasted(300ms, instant{1h});
   CHECK(one.limit(0) == 200ms);
 }
 
 TEST_CASE("patience ends: who was away for long was not slow") {
   patience one(200ms);
-  one.outlasted(2001ms, instant{1s});
+  outlast_repeatedly(one, 2001ms, instant{1s});
   CHECK(one.limit(0) == 200ms);
-  one.outlasted(1500ms, instant{2s});
+  outlast_repeatedly(one, 1500ms, instant{2s});
   CHECK(one.limit(0) == 2s);
 }
 
@@ -49,9 +72,7 @@ TEST_CASE("each election that comes to nothing leaves more time for the next") {
 
 TEST_CASE("a follower bears with a leader that was late before") {
   lab one(tests::lab_settings({"a", "b", "c"}));
-  one.hear(one.append({}, {}, {}, 1));
-  one.tick(140ms);
-  one.hear(one.append({}, {}, {}, 1));
+  hear_late_repeatedly(one);
   CHECK(one.core.silence_max() == 280ms);
   one.tick(279ms);
   CHECK(one.core.leader() == "b");
@@ -61,9 +82,7 @@ TEST_CASE("a follower bears with a leader that was late before") {
 
 TEST_CASE("a follower votes after an election timeout, however patient it is") {
   lab one(tests::lab_settings({"a", "b", "c"}));
-  one.hear(one.append({}, {}, {}, 1));
-  one.tick(140ms);
-  one.hear(one.append({}, {}, {}, 1));
+  hear_late_repeatedly(one);
   one.tick(151ms);
   one.hear(raft::request_vote{"c", "a", {2}, {}, true, false});
   auto replies = one.all<raft::request_vote_reply>();
@@ -134,9 +153,11 @@ TEST_CASE("a sole voter never falls quiet for a non-voter") {
 TEST_CASE("a leader bears with followers that were late before") {
   lab one(tests::lab_settings({"a", "b", "c"}));
   one.lead();
-  one.tick(140ms);
-  one.acknowledge("b", {1});
-  one.tick(0ms);
+  for (std::size_t i = 0; i < raft::patience_repeats; ++i) {
+    one.tick(140ms);
+    one.acknowledge("b", {1});
+    one.tick(0ms);
+  }
   CHECK(one.core.silence_max() == 280ms);
   CHECK(time_until_quiet(one) == 260ms);
 }
