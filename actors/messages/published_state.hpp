@@ -46,6 +46,8 @@ struct leadership {
   std::uint64_t in_term = 0;  // the newest that is known here
   std::string leader_address; // "host:port" of its server port, or empty
   std::vector<std::string> peer_addresses; // of all servers, ours included
+  /// The newest term whose election began with a transfer of leadership.
+  std::uint64_t transfer_term = 0;
 };
 
 class published_state {
@@ -151,9 +153,14 @@ public:
   void set_disk_full(bool is_full) {
     disk_full_.store(is_full, std::memory_order_release);
   }
+  /// The same holds while a write to its disk hangs.
+  void set_disk_stalled(bool is_stalled) {
+    disk_stalled_.store(is_stalled, std::memory_order_release);
+  }
   /// Whether the leader had better answer in place of this server.
   bool falls_behind() const {
-    if (!disk_full_.load(std::memory_order_acquire) && !is_leaving())
+    if (!disk_full_.load(std::memory_order_acquire) &&
+        !disk_stalled_.load(std::memory_order_acquire) && !is_leaving())
       return false;
     auto leads = who_leads();
     return leads->leader_known && !leads->is_leader;
@@ -212,6 +219,7 @@ private:
   std::atomic<bool> draining_{false};
   mutable std::atomic<int> remote_writes_{0};
   std::atomic<bool> disk_full_{false};
+  std::atomic<bool> disk_stalled_{false};
   std::atomic<bool> disk_nearly_full_{false};
   std::atomic<std::uint64_t> disk_free_{0};
   std::atomic<std::uint64_t> disk_total_{0};

@@ -7,6 +7,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/messages/ask.hpp"
+#include "actors/raft/leader_requests.hpp"
 #include "actors/raft/log_writer.hpp"
 
 namespace praetor::actors {
@@ -14,8 +15,7 @@ namespace {
 
 void fail_readers(raft_peer_ptr self) {
   for (auto& [ticket, promise] : std::exchange(self->state.readers_by, {}))
-    promise.deliver(
-        read_index_reply{fail(errc::no_leader, "No cluster leader"), {}});
+    promise.deliver(read_index_reply{no_leader(), {}});
 }
 
 void fail_waiting(raft_peer_ptr self, const char* why) {
@@ -45,6 +45,7 @@ void announce(raft_peer_ptr self) {
   now.leader = state.core->leader();
   now.is_leader = state.leads;
   now.in_term = state.core->current_term().value;
+  now.transfer_term = state.transfer_term.value;
   // A leader whose state has not caught up is none for readers yet.
   now.leader_known =
       state.leads || (!now.leader.empty() && !state.core->is_leader());
@@ -88,6 +89,7 @@ void on_report(raft_peer_ptr self, const raft::report& news) {
     log::info("agent.server: cluster leadership lost");
   say_leader(self, news.leader);
   await_next_leader(self);
+  check_disk_stall(self);
   fail_readers(self);
   announce(self);
 }
@@ -130,6 +132,10 @@ void on_saved(raft_peer_ptr self, const saved& done, bool anew) {
   auto& state = self->state;
   state.saving = false;
   measure_save(self, done);
+  if (std::exchange(state.is_disk_stalled, false)) {
+    log::info("agent.raft: the write to the Raft log has completed");
+    state.readers->set_disk_stalled(false);
+  }
   if (std::exchange(state.refused_save, std::nullopt)) {
     log::info("agent.raft: the disk of the Raft log has room again");
     state.readers->set_disk_full(false);
@@ -223,7 +229,7 @@ void answer_reads(raft_peer_ptr self,
       continue;
     read_index_reply grant{{errc::ok, {}}, one.index};
     if (!one.granted)
-      grant.failure = fail(errc::no_leader, "No cluster leader");
+      grant.failure = no_leader();
     found->second.deliver(std::move(grant));
     self->state.readers_by.erase(found);
   }
@@ -257,6 +263,11 @@ void on_message(raft_peer_ptr self, Message& message) {
   if constexpr (std::is_same_v<Message, raft::append_entries>)
     if (message.in_term == state.core->current_term())
       state.readers->set_contact(now);
+  if constexpr (std::is_same_v<Message, raft::request_vote>)
+    if (message.transfer)
+      state.transfer_term = message.in_term;
+  if constexpr (std::is_same_v<Message, raft::timeout_now>)
+    state.transfer_term = {message.in_term.value + 1};
   state.core->step(std::move(message), now);
   // A flush would be the very next message.
   if (!state.flush_is_due && self->mailbox().empty())
@@ -351,6 +362,21 @@ void save_again(raft_peer_ptr self) {
     return;
   state.refused_due = state.time->now() + disk_full_retry;
   request_save(self, *state.refused_save, state.saving_anew);
+}
+
+void check_disk_stall(raft_peer_ptr self) {
+  auto& state = self->state;
+  if (!state.saving || state.refused_save ||
+      state.time->now() - state.save_began < raft::disk_stall_max)
+    return;
+  if (!std::exchange(state.is_disk_stalled, true)) {
+    log::warn("agent.raft: a write to the Raft log hangs; another server leads "
+              "until it completes, if one can. Check the disk of the data "
+              "directory");
+    state.readers->set_disk_stalled(true);
+  }
+  if (!state.core->is_leader())
+    fail_proposers(self, "leadership lost while committing log");
 }
 
 void stop_on(raft_peer_ptr self, const char* who, const caf::error& why) {

@@ -136,6 +136,8 @@ struct raft_peer_state : raft_peer_parts {
   /// The disk is full: this request is made again, and nothing new is taken.
   std::optional<caf::message> refused_save;
   instant refused_due{};
+  /// The current save has taken longer than `raft::disk_stall_max`.
+  bool is_disk_stalled = false;
   instant disk_due{}; // when to look for its room again
 
   /// Committed entries that the state applier has not got yet.
@@ -147,6 +149,7 @@ struct raft_peer_state : raft_peer_parts {
   std::optional<term> won;
   node_id leader_said; // whom the log names last
   bool leads = false;  // as listeners know it
+  term transfer_term;  // see `leadership`
   std::optional<instant> leaderless_since;
   instant leaderless_due{}; // the next word about it
 
@@ -194,6 +197,8 @@ void stop_on(raft_peer_ptr self, const char* who, const caf::error& why);
 void save_soon(raft_peer_ptr self, save_request what);
 /// Repeats the request that a full disk has refused, if it is time.
 void save_again(raft_peer_ptr self);
+/// Reports a save that hangs, and fails the writes that would wait for it.
+void check_disk_stall(raft_peer_ptr self);
 /// Hands a message to whom it is for, if we know where that is.
 void deliver(raft_peer_ptr self, raft::message&& message);
 /// Entries up to this term are applied.

@@ -3,6 +3,7 @@
 // its sender may repeat it. Any other write that loses its leader fails with
 // `errc::in_doubt`.
 
+#include "actors/raft/leader_requests.hpp"
 #include "actors/raft/peer.hpp"
 
 namespace praetor::actors {
@@ -12,10 +13,6 @@ void refuse(outcome_promise& promise, error why) {
   model::outcome refused;
   refused.failure = std::move(why);
   promise.deliver(std::move(refused));
-}
-
-error not_executed() {
-  return fail(errc::no_leader, "No cluster leader");
 }
 
 error leadership_lost() {
@@ -98,7 +95,7 @@ void reject_overwritten(raft_peer_ptr self,
   auto first = committed.front().index;
   auto& last = committed.back();
   fail_proposers_if(
-      self->state, not_executed(), [&](log_index index, term in_term) {
+      self->state, no_leader(), [&](log_index index, term in_term) {
         if (index > last.index)
           return in_term < last.in_term;
         return index >= first &&
@@ -133,7 +130,7 @@ void fail_proposers(raft_peer_ptr self, const char* why) {
   fail_proposers_if(state, fail(errc::in_doubt, why),
                     [](log_index, term) { return true; });
   for (auto& [given, promise] : std::exchange(state.deferred, {}))
-    refuse(promise, not_executed());
+    refuse(promise, no_leader());
 }
 
 } // namespace praetor::actors

@@ -48,6 +48,7 @@ void tick(raft_peer_ptr self) {
   perform(self);
   expire_undecided(self);
   save_again(self);
+  check_disk_stall(self);
   snapshot_if_due(self);
   observe_health(self);
   watch_disk(self);

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/messages/ask.hpp"
+#include "actors/raft/leader_requests.hpp"
 #include "actors/raft/time_limits.hpp"
 #include "protocol/base/duration.hpp"
 #include "storage/state/reaping.hpp"
@@ -112,7 +113,7 @@ propose(session_expirer_ptr self, const proposal& given, const Ts&... origin) {
   if (has_ttl && !self->state.leads) {
     // A new leader's clock is valid once it has applied the earlier terms.
     model::outcome rejected;
-    rejected.failure = fail(errc::no_leader, "No cluster leader");
+    rejected.failure = no_leader();
     promise.deliver(std::move(rejected));
     return promise;
   }
@@ -177,9 +178,7 @@ void destroy_expired(session_expirer_ptr self, const session_id& id,
   request(self, self->state.raft, at::propose::value,
           to_proposal(model::session_destroy{id}))
       .then([=](const model::outcome& outcome) { finish(outcome.failure); },
-            [=](caf::error&) {
-              finish(fail(errc::no_leader, "No cluster leader"));
-            });
+            [=](caf::error&) { finish(no_leader()); });
 }
 
 void expire(session_expirer_ptr self, const session_id& id) {
@@ -214,7 +213,7 @@ void reject_renewal(session_expirer_ptr self, const session_id& id,
     if (failure.code == errc::ok)
       failure = unknown_session(id);
     else if (failure.code == errc::in_doubt)
-      failure = fail(errc::no_leader, "No cluster leader");
+      failure = no_leader();
     auto newest = self->state.readers->newest();
     promise.deliver(read_index_reply{std::move(failure), {newest->applied}});
   });
@@ -226,7 +225,7 @@ void renew_as_leader(session_expirer_ptr self, const session_id& id,
     promise.deliver(read_index_reply{std::move(failure), {applied}});
   };
   if (!self->state.leads)
-    return answer(fail(errc::no_leader, "No cluster leader"), 0);
+    return answer(no_leader(), 0);
   auto newest = self->state.readers->newest();
   auto session = newest->catalog.session(id);
   if (!session)

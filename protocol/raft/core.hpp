@@ -186,6 +186,17 @@ private:
     friend bool operator==(const waiting_read&, const waiting_read&) = default;
   };
 
+  /// A period in which this leader's disk completes no write, although the
+  /// followers have committed entries without it.
+  struct disk_stall {
+    log_index saved;
+    instant since{};
+    /// The no-op that tests whether the followers' disks still work.
+    std::optional<log_index> probe;
+    std::optional<instant> probe_committed_at;
+    friend bool operator==(const disk_stall&, const disk_stall&) = default;
+  };
+
   /// A leader's volatile state (paper, figure 2), new in each term.
   struct leadership {
     std::map<node_id, progress> followers;
@@ -215,6 +226,7 @@ private:
     /// `timeout_now` has been sent in this term. Its receiver may win an
     /// election at any time, so no lease is granted any more.
     bool lease_is_void = false;
+    std::optional<disk_stall> stall;
     friend bool operator==(const leadership&, const leadership&) = default;
   };
 
@@ -277,6 +289,7 @@ private:
   // leadership.cpp
   void tick_leader(instant now);
   void fall_quiet_if_deaf(instant now);
+  void transfer_if_disk_stalls(instant now);
   instant quorum_heard(instant by_self, instant by_nobody) const;
   void note_contact(progress& of, const echo& returned);
   void tell_successor();

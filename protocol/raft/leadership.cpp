@@ -1,6 +1,6 @@
 // A leader's timers: it sends heartbeats, falls quiet and later steps down when
 // no quorum answers (thesis, section 6.2), and transfers leadership on request
-// (section 3.10).
+// or when its disk hangs (section 3.10).
 
 #include "protocol/base/assert.hpp"
 #include "protocol/raft/core.hpp"
@@ -46,6 +46,30 @@ void core::fall_quiet_if_deaf(instant now) {
   lead_.is_quiet = std::min(lead_.unheard, lead_.silence) >= silence_max();
 }
 
+// A leader applies only what it has saved, so its hung disk stops all writes
+// while its heartbeats prevent an election.
+void core::transfer_if_disk_stalls(instant now) {
+  auto& stall = lead_.stall;
+  if (commit_ <= saved_) {
+    stall.reset();
+    return;
+  }
+  if (!stall || stall->saved != saved_)
+    stall = disk_stall{saved_, now, std::nullopt, std::nullopt};
+  PRAETOR_ASSERT(stall->since <= now);
+  if (now - stall->since < disk_stall_max || is_transferring())
+    return;
+  // The other disks may have stalled since, and then an election cannot help.
+  if (!stall->probe)
+    stall->probe = append(entry_kind::noop, nullptr);
+  if (commit_ < *stall->probe)
+    return;
+  if (!stall->probe_committed_at)
+    stall->probe_committed_at = now;
+  if (now - *stall->probe_committed_at >= disk_resume_skew)
+    (void)transfer_leadership({});
+}
+
 void core::tick_leader(instant now) {
   PRAETOR_ASSERT(role_ == role::leader);
   auto contact = quorum_contact();
@@ -63,6 +87,7 @@ void core::tick_leader(instant now) {
   fall_quiet_if_deaf(now);
   if (!lead_.successor.empty() && now >= lead_.successor_due)
     lead_.successor.clear();
+  transfer_if_disk_stalls(now);
   for (auto& [id, of] : lead_.followers)
     if (of.chunk_repeat && now >= *of.chunk_repeat && of.contact &&
         now < *of.contact + settings_.election_timeout)

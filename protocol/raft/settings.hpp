@@ -26,6 +26,13 @@ inline constexpr int lease_margin_divisor = 10;
 /// a follower that hangs would fill the memory.
 inline constexpr std::uint64_t held_for_snapshot_max = 1u << 20;
 
+/// A leader whose disk completes no write for this long, while the other disks
+/// work, transfers leadership. Fsyncs of up to 1.5 s cause no election.
+inline constexpr span disk_stall_max = std::chrono::milliseconds(1600);
+/// Shared storage stalls and resumes on all servers at about the same time. A
+/// leader's disk may resume this much later than the others.
+inline constexpr span disk_resume_skew = std::chrono::milliseconds(100);
+
 struct settings {
   node_id self;
   /// The voters where the recovered log begins: those of the newest snapshot,
