@@ -77,13 +77,21 @@ void send_write_to(leader_client_ptr self, const Handle& whom,
                    const write_ptr& job) {
   if (!whom)
     return hold_write(self, job);
+  auto serial = track_request(self->state, [job] {
+    refuse(job, fail(errc::in_doubt, "leadership lost while committing log"));
+  });
   auto answered = [=](const model::outcome& done) {
+    if (!settle_request(self->state, serial))
+      return;
     if (done.failure.code == errc::no_leader)
       hold_write(self, job);
     else
       job->promise.deliver(done);
   };
-  auto failed = [=](caf::error& why) { on_write_failure(self, job, why); };
+  auto failed = [=](caf::error& why) {
+    if (settle_request(self->state, serial))
+      on_write_failure(self, job, why);
+  };
   if (auto origin = origin_of(self->state, job->what))
     request(self, whom, at::propose::value, job->what, *origin)
         .then(answered, failed);
@@ -143,12 +151,17 @@ void send_renewal(leader_client_ptr self, const renew_ptr& job) {
       leader(state, state.sessions, &leader_client_state::neighbour::sessions);
   if (!whom)
     return hold_renewal(self, job);
+  auto serial = track_request(state, [=] { send_renewal(self, job); });
   request(self, whom, at::renew::value, job->id)
       .then(
           [=](const read_index_reply& found) {
-            finish_renewal(self, job, found);
+            if (settle_request(self->state, serial))
+              finish_renewal(self, job, found);
           },
-          [=](caf::error&) { hold_renewal(self, job); });
+          [=](caf::error&) {
+            if (settle_request(self->state, serial))
+              hold_renewal(self, job);
+          });
 }
 
 caf::typed_response_promise<read_index_reply> renew(leader_client_ptr self,
@@ -376,6 +389,7 @@ void tick(leader_client_ptr self) {
   if (!state.readers->who_leads()->leader.empty() ||
       std::ranges::any_of(state.held, is_over))
     try_held(self);
+  abandon_lost_requests(self);
   if (!state.held.empty() || !state.behind.empty())
     tick_soon(self);
 }
@@ -389,6 +403,7 @@ void on_lead(leader_client_ptr self) {
   if (known)
     try_held(self);
   ask_next_leader(self);
+  abandon_lost_requests(self);
 }
 
 // A restored state may lack what was reported to the leader before. So

@@ -22,6 +22,11 @@ inline constexpr span leaving_wait = std::chrono::milliseconds(500);
 /// How often waiting requests look for a leader if no election is reported.
 inline constexpr span leader_retry = std::chrono::milliseconds(25);
 
+/// A write whose server is presumed lost fails with an unknown outcome once it
+/// is this old. A server that was only slow has until then to respond, and the
+/// caller has time to repeat the write within a second.
+inline constexpr span lost_write_wait = std::chrono::milliseconds(650);
+
 /// Requests that may wait for a leader at once: as many as a node has clients
 /// at most. Further ones are refused immediately.
 inline constexpr std::size_t leader_waiters_max = 65'536;
@@ -68,7 +73,17 @@ struct leader_client_state : leader_client_parts {
     node_id leader;
   };
 
+  /// A request that another server has received as the leader.
+  struct sent_request {
+    node_id leader;
+    std::uint64_t in_term = 0;
+    instant sent_at;
+    std::function<void()> abandon;
+  };
+
   std::map<node_id, neighbour> neighbours;
+  std::map<std::uint64_t, sent_request> unanswered; // by a serial number
+  std::uint64_t requests_sent = 0;
   std::vector<leadership_listener_actor> listeners;
   bool leader_is_known = false;
   std::deque<waiting> held;

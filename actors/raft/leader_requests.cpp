@@ -41,6 +41,48 @@ void hold(leader_client_ptr self, leader_client_state::waiting what) {
   tick_soon(self);
 }
 
+// Serial number 0 stands for a request to this server, which is never lost.
+std::uint64_t track_request(leader_client_state& state,
+                            std::function<void()> abandon) {
+  auto current = state.readers->who_leads();
+  if (current->leader == state.self)
+    return 0;
+  state.unanswered.emplace_hint(
+      state.unanswered.end(), ++state.requests_sent,
+      leader_client_state::sent_request{current->leader, current->in_term,
+                                        state.time->now(), std::move(abandon)});
+  return state.requests_sent;
+}
+
+bool settle_request(leader_client_state& state, std::uint64_t serial) {
+  return serial == 0 || state.unanswered.erase(serial) > 0;
+}
+
+// A leader that is cut off or paused does not respond, and its connection
+// times out only seconds after the election. One that has transferred
+// leadership is alive, and will report the outcome.
+void abandon_lost_requests(leader_client_ptr self) {
+  auto& state = self->state;
+  auto current = state.readers->who_leads();
+  if (!current->leader_known)
+    return;
+  std::vector<std::function<void()>> lost;
+  std::erase_if(state.unanswered, [&](auto& entry) {
+    auto& sent = entry.second;
+    if (sent.leader == current->leader ||
+        sent.in_term + 1 == current->transfer_term)
+      return false;
+    if (state.time->now() < sent.sent_at + lost_write_wait) {
+      tick_soon(self);
+      return false;
+    }
+    lost.push_back(sent.abandon);
+    return true;
+  });
+  for (auto& abandon : lost)
+    abandon();
+}
+
 namespace {
 
 // Asks the leader's rpc_server. What changes nothing may be asked twice.
@@ -85,9 +127,22 @@ void send_on(leader_client_ptr self, Atom kind,
     return wait();
   if constexpr (std::is_same_v<Question, remote_request>)
     state.forwarded[job->what.ticket] = whom;
+  auto on_lost = [=](bool was_sent) {
+    // Whoever has it still would take the next try for a double.
+    if constexpr (std::is_same_v<Question, remote_request>)
+      unwatch(self, job->what.ticket);
+    if (job->changes_nothing || !was_sent)
+      return wait();
+    refuse(job->promise,
+           fail(errc::in_doubt, "the connection to the leader was lost "
+                                "while the request was under way"));
+  };
+  auto serial = track_request(state, [=] { on_lost(true); });
   request(self, whom, kind, job->what)
       .then(
           [=](const Reply& given) {
+            if (!settle_request(self->state, serial))
+              return;
             if constexpr (std::is_same_v<Question, remote_request>) {
               self->state.forwarded.erase(job->what.ticket);
               complete_reply(self, whom, given, [=](const remote_reply& all) {
@@ -98,14 +153,8 @@ void send_on(leader_client_ptr self, Atom kind,
             }
           },
           [=](caf::error& why) {
-            // Whoever has it still would take the next try for a double.
-            if constexpr (std::is_same_v<Question, remote_request>)
-              unwatch(self, job->what.ticket);
-            if (job->changes_nothing || never_left(why))
-              return wait();
-            refuse(job->promise,
-                   fail(errc::in_doubt, "the connection to the leader was lost "
-                                        "while the request was under way"));
+            if (settle_request(self->state, serial))
+              on_lost(!never_left(why));
           });
 }
 

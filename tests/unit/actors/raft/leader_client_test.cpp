@@ -30,8 +30,11 @@ struct peer_log {
 raft_peer_actor record_peer(actor_world& world, peer_log& into) {
   return world.stand_in<raft_peer_actor>([&into](caf::event_based_actor* self) {
     return caf::message_handler{
-        [&into](at::propose, const proposal&) -> caf::result<model::outcome> {
+        [&into, self](at::propose,
+                      const proposal&) -> caf::result<model::outcome> {
           ++into.proposals;
+          if (into.is_silent)
+            return self->make_response_promise<model::outcome>();
           if (into.broken)
             return into.broken;
           model::outcome done;
@@ -157,6 +160,39 @@ TEST_CASE_FIXTURE(gateway_fixture, "reads go to the next leader when the one "
   CHECK(ours.reads.size() == 1);
   CHECK(first->value);
   CHECK(second->value);
+}
+
+TEST_CASE_FIXTURE(gateway_fixture, "a write at a silent leader fails soon "
+                                   "after another is elected") {
+  theirs.is_silent = true;
+  lead("b");
+  auto pending = write();
+  SUBCASE("after a quick election, the former leader may still respond") {
+    lead("a");
+    world.pass(lost_write_wait - leader_retry);
+    CHECK(pending->pending());
+    world.pass(2 * leader_retry);
+  }
+  SUBCASE("without another leader, the write may still commit") {
+    lead("");
+    world.pass(2s);
+    CHECK(pending->pending());
+    lead("a");
+  }
+  REQUIRE(pending->value);
+  CHECK(pending->value->failure.code == errc::in_doubt);
+  CHECK(ours.proposals == 0);
+}
+
+TEST_CASE_FIXTURE(gateway_fixture, "a write waits for a leader that has "
+                                   "transferred its leadership") {
+  theirs.is_silent = true;
+  lead("b");
+  auto pending = write();
+  readers->set_leadership({true, true, "a", 1, {}, {}, 1});
+  world.tell(gate, at::lead::value, true);
+  world.pass(2s);
+  CHECK(pending->pending());
 }
 
 TEST_CASE_FIXTURE(gateway_fixture, "orders of operators wait for a leader, and "
