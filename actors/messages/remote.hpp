@@ -76,6 +76,10 @@ struct remote_request {
   bool shows_wan_addresses = false;
 };
 
+inline bool is_read(const remote_request& request) {
+  return request.method == "GET" || request.method == "HEAD";
+}
+
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_request& x) {
   auto& [ticket, node, method, target, headers, body, shows_wan_addresses] = x;

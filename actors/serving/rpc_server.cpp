@@ -201,6 +201,33 @@ void limit_body(const rpc_server_state& state, http::request& request) {
     request.body.clear();
 }
 
+// A write waits here rather than in `leader_client`, so that its agent can
+// still withdraw it and send it to a server that has a leader.
+void execute_with_leader(rpc_server_ptr self, const open_request& to,
+                         http::write_action write) {
+  self->state.calls.at(to.number).awaits_leader = true;
+  auto held = std::make_shared<http::write_action>(std::move(write));
+  auto resume = [=](const read_index_reply& reply) {
+    if (reply.failure.code != errc::ok)
+      return refuse(to, reply.failure);
+    self->state.calls.at(to.number).awaits_leader = false;
+    execute(to, *self->state.with, std::move(*held));
+  };
+  request(self, self->state.with->cluster, at::read::value, read_mode::lease)
+      .then(if_awaited<read_index_reply>(to, resume), answer_failure(to));
+}
+
+void execute_here(rpc_server_ptr self, const open_request& to,
+                  http::action action, std::string& body) {
+  auto& with = *self->state.with;
+  auto& source = with.readers->source();
+  auto* write = std::get_if<http::write_action>(&action);
+  if (write && !source.is_leader() && !source.who_leads()->leader_known)
+    execute_with_leader(self, to, std::move(*write));
+  else
+    execute(to, with, std::move(action), body);
+}
+
 reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto& state = self->state;
   auto promise = self->make_response_promise<remote_reply>();
@@ -216,7 +243,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   }
   limit_body(state, request);
   auto& source = state.with->readers->source();
-  int writes = asked.method == "GET" || request.head_only ? 0 : 1;
+  int writes = is_read(asked) ? 0 : 1;
   // Counted before the check, so that `node::stop` cannot miss a write.
   source.count_remote_writes(writes);
   auto respond = [promise, &source, writes](remote_reply response) mutable {
@@ -233,6 +260,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto& to = *opened;
   auto& one = state.calls.at(to.number);
   one.ticket = asked.ticket;
+  one.is_write = writes > 0;
   one.takes_parts = request.find_header(takes_parts_header) != nullptr;
   one.by.node = asked.node;
   one.client_name = client_name(request);
@@ -253,7 +281,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   else if (!one.acl_datacenter.empty())
     execute_for_secondary(to, *state.with, std::move(what), token);
   else if (is_for_others(what))
-    execute(to, *state.with, std::move(what), request.body);
+    execute_here(self, to, std::move(what), request.body);
   else
     to.answer(
         http::error_reply(400, "no server answers that for another agent"));
@@ -266,6 +294,11 @@ void unwatch(rpc_server_ptr self, std::uint64_t ticket) {
   if (found == state.numbers.end())
     return;
   auto number = found->second;
+  if (state.calls.at(number).awaits_leader)
+    return pass_on(self, number, sent_elsewhere());
+  // A write that has begun cannot be cancelled, so its outcome is reported.
+  if (state.calls.at(number).is_write && !state.calls.at(number).asked)
+    return;
   end_notes(*state.with, std::move(state.calls.at(number).notes), 0);
   if (state.calls.at(number).asked)
     self->send(state.with->watches, at::unwatch::value, watcher_actor{self},

@@ -32,7 +32,9 @@ struct rpc_server_state : rpc_server_parts {
     bool is_remote = false; // another datacenter carries it out
     bool is_led = false;    // the leader does, as our state falls behind
     bool takes_parts = false;
-    model::author by; // whose request it is
+    bool is_write = false;
+    bool awaits_leader = false; // a write that has not been proposed yet
+    model::author by;           // whose request it is
     std::string client_name;
     std::string acl_datacenter; // see `responder`
     request_notes_ptr notes = {};

@@ -23,13 +23,6 @@ error no_servers() {
   return fail(errc::no_leader, "No known Consul servers"); // Consul's words
 }
 
-void tick_soon(server_client_ptr self) {
-  auto& state = self->state;
-  if (std::exchange(state.tick_is_due, true))
-    return;
-  state.time->remind(self, leader_retry, at::tick::value);
-}
-
 // Asks again a little later, whoever is first then.
 void hold(server_client_ptr self, const job_ptr& one, error why) {
   auto& state = self->state;
@@ -150,14 +143,20 @@ void ask(server_client_ptr self, const job_ptr& one, Handle server::*which,
          F done, const Ts&... what) {
   auto& first = self->state.servers.front();
   auto id = first.id;
+  auto serial = track_attempt(self, one);
   request(self, first.*which, what...)
       .then(
           [=](const Reply& given) mutable {
+            if (!settle_attempt(self->state, serial))
+              return;
             if (lacks_leader(given))
               demote(self, id);
             done(given);
           },
-          [=](caf::error& why) { on_lost_reply(self, one, id, why); });
+          [=](caf::error& why) {
+            if (settle_attempt(self->state, serial))
+              on_lost_reply(self, one, id, why);
+          });
 }
 
 template <class Reply>
@@ -211,8 +210,16 @@ propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
   return promise;
 }
 
-bool is_read(const std::string& method) {
-  return method == "GET" || method == "HEAD";
+bool is_repeatable(const remote_request& request) {
+  return is_read(request) || request.target.starts_with("/v1/session/renew/");
+}
+
+// A large upload, such as a snapshot, delays the probes behind it.
+bool may_take_long(const remote_request& request) {
+  constexpr std::size_t quick_body_bytes_max = 1u << 20;
+  return request.body.size() > quick_body_bytes_max ||
+         (is_read(request) &&
+          request.target.find("index=") != std::string::npos);
 }
 
 caf::typed_response_promise<remote_reply> call(server_client_ptr self,
@@ -223,14 +230,17 @@ caf::typed_response_promise<remote_reply> call(server_client_ptr self,
     promise.deliver(given);
   };
   begin(
-      self, is_read(asked.method),
+      self, is_repeatable(asked),
       [=](const job_ptr& one) {
+        one->ticket = asked.ticket;
+        one->is_watched = one->is_watched && !may_take_long(asked);
         auto whom = self->state.servers.front().rpc_server;
         self->state.asked[asked.ticket] = whom;
         ask<remote_reply>(
             self, one, &server::rpc_server,
             [=](const remote_reply& given) {
-              // The server is stopping and has not executed the request.
+              // The server has not executed the request: it is stopping, or
+              // the request was withdrawn.
               if (given.failure.code == errc::no_leader)
                 return hold(self, one, given.failure);
               complete_reply(self, whom, given, finish);
@@ -316,11 +326,19 @@ void on_server_list(server_client_ptr self, const server_list& known) {
 void tick(server_client_ptr self) {
   auto& state = self->state;
   state.tick_is_due = false;
+  check_attempts(self);
   for (auto& one : std::exchange(state.held, {}))
     send(self, one);
 }
 
 } // namespace
+
+void tick_soon(server_client_ptr self) {
+  auto& state = self->state;
+  if (std::exchange(state.tick_is_due, true))
+    return;
+  state.time->remind(self, leader_retry, at::tick::value);
+}
 
 cluster_client_actor::behavior_type
 server_client(server_client_ptr self,

@@ -19,6 +19,17 @@ inline constexpr span rebalance_interval = std::chrono::minutes(2);
 /// blocking query waits, is asked anew so often.
 inline constexpr int lost_questions_max = 3;
 
+/// A server is probed when it has not responded to a request for this long.
+inline constexpr span probe_after = std::chrono::milliseconds(150);
+/// If it leaves the probe unanswered for as long, the other servers are probed,
+/// one more after each of these intervals.
+inline constexpr span probe_next_after = std::chrono::milliseconds(100);
+/// The probes start over after this time.
+inline constexpr span probe_round_max = std::chrono::seconds(1);
+/// After an election all servers respond at about the same time. A server that
+/// is this much later than another one is presumed lost.
+inline constexpr span probe_skew_max = std::chrono::milliseconds(100);
+
 /// How often an agent may ask servers: `limits.rpc_rate` and `rpc_max_burst`.
 /// Any thread; a reload changes it.
 struct request_limit {
@@ -33,6 +44,9 @@ struct server_client_parts {
   io::carrier* carrier = nullptr;
   span leader_wait = leader_wait_default;
   std::uint64_t seed = 1;
+  /// Whether a server that is slow to respond is probed. Between datacenters,
+  /// ordinary delays are as long as the limits for that.
+  bool probes_servers = true;
   std::shared_ptr<const request_limit> limit; // none: no limit
   /// The ACL token with which anti-entropy reads the catalog.
   std::function<std::string()> agent_token = [] { return std::string(); };
@@ -56,12 +70,34 @@ struct server_client_state : server_client_parts {
     instant until;
     bool changes_nothing = false; // may be asked twice
     int losses = 0;               // of servers that had it
+    /// False for requests that may rightly take long, such as blocking queries.
+    bool is_watched = true;
+    std::uint64_t ticket = 0; // of a forwarded HTTP request
     std::function<void(const std::shared_ptr<job>&)> send;
     std::function<void(error)> give_up;
   };
   using job_ptr = std::shared_ptr<job>;
+  /// A request that a server has not responded to yet.
+  struct attempt {
+    job_ptr request;
+    node_id server;
+    instant sent_at;
+  };
+  /// A server that has not responded in time, while it is being probed.
+  struct suspicion {
+    node_id server;
+    instant probed_at;
+    std::deque<node_id> unprobed; // the alternatives
+    instant next_probe_at;
+    /// When another server turned out to have a leader.
+    std::optional<instant> replaced_at;
+  };
 
-  std::deque<server> servers; // the first one is asked
+  std::deque<server> servers;                // the first one is asked
+  std::map<std::uint64_t, attempt> attempts; // by a serial number
+  std::uint64_t attempts_made = 0;
+  std::optional<suspicion> suspect;
+  instant next_suspicion_at{};
   std::vector<leadership_listener_actor> listeners;
   std::deque<job_ptr> held;
   /// Who has the request of that ticket.
@@ -78,6 +114,20 @@ using server_client_ptr =
 cluster_client_actor::behavior_type
 server_client(server_client_ptr self,
               std::shared_ptr<server_client_parts> parts);
+
+// -- server_client.cpp, for server_failover.cpp
+
+void tick_soon(server_client_ptr self);
+
+// -- server_failover.cpp
+
+/// Notes a request that is being sent to the first server.
+std::uint64_t track_attempt(server_client_ptr self,
+                            const server_client_state::job_ptr& request);
+/// Returns false if the attempt was abandoned, so its response must be ignored.
+bool settle_attempt(server_client_state& state, std::uint64_t serial);
+/// Probes a server that does not respond, and moves on to one that does.
+void check_attempts(server_client_ptr self);
 
 } // namespace praetor::actors
 

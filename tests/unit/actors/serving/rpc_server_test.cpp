@@ -111,6 +111,35 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
   world.tell(there, at::unwatch::value, std::uint64_t{7}); // harmless
 }
 
+TEST_CASE_FIXTURE(rpc_server_fixture,
+                  "a write that waits for a leader can be withdrawn") {
+  caf::typed_response_promise<read_index_reply> leader_wait;
+  serving.cluster =
+      world.stand_in<cluster_client_actor>([&](caf::event_based_actor* self) {
+        return caf::message_handler{[&, self](at::read, read_mode) {
+          return leader_wait = self->make_response_promise<read_index_reply>();
+        }};
+      });
+  auto gateway = serving.cluster;
+  raft.readers->set_leadership({});
+  auto write = ask("PUT", "/v1/kv/a", "1", 7);
+  CHECK(write->pending());
+  bool is_withdrawn = false;
+  SUBCASE("withdrawn") {
+    is_withdrawn = true;
+    world.tell(there, at::unwatch::value, std::uint64_t{7});
+  }
+  SUBCASE("not withdrawn") {}
+  serving.cluster = raft.gate();
+  world.inside(gateway, [&] {
+    leader_wait.deliver(read_index_reply{{errc::ok, {}}, {}});
+  });
+  REQUIRE(write->value);
+  CHECK(write->value->failure.code ==
+        (is_withdrawn ? errc::no_leader : errc::ok));
+  CHECK(raft.commands.empty() == is_withdrawn);
+}
+
 TEST_CASE_FIXTURE(
     rpc_server_fixture,
     "a portal refuses what is no request or for the agent alone") {
