@@ -10,9 +10,9 @@ import signal
 import socket
 import subprocess
 
-from builds import need, succeed
+from builds import need
+from faults import enter_own_network
 from node import (
-    LIBC,
     Node,
     Skipped,
     check,
@@ -25,15 +25,6 @@ from node import (
     until,
 )
 from peers import GOAWAY, PREFACE, SETTINGS, frame
-
-CLONE_NEWNET = 0x40000000
-
-
-def enter_own_network():
-    need("ip")
-    if LIBC.unshare(CLONE_NEWNET) != 0:
-        raise Skipped("a network namespace is not permitted")
-    succeed("ip", "link", "set", "lo", "up")
 
 
 def enter_network_with_ipv6():
