@@ -96,10 +96,12 @@ foreach unit : units
   if unit_sources.length() > 0 and is_variable(unit[2])
     with_actors = unit[0] in ['unit_actors', 'unit_sim', 'unit_mutants']
     # Mutants bring the Raft core along, so nothing of the real one is linked.
-    own_core = unit[0] == 'unit_mutants' ? [raft_mutants_lib] : []
+    has_mutants = unit[0] == 'unit_mutants'
+    own_core = has_mutants ? [raft_mutants_lib, session_mutants_lib] : []
     unit_exe = executable(unit[0], unit_sources, cpp_args: test_args,
       include_directories: root_include, link_with: test_libs,
       link_whole: own_core,
+      link_args: has_mutants ? ['-Wl,--allow-multiple-definition'] : [],
       dependencies: with_actors ? all_deps : lower_deps,
       build_by_default: false, override_options: test_options)
     test_programs += unit_exe

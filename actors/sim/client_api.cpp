@@ -39,7 +39,7 @@ void write(client_api_ptr self, const asked_ptr& what) {
   };
   auto failed = [what](caf::error& why) { what->answer(doubtful(why)); };
   auto& cluster = self->state.cluster;
-  if (takes_locks(what->command))
+  if (takes_locks(what->command) || model::begins_time(what->command))
     request(self, cluster, at::lock::value, std::move(bytes))
         .then(done, failed);
   else

@@ -1,5 +1,6 @@
 #include "actors/sim/command.hpp"
 
+#include "actors/base/host_limits.hpp"
 #include "actors/sim/fault_sequences.hpp"
 #include "actors/sim/hunt.hpp"
 #include "actors/sim/shrink.hpp"
@@ -14,7 +15,6 @@
 #include <fstream>
 #include <iomanip>
 #include <iostream>
-#include <thread>
 
 #include <unistd.h>
 
@@ -237,7 +237,7 @@ void print_summary(const wishes& from, const run_result& result, double took,
       << " in doubt; " << u.locks << " locks, " << u.watched
       << " watches answered\n"
       << "  agents      told of services and checks " << result.deeds
-      << " times\n"
+      << " times; " << result.renewals << " renewals of their sessions\n"
       << "  checked     " << result.operations << " operations in "
       << result.states << " states"
       << (result.is_undecided ? ", without a verdict\n" : "\n")
@@ -401,9 +401,8 @@ int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
   chosen.each = to_run(from);
   chosen.first_seed = from.seed;
   chosen.seeds = from.hunt;
-  chosen.jobs = from.jobs > 0
-                    ? static_cast<unsigned>(from.jobs)
-                    : std::max(1u, std::thread::hardware_concurrency());
+  chosen.jobs =
+      from.jobs > 0 ? static_cast<unsigned>(from.jobs) : usable_cores();
   std::uint64_t done = 0;
   std::uint64_t undecided = 0;
   span time{};

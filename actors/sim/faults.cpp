@@ -20,6 +20,8 @@ constexpr std::uint64_t straggle_max = 100;
 constexpr span small_leap_max = 5ms;
 constexpr span large_leap_max = 2s;
 
+constexpr span wall_step_max = 24h;
+
 constexpr std::int64_t drift_max = 5'000;
 
 // One in so many faults is the sequence instead.
@@ -30,8 +32,9 @@ constexpr std::array fault_names = {
     "flap",      "clog",       "crash",        "crash_leader", "crash_in_save",
     "crash_all", "pause",      "pause_leader", "leap",         "drift",
     "transfer",  "sync_error", "call_error",   "read_error",   "full_disk",
-    "slow_disk", "bit_rot",    "stray_write",  "crash_agent",  "pause_agent"};
-static_assert(fault_names.size() == static_cast<std::size_t>(pause_agent) + 1);
+    "slow_disk", "bit_rot",    "stray_write",  "crash_agent",  "pause_agent",
+    "wall_step"};
+static_assert(fault_names.size() == static_cast<std::size_t>(wall_step) + 1);
 
 // The files of Raft: term, vote, log and snapshots.
 constexpr const char* data_prefix = "/data/raft/";
@@ -88,6 +91,13 @@ const std::vector<profile>& profiles() {
        joined({paths(),
                {crash, crash_leader, crash_all, pause, pause_leader, transfer,
                 crash_agent, pause_agent}}),
+       true},
+      {"sessions",
+       "agents hold sessions; restarts, partitions, wall clock steps",
+       false,
+       {isolate, split, crash_all, pause_leader, transfer, crash_agent,
+        wall_step},
+       true,
        true},
   };
   return all;
@@ -378,6 +388,10 @@ bool storm::strike_server(fault_kind kind) {
     world_.at(one).clock.set_drift(
         static_cast<std::int64_t>(chance_.below(2 * drift_max + 1)) -
         drift_max);
+    return true;
+  case wall_step:
+    world_.note_fault("wall_step");
+    world_.at(one).wall_step = some(-wall_step_max, wall_step_max);
     return true;
   case transfer:
     world_.note_fault("transfer");

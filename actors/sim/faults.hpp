@@ -35,6 +35,7 @@ enum class fault_kind : std::uint8_t {
   stray_write,   // a write ends in the wrong place, or is lost
   crash_agent,   // a client node loses its power for a while
   pause_agent,   // a client node's process is suspended for a while
+  wall_step,     // a server's wall clock is set to another time
 };
 
 /// As it is written above.
@@ -47,6 +48,8 @@ struct profile {
   std::vector<fault_kind> kinds;
   /// All nodes gossip and have agents that register services.
   bool has_members = false;
+  /// The client agents' nodes hold sessions instead of services.
+  bool has_sessions = false;
 };
 
 /// All profiles, the default first.

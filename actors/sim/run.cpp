@@ -3,6 +3,9 @@
 #include "actors/sim/catalog_check.hpp"
 #include "actors/sim/fault_sequences.hpp"
 #include "actors/sim/history_facts.hpp"
+#include "actors/sim/session_holders.hpp"
+#include "protocol/base/duration.hpp"
+#include "protocol/raft/ttl_clock.hpp"
 
 namespace praetor::actors::sim {
 namespace {
@@ -30,6 +33,33 @@ bool all_up(world& one) {
     if (!one.at(i).core() && !one.is_lost(i))
       return false;
   return one.leader().has_value();
+}
+
+// Autopilot may have removed servers that a partition had cut off.
+void check_voters(world& cluster) {
+  cluster.heal();
+  auto all_vote = [&] {
+    auto leader = cluster.leader();
+    return leader &&
+           cluster.at(*leader).core()->committed_members().voters.size() ==
+               cluster.size();
+  };
+  if (!cluster.run_until(all_vote, recovery_with_members_max))
+    cluster.checks().violate("not every live server is a voter " +
+                             format_duration(recovery_with_members_max) +
+                             " after all faults were healed");
+}
+
+world_options options_for(const run_options& chosen, const profile& faults,
+                          const fault_sequence* repeated, std::uint64_t seed) {
+  auto options = chosen.world;
+  options.eager_snapshots = repeated && repeated->eager_snapshots;
+  options.work.pause_max = draw_pause(prng(seed + 1));
+  options.has_members = faults.has_members;
+  // Exact TTLs allow for less drift between two clocks than leases do.
+  if (faults.has_sessions)
+    options.drift_ppm_max = 1'000'000 / raft::ttl_clock::drift_divisor / 2;
+  return options;
 }
 
 // Repeats a request until it succeeds.
@@ -199,13 +229,12 @@ run_result run(const run_options& chosen) {
   run_result result;
   auto* repeated =
       chosen.world.nodes > 2 ? draw_sequence(from, ~seed) : nullptr;
-  auto options = chosen.world;
-  options.eager_snapshots = repeated && repeated->eager_snapshots;
-  options.work.pause_max = draw_pause(prng(seed + 1));
-  options.has_members = from.has_members;
-  world one(std::move(options));
+  world one(options_for(chosen, from, repeated, seed));
   std::optional<workload> programs;
-  if (from.has_members)
+  std::optional<session_holders> holders;
+  if (from.has_sessions)
+    holders.emplace(one, seed + 2);
+  else if (from.has_members)
     programs.emplace(one, seed + 2);
   auto began = one.time.now();
   std::optional<recording> film;
@@ -218,6 +247,8 @@ run_result run(const run_options& chosen) {
     one.users().start();
     if (programs)
       programs->start();
+    if (holders)
+      holders->start();
     storm faults(one, from, repeated, seed);
     if (chosen.rage)
       chosen.rage(one, faults);
@@ -226,6 +257,10 @@ run_result run(const run_options& chosen) {
     faults.end();
     if (programs)
       programs->stop();
+    if (holders)
+      holders->stop();
+    if (from.has_members && one.is_sound())
+      check_voters(one);
     if (one.is_sound())
       check_recovery(one);
     if (programs && one.is_sound())
@@ -234,6 +269,8 @@ run_result run(const run_options& chosen) {
   }
   if (programs)
     result.deeds = programs->deeds();
+  if (holders)
+    result.renewals = holders->renewals();
   if (repeated)
     result.fault_sequence = repeated->name;
   result.violation = one.checks().violation();

@@ -31,6 +31,7 @@ struct run_result {
   bool is_undecided = false;    // the check gave up
   modify_index entries = 0;     // applied
   std::uint64_t deeds = 0;      // requests of programs to their agents
+  std::uint64_t renewals = 0;   // acknowledged to the holders of sessions
   recorded_run recorded;
   bool passed() const { return violation.empty(); }
 };

@@ -33,6 +33,7 @@ constexpr bool is_slow = false;
 /// One in so many seeds runs with members too. Those runs take longer, as
 /// agents compare themselves with the catalogue only each minute.
 constexpr std::uint64_t member_seeds_share = 20;
+constexpr std::uint64_t session_seeds_share = 5;
 
 std::uint64_t seeds() {
   auto* text = std::getenv("PRAETOR_SIM_SEEDS");
@@ -62,6 +63,18 @@ TEST_CASE("no storm parts the catalogue from the agents" *
   auto failed = hunt(chosen, [](auto&) {});
   if (failed)
     FAIL("praetor sim --profile members --seconds 5 --seed ", failed->seed,
+         "\n", failed->why);
+}
+
+TEST_CASE("no live node loses a session early, and all servers vote again" *
+          doctest::skip(is_slow)) {
+  auto chosen = short_runs();
+  chosen.each.faults = find_profile("sessions");
+  chosen.first_seed = tests::seed();
+  chosen.seeds = chosen.first_seed == 1 ? seeds() / session_seeds_share : 1;
+  auto failed = hunt(chosen, [](auto&) {});
+  if (failed)
+    FAIL("praetor sim --profile sessions --seconds 5 --seed ", failed->seed,
          "\n", failed->why);
 }
 

@@ -48,9 +48,9 @@ TEST_CASE("the hunt catches servers with a mutant of the Raft core" *
     auto& name = tests::raft_mutants[i];
     if (!tests::is_wanted(name) || is_of_membership(name))
       continue;
-    tests::planted = static_cast<int>(i) + 1;
+    tests::raft_mutant = static_cast<int>(i) + 1;
     check_is_caught(name);
-    tests::planted = 0;
+    tests::raft_mutant = 0;
   }
 }
 
@@ -64,11 +64,23 @@ TEST_CASE("the hunt catches mutants of recovery, members, agents and journal" *
   }
 }
 
+TEST_CASE("the hunt catches mutants of sessions and membership" *
+          doctest::skip(tests::mutants_are_slow)) {
+  for (std::size_t i = 0; i < tests::session_mutants.size(); ++i) {
+    if (!tests::is_wanted(tests::session_mutants[i]))
+      continue;
+    tests::session_mutant = static_cast<int>(i) + 1;
+    check_is_caught(tests::session_mutants[i], {}, find_profile("sessions"));
+    tests::session_mutant = 0;
+  }
+}
+
 TEST_CASE("a seed that catches a mutant shrinks to a story that blames it" *
           doctest::skip(tests::mutants_are_slow)) {
   auto mutant = std::ranges::find(tests::raft_mutants, "double_vote");
   REQUIRE(mutant != tests::raft_mutants.end());
-  tests::planted = static_cast<int>(mutant - tests::raft_mutants.begin()) + 1;
+  tests::raft_mutant =
+      static_cast<int>(mutant - tests::raft_mutants.begin()) + 1;
   auto chosen = tests::short_runs();
   chosen.seeds = seeds_max;
   auto caught = hunt(chosen, [](auto&) {});
@@ -77,7 +89,7 @@ TEST_CASE("a seed that catches a mutant shrinks to a story that blames it" *
   auto whole = parse_script(story_of(chosen.each));
   REQUIRE(whole);
   auto found = shrink(*whole);
-  tests::planted = 0;
+  tests::raft_mutant = 0;
   std::printf("# %s\n%s", found.failure.c_str(), found.story.c_str());
   CHECK_FALSE(found.failure.empty());
   auto shorter = parse_script(found.story);

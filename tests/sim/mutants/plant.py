@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Copies the Raft core with the faults of raft.diff in it, switched off:
-plant.py DIFF SOURCE... -- NAMES COPY...
+"""Copies sources with the faults of a diff in them, switched off:
+plant.py KIND.diff SOURCE... -- NAMES COPY...
 
-NAMES becomes a source with the names of the faults, in their order. Fails
-when a source does not have the lines that a diff replaces exactly once.
+NAMES becomes a source that defines KIND_mutants, the names of the faults in
+their order; KIND_mutant selects one. Fails when a source does not have the
+lines that a diff replaces exactly once.
 """
 import os
 import re
@@ -43,12 +44,11 @@ def read(path):
     return names, hunks
 
 
-def plant(text, one, number):
+def plant(text, one, switch):
     found = ("\n" + text).count("\n" + one.old)
     if found != 1:
         sys.exit(f"mutant {one.mutant}: {one.file} must have these lines once, "
                  f"and has them {found} times:\n{one.old}")
-    switch = f"(tests::planted == {number})"
     start = ("\n" + text).index("\n" + one.old)
     return (text[:start] + one.new.replace("MUTANT", switch) +
             text[start + len(one.old):])
@@ -59,6 +59,7 @@ def main(arguments):
     diff, *sources = arguments[:middle]
     listing, *copies = arguments[middle + 1:]
     names, hunks = read(diff)
+    kind = os.path.basename(diff).removesuffix(".diff")
     known = {os.path.basename(one) for one in sources}
     if lost := {one.file for one in hunks} - known:
         sys.exit(f"{diff}: {', '.join(sorted(lost))}: no such source")
@@ -68,14 +69,15 @@ def main(arguments):
             text = whole.read()
         for one in hunks:
             if one.file == file:
-                text = plant(text, one, names.index(one.mutant) + 1)
+                number = names.index(one.mutant) + 1
+                text = plant(text, one, f"(tests::{kind}_mutant == {number})")
         with open(copy, "w", encoding="utf-8") as out:
-            out.write(PREFACE.format("protocol/raft/" + file) + text)
+            out.write(PREFACE.format("/".join(source.split("/")[-3:])) + text)
     with open(listing, "w", encoding="utf-8") as out:
         out.write('#include "tests/sim/mutants/planted.hpp"\n\n'
-                  "const std::vector<std::string> praetor::tests::raft_mutants"
-                  " = {\n" + "".join(f'    "{name}",\n' for name in names) +
-                  "};\n")
+                  "const std::vector<std::string> "
+                  f"praetor::tests::{kind}_mutants = {{\n" +
+                  "".join(f'    "{name}",\n' for name in names) + "};\n")
 
 
 main(sys.argv[1:])

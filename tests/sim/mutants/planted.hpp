@@ -13,7 +13,11 @@ namespace praetor::tests {
 extern const std::vector<std::string> raft_mutants;
 
 /// Which of them this process runs, counted from 1; 0: the core is whole.
-inline int planted = 0;
+inline int raft_mutant = 0;
+
+/// The same for session.diff.
+extern const std::vector<std::string> session_mutants;
+inline int session_mutant = 0;
 
 /// PRAETOR_SIM_FAULT names the only one to hunt for.
 inline bool is_wanted(const std::string& name) {

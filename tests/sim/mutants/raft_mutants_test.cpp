@@ -38,9 +38,9 @@ TEST_CASE("the hunt catches every mutant of the Raft core" *
     auto& name = tests::raft_mutants[i];
     if (!tests::is_wanted(name))
       continue;
-    tests::planted = static_cast<int>(i) + 1;
+    tests::raft_mutant = static_cast<int>(i) + 1;
     auto seed = catching_seed(name);
-    tests::planted = 0;
+    tests::raft_mutant = 0;
     std::printf("%-26s caught by seed %llu of bare cores\n", name.c_str(),
                 static_cast<unsigned long long>(seed));
     std::fflush(stdout);
@@ -78,12 +78,12 @@ TEST_CASE("the formal model refuses the steps of mutants" *
     if (!tests::is_wanted(name))
       continue;
     auto& all = tests::raft_mutants;
-    tests::planted =
+    tests::raft_mutant =
         static_cast<int>(std::ranges::find(all, name) - all.begin()) + 1;
     std::uint64_t seed = 1;
     while (seed <= traced_seeds_max && !is_refused_by_model(seed))
       ++seed;
-    tests::planted = 0;
+    tests::raft_mutant = 0;
     std::printf("%-26s refused by the model in seed %llu\n", name.c_str(),
                 static_cast<unsigned long long>(seed));
     CHECK_MESSAGE(seed <= traced_seeds_max, name, " went unnoticed");
