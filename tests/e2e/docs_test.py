@@ -15,7 +15,8 @@ while the agent refuses the connection.
 
 `<!-- file: NAME -->` before a block saves the block as NAME. Other `hcl`
 blocks must pass `praetor validate`. `<!-- not run: REASON -->` exempts a
-block, and is required before an `sh` block."""
+block, and is required before an `sh` block. `<!-- continues: PAGE -->` runs the
+examples of another page first, in the same shell."""
 
 import argparse
 import contextlib
@@ -24,7 +25,7 @@ import sys
 
 from example_shell import Shell
 from markdown_page import Page
-from node import DEADLINE, contains, equal, main, run, test, until
+from node import contains, equal, main, run, test, until
 from packages import SOURCES
 
 DOCS = SOURCES / "docs"
@@ -37,6 +38,8 @@ READ = re.compile(
     r"praetor ([a-z-]+ ){1,2}(check|export|features|get|get-config|history|"
     r"inspect|list|list-peers|match|read|state)(\s|$))", re.DOTALL)
 CURL_FAILED_TO_CONNECT = 7
+# The longest wait is for autopilot, which promotes a new server after 10 s.
+RETRY_SECONDS = 40
 
 
 def normalize(lines):
@@ -87,33 +90,38 @@ def validate(binary, home, block):
     return run(binary, "validate", str(base), str(fragment))
 
 
-def run_page(path, binary, home, seconds=DEADLINE):
-    page = Page(path)
+def run_examples(page, shell, binary, seconds):
     for number, line in page.prose:
         if re.match(r" {4,}\$ ", line):
             raise page.error(number, "put commands into a `console` block")
+    if page.continues:
+        run_examples(Page(page.continues), shell, binary, seconds)
+    for block in page.blocks:
+        if "not run" in block.directives:
+            continue
+        if "file" in block.directives:
+            file = shell.directory / block.directives["file"]
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_text("\n".join(block.lines) + "\n")
+        elif block.language in SHELL_LANGUAGES:
+            raise page.error(block.line, "use a `console` block, or add "
+                             "<!-- not run: REASON -->")
+        elif block.language == "hcl":
+            result = validate(binary, shell.home, block)
+            if result.code != 0:
+                raise page.error(block.line, result.out + result.err)
+        elif block.language == "console":
+            for command in page.commands(block):
+                try:
+                    run_command(shell, command, seconds)
+                except AssertionError as error:
+                    raise page.error(command.line,
+                                     f"{error}{shell.log_tails()}") from None
+
+
+def run_page(path, binary, home, seconds=RETRY_SECONDS):
     with contextlib.closing(Shell(binary, home)) as shell:
-        for block in page.blocks:
-            if "not run" in block.directives:
-                continue
-            if "file" in block.directives:
-                file = shell.directory / block.directives["file"]
-                file.parent.mkdir(parents=True, exist_ok=True)
-                file.write_text("\n".join(block.lines) + "\n")
-            elif block.language in SHELL_LANGUAGES:
-                raise page.error(block.line, "use a `console` block, or add "
-                                 "<!-- not run: REASON -->")
-            elif block.language == "hcl":
-                result = validate(binary, home, block)
-                if result.code != 0:
-                    raise page.error(block.line, result.out + result.err)
-            elif block.language == "console":
-                for command in page.commands(block):
-                    try:
-                        run_command(shell, command, seconds)
-                    except AssertionError as error:
-                        raise page.error(command.line, f"{error}"
-                                         + shell.log_tails()) from None
+        run_examples(Page(path), shell, binary, seconds)
 
 
 def broken_links(path):

@@ -17,8 +17,9 @@ SERVER_START_SECONDS = 10
 JOB_START_SECONDS = 1
 SERVER = re.compile(r"\bpraetor (agent|lab)\b|http\.server")
 TCP_LISTEN = "0A"
-# Bash reports a job that a signal ended during whichever command runs next.
-JOB_NOTICE = re.compile(r"^.*: line \d+: +\d+ (Killed|Terminated).*\n",
+# Bash reports a job that has ended during whichever command runs next.
+JOB_NOTICE = re.compile(r"^(.*: line \d+: +\d+|\[\d+\][+-]?) +"
+                        r"(Done|Exit|Interrupt|Killed|Terminated).*\n",
                         re.MULTILINE)
 
 

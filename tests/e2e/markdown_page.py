@@ -9,6 +9,7 @@ import urllib.parse
 
 FENCE = re.compile(r"( *)```(\w*)\s*")
 DIRECTIVE = re.compile(r"\s*<!-- (file|not run): (.+) -->\s*")
+CONTINUES = re.compile(r"<!-- continues: (.+) -->")
 LINK = re.compile(r"\]\(([^)\s]+)[^)]*\)")
 LINK_DEFINITION = re.compile(r"^\[[^]]+\]: +(\S+)")
 CODE_SPAN = re.compile(r"`[^`]*`")
@@ -32,6 +33,7 @@ class Page:
     def __init__(self, path):
         self.path = pathlib.Path(path)
         self.blocks = []
+        self.continues = None  # the page whose examples run first
         self.prose = []  # (line number, text) outside the code blocks
         lines = enumerate(self.path.read_text().splitlines(), 1)
         directives = {}
@@ -42,6 +44,8 @@ class Page:
                 directives = {}
             elif directive := DIRECTIVE.fullmatch(line):
                 directives[directive[1]] = directive[2]
+            elif earlier := CONTINUES.fullmatch(line):
+                self.continues = self.path.parent / earlier[1]
             elif line.strip():
                 self.prose.append((number, line))
                 directives = {}
