@@ -32,7 +32,7 @@ install_data('sysusers.conf', rename: 'praetor.conf',
   install_dir: lib_dir / 'sysusers.d')
 install_data('resolved.conf', rename: 'praetor.conf',
   install_dir: lib_dir / 'systemd' / 'resolved.conf.d')
-install_data('../../dns/names.md', install_dir: doc_dir)
+install_subdir('../../docs', install_dir: doc_dir, strip_directory: true)
 monitoring_dir = data_dir / 'praetor' / 'monitoring'
 install_data('monitoring/alerts.yml', 'monitoring/prometheus.yml',
   install_dir: monitoring_dir)

@@ -8,7 +8,7 @@ import tarfile
 
 from machine import enter
 from node import check, contains, equal, main, Node, run, test, until
-from packages import need, pack
+from packages import check_manual, need, pack
 
 # The C library, which the tree for other systems leaves to them.
 SYSTEM_LIBRARIES = ("libc.so", "libm.so", "libpthread.so", "ld-linux",
@@ -21,6 +21,7 @@ def unpacked(binary, home):
     with tarfile.open(pack("tar", binary)) as archive:
         archive.extractall(home)
     tree, = home.iterdir()
+    check_manual(tree)
     program = tree / "bin" / "praetor"
     for line in run("ldd", str(program)).ok().out.splitlines():
         check(str(tree) in line or line.split()[0].rpartition("/")[2]
@@ -43,6 +44,7 @@ def image(binary, home):
     equal(settings["rootfs"]["diff_ids"],
           [f"sha256:{unpacked_layer.out.split()[0]}"], "the layer's checksum")
     contains((root / "usr/share/doc/praetor/NOTICES").read_text(), "glibc")
+    check_manual(root / "usr")
     command = settings["config"]["Entrypoint"] + settings["config"]["Cmd"]
     container = subprocess.Popen(
         ["systemd-nspawn", "--quiet", "--private-network", "--register=no",

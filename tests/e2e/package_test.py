@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
-"""The Debian package: a machine gets it as the README tells newcomers, upgrades
+"""The Debian package: a machine installs it as the manual describes, upgrades
 it and removes it. Meson installs the same tree."""
 
 import functools
 import shutil
 
 from machine import Machine, System
+from markdown_page import Page
 from node import check, contains, equal, main, run, test, until
-from packages import keep_until_exit, need, pack, PACK_SECONDS, SOURCES
+from packages import (check_manual, keep_until_exit, need, pack, PACK_SECONDS,
+                      SOURCES)
 
 
 @functools.cache
@@ -30,27 +32,24 @@ def newer(package):
     return made
 
 
-def tutorial():
-    """The first commands of the README's part on the installation, each with
-    the output that it shows."""
-    text = (SOURCES / "README.md").read_text()
-    block = text.partition("\n## Installation\n")[2].partition("\n    $ ")[2]
-    for step in block.partition("\n\n")[0].split("\n    $ "):
-        command, _, output = step.partition("\n    ")
-        yield command, output
+def documented_commands():
+    """The commands of the first example in the installation guide."""
+    page = Page(SOURCES / "docs" / "install.md")
+    return page.commands(page.blocks[0])
 
 
 def install(machine):
     machine.run("echo 'APT::Get::Assume-Yes yes;' >/etc/apt/apt.conf.d/yes")
-    for command, output in list(tutorial())[1:]:
-        got = machine.run(command).ok()
-        if output:
-            equal(got.out.rstrip("\n"), output, command)
+    for command in documented_commands()[1:]:
+        got = machine.run(command.text).ok()
+        if command.expected:
+            equal(got.out.splitlines(), command.expected, command.text)
 
 
-@test("the README leads from the package to a service that is found by name")
+@test("the manual leads from the package to a service that is found by name")
 def newcomer(binary):
-    equal(next(tutorial())[0], "scripts/package deb", "the first command")
+    equal(documented_commands()[0].text, "scripts/package deb",
+          "the first command")
     with Machine(system(binary)) as machine:
         install(machine)
         equal(machine.run("systemctl show -P User praetor").out, "praetor\n",
@@ -86,7 +85,7 @@ def global_servers(binary):
                     "DNS=192.0.2.53\\n' >/etc/systemd/resolved.conf.d/own.conf")
         told = machine.run("apt-get install -y systemd-resolved && "
                            "apt-get install -y ./build/praetor_*.deb").ok()
-        contains(told.out, "names.md")
+        contains(told.out, "dns.md")
         machine.run("systemctl restart systemd-resolved")
         equal(machine.run("resolvectl dns").out.splitlines()[0],
               "Global: 192.0.2.53", "servers")
@@ -106,6 +105,13 @@ def linters(binary):
     check(len(scripts) > 5, f"few scripts: {scripts}")
     found = run("shellcheck", *map(str, scripts))
     equal(found.code, 0, found.out)
+
+
+@test("the package contains the whole manual, uncompressed")
+def manual(binary, home):
+    need("dpkg-deb")
+    run("dpkg-deb", "-x", str(pack("deb", binary)), str(home)).ok()
+    check_manual(home / "usr")
 
 
 @test("debug symbols of the program are in a package of their own")

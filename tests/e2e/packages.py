@@ -8,7 +8,7 @@ import shutil
 import tempfile
 
 import builds
-from node import run, Skipped
+from node import equal, run, Skipped
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2]
 PACK_SECONDS = 300
@@ -34,3 +34,12 @@ def pack(kind, binary):
                str(keep_until_exit("praetor-packages-")), seconds=PACK_SECONDS,
                DPKG_DEB_COMPRESSOR_TYPE="gzip").ok()
     return pathlib.Path(made.out.splitlines()[-1])
+
+
+def check_manual(prefix):
+    """Every file of docs/ keeps its relative path, so the links work."""
+    docs = SOURCES / "docs"
+    installed = prefix / "share" / "doc" / "praetor"
+    equal([str(path) for path in docs.rglob("*")
+           if not (installed / path.relative_to(docs)).exists()], [],
+          "files of the manual that are not installed")
