@@ -23,7 +23,7 @@ result<void*> map_machine(int memory) {
   auto* at = ::mmap(nullptr, sizeof(lab_machine), PROT_READ | PROT_WRITE,
                     MAP_SHARED, memory, 0);
   if (at == MAP_FAILED)
-    return call_failed("mmap");
+    return call_failed("failed to map the lab's shared memory");
   return at;
 }
 
@@ -36,7 +36,7 @@ result<agent_process> agent_process::make(std::vector<std::string> flags,
   made.log_ = std::move(log);
   made.memory_ = ::memfd_create("lab-machine", MFD_CLOEXEC);
   if (made.memory_ < 0 || ::ftruncate(made.memory_, sizeof(lab_machine)) != 0)
-    return call_failed("memfd_create");
+    return call_failed("failed to create the lab's shared memory");
   auto at = map_machine(made.memory_);
   if (!at)
     return at.failure();
@@ -70,7 +70,7 @@ status agent_process::start_child(const std::function<int()>& run) {
     return {};
   auto child = ::fork();
   if (child < 0)
-    return call_failed("fork");
+    return call_failed("failed to start an agent process");
   if (child > 0) {
     pid_ = child;
     return {};
@@ -117,7 +117,8 @@ status enter_machine() {
   if (::fcntl(machine_descriptor, F_GET_SEALS) < 0 ||
       ::fstat(machine_descriptor, &facts) != 0 ||
       facts.st_size != sizeof(lab_machine))
-    return bad_input("only a lab starts \"lab agent\": see -processes");
+    return bad_input("\"praetor lab agent\" is an internal command; use "
+                     "\"praetor lab -processes\"");
   auto at = map_machine(machine_descriptor);
   if (!at)
     return at.failure();

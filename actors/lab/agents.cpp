@@ -15,7 +15,8 @@ status agents::start(const layout& plan, const agent_main& run) {
   auto folder = std::filesystem::temp_directory_path(ignored).string() +
                 "/praetor-lab-XXXXXX";
   if (!::mkdtemp(folder.data()))
-    return fail(errc::io, "mkdtemp " + folder + ": " + std::strerror(errno));
+    return fail(errc::io, "failed to create a temporary directory: " + folder +
+                              ": " + std::strerror(errno));
   folder_ = folder;
   for (std::size_t i = 0; i < plan.size(); ++i) {
     auto made = agent_process::make(flags_of(plan, i), log_of(i));

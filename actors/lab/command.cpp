@@ -24,14 +24,18 @@ constexpr double speed_max = 1000;
 constexpr const char* lab_usage = R"(Usage: praetor lab [options]
        praetor lab do STEP | nodes | watch
 
-  Runs a whole cluster on this machine, for testing programs against it. Each
-  node has its own address for HTTP and DNS. Faults come on command:
+  Runs a cluster on this machine so that you can test programs against it under
+  faults. Each node has its own HTTP and DNS address. Inject faults with
+  "praetor lab do". For the list of steps, see fault-testing.md in the manual
+  (installed in /usr/share/doc/praetor).
+)";
 
-      $ praetor lab do isolate leader
-      $ praetor lab do drop next 2 appends from a to b
-      $ praetor lab do heal
+constexpr const char* lab_example = R"(
+Example:
 
-  The steps are those of praetor sim's stories.
+  $ praetor lab -servers=3 -clients=1 &
+  $ praetor lab do isolate leader
+  $ praetor lab do heal
 )";
 
 struct lab_wishes {
@@ -45,23 +49,29 @@ struct lab_wishes {
   std::string script;
 
   void declare(http::cli::flag_set& flags) {
-    flags.number("servers", servers, "Servers, named a, b, c; 3 unless given.");
-    flags.number("clients", clients, "Client agents, named on from there.");
-    flags.number("seed", seed, "Draws delays and losses.");
-    flags.boolean("processes", has_processes,
-                  "Run each node as a real agent, with a data directory.");
+    flags.number(
+        "servers", servers,
+        "Number of servers, named a, b, c and so on. The default is 3.");
+    flags.number("clients", clients,
+                 "Number of client agents. Their names follow those of the "
+                 "servers. The default is 0.");
+    flags.number("seed", seed,
+                 "Random seed for delays and packet loss. The default is 1.");
+    flags.boolean(
+        "processes", has_processes,
+        "Run each node as a separate agent process with a data directory.");
     flags.boolean("until-eof", ends_with_input,
-                  "End when standard input does, as it does when the program "
-                  "that started the lab dies.");
+                  "Exit when standard input is closed, for example because the "
+                  "parent process died.");
     flags.text("script", script,
-               "Play the story in this file, which sets up the servers, and "
-               "end.");
-    flags.add("speed", {"How many times as fast as real time the cluster's "
-                        "time runs.",
+               "Run the scenario in this file, then exit. The scenario sets "
+               "the number of servers and the seed.");
+    flags.add("speed", {"Speed of the cluster's clock relative to real time, "
+                        "from 0.01 to 1000. The default is 1.",
                         "number", false, false,
                         [this](auto& text) { return read_speed(text); }});
     for (auto* name : {"h", "help"})
-      flags.boolean(name, asks_help, "This text.");
+      flags.boolean(name, asks_help, "Print this help.");
   }
 
   status read_speed(const std::string& text) {
@@ -69,7 +79,7 @@ struct lab_wishes {
     bool is_number = std::from_chars(text.data(), end, speed).ptr == end;
     if (is_number && speed >= speed_min && speed <= speed_max)
       return {};
-    return bad_input("must be from 0.01 to 1000");
+    return bad_input("must be a number from 0.01 to 1000");
   }
 
   status check() const {
@@ -77,8 +87,8 @@ struct lab_wishes {
       return bad_input("-servers must be from 1 to " +
                        std::to_string(sim::script_nodes_max));
     if (clients > lab_nodes_max - servers)
-      return bad_input("a lab has at most " + std::to_string(lab_nodes_max) +
-                       " nodes, -servers and -clients together");
+      return bad_input("-servers and -clients must add up to at most " +
+                       std::to_string(lab_nodes_max) + " nodes");
     return {};
   }
 };
@@ -175,11 +185,12 @@ int command(const std::vector<std::string>& arguments,
   if (auto ok = flags.parse(arguments); !ok)
     return refuse(to, ok.failure());
   if (chosen.asks_help) {
-    to.out << lab_usage << flags.help();
+    to.out << lab_usage << flags.help() << lab_example;
     return 0;
   }
   if (!flags.arguments().empty())
-    return refuse(to, bad_input("commands such as \"do\" stand before flags"));
+    return refuse(to, bad_input("unexpected argument: a subcommand such as "
+                                "\"do\" must come before the flags"));
   std::vector<sim::step> story;
   if (!chosen.script.empty()) {
     auto read = sim::read_script(chosen.script);
@@ -188,8 +199,9 @@ int command(const std::vector<std::string>& arguments,
     story = *std::move(read);
     auto setup = sim::setup_of(story);
     if (setup.has_storm)
-      return refuse(to, bad_input("a storm is for praetor sim: the clients of "
-                                  "a lab are yours"));
+      return refuse(to,
+                    bad_input("the \"storm\" step is not supported in a lab; "
+                              "run this scenario with praetor sim --script"));
     chosen.servers = setup.nodes;
     chosen.seed = setup.seed;
   }

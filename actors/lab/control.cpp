@@ -87,7 +87,7 @@ void control::route(const client_ptr& from, const http::request& asked) {
     return answer(from, refused->status, *refused->body);
   if (asked.body_too_large)
     return answer(from, 413,
-                  "a story has at most " +
+                  "the scenario is too large: the limit is " +
                       std::to_string(sim::script_bytes_max) + " bytes");
   if (asked.path == "/v1/lab/steps" && asked.verb == http::method::post)
     return take_story(from, asked.body);
@@ -98,8 +98,8 @@ void control::route(const client_ptr& from, const http::request& asked) {
   if (asked.path.starts_with(node_path) && reads)
     return tell_address(from, asked.path.substr(node_path.size()));
   answer(from, 404,
-         "a lab takes POST /v1/lab/steps, and GET /v1/lab/nodes, "
-         "/v1/lab/address/NODE and /v1/lab/messages");
+         "unknown endpoint: the lab API has POST /v1/lab/steps, GET "
+         "/v1/lab/nodes, GET /v1/lab/address/NODE and GET /v1/lab/messages");
 }
 
 // -- stories ------------------------------------------------------------------
@@ -118,8 +118,8 @@ void control::take_story(const client_ptr& from, std::string_view text) {
   if (!story->empty() && is_setup(story->front().what))
     return answer(from, 400,
                   "\"" + story->front().text +
-                      "\" sets a cluster up: play this story with praetor lab "
-                      "-script");
+                      "\" is a setup step and cannot change a running lab; run "
+                      "the scenario with praetor lab -script");
   bool is_long = std::ranges::any_of(*story, takes_time);
   auto work = [this, from, steps = *std::move(story)] {
     auto why = play(steps);
@@ -128,9 +128,10 @@ void control::take_story(const client_ptr& from, std::string_view text) {
   if (!is_long)
     return work();
   if (waiting_.size() >= waiting_stories_max)
-    return answer(from, 429,
-                  std::to_string(waiting_stories_max) +
-                      " stories wait already");
+    return answer(
+        from, 429,
+        std::to_string(waiting_stories_max) +
+            " scenarios are already queued, which is the limit; retry later");
   waiting_.push_back(std::move(work));
 }
 
@@ -190,7 +191,8 @@ void control::begin_watch(const client_ptr& from, const http::request& asked) {
     if (name != "kind")
       continue;
     if (!(wanted.kind = sim::traffic_named(value)))
-      return answer(from, 400, "kinds are " + sim::all_traffic());
+      return answer(from, 400,
+                    "unknown message kind: expected " + sim::all_traffic());
     all.push_back(wanted);
   }
   from->watched = all.empty() ? std::vector{wanted} : all;

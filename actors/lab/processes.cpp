@@ -122,11 +122,13 @@ private:
     for (std::size_t i = 0; i < plan_.size();) {
       if (!agents_[i].is_up()) {
         auto said = http::read_file(agents_.log_of(i));
-        return fail(errc::io, "the agent " + layout::name_of(i) +
-                                  " has ended: " + (said ? *said : ""));
+        return fail(errc::io, "agent " + layout::name_of(i) +
+                                  " exited: " + (said ? *said : ""));
       }
       if (io::steady_now() > end)
-        return fail(errc::unavailable, "the nodes have not found one another");
+        return fail(errc::unavailable,
+                    "failed to start the lab: timed out waiting for the nodes "
+                    "to form a cluster");
       auto count = [&](const char* path) {
         return http::items_of(read(i, {.path = path})).size();
       };

@@ -19,10 +19,18 @@ constexpr const char* remote_usage = R"(Usage: praetor lab do [options] STEP
        praetor lab nodes [options]
        praetor lab watch [options]
 
-  do     plays one step; with - those of standard input
-  nodes  lists the nodes, their addresses and their state
-  watch  prints the messages between the nodes as they are sent
+  do     Run one scenario step. If STEP is -, read steps from standard input.
+  nodes  List the nodes with their addresses, state and role.
+  watch  Print the messages between nodes as they are sent.
 
+)";
+
+constexpr const char* remote_example = R"(
+Example:
+
+  $ praetor lab do drop next 2 appends from a to b
+  $ praetor lab nodes
+  $ praetor lab watch -kind=votes
 )";
 
 struct remote_wishes {
@@ -36,17 +44,17 @@ struct remote_wishes {
 
   void declare(http::cli::flag_set& flags, bool watches) {
     flags.text("addr", address,
-               "The lab's address; unless given, PRAETOR_LAB_ADDR or that of "
-               "the first lab on this machine.");
+               "Address of the lab. The default is PRAETOR_LAB_ADDR, or else "
+               "the address of the first lab on this machine.");
     for (auto* name : {"h", "help"})
-      flags.boolean(name, asks_help, "This text.");
+      flags.boolean(name, asks_help, "Print this help.");
     if (!watches)
       return;
     flags.texts("kind", kinds,
-                "Only votes, heartbeats, appends, snapshots, forwards or "
-                "gossip. May be given more than once.");
-    flags.text("from", from, "Only messages from this node.");
-    flags.text("to", to, "Only messages to this node.");
+                "Show only this kind of message: votes, heartbeats, appends, "
+                "snapshots, forwards or gossip. May be repeated.");
+    flags.text("from", from, "Show only messages from this node.");
+    flags.text("to", to, "Show only messages to this node.");
   }
 };
 
@@ -97,7 +105,8 @@ int remote_command(const std::vector<std::string>& arguments,
   if (!ok || !is_known || chosen.asks_help ||
       flags.arguments().empty() == (verb == "do")) {
     (chosen.asks_help ? to.out : to.err)
-        << (ok ? "" : ok.failure().text + "\n") << remote_usage << flags.help();
+        << (ok ? "" : ok.failure().text + "\n") << remote_usage << flags.help()
+        << remote_example;
     return chosen.asks_help ? 0 : 1;
   }
   http::client::request asked{.path = "/v1/lab/nodes"};

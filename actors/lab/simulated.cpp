@@ -73,7 +73,8 @@ public:
         !world_.run_until(
             [&] { return world_.time.now() >= ready && is_formed(); },
             formation_time_max))
-      return fail(errc::unavailable, "the nodes have not found one another");
+      return fail(errc::unavailable, "failed to start the lab: timed out "
+                                     "waiting for the nodes to form a cluster");
     for (auto& one : fronts_)
       if (!one->failure().empty())
         return fail(errc::io, one->failure());

@@ -44,9 +44,9 @@ void auditor::on_start(std::size_t which, modify_index applied) {
   servers_[which] = {};
   servers_[which].next = applied + 1;
   if (applied > reached())
-    violate("server " + number_text(which) + " has a snapshot of index " +
-            number_text(applied) + ", but only " + number_text(reached()) +
-            " was ever applied");
+    violate("server " + number_text(which) + " has a snapshot at index " +
+            number_text(applied) + ", but the highest applied index is " +
+            number_text(reached()));
 }
 
 void auditor::on_commit(std::size_t which, const committed& what,
@@ -56,9 +56,9 @@ void auditor::on_commit(std::size_t which, const committed& what,
     auto index = one.index.value;
     trace_.note(time_.now(), 'a' << 8 | which, index);
     if (index != next)
-      return violate("server " + number_text(which) + " applies entry " +
-                     number_text(index) + " where " + number_text(next) +
-                     " is next");
+      return violate("server " + number_text(which) + " applied entry " +
+                     number_text(index) + ", but entry " + number_text(next) +
+                     " was next");
     ++next;
     if (index > reached()) {
       learn(one, in_term);
@@ -66,9 +66,10 @@ void auditor::on_commit(std::size_t which, const committed& what,
     }
     if (entries_[index - 1].entry != one)
       return violate("server " + number_text(which) +
-                     " applies another entry at " + number_text(index) +
-                     ": of term " + number_text(one.in_term.value) +
-                     ", elsewhere of term " +
+                     " applied a conflicting entry at index " +
+                     number_text(index) + ": it has term " +
+                     number_text(one.in_term.value) +
+                     ", but another server applied term " +
                      number_text(entries_[index - 1].entry.in_term.value));
   }
 }
@@ -77,15 +78,15 @@ void auditor::on_adopt(std::size_t which, const state_ptr& what) {
   ++trace_.counts.snapshots_taken;
   servers_[which].next = what->applied + 1;
   if (what->applied > reached())
-    violate("server " + number_text(which) + " takes a snapshot of index " +
-            number_text(what->applied) + ", but only " +
-            number_text(reached()) + " was ever applied");
+    violate("server " + number_text(which) + " installed a snapshot at index " +
+            number_text(what->applied) + ", but the highest applied index is " +
+            number_text(reached()));
 }
 
 void auditor::learn(const raft::entry& one, term in_term) {
   if (!entries_.empty() && one.in_term < entries_.back().entry.in_term)
     violate("entry " + number_text(one.index.value) +
-            " is of an older term than " + "the one before");
+            " has a lower term than " + "the previous entry");
   if (!entries_.empty())
     in_term = std::max(in_term, entries_.back().committed_by);
   entries_.push_back({one, in_term});
@@ -146,13 +147,13 @@ void auditor::check_leader(std::size_t which, const raft::core& core) {
   ++trace_.counts.elections;
   trace_.note(time_.now(), 'L' << 8 | which, in_term);
   trace_.line(time_.now(), [&] {
-    return "server " + number_text(which) + " leads in term " +
+    return "server " + number_text(which) + " is the leader of term " +
            number_text(in_term);
   });
   auto [found, is_new] = leaders_.emplace(in_term, which);
   if (!is_new && found->second != which)
     return violate("servers " + number_text(found->second) + " and " +
-                   number_text(which) + " both lead in term " +
+                   number_text(which) + " are both leaders of term " +
                    number_text(in_term));
   // A candidate may learn late that it won, after others have committed in a
   // later term. Its log must have what was committed before its own term (Raft
@@ -169,9 +170,9 @@ void auditor::check_leader(std::size_t which, const raft::core& core) {
   auto there = core.entries().term_at(last.index);
   auto is_before = last.index < core.entries().base_index();
   if (!is_before && there != last.in_term)
-    violate("server " + number_text(which) + " leads in term " +
-            number_text(in_term) + " without entry " +
-            number_text(last.index.value) + ", which was applied before");
+    violate("server " + number_text(which) + " is the leader of term " +
+            number_text(in_term) + " but lacks entry " +
+            number_text(last.index.value) + ", which was already applied");
 }
 
 void auditor::check_state(std::size_t which, const state_ptr& state) {
@@ -182,7 +183,7 @@ void auditor::check_state(std::size_t which, const state_ptr& state) {
   auto known = digests_.find(at);
   if (known == digests_.end() || known->second != digest(*state))
     violate("the state of server " + number_text(which) + " at index " +
-            number_text(at) + " is not what the log says");
+            number_text(at) + " does not match the log");
 }
 
 void auditor::look_at(const node& one) {
@@ -199,7 +200,7 @@ void auditor::look_at(const node& one) {
   if (core->current_term() < known.seen_term ||
       core->commit_index() < known.commit)
     violate("the term or commit index of server " + number_text(which) +
-            " went back");
+            " decreased");
   known.commit = core->commit_index();
   known.seen_term = core->current_term();
   if (core->is_leader() && anew)
@@ -219,18 +220,18 @@ void auditor::on_acknowledged(const std::string& bytes,
   if (told.index == 0)
     return; // refused before it got into the log
   if (told.index > reached())
-    return violate("a write is acknowledged at index " +
-                   number_text(told.index) + ", but only " +
-                   number_text(reached()) + " was ever applied");
+    return violate(
+        "a write was acknowledged at index " + number_text(told.index) +
+        ", but the highest applied index is " + number_text(reached()));
   auto& there = entries_[told.index - 1];
   auto logged = model::decode_logged(there.entry.bytes());
   if (!logged || model::encode(logged->what) != bytes)
     return violate("the write acknowledged at index " +
                    number_text(told.index) +
-                   " is not the one that was applied there");
+                   " differs from the write applied at that index");
   if (there.accepted != told.accepted || there.failure != told.failure.code)
-    violate("the outcome told of index " + number_text(told.index) +
-            " is not what came of it");
+    violate("the result returned for index " + number_text(told.index) +
+            " differs from the result of applying that entry");
 }
 
 std::vector<applied_change> auditor::changes(const std::string& key) const {

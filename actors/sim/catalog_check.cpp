@@ -29,8 +29,8 @@ std::string fault_of_view(world& one, const roll& all, std::size_t viewer) {
     auto* seen = own->core().find(one.name_of(i));
     if (!seen || seen->status != all[i])
       return who + " sees " + one.name_of(i) + " as " +
-             (seen ? gossip::to_text(seen->status) : "a stranger") + ", not " +
-             gossip::to_text(all[i]);
+             (seen ? gossip::to_text(seen->status) : "unknown") +
+             ", expected " + gossip::to_text(all[i]);
   }
   return {};
 }
@@ -41,15 +41,16 @@ std::string fault_of_services(const storage::catalog_table& in,
   for (auto& [id, one] : wanted) {
     auto found = in.service(node, id);
     if (!found)
-      return "service " + id + " of " + node + " is missing";
+      return "service " + id + " on node " + node + " is missing";
     if (found->port != one.port)
-      return "service " + id + " of " + node + " has port " +
-             std::to_string(found->port) + ", not " + std::to_string(one.port);
+      return "service " + id + " on node " + node + " has port " +
+             std::to_string(found->port) + ", expected " +
+             std::to_string(one.port);
   }
   for (auto& found : in.services_of_node(node))
     if (!wanted.contains(found->id) &&
         !(is_server && found->id == storage::server_service))
-      return "service " + found->id + " is not one of " + node;
+      return "unexpected service " + found->id + " on node " + node;
   return {};
 }
 
@@ -63,12 +64,12 @@ std::string fault_of_checks(const storage::catalog_table& in,
   for (auto& [id, status] : statuses) {
     auto found = in.check(node, id);
     if (!found || found->status != status)
-      return "check " + id + " of " + node + " is " +
-             (found ? found->status : "missing") + ", not " + status;
+      return "check " + id + " on node " + node + " is " +
+             (found ? found->status : "missing") + ", expected " + status;
   }
   for (auto& found : in.checks_of_node(node))
     if (!statuses.contains(found->id))
-      return "check " + found->id + " is not one of " + node;
+      return "unexpected check " + found->id + " on node " + node;
   return {};
 }
 
@@ -79,7 +80,9 @@ std::string fault_of_catalogue(world& one, const workload& programs,
     auto& node = one.name_of(i);
     bool has_left = all[i] == member_status::left;
     if (has_left == (in.node(node) != nullptr))
-      return "the catalogue " + std::string(has_left ? "has " : "lacks ") +
+      return "the catalog " +
+             std::string(has_left ? "still lists node "
+                                  : "does not list node ") +
              node;
     if (has_left)
       continue;
@@ -105,7 +108,7 @@ std::string find_fault(world& one, const workload& programs, const roll& all) {
     fault = state ? fault_of_catalogue(one, programs, all, state->catalog)
                   : one.name_of(i) + " is down";
     if (!fault.empty())
-      fault += ", says " + one.name_of(i);
+      fault += ", according to " + one.name_of(i);
   }
   return fault;
 }

@@ -38,7 +38,8 @@ void clients::follow_client::on_told(const told& answer) {
   auto begins = found->begins_after;
   if (begins > all.checks_.reference().journal.begins_after() ||
       (found->is_cut && begins <= past.reached))
-    return all.checks_.violate("the journal forgot what a client follows");
+    return all.checks_.violate(
+        "the change history dropped changes that a client had not read yet");
   if (found->is_cut || past.reached == 0) {
     past.forgotten.emplace_back(past.reached, begins);
     past.reached = begins;

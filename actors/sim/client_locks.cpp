@@ -156,10 +156,9 @@ void clients::watch_client::check() {
   auto seen = past.answers.empty() ? 0 : past.answers.back().returned;
   auto last = all.checks_.last_change(past.key);
   if (seen < last)
-    all.checks_.violate("a watch of " + past.key + " has heard of index " +
-                        std::to_string(seen) +
-                        " only, and the last change is of " +
-                        std::to_string(last));
+    all.checks_.violate(
+        "a watch on " + past.key + " stopped at index " + std::to_string(seen) +
+        ", but the last change has index " + std::to_string(last));
 }
 
 } // namespace praetor::actors::sim

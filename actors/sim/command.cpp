@@ -12,6 +12,7 @@
 #include <cctype>
 #include <charconv>
 #include <chrono>
+#include <cstring>
 #include <fstream>
 #include <iomanip>
 #include <iostream>
@@ -44,45 +45,48 @@ struct wishes {
 
 void print_help(std::ostream& out) {
   out << "Usage: praetor sim [options]\n\n"
-         "  Runs a cluster of simulated servers through a storm of faults, all "
-         "in one\n"
-         "  process and in virtual time, and checks that it keeps every "
-         "promise. The same\n"
-         "  seed gives the same run.\n\n"
+         "  Simulates a cluster in one process and in virtual time, injects "
+         "random\n"
+         "  faults, and checks invariants such as linearizability. The same "
+         "seed always\n"
+         "  produces the same run. For the scenario language, see "
+         "fault-testing.md in\n"
+         "  the manual (installed in /usr/share/doc/praetor).\n\n"
          "Options:\n\n"
-         "  --seed N        the run; 1 by default\n"
-         "  --nodes N       servers, 1 to 9; 5 by default\n"
-         "  --minutes M     how long the storm lasts, in virtual minutes; 1 by "
-         "default\n"
-         "  --seconds S     the same in seconds\n"
-         "  --profile NAME  which faults there are, see below\n"
-         "  --hunt K        runs K seeds from --seed on, on all cores, until "
-         "one fails\n"
-         "  --jobs N        runs at a time while hunting; one for each core by "
-         "default\n"
-         "  --script FILE   plays a story from a file instead; see "
-         "tests/sim/scripts\n"
-         "  --shrink        prints the shortest story that fails as the seed "
-         "or "
-         "script does\n"
-         "  --coverage FILE writes which faults of a hunt met which states, as "
-         "Markdown\n"
-         "  --picture FILE  draws what happened: FILE.svg to print, FILE.html "
-         "to explore;\n"
-         "                  a hunt draws the run that failed, in any case\n"
-         "  --from T        where the picture begins in the run, such as "
-         "12.5s\n"
-         "  --until T       where it ends\n"
-         "  --only LIST     the nodes and kinds to draw, such as "
-         "0,2,votes,faults;\n"
-         "                  kinds are votes, heartbeats, appends, snapshots, "
-         "forwards,\n"
-         "                  faults and clients\n"
-         "  --trace FILE    writes what happens, line by line\n\n"
+         "  --seed N        Random seed. The default is 1.\n"
+         "  --nodes N       Number of servers, from 1 to 9. The default is 5.\n"
+         "  --minutes M     Virtual minutes of fault injection. The default is "
+         "1.\n"
+         "  --seconds S     Like --minutes, but in seconds.\n"
+         "  --profile NAME  Set of faults to inject. See Profiles below.\n"
+         "  --hunt K        Run K seeds, starting at --seed, until one fails.\n"
+         "  --jobs N        Parallel runs for --hunt. The default is one per "
+         "core.\n"
+         "  --script FILE   Run a scenario file instead of random faults.\n"
+         "  --shrink        Reduce a failing seed or scenario to a minimal "
+         "scenario.\n"
+         "  --coverage FILE With --hunt, write a Markdown table of the cluster "
+         "states\n"
+         "                  in which each fault was injected.\n"
+         "  --picture FILE  Write a timeline diagram: FILE.svg, or "
+         "interactive\n"
+         "                  FILE.html. --hunt always writes one for a failed "
+         "seed.\n"
+         "  --from T        Start time of the timeline, such as 12.5s.\n"
+         "  --until T       End time of the timeline.\n"
+         "  --only LIST     Nodes and event kinds to show, such as "
+         "0,2,votes,faults.\n"
+         "                  The kinds are votes, heartbeats, appends, "
+         "snapshots,\n"
+         "                  forwards, faults and clients.\n"
+         "  --trace FILE    Write a text log of all events.\n\n"
          "Profiles:\n\n";
   for (auto& one : profiles())
     out << "  " << std::left << std::setw(14) << one.name << one.about
-        << (&one == &profiles()[0] ? " (the default)" : "") << "\n";
+        << (&one == &profiles()[0] ? " (default)" : "") << "\n";
+  out << "\nExample:\n\n"
+         "  $ praetor sim --seed 7 --seconds 30 --picture run.html\n"
+         "  $ praetor sim --hunt 1000 --seconds 5\n";
 }
 
 bool read_number(const std::string& text, std::uint64_t least,
@@ -98,8 +102,8 @@ std::string read_time(const std::string& name, const std::string& value,
   auto has_unit = !value.empty() && !std::isdigit(value.back());
   auto time = parse_duration(has_unit ? value : value + "s");
   if (!time || *time < span{})
-    return "--" + name + " is \"" + value +
-           "\", must be a time such as 12.5 or 800ms";
+    return "--" + name + ": invalid value \"" + value +
+           "\": must be a time such as 12.5 or 800ms";
   into = *time;
   return {};
 }
@@ -121,8 +125,9 @@ std::string read_option(const std::string& name, const std::string& value,
                     std::uint64_t& to) -> std::string {
     if (read_number(value, least, most, to))
       return {};
-    return "--" + name + " is \"" + value + "\", must be a number from " +
-           std::to_string(least) + " to " + std::to_string(most);
+    return "--" + name + ": invalid value \"" + value +
+           "\": must be an integer from " + std::to_string(least) + " to " +
+           std::to_string(most);
   };
   if (name == "seed")
     return number(0, UINT64_MAX, into.seed);
@@ -157,7 +162,7 @@ std::string read_option(const std::string& name, const std::string& value,
   }
   if (name == "profile") {
     into.faults = find_profile(value);
-    return into.faults ? "" : "there is no profile \"" + value + "\"";
+    return into.faults ? "" : "unknown profile \"" + value + "\"";
   }
   return "unknown option --" + name;
 }
@@ -183,16 +188,16 @@ std::string read_options(const std::vector<std::string>& args, wishes& into) {
     } else if (++i < args.size()) {
       value = args[i];
     } else {
-      return "--" + name + " needs a value";
+      return "--" + name + " requires a value";
     }
     if (auto why = read_option(name, value, into); !why.empty())
       return why;
   }
   if (into.shrinks &&
       (into.hunt > 0 || !into.picture.empty() || !into.trace_file.empty()))
-    return "--shrink takes one --seed or --script, and only prints a story";
+    return "--shrink cannot be combined with --hunt, --picture or --trace";
   if (!into.coverage_file.empty() && into.hunt == 0)
-    return "--coverage needs --hunt";
+    return "--coverage requires --hunt";
   return {};
 }
 
@@ -220,7 +225,8 @@ void print_summary(const wishes& from, const run_result& result, double took,
   auto& u = result.users;
   out << std::fixed << std::setprecision(1) << "seed " << from.seed << ", "
       << from.nodes << " servers, profile "
-      << (from.faults ? from.faults : &profiles()[0])->name << ", plot "
+      << (from.faults ? from.faults : &profiles()[0])->name
+      << ", fault sequence "
       << (result.fault_sequence.empty() ? "none" : result.fault_sequence)
       << "\n"
       << "  time        " << in_seconds(result.time) << " s virtual in "
@@ -229,19 +235,18 @@ void print_summary(const wishes& from, const run_result& result, double took,
       << " times as fast\n"
       << "  messages    " << c.messages << " sent, " << c.delivered
       << " delivered, " << c.dropped << " lost, " << c.doubled
-      << " doubled; actors handled " << c.steps << "\n"
+      << " duplicated; actor messages: " << c.steps << "\n"
       << "  log         " << result.entries << " entries, " << c.elections
-      << " elections, " << c.snapshots_taken << " snapshots taken over\n"
-      << "  clients     " << u.asked << " questions, " << u.done
-      << " answered, " << u.refused << " refused, " << u.in_doubt
-      << " in doubt; " << u.locks << " locks, " << u.watched
-      << " watches answered\n"
-      << "  agents      told of services and checks " << result.deeds
-      << " times; " << result.renewals << " renewals of their sessions\n"
+      << " elections, " << c.snapshots_taken << " snapshots installed\n"
+      << "  clients     " << u.asked << " requests, " << u.done
+      << " completed, " << u.refused << " rejected, " << u.in_doubt
+      << " indeterminate; " << u.locks << " locks, " << u.watched
+      << " watch responses\n"
+      << "  agents      " << result.deeds << " service and check updates, "
+      << result.renewals << " session renewals\n"
       << "  checked     " << result.operations << " operations in "
       << result.states << " states"
-      << (result.is_undecided ? ", without a verdict\n" : "\n")
-      << "  faults     ";
+      << (result.is_undecided ? ", inconclusive\n" : "\n") << "  faults     ";
   for (auto& [name, count] : c.faults)
     out << " " << name << " " << count;
   out << "\n  trace hash  " << std::hex << std::setfill('0') << std::setw(16)
@@ -273,7 +278,8 @@ open_trace(const wishes& from, std::ofstream& lines, std::ostream& err) {
     return trace::line_sink{};
   lines.open(from.trace_file);
   if (!lines) {
-    err << "cannot write " << from.trace_file << "\n";
+    err << "failed to open the trace file: " << from.trace_file << ": "
+        << std::strerror(errno) << "\n";
     return std::nullopt;
   }
   spdlog::set_default_logger(std::make_shared<spdlog::logger>(
@@ -288,7 +294,7 @@ std::string check_picture(const wishes& from,
   auto& closer = from.closer;
   auto is_part = closer.from > span{} || closer.upto || !closer.only.empty();
   if (is_part && from.picture.empty() && from.hunt == 0)
-    return "--from, --until and --only need --picture";
+    return "--from, --until and --only require --picture";
   if (closer.upto && *closer.upto <= closer.from)
     return "--until must be later than --from";
   auto why = check_only(closer.only, nodes);
@@ -299,12 +305,15 @@ std::string check_picture(const wishes& from,
 std::string write_picture(const recorded_run& run, const std::string& path,
                           const picture_options& closer) {
   if (closer.from >= run.end - run.begin)
-    return "nothing to draw: the run ended after " +
+    return "failed to draw the timeline: --from is past the end of the run, "
+           "which lasted " +
            format_duration(run.end - run.begin);
   auto is_page = path.ends_with(".html") || path.ends_with(".htm");
   std::ofstream file(path, std::ios::binary);
   file << (is_page ? draw_page(run, closer) : draw(run, closer));
-  return file.flush() ? "" : "cannot write " + path;
+  return file.flush() ? ""
+                      : "failed to write the timeline: " + path + ": " +
+                            std::strerror(errno);
 }
 
 int run_one(const wishes& from, std::ostream& out, std::ostream& err) {
@@ -368,15 +377,14 @@ int run_shrink(const wishes& from, std::ostream& out, std::ostream& err) {
                                    : read_script(from.script);
   auto found = story ? shrink(*story) : shrunk();
   if (found.failure.empty()) {
-    err << (story ? "nothing fails, so there is nothing to shrink"
-                  : story.failure().text)
+    err << (story ? "nothing to shrink: the run passes" : story.failure().text)
         << "\n";
     return 1;
   }
   out << "# " << found.failure.substr(0, found.failure.find('\n')) << "\n"
       << found.story;
-  err << story->size() << " steps are now "
-      << std::ranges::count(found.story, '\n') << ", after " << found.tries
+  err << story->size() << " steps reduced to "
+      << std::ranges::count(found.story, '\n') << " in " << found.tries
       << " runs\n";
   return 0;
 }
@@ -426,11 +434,14 @@ int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
   });
   err << "\n";
   if (undecided > 0)
-    err << undecided << " histories were too tangled for a verdict\n";
+    err << undecided
+        << " runs were inconclusive: the linearizability check reached its "
+           "search limit\n";
   bool is_written =
       from.coverage_file.empty() || write_coverage(from, covered, done, time);
   if (!is_written)
-    err << "cannot write " << from.coverage_file << "\n";
+    err << "failed to write the coverage report: " << from.coverage_file << ": "
+        << std::strerror(errno) << "\n";
   if (!failed) {
     out << from.hunt << " seeds passed\n";
     return is_written ? 0 : 1;
@@ -448,9 +459,9 @@ int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
     return write_picture(run, path, from.closer).empty();
   });
   if (drawn)
-    out << "what happened: " << path << "\n";
+    out << "timeline: " << path << "\n";
   else
-    err << "cannot draw it to " << path << "\n";
+    err << "failed to write the timeline: " << path << "\n";
   return 1;
 }
 

@@ -6,18 +6,18 @@ namespace praetor::actors::sim {
 namespace {
 
 constexpr std::array<std::pair<const char*, const char*>, situations> columns =
-    {{{"all", "the fault happened"},
-      {"no leader", "nobody led"},
-      {"election", "a server stood for election"},
-      {"two leaders", "a deposed leader did not know it yet"},
-      {"transfer", "a leader was handing over"},
-      {"uncommitted", "a leader had entries that were not committed"},
-      {"unsaved", "a server had entries that were not on its disk"},
-      {"reads", "reads waited for a quorum"},
+    {{{"all", "any state"},
+      {"no leader", "there was no leader"},
+      {"election", "a server was a candidate"},
+      {"two leaders", "a deposed leader had not stepped down yet"},
+      {"transfer", "a leadership transfer was in progress"},
+      {"uncommitted", "a leader had uncommitted entries"},
+      {"unsaved", "a server had entries that were not yet on disk"},
+      {"reads", "reads were waiting for a quorum"},
       {"snapshot", "a snapshot was being sent"},
       {"down", "a server was down"},
-      {"paused", "a server stood still"},
-      {"cut", "a path between servers was cut"},
+      {"paused", "a server was paused"},
+      {"cut", "a link between servers was cut"},
       {"full", "a disk was full"}}};
 
 } // namespace
@@ -58,7 +58,7 @@ std::string coverage::page(const std::string& title,
   }
   for (auto& fault : possible)
     if (!met_.contains(fault))
-      never += "- `" + fault + "`: at all\n";
+      never += "- `" + fault + "`: never injected\n";
   for (auto& [fault, counts] : met_) {
     std::string missed;
     rows += "| `" + fault + "` |";
@@ -71,11 +71,14 @@ std::string coverage::page(const std::string& title,
     if (!missed.empty())
       never += "- `" + fault + "`: " + missed + "\n";
   }
-  return "# What a hunt covered\n\n" + title +
-         "\n\nEach number counts the faults of its row that began while\n\n" +
+  return "# Fault coverage\n\n" + title +
+         "\n\n"
+         "Each cell counts how often a fault was injected in a cluster "
+         "state:\n\n" +
          legend + "\n" + head + "\n" + rule + "\n" + rows +
-         "\n## What never happened\n\n" +
-         (never.empty() ? "Each fault has met each state.\n" : never);
+         "\n"
+         "## Combinations not covered\n\n" +
+         (never.empty() ? "Every fault was injected in every state.\n" : never);
 }
 
 } // namespace praetor::actors::sim

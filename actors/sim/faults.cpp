@@ -76,18 +76,17 @@ std::string_view name_of(fault_kind kind) {
 
 const std::vector<profile>& profiles() {
   static const std::vector<profile> all{
-      {"everything", "all of the below together", true,
+      {"everything", "all network, crash, disk and clock faults", true,
        joined({paths(), ends(), disk_faults(), clock_faults(), {transfer}})},
-      {"calm", "no faults at all", false, {}},
-      {"lossy", "messages are lost, doubled, late and out of order", true, {}},
-      {"partitions", "paths are cut, one by one and in all shapes", true,
+      {"calm", "no faults", false, {}},
+      {"lossy", "lost, duplicated, delayed and reordered messages", true, {}},
+      {"partitions", "network partitions and one-way link failures", true,
        joined({paths(), {transfer}})},
-      {"crashes", "servers crash and stand still", false, ends()},
-      {"disks", "disks fail, tear, fill up and are slow", false,
+      {"crashes", "server crashes and pauses", false, ends()},
+      {"disks", "I/O errors, torn writes, full disks and slow disks", false,
        joined({disk_faults(), {crash, crash_leader}})},
-      {"clocks", "clocks leap and drift, servers stand still", false,
-       clock_faults()},
-      {"members", "nodes gossip, agents keep services; paths, ends", true,
+      {"clocks", "clock jumps, clock drift and pauses", false, clock_faults()},
+      {"members", "partitions and crashes, with gossip and client agents", true,
        joined({paths(),
                {crash, crash_leader, crash_all, pause, pause_leader, transfer,
                 crash_agent, pause_agent}}),
@@ -192,7 +191,7 @@ std::string storm::repeat(const std::string& fault, std::uint64_t draws) {
   auto known = std::ranges::find(fault_names, fault);
   bool is_sequence = sequence_ && fault == sequence_->name;
   if (known == fault_names.end() && !is_sequence)
-    return "this seed's storm has no fault \"" + fault + "\"";
+    return "unknown fault for this seed: \"" + fault + "\"";
   chance_ = first_chance_;
   for (std::uint64_t i = 0; i < draws; ++i)
     chance_.next();

@@ -30,7 +30,7 @@ std::vector<applied_change> sorted(std::vector<applied_change> told) {
 std::string check_follow(const std::vector<applied_change>& changes,
                          const follow& what) {
   auto trouble = [&](const std::string& why) {
-    return "client " + std::to_string(what.client) + ", following " +
+    return "client " + std::to_string(what.client) + ", following changes of " +
            what.prefix + ": " + why;
   };
   auto heard = sorted(what.told);
@@ -44,17 +44,17 @@ std::string check_follow(const std::vector<applied_change>& changes,
         std::ranges::any_of(what.forgotten, covers))
       continue;
     if (next == heard.size())
-      return trouble("was not told of " + text_of(real));
+      return trouble("did not receive " + text_of(real));
     auto& told = heard[next++];
     if (told.index != real.index || told.key != real.key ||
         told.value != real.value)
-      return trouble("was told of " + text_of(told) + " where " +
-                     text_of(real) + " came next");
+      return trouble("received " + text_of(told) + ", but " + text_of(real) +
+                     " was next");
   }
   return next == heard.size()
              ? std::string()
-             : trouble("was told of " + text_of(heard[next]) +
-                       ", which never happened or was told before");
+             : trouble("received " + text_of(heard[next]) +
+                       ", which never happened or is a duplicate");
 }
 
 } // namespace praetor::actors::sim

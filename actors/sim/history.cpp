@@ -70,11 +70,11 @@ std::string time_text(instant at) {
 const char* ending(const operation& what) {
   switch (what.how) {
   case outcome::unknown:
-    return ": no answer";
+    return ": no response";
   case outcome::accepted:
     return "";
   case outcome::refused:
-    return ": refused";
+    return ": rejected";
   case outcome::nothing:
     return ": failed, no effect";
   }

@@ -277,17 +277,22 @@ verdict linearizability::explain(const group& part, std::uint64_t at) {
   }
   verdict out;
   out.is = verdict::violated;
-  out.why = "not linearizable: no order of the operations explains\n  " +
-            describe(operations_[culprit->which]);
+  out.why =
+      "not linearizable: no order of the operations explains this result:\n"
+      "  " +
+      describe(operations_[culprit->which]);
   out.operations.push_back(culprit->which);
   auto state = state_text(part, *culprit, found.deepest);
   if (!state.empty())
-    out.why += "\nin an order of all before it, " + state;
+    out.why += "\n"
+               "after a valid order of the earlier operations, " +
+               state;
   auto first = around.size() - std::min(around.size(), context_max);
   if (!around.empty())
-    out.why += "\nbefore it or beside it on the same keys:";
+    out.why += "\n"
+               "earlier or concurrent operations on the same keys:";
   if (first > 0)
-    out.why += "\n  (" + std::to_string(first) + " older ones)";
+    out.why += "\n  (" + std::to_string(first) + " older operations omitted)";
   for (auto i = first; i < around.size(); ++i) {
     out.why += "\n  " + describe(operations_[around[i]->which]);
     out.operations.push_back(around[i]->which);
@@ -302,9 +307,10 @@ verdict linearizability::check(const group& part) {
   verdict out;
   out.is = found.is;
   if (out.is == verdict::undecided)
-    out.why = "no order of " + std::to_string(part.steps.size()) +
-              " operations on " + std::to_string(part.keys.size()) +
-              " keys was found or ruled out within " +
+    out.why = "inconclusive: the linearizability check of " +
+              std::to_string(part.steps.size()) + " operations on " +
+              std::to_string(part.keys.size()) +
+              " keys did not finish within " +
               std::to_string(limits_.states_max) + " states";
   return out;
 }

@@ -163,8 +163,9 @@ verdict history_facts::contradiction(history::id reader,
   auto& what = operations_[reader];
   auto writers = writers_.find({seen.key, seen.value});
   if (writers == writers_.end())
-    return violated("nobody wrote " + quoted(seen) +
-                        ", or it was refused, and yet it was read\n  " +
+    return violated("a read returned " + quoted(seen) +
+                        ", which no accepted write stored\n"
+                        "  " +
                         describe(what),
                     {reader});
   auto first = writers->second.front();
@@ -244,18 +245,18 @@ verdict history_facts::index_order() const {
         newest = *next;
     auto index = index_[which];
     if (newest.index >= index)
-      return violated("index " + std::to_string(newest.index) +
-                          " was known before the write began that has index " +
-                          std::to_string(index) + "\n  " +
-                          describe(operations_[newest.by]) + "\n  " +
-                          describe(what),
-                      {newest.by, which});
+      return violated(
+          "index " + std::to_string(newest.index) +
+              " was observed before the start of a write that got index " +
+              std::to_string(index) + "\n  " +
+              describe(operations_[newest.by]) + "\n  " + describe(what),
+          {newest.by, which});
     auto [same, is_new] = taken.emplace(index, which);
     if (!is_new)
-      return violated("two writes have index " + std::to_string(index) +
-                          "\n  " + describe(operations_[same->second]) +
-                          "\n  " + describe(what),
-                      {same->second, which});
+      return violated(
+          "two writes have the same index " + std::to_string(index) + "\n  " +
+              describe(operations_[same->second]) + "\n  " + describe(what),
+          {same->second, which});
   }
   return {};
 }

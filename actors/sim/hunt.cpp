@@ -51,11 +51,11 @@ public:
     run_output out{take(words_).substr(0, words_max), take(told_)};
     if (WIFSIGNALED(state))
       out.failure +=
-          std::string("ended by signal: ") + strsignal(WTERMSIG(state));
+          std::string("terminated by signal: ") + strsignal(WTERMSIG(state));
     else if (WEXITSTATUS(state) == 0)
       out.failure.clear();
     else if (out.failure.empty())
-      out.failure = "ended with " + std::to_string(WEXITSTATUS(state));
+      out.failure = "exited with status " + std::to_string(WEXITSTATUS(state));
     return out;
   }
 

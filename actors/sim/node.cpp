@@ -83,10 +83,11 @@ status node::start(const server_list& others) {
   if (!found)
     return found.failure();
   if (lost_ != loss::none)
-    return fail(
-        errc::corrupt,
-        "its log ends at " + std::to_string(found->core->last_index().value) +
-            " and was saved up to " + std::to_string(saved_.index.value));
+    return fail(errc::corrupt,
+                "log entries were lost: the log ends at index " +
+                    std::to_string(found->core->last_index().value) +
+                    " but was synced up to index " +
+                    std::to_string(saved_.index.value));
   auto kept = chosen_.members ? read_kept(disk, chosen_.config.data_dir)
                               : result<model::kept_local>(model::kept_local());
   if (!kept)

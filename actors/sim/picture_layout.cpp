@@ -183,7 +183,7 @@ void score::end_shelves(const page_shelves& shelves, std::string name) {
     text(16, y_ + 10, std::move(name), "faint");
   if (auto more = shelves.refused(); more > 0) {
     text(16, y_ + shelf + 10, "+" + std::to_string(more) + " more", "faint");
-    out_.texts.back().hint = "--from and --until draw a shorter time";
+    out_.texts.back().hint = "Use --from and --until to zoom in";
   }
   y_ += shelf * double(shelves.used());
 }
@@ -231,7 +231,7 @@ void score::add_legend() {
   out_.lines.push_back(lost);
   x += 29;
   say("lost");
-  say("Time is wide where much happens, and folded where nothing does.");
+  say("The time axis stretches busy intervals and collapses idle ones.");
 }
 
 void score::add_cluster_faults() {
@@ -268,7 +268,7 @@ void score::add_times() {
     if (!x || x->upto - x->from < 24)
       continue;
     box({x->from + 3, x->upto - 3}, y_ + 4, nodes_end() - y_ - 4, "fold",
-        "nothing new, " + times(one.from, one.upto));
+        "idle, " + times(one.from, one.upto));
     auto& row = axis_.rows()[row_];
     auto what = "+" + short_time(std::min(one.upto, row.upto) -
                                  std::max(one.from, row.from));
@@ -326,7 +326,7 @@ void score::add_roles(std::size_t node, page_shelves& labels) {
             ", " + times(is.at, upto));
     if (is.role != drawn_role::leader || std::exchange(led, is.term) == is.term)
       continue;
-    auto what = "leads term " + std::to_string(is.term);
+    auto what = "leader, term " + std::to_string(is.term);
     for (auto at = x->from; at <= x->upto; at += 4)
       if (label(labels, at, y - 7, what, "strong"))
         break;
@@ -412,7 +412,7 @@ void score::add_arrow(const drawn_message& what, std::size_t count) {
               (what.is_lost ? ", lost, " + times(what.sent, what.sent)
                             : ", " + times(what.sent, what.received));
   if (count > 1)
-    made.hint += ", and " + std::to_string(count - 1) + " more like it";
+    made.hint += ", and " + std::to_string(count - 1) + " similar messages";
   out_.lines.push_back(std::move(made));
 }
 

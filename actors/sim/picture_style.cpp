@@ -130,7 +130,7 @@ picture.onpointerleave = () => { hint.style.display = "none"; };
 
 const search = document.createElement("input");
 search.type = "search";
-search.placeholder = "show only what contains ...";
+search.placeholder = "Filter events";
 search.oninput = () => {
   const wanted = search.value.toLowerCase();
   for (const [shape, text] of hints)

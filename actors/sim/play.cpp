@@ -29,7 +29,7 @@ std::string question_of(std::string_view text) {
 } // namespace
 
 std::string no_such_node(const node_name& name) {
-  return "there is no node \"" + name + "\" now";
+  return "no node currently matches \"" + name + "\"";
 }
 
 std::optional<player::number> player::leader() {
@@ -70,7 +70,7 @@ std::string player::await_leader(span at_most) {
   while (!found && bed_.time().now() < end && bed_.run_for(expectation_look))
     found = is_led();
   remember_leader();
-  return found ? "" : "nobody leads";
+  return found ? "" : "there is no leader";
 }
 
 std::string player::act(const step_action& what) {
@@ -192,7 +192,7 @@ played play(const std::vector<step>& story, const play_options& options) {
   chosen.records = options.records;
   chosen.faults = find_profile(setup.profile);
   if (setup.has_storm && !setup.profile.empty() && !chosen.faults)
-    return {"there is no profile \"" + setup.profile + "\""};
+    return {"unknown profile \"" + setup.profile + "\""};
   auto done = setup.has_storm ? play_storm(story, chosen)
                               : play_calm(story, chosen.world, options.records);
   done.seed = setup.seed;
@@ -202,7 +202,7 @@ played play(const std::vector<step>& story, const play_options& options) {
 result<std::vector<step>> read_script(const std::string& path) {
   auto text = http::client::read_text(path);
   if (!text)
-    return named("cannot read " + path, text.failure());
+    return named("failed to read the scenario file: " + path, text.failure());
   auto story = parse_script(*text);
   return story ? story : named(path, story.failure());
 }

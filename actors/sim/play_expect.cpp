@@ -20,13 +20,14 @@ bool is_done(const told& answer) {
 std::string in_words(const told& answer) {
   switch (answer.is) {
   case told::done:
-    return answer.outcome.accepted ? "it is answered" : "it is answered: false";
+    return answer.outcome.accepted ? "the request succeeded"
+                                   : "the request returned false";
   case told::refused:
-    return "it is refused: " + answer.why.text;
+    return "the request was rejected: " + answer.why.text;
   case told::in_doubt:
     break;
   }
-  return "it is not answered";
+  return "the request got no response";
 }
 
 } // namespace
@@ -39,25 +40,27 @@ told player::ask(const client_step& what, span at_most) {
     if (auto seen = bed_.look_at(i); seen.is_up && !seen.is_paused)
       whom = i;
   if (whom >= bed_.servers())
-    return {told::refused, bad_input("steps ask only servers")};
+    return {told::refused,
+            bad_input("scenario steps can send requests only to servers")};
   return bed_.ask(whom.value_or(0), what, at_most);
 }
 
 std::string player::check_client(const expect_client_step& what) {
   auto answer = ask(what.what, try_max);
   if (what.fails)
-    return is_done(answer) ? "it is acknowledged" : "";
+    return is_done(answer) ? "the request succeeded" : "";
   if (!is_done(answer))
     return in_words(answer);
   if (!what.value && !what.is_nothing)
     return {};
   auto& found = std::get<model::kv_list>(answer.answer.records);
   if (what.is_nothing)
-    return found.empty() ? "" : "it is \"" + found[0]->value + "\"";
+    return found.empty() ? "" : "the value is \"" + found[0]->value + "\"";
   if (found.empty())
-    return "it does not exist";
-  return found[0]->value == *what.value ? ""
-                                        : "it is \"" + found[0]->value + "\"";
+    return "the key does not exist";
+  return found[0]->value == *what.value
+             ? ""
+             : "the value is \"" + found[0]->value + "\"";
 }
 
 std::string player::check_states() {
@@ -74,7 +77,7 @@ std::string player::check_states() {
              std::to_string(reached) + " entries";
     digests.insert(bed_.digest_of(i));
   }
-  return digests.size() > 1 ? "the states differ" : "";
+  return digests.size() > 1 ? "the servers' states differ" : "";
 }
 
 std::string player::check(const expectation& what) {
@@ -85,30 +88,32 @@ std::string player::check(const expectation& what) {
   auto leads = leader();
   if (auto* one = std::get_if<expect_leader_step>(&what))
     return leads.has_value() == one->exists ? ""
-           : leads                          ? "somebody leads"
-                                            : "nobody leads";
+           : leads                          ? "there is a leader"
+                                            : "there is no leader";
   if (auto* one = std::get_if<expect_leader_is_step>(&what)) {
     auto named = find(one->node);
     if (!leads)
-      return "nobody leads";
+      return "there is no leader";
     return (leads == named) == one->is
                ? ""
                : "the leader is " +
                      std::string(1, static_cast<char>('a' + *leads));
   }
   if (std::get_if<expect_same_leader_step>(&what))
-    return leads && leads == last_leader_ ? "" : "somebody else leads";
+    return leads && leads == last_leader_ ? "" : "the leader has changed";
   if (auto* one = std::get_if<expect_terms_step>(&what)) {
     std::uint64_t newest = 0;
     for (number i = 0; i < bed_.servers(); ++i)
       newest = std::max(newest, bed_.look_at(i).in_term);
     auto begun = newest - std::min(newest, first_term_.value_or(newest));
-    return begun <= one->most ? "" : std::to_string(begun) + " terms began";
+    return begun <= one->most
+               ? ""
+               : std::to_string(begun) + " new terms have started";
   }
   auto& one = std::get<expect_up_step>(what);
   auto named = find(one.node);
   auto is_up = named && bed_.look_at(*named).is_up;
-  return is_up == one.is ? "" : is_up ? "it is up" : "it is down";
+  return is_up == one.is ? "" : is_up ? "the node is up" : "the node is down";
 }
 
 std::string player::expect(const expect_step& what) {

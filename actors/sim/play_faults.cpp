@@ -94,7 +94,8 @@ struct player::fault_maker {
         return no_such_node(**name);
     if (net.rules.size() == weather_rules_max)
       return std::to_string(weather_rules_max) +
-             " steps choose messages already; heal ends them";
+             " message filters are already active, which is the limit; "
+             "\"heal\" removes them";
     net.rules.push_back(std::move(rule));
     return {};
   }
@@ -158,7 +159,7 @@ struct player::fault_maker {
     return with(x.node, [&](number which) -> std::string {
       if (which >= bed.servers() &&
           (x.state == disk_state::slow || x.state == disk_state::rot))
-        return "a client agent has no log";
+        return "slow and rot apply only to the disks of servers";
       bed.change_disk(which, x);
       return {};
     });
@@ -168,7 +169,7 @@ struct player::fault_maker {
     return with("leader", [&](number from) {
       auto to = x.to ? plays.find(*x.to) : std::nullopt;
       if (x.to && (!to || *to >= bed.servers()))
-        return "\"" + *x.to + "\" is no server";
+        return "\"" + *x.to + "\" is not a server";
       if (to != from)
         bed.transfer(from, to);
       return std::string();
@@ -176,7 +177,8 @@ struct player::fault_maker {
   }
   std::string operator()(const strike_step& x) {
     return plays.storm_ ? plays.storm_->repeat(x.fault, x.draws)
-                        : "only a story with \"storm\" has strikes";
+                        : "\"strike\" requires a \"storm\" step at the start "
+                          "of the scenario";
   }
   std::string operator()(const remember_step& x) {
     return with(x.node, [&](number which) { plays.names_[x.as] = which; });

@@ -55,7 +55,7 @@ std::string describe_weather(const weather& sky) {
   if (sky.drop > 0)
     add(per_cent(sky.drop) + "lost");
   if (sky.duplicate > 0)
-    add(per_cent(sky.duplicate) + "doubled");
+    add(per_cent(sky.duplicate) + "duplicated");
   if (sky.reorder > 0)
     add(per_cent(sky.reorder) + "reordered");
   if (sky.delay_max > weather{}.delay_max)
@@ -80,9 +80,9 @@ std::string short_question(const operation& what) {
 
 std::string short_answer(const operation& what) {
   if (what.how == outcome::unknown)
-    return "no answer";
+    return "no response";
   if (what.how != outcome::accepted)
-    return what.how == outcome::refused ? "refused" : "failed";
+    return what.how == outcome::refused ? "rejected" : "failed";
   auto& first = what.parts[0];
   if (first.what != verb::get && first.what != verb::list)
     return "ok";
@@ -103,9 +103,9 @@ std::vector<std::string> server_names(std::size_t count, bool by_letter) {
 
 std::string short_answer(const told& answer, bool is_read) {
   if (answer.is != told::done)
-    return answer.is == told::refused ? "refused" : "no answer";
+    return answer.is == told::refused ? "rejected" : "no response";
   if (!answer.outcome.accepted || answer.outcome.failure.code != errc::ok)
-    return "refused";
+    return "rejected";
   if (!is_read)
     return "ok";
   auto& rows = std::get<model::kv_list>(answer.answer.records);

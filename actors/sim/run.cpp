@@ -131,8 +131,8 @@ bool serves_everywhere(world& one, instant until) {
     return false;
   for (auto& answer : found)
     if (std::get<model::kv_list>(answer.answer.records).empty())
-      one.checks().violate("a consistent read misses a write that was "
-                           "acknowledged before it");
+      one.checks().violate(
+          "a consistent read missed a previously acknowledged write");
   return true;
 }
 
@@ -181,21 +181,21 @@ void check_recovery(world& one) {
   auto fail = [&](const std::string& why) {
     one.checks().violate(why + " " +
                          std::to_string(most.count() / 1'000'000'000) +
-                         " s after all was healed");
+                         " s after all faults were healed");
   };
   if (!one.run_until([&] { return all_up(one); }, most))
-    return fail("not every server is up, or nobody leads,");
+    return fail("a server is still down, or there is no leader,");
   if (!serves_everywhere(one, until))
-    return fail("not every server takes writes and consistent reads");
+    return fail("a server still fails writes or consistent reads");
   if (!one.run_until([&] { return all_agree(one); }, until - one.time.now()))
-    return fail("the servers have not applied the same, of " +
+    return fail("not every server has applied all " +
                 std::to_string(one.checks().reached()) +
                 " entries:" + who_lags(one));
   auto expected = digest(one.checks().reference());
   for (std::size_t i = 0; i < one.size(); ++i)
     if (!one.is_lost(i) && digest(*one.at(i).newest()) != expected)
-      one.checks().violate("the state of server " + std::to_string(i) +
-                           " differs in the end");
+      one.checks().violate("the final state of server " + std::to_string(i) +
+                           " does not match the log");
   // Waiting clients get their answers, and watchers hear of the last change.
   one.run_for(patience_of_users);
   one.users().stop();

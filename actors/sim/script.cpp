@@ -34,13 +34,13 @@ private:
 };
 
 void script_parser::open(script_words& words) {
-  auto times = words.number("a number of times", 1, script_repeats_max);
+  auto times = words.number("a repeat count", 1, script_repeats_max);
   words.end();
   failure_ = words.failure();
   if (!failure_ && blocks_.size() > script_depth_max)
-    failure_ =
-        fail(errc::bad_input, place() + "repeat within repeat, more than " +
-                                  std::to_string(script_depth_max) + " deep");
+    failure_ = fail(errc::bad_input,
+                    place() + "\"repeat\" is nested more than " +
+                        std::to_string(script_depth_max) + " levels deep");
   has_begun_ = true;
   blocks_.push_back({line_, times, {}});
 }
@@ -49,16 +49,17 @@ void script_parser::close(script_words& words) {
   words.end();
   failure_ = words.failure();
   if (!failure_ && blocks_.size() == 1)
-    failure_ = fail(errc::bad_input, place() + "end without repeat");
+    failure_ =
+        fail(errc::bad_input, place() + "\"end\" has no matching \"repeat\"");
   if (failure_)
     return;
   auto done = std::move(blocks_.back());
   blocks_.pop_back();
   auto& into = blocks_.back().steps;
   if (into.size() + done.steps.size() * done.times > script_steps_max) {
-    failure_ = fail(errc::bad_input, place() + "more than " +
+    failure_ = fail(errc::bad_input, place() + "the scenario has more than " +
                                          std::to_string(script_steps_max) +
-                                         " steps, repeats written out");
+                                         " steps after expanding \"repeat\"");
     return;
   }
   for (std::uint64_t i = 0; i < done.times; ++i)
@@ -76,7 +77,8 @@ void script_parser::keep(script_words& words, std::string_view line) {
   if (is_setup(made.what) && has_begun_) {
     failure_ = fail(
         errc::bad_input,
-        place() + "nodes, seed, profile and storm come before all other steps");
+        place() +
+            "nodes, seed, profile and storm must come before all other steps");
     return;
   }
   has_begun_ = !is_setup(made.what);
@@ -89,7 +91,7 @@ void script_parser::keep(script_words& words, std::string_view line) {
   blocks_.back().steps.push_back(std::move(made));
   if (blocks_.back().steps.size() > script_steps_max)
     failure_ =
-        fail(errc::bad_input, place() + "more than " +
+        fail(errc::bad_input, place() + "the scenario has more than " +
                                   std::to_string(script_steps_max) + " steps");
 }
 
@@ -109,8 +111,8 @@ void script_parser::read(std::string_view line) {
 result<std::vector<step>> script_parser::run(std::string_view text) {
   if (text.size() > script_bytes_max)
     return fail(errc::too_large,
-                "the script has " + std::to_string(text.size()) +
-                    " bytes, at most " + std::to_string(script_bytes_max));
+                "the scenario has " + std::to_string(text.size()) +
+                    " bytes; the limit is " + std::to_string(script_bytes_max));
   while (!text.empty()) {
     ++line_;
     auto end = std::min(text.find('\n'), text.size());
@@ -121,7 +123,7 @@ result<std::vector<step>> script_parser::run(std::string_view text) {
   }
   if (blocks_.size() > 1)
     return fail(errc::bad_input, "line " + std::to_string(blocks_.back().line) +
-                                     ": repeat without end");
+                                     ": \"repeat\" has no matching \"end\"");
   return std::move(blocks_[0].steps);
 }
 

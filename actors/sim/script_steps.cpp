@@ -11,10 +11,10 @@ namespace {
 
 step_action read_wait(script_words& words) {
   if (!words.take("leader"))
-    return wait_step{words.time("leader, or a time")};
+    return wait_step{words.time("\"leader\" or a duration")};
   if (words.at_end())
     return wait_leader_step{};
-  return wait_leader_step{words.time("a time")};
+  return wait_leader_step{words.time("a duration")};
 }
 
 step_action read_cut(script_words& words) {
@@ -28,22 +28,22 @@ step_action read_cut(script_words& words) {
     out.groups.back().push_back(words.node());
   }
   if (out.groups.size() < 2)
-    words.refuse("-> and a node, or | and another group");
+    words.refuse("\"-> NODE\" or \"| NODE...\"");
   return out;
 }
 
 message_choice read_choice(script_words& words) {
   message_choice out;
   if (words.take("next"))
-    out.next = words.number("a number of messages", 1, 1'000'000);
+    out.next = words.number("a message count", 1, 1'000'000);
   if ((out.kind = traffic_named(words.peek())))
-    words.text("a kind");
+    words.text("a message kind");
   if (words.take("from"))
     out.from = words.node();
   if (words.take("to"))
     out.to = words.node();
   if (!words.at_end())
-    words.refuse("only [next N] [" + all_traffic() + "] [from NODE] [to NODE]");
+    words.refuse("[next N] [" + all_traffic() + "] [from NODE] [to NODE]");
   return out;
 }
 
@@ -53,16 +53,18 @@ step_action read_chance(script_words& words) {
 }
 
 step_action read_strike(script_words& words) {
-  return strike_step{words.text("the name of a fault"),
-                     words.number("a number of draws", 0, strike_draws_max)};
+  return strike_step{
+      words.text("a fault name"),
+      words.number("a count of random draws", 0, strike_draws_max)};
 }
 
 step_action read_delay(script_words& words) {
   delay_step out;
-  out.least = words.time("a time");
-  out.most = parse_duration(words.peek()) ? words.time("a time") : out.least;
+  out.least = words.time("a duration");
+  out.most =
+      parse_duration(words.peek()) ? words.time("a duration") : out.least;
   if (out.most < out.least)
-    words.refuse("a time no shorter than the first", true);
+    words.refuse("a maximum delay no shorter than the minimum", true);
   out.of = read_choice(words);
   return out;
 }
@@ -72,20 +74,20 @@ step_action read_slow(script_words& words) {
   out.from = words.node();
   words.choose({"->"});
   out.to = words.node();
-  out.time = words.time("a time");
+  out.time = words.time("a duration");
   return out;
 }
 
 step_action read_pause(script_words& words) {
   pause_step out{words.node(), {}};
   if (!words.at_end())
-    out.time = words.time("a time");
+    out.time = words.time("a duration");
   return out;
 }
 
 step_action read_clock(script_words& words) {
   auto node = words.node();
-  return clock_step{node, words.time("a time, + or - before it", true)};
+  return clock_step{node, words.time("a signed duration", true)};
 }
 
 step_action read_drift(script_words& words) {
@@ -99,7 +101,7 @@ step_action read_disk(script_words& words) {
   auto which = words.choose({"ok", "full", "failing-sync", "rot", "slow"});
   out.state = static_cast<disk_state>(which % 5);
   if (out.state == disk_state::slow)
-    out.time = words.time("the time of a save");
+    out.time = words.time("a duration");
   return out;
 }
 
@@ -166,7 +168,7 @@ expect_client_step read_outcome(script_words& words, client_step what) {
   words.choose({"="});
   out.is_nothing = words.take("nothing");
   if (!out.is_nothing)
-    out.value = words.text("a value, or nothing");
+    out.value = words.text("a value or \"nothing\"");
   read_target(words, out.what);
   return out;
 }
@@ -184,7 +186,7 @@ expectation read_expectation(script_words& words) {
   }
   if (words.take("terms")) {
     words.choose({"<="});
-    return expect_terms_step{words.number("a number", 0, 1'000'000)};
+    return expect_terms_step{words.number("an integer", 0, 1'000'000)};
   }
   if (words.take("state")) {
     words.choose({"equal"});
@@ -207,13 +209,13 @@ expectation read_expectation(script_words& words) {
 step_action read_expect(script_words& words) {
   expect_step out;
   if (words.take("within"))
-    out.within = words.time("a time");
+    out.within = words.time("a duration");
   out.what = read_expectation(words);
   return out;
 }
 
 step_action read_profile(script_words& words) {
-  return profile_step{words.text("a profile's name")};
+  return profile_step{words.text("a profile name")};
 }
 
 using reader = step_action (*)(script_words&);
@@ -221,18 +223,18 @@ using reader = step_action (*)(script_words&);
 constexpr std::pair<std::string_view, reader> readers[] = {
     {"nodes",
      [](script_words& w) -> step_action {
-       return nodes_step{w.number("a number", 1, script_nodes_max)};
+       return nodes_step{w.number("an integer", 1, script_nodes_max)};
      }},
     {"seed",
      [](script_words& w) -> step_action {
-       return seed_step{w.number("a number", 0, ~std::uint64_t{0})};
+       return seed_step{w.number("an integer", 0, ~std::uint64_t{0})};
      }},
     {"profile", read_profile},
     {"storm", [](script_words&) -> step_action { return storm_step{}; }},
     {"wait", read_wait},
     {"skip",
      [](script_words& w) -> step_action {
-       return wait_step{w.time("a time"), true};
+       return wait_step{w.time("a duration"), true};
      }},
     {"cut", read_cut},
     {"isolate",

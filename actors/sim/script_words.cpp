@@ -82,11 +82,11 @@ void script_words::refuse(std::string_view allowed, bool about_last) {
   auto which = next_ - (about_last && next_ > 0 ? 1 : 0);
   bool is_end = which >= words_.size();
   auto column = is_end ? end_column_ : words_[which].column;
-  failure_ = fail(errc::bad_input,
-                  "line " + std::to_string(line_) + ", column " +
-                      std::to_string(column) + ": " +
-                      (is_end ? "the line ends" : shown(words_[which].text)) +
-                      " where " + std::string(allowed) + " is allowed");
+  failure_ = fail(
+      errc::bad_input,
+      "line " + std::to_string(line_) + ", column " + std::to_string(column) +
+          ": expected " + std::string(allowed) + ", found " +
+          (is_end ? "the end of the line" : shown(words_[which].text)));
 }
 
 bool script_words::take(std::string_view keyword) {
@@ -107,7 +107,7 @@ script_words::choose(std::initializer_list<std::string_view> keywords) {
     allowed += (allowed.empty() ? "" : ", ") + std::string(keyword);
     ++which;
   }
-  refuse((keywords.size() == 1 ? "only " : "one of ") + allowed);
+  refuse((keywords.size() == 1 ? "" : "one of ") + allowed);
   return keywords.size();
 }
 
@@ -139,12 +139,12 @@ span script_words::time(std::string_view what, bool may_be_negative) {
   auto least = may_be_negative ? -time_max : span{};
   if (value && *value >= least && *value <= time_max)
     return *value;
-  refuse(std::string(what) + " such as 200ms or 1m30s, at most 24h", true);
+  refuse(std::string(what) + " such as 200ms or 1m30s (at most 24h)", true);
   return {};
 }
 
 double script_words::share(double least, double most) {
-  auto word = text("a share");
+  auto word = text("a percentage");
   double value = 0;
   auto begin = word.data() + (word.starts_with('+') ? 1 : 0);
   auto end = word.data() + word.size();
@@ -152,8 +152,8 @@ double script_words::share(double least, double most) {
   if (problem == std::errc{} && stop + 1 == end && *stop == '%' &&
       std::isfinite(value) && value >= least && value <= most)
     return value / 100;
-  refuse("a share from " + std::to_string(static_cast<int>(least)) + "% to " +
-             std::to_string(static_cast<int>(most)) + "%",
+  refuse("a percentage from " + std::to_string(static_cast<int>(least)) +
+             "% to " + std::to_string(static_cast<int>(most)) + "%",
          true);
   return 0;
 }
@@ -184,15 +184,15 @@ std::string script_words::new_name() {
     if (word == taken)
       word.clear();
   if (!is_name(word))
-    refuse("a name of 2 to 40 small letters, digits and _ that is no word of "
-           "the language",
+    refuse("a name of 2 to 40 lowercase letters, digits and underscores that "
+           "is not a keyword",
            true);
   return word;
 }
 
 void script_words::end() {
   if (!at_end())
-    refuse("nothing more");
+    refuse("the end of the line");
 }
 
 } // namespace praetor::actors::sim

@@ -77,10 +77,11 @@ std::string watch_check::index_trouble(const watch_answer& now) const {
   if (now.returned == 0)
     return "the index is 0";
   if (!what_.is_stale && now.returned < newest_)
-    return "the index went back from " + std::to_string(newest_) + " to " +
+    return "the index decreased from " + std::to_string(newest_) + " to " +
            index;
   if (now.asked != 0 && !now.is_timeout && now.returned == now.asked)
-    return "index " + index + " was answered again before the wait was over";
+    return "index " + index +
+           " was returned again before the wait time elapsed";
   return {};
 }
 
@@ -93,10 +94,10 @@ std::string watch_check::overslept(const watch_answer& now,
   for (auto* one : changes_) {
     auto since = std::max(one->at, now.asked_at);
     if (one->index > now.asked && until - since > limits_.delay_max)
-      return "a change of " + one->key + " at index " +
-             std::to_string(one->index) + " was not told for " +
-             format_duration(until - since) + " to the query with index " +
-             std::to_string(now.asked);
+      return "a change to " + one->key + " at index " +
+             std::to_string(one->index) + " was not delivered for " +
+             format_duration(until - since) +
+             " to the blocking query with index " + std::to_string(now.asked);
   }
   return {};
 }
@@ -119,15 +120,20 @@ watch_verdict watch_check::run(instant end) {
     auto trouble = index_trouble(now);
     if (auto real = state_at(now.returned);
         trouble.empty() && !agree(now.rows, real))
-      trouble = "the answer is not the state at index " +
+      trouble = "the response does not match the state at index " +
                 std::to_string(now.returned) +
-                "\n  told: " + text_of(now.rows) + "\n  true: " + text_of(real);
+                "\n"
+                "  returned: " +
+                text_of(now.rows) +
+                "\n"
+                "  expected: " +
+                text_of(real);
     if (trouble.empty() && !what_.is_stale)
       trouble = overslept(now, now.returned_at);
     if (!trouble.empty()) {
       out_.is_ok = false;
       out_.why = "client " + std::to_string(what_.client) + ", watching " +
-                 what_.key + ", answer " + std::to_string(i + 1) + ": " +
+                 what_.key + ", response " + std::to_string(i + 1) + ": " +
                  trouble;
       out_.answer = i;
       return out_;
@@ -140,7 +146,7 @@ watch_verdict watch_check::run(instant end) {
   if (auto trouble = overslept(*what_.waiting, end); !trouble.empty()) {
     out_.is_ok = false;
     out_.why = "client " + std::to_string(what_.client) + ", watching " +
-               what_.key + ", at the end: " + trouble;
+               what_.key + ", at the end of the run: " + trouble;
     out_.answer = what_.answers.size();
   }
   return out_;

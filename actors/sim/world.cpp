@@ -163,7 +163,7 @@ void world::settle() {
     else
       intrusive_ptr_release(next);
     if (++steps > steps_per_instant_max)
-      return checks_->violate("the actors do not come to rest");
+      return checks_->violate("livelock: the actors never become idle");
   }
   kept.counts.steps += steps;
 }
@@ -187,9 +187,8 @@ void world::after_event() {
 // Ends the process of a server whose Raft peer has stopped, and starts it again
 // later.
 void world::bury(std::size_t which) {
-  kept.line(time.now(), [&] {
-    return "server " + std::to_string(which) + " has given up";
-  });
+  kept.line(time.now(),
+            [&] { return "server " + std::to_string(which) + " exited"; });
   crash(which, {});
   if (!chosen_.restarts_itself)
     return;
@@ -278,7 +277,7 @@ bool world::begin() {
   std::vector<node_id> voters;
   for (auto& one : nodes_) {
     if (!start(one->number())) {
-      checks_->violate("a server cannot start on an empty disk");
+      checks_->violate("a server failed to start on an empty disk");
       return false;
     }
     voters.push_back(one->id());
@@ -299,7 +298,8 @@ bool world::begin() {
       start_agent(one->number());
     return true;
   }
-  checks_->violate("no cluster was formed although all is well");
+  checks_->violate(
+      "the servers failed to form a cluster although no fault was injected");
   return false;
 }
 
@@ -387,7 +387,7 @@ bool world::start(std::size_t which) {
   auto ok = one.start(everybody());
   kept.line(time.now(), [&] {
     return "server " + std::to_string(which) +
-           (ok ? " starts" : " cannot start: " + ok.failure().text);
+           (ok ? " started" : " failed to start: " + ok.failure().text);
   });
   if (ok) {
     net_->touch(which);
@@ -404,7 +404,7 @@ bool world::start(std::size_t which) {
 void world::on_corrupt(std::size_t which, const error& why) {
   if (!damaged_[which] || nodes_[which]->lost() == node::loss::more)
     return checks_->violate("server " + std::to_string(which) +
-                            " cannot start: " + why.text);
+                            " failed to start: " + why.text);
   lost_[which] = true;
   note_fault(nodes_[which]->lost() == node::loss::tail ? "lost_tail"
                                                        : "found_damage");
@@ -449,15 +449,15 @@ void world::start_agent(std::size_t which) {
   auto ok = one.start();
   kept.line(time.now(), [&] {
     return "agent " + std::to_string(which) +
-           (ok ? " starts" : " cannot start: " + ok.failure().text);
+           (ok ? " started" : " failed to start: " + ok.failure().text);
   });
   if (!ok)
     checks_->violate("agent " + std::to_string(which) +
-                     " cannot start: " + ok.failure().text);
+                     " failed to start: " + ok.failure().text);
 }
 
 void world::heal() {
-  kept.line(time.now(), [] { return "all is healed"; });
+  kept.line(time.now(), [] { return "all faults healed"; });
   net_->sky = {};
   net_->mend_all();
   for (auto& one : nodes_) {

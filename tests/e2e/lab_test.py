@@ -281,7 +281,7 @@ def command_line(binary):
     for flag, why in (("-servers=0", "from 1 to 9"), ("-speed=0", "0.01"),
                       ("-clients=99", "at most 26")):
         contains(run(binary, "lab", flag).err, why)
-    contains(run(binary, "lab", "agent", "-dev").err, "only a lab starts")
+    contains(run(binary, "lab", "agent", "-dev").err, "internal command")
 
 
 @test("a lab ends with the program that started it")

@@ -48,7 +48,7 @@ def _(binary, home):
         return done.ok() and (home / name).read_text()
 
     whole = draw("run.svg")
-    for part in ("leads term", "put greeting hello ok", "down"):
+    for part in ("leader, term", "put greeting hello ok", "down"):
         contains(whole, part)
     contains(draw("run.html"), "<script>")
     late = draw("late.svg", "--from", "200ms", "--only", "clients,b")
@@ -77,7 +77,7 @@ def shrinks(binary, home):
     equal(run(binary, "sim", "--script", str(story)).code, 1, "exit code")
     sound = run(binary, "sim", "--seed", "3", "--seconds", "2", "--shrink")
     equal(sound.code, 1, "exit code")
-    contains(sound.err, "nothing fails")
+    contains(sound.err, "nothing to shrink")
 
 
 @test("a hunt says what it covered, and what never happened")
@@ -85,7 +85,8 @@ def covers(binary, home):
     page = home / "coverage.md"
     run(binary, "sim", "--hunt", "3", "--seconds", "3", "--coverage", str(page),
         seconds=120).ok()
-    for part in ("| fault | all |", "## What never happened", ": at all"):
+    for part in ("| fault | all |", "## Combinations not covered",
+                 ": never injected"):
         contains(page.read_text(), part)
 
 

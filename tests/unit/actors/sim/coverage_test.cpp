@@ -20,9 +20,10 @@ TEST_CASE("the page names the faults and the meetings that never happened") {
     if (auto met = static_cast<situation>(i); met != situation::snapshot)
       hunt.count("crash", met);
   CHECK(hunt.page("", {"crash", "leap"})
-            .ends_with("- `leap`: at all\n- `crash`: snapshot\n"));
+            .ends_with("- `leap`: never injected\n- `crash`: snapshot\n"));
   hunt.count("crash", situation::snapshot);
-  CHECK(hunt.page("", {"crash"}).ends_with("Each fault has met each state.\n"));
+  CHECK(hunt.page("", {"crash"})
+            .ends_with("Every fault was injected in every state.\n"));
 }
 
 } // namespace coverage_test

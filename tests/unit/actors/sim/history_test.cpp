@@ -190,7 +190,7 @@ TEST_CASE("a write that certainly failed is seen by nobody") {
   told.does(2, get("x"), {{"x", "1", 7}});
   auto found = told.check();
   CHECK(found.is == verdict::violated);
-  CHECK(mentions(found, "nobody wrote x = \"1\""));
+  CHECK(mentions(found, "a read returned x = \"1\""));
 }
 
 TEST_CASE("a write applied twice shows by its second index") {
@@ -312,7 +312,7 @@ TEST_CASE("indexes must grow as time does") {
   told.does(1, put("y", "1"), {}, 7);
   auto found = check_index_order(told.seen.operations());
   CHECK(found.is == verdict::violated);
-  CHECK(mentions(found, "index 8 was known"));
+  CHECK(mentions(found, "index 8 was observed"));
 
   story beside;
   auto first = beside.begin(1, put("x", "1"));

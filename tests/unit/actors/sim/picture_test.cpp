@@ -80,7 +80,7 @@ recorded_run storm(std::uint64_t seed) {
 
 TEST_CASE("a picture tells who led, what was wrong and what clients heard") {
   auto picture = draw(some_run());
-  CHECK(count(picture, ">leads term 2<") == 1);
+  CHECK(count(picture, ">leader, term 2<") == 1);
   CHECK(count(picture, ">1: put x 1 ok<") == 1);
   CHECK(count(picture, ">cut a | b c<") == 1);
   CHECK(count(picture, ">2: cas x 0 &lt;&amp;&gt; no answer<") == 1);
@@ -121,7 +121,7 @@ TEST_CASE("a leader's term gives way to a fault that begins with it") {
   run.faults.push_back({ms(1300), ms(1400), 2, "slow disk"});
   auto picture = draw(run);
   CHECK(count(picture, ">slow disk<") == 1);
-  CHECK(count(picture, ">leads term 2<") == 1);
+  CHECK(count(picture, ">leader, term 2<") == 1);
 }
 
 TEST_CASE("no moment stands inside a fold, where it would contradict it") {
@@ -184,7 +184,7 @@ TEST_CASE("a picture of a part holds only what was asked for") {
   auto part = draw(some_run(), options);
   CHECK(count(part, "put x 1") == 0);
   CHECK(count(part, "disk full") == 0);
-  CHECK(count(part, ">leads term 2<") == 1); // since before
+  CHECK(count(part, ">leader, term 2<") == 1); // since before
   options = {};
   options.only = {"b", "c", "votes"};
   part = draw(some_run(), options);

@@ -38,10 +38,10 @@ TEST_CASE("a script sets up the cluster first") {
   CHECK(only<nodes_step>("nodes 5").count == 5);
   CHECK(only<seed_step>("seed 7").seed == 7);
   CHECK(only<profile_step>("profile calm").name == "calm");
-  CHECK(trouble("heal\nnodes 5") ==
-        "line 2: nodes, seed, profile and storm come before all other steps");
-  CHECK(trouble("nodes 10") == "line 1, column 7: \"10\" where a number from "
-                               "1 to 9 is allowed");
+  CHECK(trouble("heal\nnodes 5") == "line 2: nodes, seed, profile and storm "
+                                    "must come before all other steps");
+  CHECK(trouble("nodes 10") ==
+        "line 1, column 7: expected an integer from 1 to 9, found \"10\"");
 }
 
 TEST_CASE("comments and empty lines are no steps, and each step keeps its "
@@ -68,8 +68,8 @@ TEST_CASE("a network is cut into groups, or in one direction") {
   CHECK(one_way.from == "a");
   CHECK(one_way.to == "leader");
   CHECK(only<isolate_step>("isolate leader").node == "leader");
-  CHECK(trouble("cut a b") == "line 1, column 8: the line ends where -> and a "
-                              "node, or | and another group is allowed");
+  CHECK(trouble("cut a b") == "line 1, column 8: expected \"-> NODE\" or \"| "
+                              "NODE...\", found the end of the line");
 }
 
 TEST_CASE("a network loses, doubles and delays") {
@@ -131,15 +131,15 @@ TEST_CASE("nodes crash and pause, clocks and disks go wrong") {
   CHECK(only<disk_step>("disk a rot").state == disk_state::rot);
   CHECK(only<transfer_step>("transfer to b").to == "b");
   CHECK_FALSE(only<transfer_step>("transfer").to.has_value());
-  CHECK(trouble("disk a wet") == "line 1, column 8: \"wet\" where one of ok, "
-                                 "full, failing-sync, rot, slow is allowed");
+  CHECK(trouble("disk a wet") == "line 1, column 8: expected one of ok, full, "
+                                 "failing-sync, rot, slow, found \"wet\"");
   CHECK(only<disk_step>("disk a slow 50ms").time == milliseconds(50));
   CHECK_FALSE(trouble("disk a slow").empty());
 }
 
 TEST_CASE("a node is a letter of the cluster, leader, or remembered") {
-  CHECK(trouble("crash d") == "line 1, column 7: \"d\" where a node (a to c, "
-                              "leader) is allowed");
+  CHECK(trouble("crash d") ==
+        "line 1, column 7: expected a node (a to c, leader), found \"d\"");
   CHECK(trouble("nodes 4\ncrash d").empty());
   CHECK(trouble("remember leader as old\ncrash old").empty());
   CHECK_FALSE(trouble("crash old\nremember leader as old").empty());
@@ -183,21 +183,23 @@ TEST_CASE("repeat writes its lines out, within limits") {
   REQUIRE(steps);
   CHECK(steps->size() == 9);
   CHECK(steps->at(2).line == 5);
-  CHECK(trouble("repeat 2\nheal") == "line 1: repeat without end");
-  CHECK(trouble("heal\nend") == "line 2: end without repeat");
+  CHECK(trouble("repeat 2\nheal") ==
+        "line 1: \"repeat\" has no matching \"end\"");
+  CHECK(trouble("heal\nend") == "line 2: \"end\" has no matching \"repeat\"");
   CHECK(trouble("repeat 1000\nrepeat 11\nheal\nend\nend") ==
-        "line 5: more than 10000 steps, repeats written out");
+        "line 5: the scenario has more than 10000 steps after expanding "
+        "\"repeat\"");
   CHECK_FALSE(trouble("repeat 0\nend").empty());
 }
 
 TEST_CASE("a word that fits nowhere is shown with its place and what was "
           "allowed") {
   CHECK(trouble("heal\n  heal now") ==
-        "line 2, column 8: \"now\" where nothing more is allowed");
-  CHECK(trouble("put \"x").starts_with("line 1, column 5: \"\"x\" where a "
-                                       "closing quote"));
+        "line 2, column 8: expected the end of the line, found \"now\"");
+  CHECK(trouble("put \"x").starts_with(
+      "line 1, column 5: expected a closing quote"));
   CHECK(trouble("dance").find("one of nodes seed") != std::string::npos);
-  CHECK(trouble(std::string(600'000, ' ')).find("at most 524288") !=
+  CHECK(trouble(std::string(600'000, ' ')).find("the limit is 524288") !=
         std::string::npos);
 }
 

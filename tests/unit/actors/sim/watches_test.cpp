@@ -59,10 +59,10 @@ TEST_CASE("a client that is told of every change in order is well served, "
 TEST_CASE("an index is never 0 and never goes back") {
   auto zero = followed();
   zero.answers[0].returned = 0;
-  CHECK(contains(trouble(zero), "answer 1: the index is 0"));
+  CHECK(contains(trouble(zero), "response 1: the index is 0"));
   auto back = followed();
   back.answers.push_back(answer(0, 7, 6, back.answers[1].rows));
-  CHECK(contains(trouble(back), "went back from 9 to 7"));
+  CHECK(contains(trouble(back), "decreased from 9 to 7"));
   back.is_stale = true;
   CHECK(trouble(back).empty());
 }
@@ -70,16 +70,16 @@ TEST_CASE("an index is never 0 and never goes back") {
 TEST_CASE("an answer is the state at its index") {
   auto torn = followed();
   torn.answers[2].rows.pop_back();
-  CHECK(contains(trouble(torn), "not the state at index 9"));
+  CHECK(contains(trouble(torn), "not match the state at index 9"));
   auto ahead = followed();
   ahead.answers[1].rows = ahead.answers[2].rows;
-  CHECK(contains(trouble(ahead), "not the state at index 7"));
+  CHECK(contains(trouble(ahead), "not match the state at index 7"));
 }
 
 TEST_CASE("an index is answered twice only when the wait is over") {
   auto twice = followed();
   twice.answers.push_back(answer(9, 9, 6, twice.answers[2].rows));
-  CHECK(contains(trouble(twice), "index 9 was answered again"));
+  CHECK(contains(trouble(twice), "index 9 was returned again"));
   twice.answers.back().is_timeout = true;
   CHECK(trouble(twice).empty());
 }
@@ -87,13 +87,13 @@ TEST_CASE("an index is answered twice only when the wait is over") {
 TEST_CASE("a change may not be slept through") {
   auto late = followed();
   late.answers[2].returned_at = at(60);
-  CHECK(contains(trouble(late, 60), "index 8 was not told for 55s"));
+  CHECK(contains(trouble(late, 60), "index 8 was not delivered for 55s"));
 
   auto deaf = followed();
   deaf.waiting = deaf.answers.back();
   deaf.answers.pop_back();
   CHECK(trouble(deaf, 6).empty());
-  CHECK(contains(trouble(deaf, 60), "at the end: a change of p/a"));
+  CHECK(contains(trouble(deaf, 60), "at the end of the run: a change to p/a"));
 
   auto idle = followed();
   idle.waiting = answer(9, 0, 6, {});
