@@ -41,7 +41,7 @@ result<model::service_definition> read_service(const json::object& kept) {
     return made.failure();
   made->token = http::text_at(kept, "Token");
   if (made->service.id.empty())
-    return fail(errc::corrupt, "a service without an ID");
+    return fail(errc::corrupt, "the service has no ID");
   return made;
 }
 
@@ -65,7 +65,7 @@ result<model::kept_check> read_check(const json::object& kept) {
   out.status = http::text_at(record, "Status");
   out.output = http::text_at(record, "Output");
   if (out.definition.id.empty())
-    return fail(errc::corrupt, "a check without a CheckID");
+    return fail(errc::corrupt, "the check has no CheckID");
   return out;
 }
 
@@ -87,9 +87,10 @@ status read_each(const std::string& folder, Read read, std::vector<T>& into,
     json::error_code failed;
     auto value = json::parse(*text, failed);
     auto* object = value.if_object();
-    result<T> one = failed || !object
-                        ? result<T>(fail(errc::corrupt, "no JSON object"))
-                        : read(*object);
+    result<T> one =
+        failed || !object
+            ? result<T>(fail(errc::corrupt, "the file is not a JSON object"))
+            : read(*object);
     if (one)
       into.push_back(*std::move(one));
     else

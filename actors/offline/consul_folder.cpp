@@ -70,7 +70,8 @@ public:
     made->descriptor_ = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
     struct stat facts {};
     if (made->descriptor_ < 0 || ::fstat(made->descriptor_, &facts) != 0)
-      return fail(errc::io, "open " + path + ": " + std::strerror(errno));
+      return fail(errc::io,
+                  "failed to open " + path + ": " + std::strerror(errno));
     made->size_ = static_cast<std::uint64_t>(facts.st_size);
     // Consul locks the file as long as it runs.
     if (::flock(made->descriptor_, LOCK_SH | LOCK_NB) != 0 &&
@@ -99,8 +100,9 @@ private:
       if (got < 0 && errno == EINTR)
         continue;
       if (got <= 0)
-        return fail(errc::io, std::string("read: ") +
-                                  (got < 0 ? std::strerror(errno) : "cut off"));
+        return fail(errc::io, std::string("failed to read the file: ") +
+                                  (got < 0 ? std::strerror(errno)
+                                           : "the file is truncated"));
       have += static_cast<std::size_t>(got);
     }
     return out;
@@ -149,7 +151,7 @@ result<snapshot> read_meta(const std::string& folder) {
   auto value = json::parse(*text, failed);
   auto* meta = value.if_object();
   if (failed || !meta)
-    return fail(errc::corrupt, path + " is no JSON object");
+    return fail(errc::corrupt, path + " is not a JSON object");
   return snapshot{folder,
                   http::text_at(*meta, "ID"),
                   number_in(*meta, "Index"),
@@ -165,7 +167,7 @@ result<storage::consul_state> read_state(const snapshot& from) {
   if (!bytes)
     return bytes.failure();
   if (bytes->size() != from.size || base64_of(crc64(*bytes)) != from.crc)
-    return fail(errc::corrupt, path + " has a wrong checksum");
+    return fail(errc::corrupt, path + " does not match its checksum");
   auto read = storage::read_consul_state(*bytes);
   if (!read)
     return named(path, read.failure());
@@ -216,13 +218,13 @@ status check_is_ours(const std::string& data_dir) {
       !has_files_of_consul(data_dir + "/checks"))
     return {};
   return fail(errc::conflict,
-              "data_dir " + data_dir + " is that of a Consul " +
+              "data_dir " + data_dir + " belongs to a Consul " +
                   (serves ? "server" : "client") +
-                  ", which praetor does not change. To take over what is in "
-                  "it, run `praetor migrate " +
+                  ", and praetor does not modify it. To import its data, run "
+                  "`praetor migrate " +
                   data_dir + " " + data_dir +
-                  "-praetor` and start with that data_dir; to begin without "
-                  "it, choose an empty one");
+                  "-praetor` and set data_dir to the new directory. To start "
+                  "without that data, use an empty directory");
 }
 
 bool is_consul_server(const std::string& folder) {
@@ -236,10 +238,11 @@ result<consul_server> read_consul_server(const std::string& folder) {
   std::error_code ignored;
   if (!fs::exists(path, ignored))
     return fail(errc::unsupported,
-                folder + "/raft has no raft.db, but a log of a later release. "
-                         "Start Consul on it once more, run `consul snapshot "
-                         "save FILE`, and restore that file with `praetor "
-                         "snapshot restore FILE`");
+                folder +
+                    "/raft uses the WAL log store of newer Consul versions, "
+                    "which praetor cannot read. Start Consul on it again, run "
+                    "`consul snapshot save FILE`, and restore that file with "
+                    "`praetor snapshot restore FILE`");
   auto file = raft_db::open(path);
   if (!file)
     return file.failure();
@@ -276,8 +279,10 @@ result<consul_server> read_consul_server(const std::string& folder) {
   if (log->voters > 0)
     out.voters = log->voters;
   if (out.last.value == 0)
-    return fail(errc::not_found, path + " has no entry, and there is no "
-                                        "snapshot: nothing to take over");
+    return fail(
+        errc::not_found,
+        path +
+            " has no log entries and there is no snapshot: nothing to migrate");
   auto state = std::move(replay).finish(out.last);
   if (!state)
     return named(folder, state.failure());

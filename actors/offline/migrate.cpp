@@ -29,23 +29,22 @@ void describe(const consul_server& server, std::ostream& out) {
       << server.last_term.value
       << "\n  state: " << contents_of(server.state.made) << "\n";
   if (server.voters > 0)
-    out << "  cluster: " << counted(server.voters, "server", "servers")
-        << " with a vote\n";
+    out << "  cluster: "
+        << counted(server.voters, "voting server", "voting servers") << "\n";
   for (auto& [name, count] : server.state.left_out)
-    out << "  left out, because praetor keeps no such records: " << name << " ("
-        << count << ")\n";
+    out << "  skipped unsupported records: " << name << " (" << count << ")\n";
   for (auto& why : server.damaged)
-    out << "  damaged, and replaced by an older snapshot and the log: " << why
-        << "\n";
+    out << "  skipped a damaged snapshot, using an older one and the log: "
+        << why << "\n";
 }
 
 void describe(const consul_agent& agent, std::ostream& out) {
-  out << "  the agent's own: node id "
+  out << "  agent data: node ID "
       << (agent.node_id.empty() ? "(none)" : agent.node_id) << ", "
       << counted(agent.services.size(), "service", "services") << ", "
       << counted(agent.checks.size(), "check", "checks") << "\n";
   for (auto& why : agent.damaged)
-    out << "  left out, because it cannot be read: " << why << "\n";
+    out << "  skipped an unreadable file: " << why << "\n";
 }
 
 status copy_shared_files(const std::string& from, const std::string& to) {
@@ -96,8 +95,8 @@ status check_is_free(const std::string& to) {
     return fail(errc::io, to + ": " + failed.message());
   if (is_free)
     return {};
-  return fail(errc::conflict, to + " is not empty: name a folder that does "
-                                   "not exist yet");
+  return fail(errc::conflict,
+              to + " is not empty: specify a new or empty directory");
 }
 
 status write_all(const migration& what, const consul_agent& agent,
@@ -134,13 +133,14 @@ std::string missing_choice(const migration& what, const consul_server& server) {
   return "The cluster has " +
          (server.voters == 0 ? "an unknown number of"
                              : std::to_string(server.voters)) +
-         " servers. Its state comes along with one of them: say -first on the "
-         "one that led, or whose last entry has the highest term and index. On "
-         "the others say -join, and start them once the first one runs.";
+         " servers, and its state must be migrated from exactly one. Use "
+         "-first on the last leader, or on the server whose last entry has the "
+         "highest term and index. Use -join on the others, and start them once "
+         "the first is running.";
 }
 
 int refuse_migration(const streams& to, const std::string& why) {
-  to.err << "Error migrating: " << why << "\n" << std::flush;
+  to.err << "Failed to migrate: " << why << "\n" << std::flush;
   return 1;
 }
 
@@ -156,9 +156,9 @@ int migrate(const migration& what, const streams& to) {
     return refuse_migration(to, agent.failure().text);
   if (!serves && agent->node_id.empty())
     return refuse_migration(
-        to, what.from + " is not the data folder of a Consul agent: "
-                        "it has neither raft/raft.db nor node-id");
-  to.out << what.from << " is that of a Consul "
+        to, what.from + " is not the data directory of a Consul agent: it has "
+                        "neither raft/raft.db nor node-id");
+  to.out << what.from << " is the data directory of a Consul "
          << (serves ? "server" : "client agent") << ":\n";
   std::optional<consul_server> server;
   if (serves && !what.joins_others) {
@@ -173,13 +173,13 @@ int migrate(const migration& what, const streams& to) {
   if (what.to.empty())
     return 0;
   if (server && agent->node_id.empty())
-    return refuse_migration(to, what.from + " has no node-id");
+    return refuse_migration(to, what.from + " has no node-id file");
   if (server)
     if (auto text = missing_choice(what, *server); !text.empty())
       return refuse_migration(to, text);
   if (auto ok = write_all(what, *agent, server); !ok)
     return refuse_migration(to, ok.failure().text);
-  to.out << "Written to " << what.to
+  to.out << "Migrated to " << what.to
          << ". Start praetor with -data-dir=" << what.to << "\n"
          << std::flush;
   return 0;

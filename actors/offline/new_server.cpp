@@ -31,7 +31,8 @@ std::string contents_of(const storage::state& state) {
          counted(instances, "service instance", "service instances") + ", " +
          counted(state.catalog.sessions().size(), "session", "sessions") +
          ", " +
-         counted(state.acl.find(tokens).tokens.size(), "token", "tokens") +
+         counted(state.acl.find(tokens).tokens.size(), "ACL token",
+                 "ACL tokens") +
          ", " +
          counted(state.queries.all().size(), "prepared query",
                  "prepared queries") +

@@ -69,14 +69,15 @@ plan plan_joining(const std::vector<survivor>& all) {
     if (!one.damage.empty()) {
       made.steps.push_back({step_kind::join_anew, &one});
       made.text += one.directory +
-                   " is damaged. Nothing is lost by that, as the other servers "
-                   "have everything. Its folder raft becomes raft.damaged, and "
-                   "when it starts, it joins them as a new server.\n";
+                   " is damaged, but no data is lost, because the other "
+                   "servers have every committed write. Its raft directory "
+                   "will be renamed to raft.damaged, and the server will "
+                   "rejoin as a new server when it starts.\n";
     }
   if (made.steps.empty())
-    made.text = "Nothing is lost, and nothing has to be repaired: start the "
-                "servers. They know one another by their ids. If they have new "
-                "addresses, name those in retry_join.\n";
+    made.text = "No data is lost and no repair is needed: start the servers. "
+                "They identify each other by node ID. If their addresses have "
+                "changed, list the new ones in retry_join.\n";
   return made;
 }
 
@@ -84,13 +85,14 @@ plan plan_going_on(const std::vector<survivor>& all, std::size_t voters) {
   plan made;
   auto& newest = *std::max_element(all.begin(), all.end(), is_older);
   bool is_intact = newest.damage.empty();
-  made.text = "The cluster had " + counted(voters, "server", "servers") +
-              " with a vote, and too few are left to elect a leader.\n"
-              "Saved: everything up to " +
-              place_of(newest) + ", from " + newest.directory +
-              ".\nLost: what only other servers had, which can be the last "
-              "writes that clients were told of" +
-              (is_intact ? "" : ", and what came after the damage") + ".\n";
+  made.text =
+      "The cluster had " + counted(voters, "voting server", "voting servers") +
+      ", and too few remain to elect a leader.\nRecoverable: all writes up "
+      "to " +
+      place_of(newest) + ", from " + newest.directory +
+      ".\nLost: writes that only the missing servers had, which may include "
+      "the most recent acknowledged writes" +
+      (is_intact ? "" : ", and all log entries after the damaged one") + ".\n";
   for (auto& one : all) {
     auto what = is_intact && one.damage.empty() ? step_kind::name_servers
                 : &one == &newest               ? step_kind::begin_anew
@@ -98,20 +100,20 @@ plan plan_going_on(const std::vector<survivor>& all, std::size_t voters) {
     if (what == step_kind::name_servers)
       made.servers.push_back(one.id);
     made.text +=
-        one.directory +
-        (what == step_kind::join_anew
-             ? " joins as a new server; its folder raft becomes "
-               "raft.damaged.\n"
-         : what == step_kind::begin_anew
-             ? " goes on alone; its folder raft becomes raft.damaged.\n"
-             : " goes on as one of the servers.\n");
+        one.directory + (what == step_kind::join_anew
+                             ? " will rejoin as a new server; its raft "
+                               "directory will be renamed to raft.damaged.\n"
+                         : what == step_kind::begin_anew
+                             ? " will restart as the only server; its raft "
+                               "directory will be renamed to raft.damaged.\n"
+                             : " will remain a voting server.\n");
     made.steps.push_back({what, &one});
   }
   made.text +=
-      "While other servers can still come back, say no and start them. "
-      "If a majority runs elsewhere, say no and add -others-run.\n"
-      "Never start a lost server again with its old data: empty its "
-      "data directory, and it joins as a new one.\n";
+      "If the missing servers can still be started, answer no and start them. "
+      "If a majority of the servers is still running, answer no and rerun with "
+      "-others-run.\nNever restart a missing server with its old data: empty "
+      "its data directory first, so that it joins as a new server.\n";
   std::sort(made.servers.begin(), made.servers.end());
   return made;
 }
@@ -185,14 +187,14 @@ status record(const std::string& directory, const std::string& text) {
 }
 
 bool says_yes(const streams& to) {
-  to.out << "Type \"yes\" to do that: " << std::flush;
+  to.out << "Type \"yes\" to apply this plan: " << std::flush;
   std::string line;
   std::getline(to.in, line);
   return line == "yes";
 }
 
 int refuse_recovery(const streams& to, const std::string& why) {
-  to.err << "Error recovering: " << why << "\n" << std::flush;
+  to.err << "Failed to recover: " << why << "\n" << std::flush;
   return 1;
 }
 
@@ -216,8 +218,8 @@ int recover_servers(const recovery& what, const streams& to) {
   for (auto& one : chosen.steps)
     if (one.what == step_kind::begin_anew && one.where->last.value == 0)
       return refuse_recovery(
-          to, "nothing can be read, so nothing can be saved: begin "
-              "with empty data directories, and restore a snapshot");
+          to, "no snapshot or log entry is readable: start the servers with "
+              "empty data directories and restore a snapshot");
   if (!what.is_agreed && !says_yes(to)) {
     to.out << "Nothing was changed.\n" << std::flush;
     return 1;
@@ -229,8 +231,8 @@ int recover_servers(const recovery& what, const streams& to) {
     if (auto ok = record(directory, text); !ok)
       return refuse_recovery(to, directory + ": " + ok.failure().text);
   }
-  to.out << "Done. What was found and done is in " << record_name
-         << " of each directory. Start the servers.\n"
+  to.out << "Recovery is complete. This report is saved as " << record_name
+         << " in each data directory. Start the servers.\n"
          << std::flush;
   return 0;
 }

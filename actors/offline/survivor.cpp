@@ -152,7 +152,7 @@ result<survivor> read_survivor(const std::string& directory) {
   apply_log(out.state, *log, log->last_index());
   out.last = log->last_index();
   if (out.last.value == 0 && out.damage.empty())
-    return fail(errc::not_found, directory + " has no data yet");
+    return fail(errc::not_found, directory + " contains no Raft data");
   out.last_term = log->last_term();
   out.current = std::max(out.current, out.last_term);
   auto members = raft::decode_configuration(about.servers);

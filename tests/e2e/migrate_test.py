@@ -44,7 +44,7 @@ def _(binary, home):
     (folder / "raft" / "raft.db").unlink()
     client = Node(binary, data_dir=folder).launch()
     equal(client.wait(), 1, "exit code of a client agent")
-    contains(client.log(), "that of a Consul client")
+    contains(client.log(), "belongs to a Consul client")
 
 
 @test("without a new folder, migrate says what is there and writes nothing")
@@ -98,7 +98,7 @@ def _(binary, home):
     contains(refused.err, "is not empty")
     nothing = run(binary, "migrate", str(home / "full"))
     equal(nothing.code, 1, "exit code")
-    contains(nothing.err, "not the data folder of a Consul agent")
+    contains(nothing.err, "not the data directory of a Consul agent")
 
 
 @test("an archive for Consul has everything when it comes back")

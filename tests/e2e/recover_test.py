@@ -60,7 +60,7 @@ def _(binary, home):
     stopped_cluster(binary, home)
     folders = [home / f"data{number}" for number in range(3)]
     before = [content_of(one) for one in folders]
-    contains(recover(binary, *folders).ok().out, "Nothing is lost")
+    contains(recover(binary, *folders).ok().out, "No data is lost")
     equal([content_of(one) for one in folders], before, "the folders")
 
 
@@ -74,7 +74,7 @@ def _(binary, home):
     contains(refused.out, "Nothing was changed")
     equal(content_of(data), before, "the folder")
     recover(binary, data, stdin="yes\n").ok()
-    contains((data / "recovery.log").read_text(), "too few are left")
+    contains((data / "recovery.log").read_text(), "too few remain")
     all.nodes[0].start()
     check(is_value(all.nodes[0], "a", b"1"), "the old value")
     until("a write", lambda: takes_writes(all.nodes[0]))
@@ -92,7 +92,7 @@ def _(binary, home):
     all.nodes[2].launch()
     check(all.nodes[2].wait() != 0, "it starts with a damaged log")
     said = recover(binary, "-others-run", "-yes", data).ok().out
-    contains(said, "Nothing is lost by that")
+    contains(said, "but no data is lost")
     check((data / "raft.damaged").exists(), "the old files are gone")
     all.nodes[2].start()
     until("it has the value", lambda: is_value(
