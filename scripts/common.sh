@@ -21,7 +21,8 @@ missing_packages() {
 # install_missing LIST...: quiet, and without root, when nothing is missing.
 install_missing() {
   if ! command -v dpkg-query >/dev/null; then
-    say "not a Debian system; these must be there: $(cat "$@" | xargs)"
+    say "not a Debian system; install the equivalents of these packages:" \
+      "$(cat "$@" | xargs)"
     return
   fi
   local missing
@@ -73,8 +74,8 @@ build_release() {
   local jobs
   jobs=$(count_compilers)
   [ -x build/actors/praetor ] ||
-    say "building for the first time: about" \
-      "$((first_build_seconds / 60 / jobs + 1)) minutes, $jobs at a time"
+    say "first build: at least $((first_build_seconds / 60 / jobs + 1))" \
+      "minutes; parallel jobs: $jobs"
   meson compile -C build -j "$jobs" praetor >&2
 }
 
@@ -84,8 +85,8 @@ build_each() {
   install_missing scripts/packages && configure build-each -Dunity=off || return
   sources=$(scripts/units.py --list --each)
   if [ ! -f build-each/sources ]; then
-    say "building each source for the first time: several times as long as" \
-      "scripts/build takes"
+    say "first build without unity files: this takes several times as long" \
+      "as scripts/build"
   elif [ "$sources" != "$(<build-each/sources)" ]; then
     meson setup --reconfigure build-each >&2
   fi
@@ -102,6 +103,6 @@ find_binary() {
       return
     fi
   done
-  say "the build left no binary named praetor"
+  say "failed to find the praetor binary in build/"
   return 1
 }

@@ -60,14 +60,14 @@ def main():
         name = f"assets/{stem}-{checksum(data)}{kind}"
         mark = b"{{ui}}" + os.path.basename(path).encode()
         if mark not in shell:
-            sys.exit(f"{shell_path} does not name {mark.decode()}")
+            sys.exit(f"{shell_path} does not reference {mark.decode()}")
         shell = shell.replace(mark, b"{{ui}}" + name.encode())
         weight += compressed_bytes(data)
         entries.append(asset(name, kind, data))
     weight += compressed_bytes(shell)
     entries.append(asset("", ".html", shell))
     if weight > COMPRESSED_BYTES_MAX:
-        sys.exit(f"the web view weighs {weight} bytes compressed, at most "
+        sys.exit(f"the web UI is {weight} bytes compressed; the limit is "
                  f"{COMPRESSED_BYTES_MAX}")
     with open(out, "w", encoding="ascii") as file:
         file.write('#include "http/ui/assets.hpp"\n\n'

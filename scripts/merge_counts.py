@@ -70,7 +70,7 @@ def main(arguments: list[str]) -> None:
     tree, target = map(pathlib.Path, arguments)
     units = [one.read_bytes() for one in sorted(tree.rglob("*.gcda"))]
     if not units:
-        sys.exit(f"{tree} has no counts: run its program first")
+        sys.exit(f"{tree} has no profile data: run its binary first")
     target.write_bytes(merged(units))
 
 

@@ -224,8 +224,8 @@ def check_functions(source):
         begin = start + FIRST_WORD.match(header).end()
         first, last = source.line(begin), source.line(end)
         if last - first + 1 > FUNCTION_LINES_MAX:
-            report(source.path, first, f"a function of {last - first + 1} "
-                   f"lines, at most {FUNCTION_LINES_MAX}")
+            report(source.path, first, f"function has {last - first + 1} "
+                   f"lines; the limit is {FUNCTION_LINES_MAX}")
         check_inspect(source, header, first, source.code[opened:end])
 
 
@@ -236,7 +236,8 @@ def check_inspect(source, header, line, body):
         return
     name = re.search(r"[&\s](\w+)\s*$", found.group(1))
     if name and re.search(rf"\b{name.group(1)}\s*\.\s*\w+\b(?!\s*\()", body):
-        report(source.path, line, "inspect must bind every field by auto& [")
+        report(source.path, line,
+               "inspect must use a structured binding (auto& [...])")
 
 
 def room_of(path):
@@ -252,12 +253,12 @@ def check_room(source, line, name):
     own, theirs = room_of(source.path), room_of(name)
     for room in (own, theirs):
         if room not in order:
-            report(source.path, line, f"{source.folder}/{room} has no place "
-                   "in the order of the rooms, see ROOMS")
+            report(source.path, line, f"{source.folder}/{room} is missing "
+                   "from the layer order; add it to ROOMS in scripts/tidy.py")
             return
     if order.index(theirs) > order.index(own):
         report(source.path, line, f"{source.folder}/{own} may not include "
-               f"{source.folder}/{theirs}, which stands above it")
+               f"{source.folder}/{theirs}, which is a higher layer")
 
 
 def check_include(source, line, quoted, name):
@@ -273,8 +274,8 @@ def check_include(source, line, quoted, name):
                    f"library, not <{name}>")
         return
     if target not in MAY_INCLUDE or ".." in name:
-        report(source.path, line, f"the path \"{name}\" does not start at "
-               "the repository's root")
+        report(source.path, line, f"include path \"{name}\" must be relative "
+               "to the repository root")
     elif target != folder and target not in MAY_INCLUDE[folder]:
         report(source.path, line, f"{folder}/ may not include {target}/")
     elif folder == target and folder in ROOMS:
@@ -292,7 +293,7 @@ def check_includes(source, paths):
         check_include(source, line, quoted, name)
     if source.path.endswith(".hpp"):
         if not re.search(r"^#pragma once$", source.text, re.MULTILINE):
-            report(source.path, 1, "a header without #pragma once")
+            report(source.path, 1, "header lacks #pragma once")
         return
     own = source.path[:-len("cpp")] + "hpp"
     if own in paths and (not source.includes or source.includes[0][2] != own):
@@ -304,17 +305,18 @@ def check_lines(path, text):
     most = WEB_COLUMNS_MAX if path.endswith(WEB) else COLUMNS_MAX
     for number, line in enumerate(text.split("\n"), 1):
         if len(line) > most:
-            report(path, number, f"{len(line)} columns, at most {most}")
+            report(path, number,
+                   f"line has {len(line)} columns; the limit is {most}")
         if "\t" in line and not path.endswith(".go"):
-            report(path, number, "a tab")
+            report(path, number, "tab character")
         if line != line.rstrip():
-            report(path, number, "blanks at the end of the line")
+            report(path, number, "trailing whitespace")
 
 
 def check_markup(path, text):
     for match in MARKUP.finditer(text):
         report(path, text.count("\n", 0, match.start()) + 1,
-               f"{match.group()}: the web view makes no markup from text")
+               f"{match.group()}: the web UI must not parse strings as markup")
 
 
 def check_size(path, text):
@@ -322,7 +324,7 @@ def check_size(path, text):
     most = (TEST_FILE_LINES_MAX if path.startswith("tests/")
             else FILE_LINES_MAX)
     if count > most:
-        report(path, most + 1, f"a file of {count} lines, at most {most}")
+        report(path, most + 1, f"file has {count} lines; the limit is {most}")
 
 
 def check_sleep(source):
@@ -330,14 +332,14 @@ def check_sleep(source):
         return
     for match in SLEEP.finditer(source.code):
         report(source.path, source.line(match.start()),
-               "tests do not sleep; time is moved by hand")
+               "tests must not sleep; advance the test clock instead")
 
 
 def check_folders(root, folders):
     for folder in folders:
         for name in ("README.md", "meson.build"):
             if not os.path.exists(os.path.join(root, folder, name)):
-                report(folder, 1, f"the folder has no {name}")
+                report(folder, 1, f"directory has no {name}")
 
 
 def check_listed(paths, builds):
@@ -365,8 +367,8 @@ def check_asserts(sources):
                 lines += len(re.findall(r"^.*\w.*$", source.code,
                                         re.MULTILINE))
         if asserts * 100 < lines * ASSERTS_PER_100_LINES_MIN:
-            report(folder, 1, f"{asserts} asserts in {lines} lines of code, "
-                   f"at least {ASSERTS_PER_100_LINES_MIN} per 100")
+            report(folder, 1, f"{asserts} asserts in {lines} lines of code; "
+                   f"the minimum is {ASSERTS_PER_100_LINES_MIN} per 100")
 
 
 def read_tree(root):

@@ -58,7 +58,7 @@ func Start(flags ...string) (*Lab, error) {
 	}
 	line, err := bufio.NewReader(output).ReadString('\n')
 	if err != nil || !strings.HasPrefix(line, ready) {
-		return nil, fmt.Errorf("praetor lab has not started: %v", lab.Close())
+		return nil, fmt.Errorf("failed to start praetor lab: %v", lab.Close())
 	}
 	lab.Control = strings.TrimSpace(line[len(ready):])
 	return lab, nil

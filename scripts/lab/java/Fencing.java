@@ -50,7 +50,7 @@ public final class Fencing {
     var session = made.body().split("\"")[3]; // of {"ID":"..."}
     var answer = put(api + "kv/ledger?acquire=" + session, "");
     if (!answer.body().strip().equals("true")) {
-      throw new IOException("somebody else holds the lock");
+      throw new IOException("another session holds the lock");
     }
     return answer.headers().firstValueAsLong("X-Praetor-Fence").orElseThrow();
   }

@@ -36,7 +36,7 @@ public final class PraetorLab implements AutoCloseable {
     var line = process.inputReader().readLine();
     if (line == null || !line.startsWith(READY)) {
       close();
-      throw new IOException("praetor lab has not started; it says why above");
+      throw new IOException("failed to start praetor lab; see its output");
     }
     control = line.substring(READY.length());
   }

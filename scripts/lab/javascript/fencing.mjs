@@ -37,7 +37,7 @@ async function acquire(agent) {
   const { ID } = await made.json();
   const answer = await fetch(`http://${agent}/v1/kv/ledger?acquire=${ID}`,
     options);
-  if (!await answer.json()) throw new Error('somebody else holds the lock');
+  if (!await answer.json()) throw new Error('another session holds the lock');
   return Number(answer.headers.get('X-Praetor-Fence'));
 }
 

@@ -31,7 +31,7 @@ export class Lab {
       });
       lab.#child.on('error', reject);
       lab.#ended.then(() => reject(
-        new Error('praetor lab has not started; it says why above')));
+        new Error('failed to start praetor lab; see its output')));
     });
     return lab;
   }

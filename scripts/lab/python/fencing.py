@@ -33,7 +33,7 @@ def acquire(agent: str) -> int:
     connection.request("PUT", f"/v1/kv/ledger?acquire={session}")
     answer = connection.getresponse()
     if not json.load(answer):
-        raise RuntimeError("somebody else holds the lock")
+        raise RuntimeError("another session holds the lock")
     connection.close()
     return int(answer.headers["X-Praetor-Fence"])
 

@@ -31,7 +31,7 @@ class Lab:
         line = self._process.stdout.readline() if self._process.stdout else ""
         if not line.startswith(READY):
             self.close()
-            raise LabError("praetor lab has not started; it says why above")
+            raise LabError("failed to start praetor lab; see its output")
         self.control = line.removeprefix(READY).strip()
 
     def do(self, *steps: str) -> None:

@@ -57,7 +57,7 @@ func acquire(agent string) uint64 {
 	var holds bool
 	header := put("http://"+agent+"/v1/kv/ledger?acquire="+session.ID, "", &holds)
 	if !holds {
-		log.Fatal("somebody else holds the lock")
+		log.Fatal("another session holds the lock")
 	}
 	return must(strconv.ParseUint(header.Get("X-Praetor-Fence"), 10, 64))
 }
