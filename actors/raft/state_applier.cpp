@@ -41,7 +41,7 @@ void finish(state_applier_ptr self) {
   done.promise.deliver(std::move(done.done));
 }
 
-// The shards work at the same time; the journal has the order of the log.
+// Shards report their changes separately; the journal must be in log order.
 void remember(state_applier_state& state, apply_job& current) {
   auto noted = std::exchange(current.remembered, {});
   if (!std::ranges::is_sorted(noted, {}, &model::change::index))
