@@ -22,7 +22,6 @@ constexpr const char* remote_usage = R"(Usage: praetor lab do [options] STEP
   do     Run one scenario step. If STEP is -, read steps from standard input.
   nodes  List the nodes with their addresses, state and role.
   watch  Print the messages between nodes as they are sent.
-
 )";
 
 constexpr const char* remote_example = R"(

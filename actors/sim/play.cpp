@@ -202,7 +202,7 @@ played play(const std::vector<step>& story, const play_options& options) {
 result<std::vector<step>> read_script(const std::string& path) {
   auto text = http::client::read_text(path);
   if (!text)
-    return named("failed to read the scenario file: " + path, text.failure());
+    return named("failed to read the scenario file", text.failure());
   auto story = parse_script(*text);
   return story ? story : named(path, story.failure());
 }
