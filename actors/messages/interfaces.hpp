@@ -227,6 +227,9 @@ using cluster_client_actor = caf::typed_actor<
     caf::replies_to<at::transfer, node_id>::with<error>,
     /// Answers once the state published here is fresh enough for the read.
     caf::replies_to<at::read, read_mode>::with<read_index_reply>,
+    /// Succeeds once a quorum has confirmed this server's leader, unless this
+    /// server's disk hangs. Unlike a read, it does not wait for the state.
+    caf::replies_to<at::probe>::with<read_index_reply>,
     /// Has another node execute a client's request.
     caf::replies_to<at::call, remote_request>::with<remote_reply>,
     /// The client no longer waits for the request with this ticket.

@@ -157,10 +157,13 @@ public:
   void set_disk_stalled(bool is_stalled) {
     disk_stalled_.store(is_stalled, std::memory_order_release);
   }
+  bool is_disk_stalled() const {
+    return disk_stalled_.load(std::memory_order_acquire);
+  }
   /// Whether the leader had better answer in place of this server.
   bool falls_behind() const {
-    if (!disk_full_.load(std::memory_order_acquire) &&
-        !disk_stalled_.load(std::memory_order_acquire) && !is_leaving())
+    if (!disk_full_.load(std::memory_order_acquire) && !is_disk_stalled() &&
+        !is_leaving())
       return false;
     auto leads = who_leads();
     return leads->leader_known && !leads->is_leader;

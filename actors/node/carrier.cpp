@@ -44,6 +44,7 @@ peer_gate(peer_gate_ptr self, cluster_client_actor to, rpc_server_actor rpc) {
       [=](at::read, read_mode proof) {
         return self->delegate(to, at::read::value, proof);
       },
+      [=](at::probe) { return self->delegate(to, at::probe::value); },
       // These are asked of the `rpc_server`.
       [](at::call, const remote_request&) {
         remote_reply refused;

@@ -183,6 +183,13 @@ void send_reads(leader_client_ptr self, read_mode proof);
 void grant(leader_client_ptr self, leader_client_state::reader one,
            const read_index_reply& given) {
   auto& state = self->state;
+  if (one.is_probe) {
+    one.promise.deliver(
+        state.readers->is_disk_stalled()
+            ? read_index_reply{fail(errc::unavailable, "the disk hangs"), {}}
+            : given);
+    return;
+  }
   auto newest = state.readers->newest();
   bool is_reached = newest->applied >= given.index.value;
   if (given.failure.code != errc::ok || is_reached) {
@@ -250,12 +257,12 @@ void send_reads(leader_client_ptr self, read_mode proof) {
   });
 }
 
-caf::typed_response_promise<read_index_reply> read(leader_client_ptr self,
-                                                   read_mode proof) {
+caf::typed_response_promise<read_index_reply>
+read(leader_client_ptr self, read_mode proof, bool is_probe = false) {
   auto& state = self->state;
   auto promise = self->make_response_promise<read_index_reply>();
   state.queues[static_cast<int>(proof)].next.push_back(
-      {wait_end(state), promise});
+      {wait_end(state), promise, is_probe});
   send_reads(self, proof);
   return promise;
 }
@@ -445,6 +452,7 @@ leader_client(leader_client_ptr self,
       [=](at::lock, const proposal& given) { return write(self, given, true); },
       [=](at::renew, const session_id& id) { return renew(self, id); },
       [=](at::read, read_mode proof) { return read(self, proof); },
+      [=](at::probe) { return read(self, read_mode::quorum, true); },
       [=](at::call, const remote_request& asked) {
         return forward(self, asked);
       },

@@ -25,7 +25,7 @@ inline constexpr span leader_retry = std::chrono::milliseconds(25);
 /// A write whose server is presumed lost fails with an unknown outcome once it
 /// is this old. A server that was only slow has until then to respond, and the
 /// caller has time to repeat the write within a second.
-inline constexpr span lost_write_wait = std::chrono::milliseconds(650);
+inline constexpr span lost_write_wait = std::chrono::milliseconds(600);
 
 /// Requests that may wait for a leader at once: as many as a node has clients
 /// at most. Further ones are refused immediately.
@@ -65,6 +65,7 @@ struct leader_client_state : leader_client_parts {
   struct reader {
     instant until;
     caf::typed_response_promise<read_index_reply> promise;
+    bool is_probe = false; // needs a leader, but no state
   };
   struct read_queue {
     std::vector<reader> next; // sent with the next question

@@ -364,6 +364,10 @@ server_client(server_client_ptr self,
                                          refusal<read_index_reply>,
                                          at::read::value, proof);
       },
+      [](at::probe) {
+        return read_index_reply{fail(errc::unsupported, "not for a client"),
+                                {}};
+      },
       // Operators' requests reach a server as requests of HTTP.
       [](at::members, bool) {
         return cluster_view{fail(errc::unsupported, "not for a client"), {}};

@@ -28,7 +28,10 @@ inline constexpr span probe_next_after = std::chrono::milliseconds(100);
 inline constexpr span probe_round_max = std::chrono::seconds(1);
 /// After an election all servers respond at about the same time. A server that
 /// is this much later than another one is presumed lost.
-inline constexpr span probe_skew_max = std::chrono::milliseconds(100);
+inline constexpr span probe_skew_max = std::chrono::milliseconds(50);
+/// On a slow network, a write is not presumed lost before this many usual
+/// response times have passed, because retransmissions take several.
+inline constexpr int lost_write_round_trips = 16;
 
 /// How often an agent may ask servers: `limits.rpc_rate` and `rpc_max_burst`.
 /// Any thread; a reload changes it.
@@ -98,6 +101,8 @@ struct server_client_state : server_client_parts {
   std::uint64_t attempts_made = 0;
   std::optional<suspicion> suspect;
   instant next_suspicion_at{};
+  /// Follows a fast response at once, and slow ones gradually.
+  std::optional<span> usual_response_time;
   std::vector<leadership_listener_actor> listeners;
   std::deque<job_ptr> held;
   /// Who has the request of that ticket.

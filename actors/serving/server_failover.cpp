@@ -46,17 +46,11 @@ void withdraw(server_client_ptr self, std::uint64_t ticket) {
 // Repeats the suspect's reads elsewhere, once: a read may be slow everywhere.
 void withdraw_requests(server_client_ptr self, const node_id& suspect) {
   auto& state = self->state;
-  // Servers without agent tokens are of releases that respond to any withdrawn
-  // write with an error.
-  auto server = find_server(state, suspect);
-  bool returns_writes =
-      server != state.servers.end() && server->takes_agent_tokens;
   std::erase_if(state.attempts, [&](auto& entry) {
     auto& request = entry.second.request;
     if (entry.second.server != suspect || !request->is_watched)
       return false;
-    if (request->changes_nothing || returns_writes)
-      withdraw(self, request->ticket);
+    withdraw(self, request->ticket);
     if (!request->changes_nothing)
       return false;
     request->is_watched = false;
@@ -88,7 +82,7 @@ void probe(server_client_ptr self, const node_id& suspect, const node_id& id) {
     return;
   auto gateway = caf::actor_cast<cluster_client_actor>(state.carrier->reach(
       server->address, cluster_client_name, io::priority::bulk));
-  request(self, gateway, at::read::value, read_mode::quorum)
+  request(self, gateway, at::probe::value)
       .then(
           [=](const read_index_reply& reply) {
             if (reply.failure.code != errc::ok)
@@ -116,11 +110,14 @@ void begin_suspicion(server_client_ptr self, const node_id& id) {
 
 // Sending these writes again could execute them twice.
 void fail_lost_writes(server_client_state& state, const node_id& suspect) {
+  auto wait =
+      std::max(lost_write_wait, state.usual_response_time.value_or(span{}) *
+                                    lost_write_round_trips);
   std::vector<server_client_state::job_ptr> lost;
   std::erase_if(state.attempts, [&](auto& entry) {
     auto& sent = entry.second;
     if (sent.server != suspect || !sent.request->is_watched ||
-        state.time->now() < sent.sent_at + lost_write_wait)
+        state.time->now() < sent.sent_at + wait)
       return false;
     lost.push_back(sent.request);
     return true;
@@ -149,7 +146,9 @@ void pursue(server_client_ptr self, server_client_state::suspicion& suspect) {
 std::uint64_t track_attempt(server_client_ptr self,
                             const server_client_state::job_ptr& request) {
   auto& state = self->state;
-  if (!request->is_watched || !state.probes_servers)
+  // Servers without agent tokens are of releases that know no probes.
+  if (!request->is_watched || !state.probes_servers ||
+      !state.servers.front().takes_agent_tokens)
     return 0;
   state.attempts.emplace_hint(
       state.attempts.end(), ++state.attempts_made,
@@ -160,7 +159,16 @@ std::uint64_t track_attempt(server_client_ptr self,
 }
 
 bool settle_attempt(server_client_state& state, std::uint64_t serial) {
-  return serial == 0 || state.attempts.erase(serial) > 0;
+  auto settled = state.attempts.extract(serial);
+  if (!settled)
+    return serial == 0;
+  auto elapsed =
+      std::min(state.time->now() - settled.mapped().sent_at, lost_write_wait);
+  auto usual = state.usual_response_time.value_or(elapsed);
+  constexpr int smoothing = 32;
+  state.usual_response_time =
+      std::min(elapsed, usual + (elapsed - usual) / smoothing);
+  return true;
 }
 
 void check_attempts(server_client_ptr self) {

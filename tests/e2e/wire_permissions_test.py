@@ -202,6 +202,8 @@ EXPECTATIONS = {
         "read, read_mode": [
             (lambda *_: ([atom("read"), record("read_proof", b"\0")],
                          lambda response: len(response) > 48), NONE)],
+        "probe": [(lambda *_: ([atom("probe")],
+                               lambda response: len(response) > 48), NONE)],
         "call, remote_request": [(read_key, NONE)],
         "resolve, remote_question": [(resolve, NONE)],
         "execute, remote_query": [(execute, NONE)],

@@ -195,6 +195,22 @@ TEST_CASE_FIXTURE(gateway_fixture, "a write waits for a leader that has "
   CHECK(pending->pending());
 }
 
+TEST_CASE_FIXTURE(gateway_fixture, "a probe needs a quorum and a working disk, "
+                                   "but does not wait for the state") {
+  auto probe = [&] {
+    return world.ask<read_index_reply>(gate, at::probe::value);
+  };
+  theirs.grant.index = {7};
+  auto first = probe();
+  CHECK(first->pending());
+  lead("b");
+  REQUIRE(first->value);
+  CHECK(first->value->failure.code == errc::ok);
+  CHECK(theirs.reads == std::vector{read_mode::quorum});
+  readers->set_disk_stalled(true);
+  CHECK(probe()->value->failure.code == errc::unavailable);
+}
+
 TEST_CASE_FIXTURE(gateway_fixture, "orders of operators wait for a leader, and "
                                    "not for ever") {
   auto done = world.ask<error>(gate, at::remove::value, node_id("c"));

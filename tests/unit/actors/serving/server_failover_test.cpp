@@ -31,7 +31,7 @@ struct fake_server {
             held.deliver(reply({errc::ok, {}}));
           return promise;
         },
-        [=, this](at::read, read_mode) {
+        [=, this](at::probe) {
           ++probes;
           auto promise = self->make_response_promise<read_index_reply>();
           if (confirms_leader)
@@ -155,6 +155,22 @@ TEST_CASE_FIXTURE(failover_fixture,
   CHECK(elsewhere(&fake_server::probes) == 0);
   current->confirms_leader = false;
   world.pass(1s);
+  CHECK(write->value);
+}
+
+TEST_CASE_FIXTURE(failover_fixture,
+                  "on a slow network, a write is presumed lost later") {
+  for (int i = 0; i < 100; ++i) {
+    call("PUT");
+    world.pass(100ms);
+    world.inside(current->actor, [this] {
+      current->held.deliver(fake_server::reply({errc::ok, {}}));
+    });
+  }
+  auto write = call("PUT");
+  world.pass(2 * lost_write_wait);
+  CHECK(write->pending());
+  world.pass(2 * lost_write_wait);
   CHECK(write->value);
 }
 
