@@ -32,9 +32,11 @@ std::string short_noun(const acl_kind& kind) {
 } // namespace
 
 void presentation::declare(flag_set& to, bool has_meta) {
-  to.text("format", format, "How to print the result: pretty or json.");
+  to.text("format", format,
+          "Output format: pretty or json. Defaults to pretty.");
   if (has_meta)
-    to.boolean("meta", with_meta, "Show the indexes and the hash, too.");
+    to.boolean("meta", with_meta,
+               "Include metadata: the Raft indexes and the content hash.");
 }
 
 void sheet::line(std::string_view label, std::string_view value) {

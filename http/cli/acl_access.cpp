@@ -46,13 +46,15 @@ struct credential {
   std::map<std::string, std::string> meta;
 
   void declare(flag_set& to) {
-    to.text("method", method, "Name of the auth method to log in by.");
+    to.text("method", method,
+            "Name of the auth method to log in with. Required.");
     to.text("type", type, "Type of the auth method.");
     to.text("bearer-token-file", token_file,
-            "File with the token that the auth method checks.");
+            "File that contains the bearer token to present to the auth "
+            "method. Required.");
     to.text("token-sink-file", sink_file,
-            "File that the token got is written to.");
-    to.pairs("meta", meta, "Metadata to keep with the token.");
+            "File to write the secret ID of the new ACL token to. Required.");
+    to.pairs("meta", meta, "Metadata to set on the token.");
   }
 
   /// The first flag that is missing.
@@ -162,11 +164,11 @@ int acl_translate_rules(call& c) {
   bool by_accessor = false;
   bool by_secret = false;
   c.flags.boolean("token-accessor", by_accessor,
-                  "The argument is the accessor id of a token of the old kind, "
-                  "whose rules are taken.");
+                  "Treat the argument as the accessor ID of a legacy token and "
+                  "translate that token's rules.");
   c.flags.boolean("token-secret", by_secret,
-                  "The argument is the secret of a token of the old kind, "
-                  "whose rules are taken.");
+                  "Treat the argument as the secret ID of a legacy token and "
+                  "translate that token's rules.");
   if (auto code = c.parse())
     return *code;
   if (by_accessor && by_secret)

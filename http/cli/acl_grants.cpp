@@ -103,17 +103,19 @@ status add_links(const client::client& api, const acl_kind& kind,
 } // namespace
 
 void grants::declare(flag_set& to, bool has_roles) {
-  to.texts("policy-id", policy_ids, "Id of a policy, or its start.");
-  to.texts("policy-name", policy_names, "Name of a policy.");
+  to.texts("policy-id", policy_ids,
+           "ID or unique ID prefix of a policy to attach.");
+  to.texts("policy-name", policy_names, "Name of a policy to attach.");
   if (has_roles) {
-    to.texts("role-id", role_ids, "Id of a role, or its start.");
-    to.texts("role-name", role_names, "Name of a role.");
+    to.texts("role-id", role_ids,
+             "ID or unique ID prefix of a role to attach.");
+    to.texts("role-name", role_names, "Name of a role to attach.");
   }
   to.texts("service-identity", services,
-           "Name of a service to stand for, as SERVICE or "
+           "Service identity to attach, as SERVICE or "
            "SERVICE:DATACENTER,DATACENTER.");
   to.texts("node-identity", nodes,
-           "Name of a node to stand for, as NODE:DATACENTER.");
+           "Node identity to attach, as NODE:DATACENTER.");
 }
 
 bool grants::empty() const {

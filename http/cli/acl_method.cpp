@@ -27,21 +27,23 @@ struct method_settings {
   std::string account;
 
   void declare(flag_set& to) {
-    to.text("display-name", display_name, "Name to show to people.");
-    to.text("description", description, "What the method is for.");
+    to.text("display-name", display_name, "Display name of the auth method.");
+    to.text("description", description, "Description of the auth method.");
     to.duration("max-token-ttl", lifetime,
-                "Time after which tokens of this method expire.");
+                "Time after which tokens created by this auth method expire.");
     to.text("token-locality", locality,
-            "local or global: where tokens hold that are got by this method.");
+            "Whether the auth method creates local or global tokens. Defaults "
+            "to local.");
     to.text("config", config,
-            "Configuration of the method in JSON: the text itself, @FILE, or "
-            "- for standard input.");
-    to.text("kubernetes-host", host, "Address of the Kubernetes API.");
+            "JSON configuration of the auth method: a string, @FILE, or - for "
+            "standard input.");
+    to.text("kubernetes-host", host, "Address of the Kubernetes API server.");
     to.text("kubernetes-ca-cert", authority,
-            "Certificate of the Kubernetes API's authority: the text itself, "
-            "@FILE, or - for standard input.");
+            "PEM-encoded CA certificate of the Kubernetes API server: a "
+            "string, @FILE, or - for standard input.");
     to.text("kubernetes-service-account-jwt", account,
-            "Token of an account that may review other tokens.");
+            "JWT of a Kubernetes service account that has access to the "
+            "TokenReview API.");
   }
 
   /// Writes the flags into the method. With `replaces`, flags that are not
@@ -137,8 +139,9 @@ int acl_method_create(call& c) {
   std::string name;
   how.declare(c.flags);
   given.declare(c.flags);
-  c.flags.text("type", type, "Type of the method; it must be given.");
-  c.flags.text("name", name, "Name of the method; it must be given.");
+  c.flags.text("type", type,
+               "Type of the auth method, such as jwt or kubernetes. Required.");
+  c.flags.text("name", name, "Name of the auth method. Required.");
   if (auto code = c.parse())
     return *code;
   if (type.empty())
@@ -170,7 +173,7 @@ int acl_method_read(call& c) {
   presentation how;
   std::string name;
   how.declare(c.flags);
-  c.flags.text("name", name, "Name of the method.");
+  c.flags.text("name", name, "Name of the auth method. Required.");
   auto api = c.begin(
       [&] { return name.empty() ? "Must specify the -name parameter" : ""; });
   if (!api)
@@ -191,9 +194,10 @@ int acl_method_update(call& c) {
   bool replaces = false;
   how.declare(c.flags);
   given.declare(c.flags);
-  c.flags.text("name", name, "Name of the method.");
+  c.flags.text("name", name, "Name of the auth method. Required.");
   c.flags.boolean("no-merge", replaces,
-                  "Empty what is not given, instead of leaving it.");
+                  "Reset the fields that are not specified instead of keeping "
+                  "their current values.");
   auto api = c.begin([&] {
     return name.empty() ? "Cannot update an auth method without specifying the "
                           "-name parameter"
@@ -231,7 +235,7 @@ int acl_method_update(call& c) {
 
 int acl_method_delete(call& c) {
   std::string name;
-  c.flags.text("name", name, "Name of the method.");
+  c.flags.text("name", name, "Name of the auth method. Required.");
   if (auto code = c.parse())
     return *code;
   if (name.empty())

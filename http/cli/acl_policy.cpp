@@ -13,7 +13,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr const char* rules_help =
-    "The rules: the text itself, @FILE, or - for standard input.";
+    "Policy rules: a string, @FILE, or - for standard input.";
 
 /// The flags -id and -name, which choose a policy.
 struct policy_choice {
@@ -21,7 +21,7 @@ struct policy_choice {
   std::string name;
 
   void declare(flag_set& to) {
-    to.text("id", id, "Id of the policy, or its start.");
+    to.text("id", id, "ID or unique ID prefix of the policy.");
     to.text("name", name, "Name of the policy.");
   }
   bool empty() const { return id.empty() && name.empty(); }
@@ -62,16 +62,18 @@ int acl_policy_create(call& c) {
   bool is_secret = false;
   std::vector<std::string> datacenters;
   how.declare(c.flags);
-  c.flags.text("name", name, "Name of the policy; it must be given.");
-  c.flags.text("description", description, "What the policy is for.");
+  c.flags.text("name", name, "Name of the policy. Required.");
+  c.flags.text("description", description, "Description of the policy.");
   c.flags.text("rules", rules, rules_help);
   c.flags.text("from-token", token,
-               "Accessor id of a token of the old kind whose rules are taken: "
-               "the id itself, @FILE, or - for standard input.");
-  c.flags.boolean("token-secret", is_secret,
-                  "-from-token gives the secret and not the accessor id.");
-  c.flags.texts("valid-datacenter", datacenters,
-                "Datacenter in which the policy holds; all unless given.");
+               "Accessor ID of a legacy token to take the rules from: a "
+               "string, @FILE, or - for standard input.");
+  c.flags.boolean(
+      "token-secret", is_secret,
+      "Treat -from-token as a secret ID instead of an accessor ID.");
+  c.flags.texts(
+      "valid-datacenter", datacenters,
+      "Datacenter in which the policy is valid. Defaults to all datacenters.");
   if (auto code = c.parse())
     return *code;
   if (name.empty())
@@ -120,14 +122,16 @@ int acl_policy_update(call& c) {
   std::vector<std::string> datacenters;
   bool replaces = false;
   how.declare(c.flags);
-  c.flags.text("id", id, "Id of the policy, or its start.");
-  c.flags.text("name", name, "Name of the policy; a new one beside -id.");
-  c.flags.text("description", description, "What the policy is for.");
+  c.flags.text("id", id, "ID or unique ID prefix of the policy.");
+  c.flags.text("name", name,
+               "Name of the policy. With -id, renames the policy.");
+  c.flags.text("description", description, "Description of the policy.");
   c.flags.text("rules", rules, rules_help);
   c.flags.texts("valid-datacenter", datacenters,
-                "Datacenter in which the policy holds.");
+                "Datacenter in which the policy is valid.");
   c.flags.boolean("no-merge", replaces,
-                  "Empty what is not given, instead of leaving it.");
+                  "Reset the fields that are not specified instead of keeping "
+                  "their current values.");
   auto api = c.begin(
       [&] { return id.empty() && name.value_or("").empty() ? no_choice : ""; });
   if (!api)

@@ -11,7 +11,7 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
-constexpr const char* role_id_help = "Id of the role, or its start.";
+constexpr const char* role_id_help = "ID or unique ID prefix of the role.";
 
 } // namespace
 
@@ -22,8 +22,8 @@ int acl_role_create(call& c) {
   std::string description;
   how.declare(c.flags);
   given.declare(c.flags, false);
-  c.flags.text("name", name, "Name of the role; it must be given.");
-  c.flags.text("description", description, "What the role is for.");
+  c.flags.text("name", name, "Name of the role. Required.");
+  c.flags.text("description", description, "Description of the role.");
   if (auto code = c.parse())
     return *code;
   if (name.empty())
@@ -83,10 +83,11 @@ int acl_role_update(call& c) {
   how.declare(c.flags);
   given.declare(c.flags, false);
   c.flags.text("id", id, role_id_help);
-  c.flags.text("name", name, "A new name for the role.");
-  c.flags.text("description", description, "What the role is for.");
+  c.flags.text("name", name, "New name of the role.");
+  c.flags.text("description", description, "Description of the role.");
   c.flags.boolean("no-merge", replaces,
-                  "Empty what is not given, instead of leaving it.");
+                  "Reset the fields that are not specified instead of keeping "
+                  "their current values.");
   auto api = c.begin([&] {
     return id.empty() ? "Cannot update a role without specifying the -id "
                         "parameter"

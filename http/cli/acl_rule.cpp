@@ -11,7 +11,8 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
-constexpr const char* rule_id_help = "Id of the binding rule, or its start.";
+constexpr const char* rule_id_help =
+    "ID or unique ID prefix of the binding rule. Required.";
 
 /// The flags that create and update share.
 struct rule_settings {
@@ -21,14 +22,16 @@ struct rule_settings {
   std::string name;
 
   void declare(flag_set& to) {
-    to.text("description", description, "What the rule is for.");
+    to.text("description", description, "Description of the binding rule.");
     to.text("selector", selector,
-            "Expression over what the auth method found out; without one the "
-            "rule holds for every login.");
-    to.text("bind-type", type, "What a login is bound to: service or role.");
+            "Expression that the verified identity attributes of a login must "
+            "match. Without a selector, the rule applies to every login.");
+    to.text("bind-type", type,
+            "Type of the binding: service, node, role or policy. Defaults to "
+            "service.");
     to.text("bind-name", name,
-            "Name of the service or role; ${...} stands for what the auth "
-            "method found out.");
+            "Name of the service, node, role or policy to bind. ${...} "
+            "interpolates a verified identity attribute.");
   }
 };
 
@@ -45,8 +48,7 @@ int acl_rule_create(call& c) {
   how.declare(c.flags);
   given.declare(c.flags);
   c.flags.text("method", method,
-               "Name of the auth method that the rule is about; it must be "
-               "given.");
+               "Name of the auth method that the rule applies to. Required.");
   if (auto code = c.parse())
     return *code;
   if (method.empty())
@@ -101,7 +103,8 @@ int acl_rule_update(call& c) {
   given.declare(c.flags);
   c.flags.text("id", id, rule_id_help);
   c.flags.boolean("no-merge", replaces,
-                  "Empty what is not given, instead of leaving it.");
+                  "Reset the fields that are not specified instead of keeping "
+                  "their current values.");
   auto api = c.begin([&] {
     return id.empty()
                ? "Cannot update a binding rule without specifying the -id "
@@ -155,7 +158,7 @@ int acl_rule_delete(call& c) {
 
 int acl_rule_list(call& c) {
   std::string method;
-  c.flags.text("method", method, "Only rules about this auth method.");
+  c.flags.text("method", method, "List only the rules of this auth method.");
   return list_records(c, acl_binding_rules, method);
 }
 

@@ -11,7 +11,8 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
-constexpr const char* token_id_help = "Accessor id of the token, or its start.";
+constexpr const char* token_id_help =
+    "Accessor ID or unique accessor ID prefix of the token.";
 
 std::string token_path(const std::string& accessor) {
   return acl_tokens.path + "/" + accessor;
@@ -41,10 +42,13 @@ int acl_token_create(call& c) {
   span lifetime{0};
   how.declare(c.flags);
   given.declare(c.flags, true);
-  c.flags.text("description", description, "What the token is for.");
-  c.flags.text("accessor", id, "Accessor id of the token; a UUID.");
-  c.flags.text("secret", secret, "The secret of the token; a UUID.");
-  c.flags.boolean("local", is_local, "The token holds in one datacenter only.");
+  c.flags.text("description", description, "Description of the token.");
+  c.flags.text("accessor", id,
+               "UUID to use as the accessor ID. Defaults to a random UUID.");
+  c.flags.text("secret", secret,
+               "UUID to use as the secret ID. Defaults to a random UUID.");
+  c.flags.boolean("local", is_local,
+                  "Create a token that is valid only in this datacenter.");
   c.flags.duration("expires-ttl", lifetime,
                    "Time after which the token expires.");
   auto api = c.begin([&] {
@@ -76,7 +80,8 @@ int acl_token_read(call& c) {
   bool is_own = false;
   how.declare(c.flags);
   c.flags.text("id", id, token_id_help);
-  c.flags.boolean("self", is_own, "Show the token of this very request.");
+  c.flags.boolean("self", is_own,
+                  "Read the token that authenticates this request.");
   auto api = c.begin([&] {
     return id.empty() && !is_own ? "Must specify the -id parameter" : "";
   });
@@ -107,16 +112,20 @@ int acl_token_update(call& c) {
   how.declare(c.flags);
   given.declare(c.flags, true);
   c.flags.text("id", id, token_id_help);
-  c.flags.text("description", description, "What the token is for.");
-  c.flags.boolean("merge-policies", kept.policies, "Keep the other policies.");
-  c.flags.boolean("merge-roles", kept.roles, "Keep the other roles.");
-  c.flags.boolean("merge-service-identities", kept.services,
-                  "Keep the other service identities.");
-  c.flags.boolean("merge-node-identities", kept.nodes,
-                  "Keep the other node identities.");
+  c.flags.text("description", description, "Description of the token.");
+  c.flags.boolean("merge-policies", kept.policies,
+                  "Add to the existing policies instead of replacing them.");
+  c.flags.boolean("merge-roles", kept.roles,
+                  "Add to the existing roles instead of replacing them.");
+  c.flags.boolean(
+      "merge-service-identities", kept.services,
+      "Add to the existing service identities instead of replacing them.");
+  c.flags.boolean(
+      "merge-node-identities", kept.nodes,
+      "Add to the existing node identities instead of replacing them.");
   c.flags.boolean("upgrade-legacy", renews,
-                  "Replace the rules of a token of the old kind by policies; "
-                  "its secret stays.");
+                  "Replace the rules of a legacy token with the specified "
+                  "policies. The secret ID does not change.");
   auto api = c.begin([&] {
     return id.empty() ? "Cannot update a token without specifying the -id "
                         "parameter"
@@ -153,7 +162,7 @@ int acl_token_clone(call& c) {
   std::string description;
   how.declare(c.flags, false);
   c.flags.text("id", id, token_id_help);
-  c.flags.text("description", description, "What the new token is for.");
+  c.flags.text("description", description, "Description of the new token.");
   auto api = c.begin([&] {
     return id.empty() ? "Cannot update a token without specifying the -id "
                         "parameter"

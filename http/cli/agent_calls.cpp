@@ -173,11 +173,13 @@ int change_keys(call& c, client::client& api, const keyring_options& options) {
 
 int maint(call& c) {
   maintenance m;
-  c.flags.boolean("enable", m.enable, "Start maintenance.");
-  c.flags.boolean("disable", m.disable, "End maintenance.");
-  c.flags.text("reason", m.reason, "Why, for people to read.");
+  c.flags.boolean("enable", m.enable, "Enable maintenance mode.");
+  c.flags.boolean("disable", m.disable, "Disable maintenance mode.");
+  c.flags.text("reason", m.reason,
+               "Reason for the maintenance, shown in the health check.");
   c.flags.text("service", m.service,
-               "Id of a service; the whole node unless given.");
+               "ID of the service to put into or out of maintenance. Defaults "
+               "to the whole node.");
   auto api = c.begin([&] { return m.problem(); });
   if (!api)
     return api.exit_code();
@@ -189,10 +191,15 @@ int maint(call& c) {
 int event(call& c) {
   std::string name;
   filters only;
-  c.flags.text("name", name, "Name of the event.");
-  c.flags.text("node", only.node, "Only nodes whose name matches.");
-  c.flags.text("service", only.service, "Only nodes with such a service.");
-  c.flags.text("tag", only.tag, "Only services with such a tag.");
+  c.flags.text("name", name, "Name of the event. Required.");
+  c.flags.text("node", only.node,
+               "Regular expression that selects nodes by name.");
+  c.flags.text(
+      "service", only.service,
+      "Regular expression that selects nodes by the name of a service.");
+  c.flags.text("tag", only.tag,
+               "Regular expression that selects nodes by a service tag. "
+               "Requires -service.");
   if (auto code = c.parse())
     return *code;
   if (name.empty())
@@ -234,16 +241,21 @@ int keygen(call& c) {
 
 int keyring(call& c) {
   keyring_options options;
-  c.flags.text("install", options.install, "Give all nodes this key.");
-  c.flags.text("use", options.use, "Encrypt with this installed key.");
-  c.flags.text("remove", options.remove, "Take this key from all nodes.");
+  c.flags.text("install", options.install,
+               "Install this encryption key on all members.");
+  c.flags.text(
+      "use", options.use,
+      "Make this installed key the primary key, which encrypts messages.");
+  c.flags.text(
+      "remove", options.remove,
+      "Remove this key from all members. The primary key cannot be removed.");
   c.flags.boolean("list", options.list, "List the installed keys.");
   c.flags.boolean("list-primary", options.list_primary,
-                  "List the keys that are encrypted with.");
+                  "List the primary keys.");
   c.flags.boolean("local-only", options.local_only,
-                  "List this datacenter's keys only.");
+                  "List only the keys of the local datacenter.");
   c.flags.number("relay-factor", options.relay_factor,
-                 "Nodes, 0 to 5, through which each answer is relayed.");
+                 "Number of other nodes, 0 to 5, that relay each response.");
   if (auto code = c.parse())
     return *code;
   if (options.actions() == 0)
@@ -266,8 +278,10 @@ int keyring(call& c) {
 int monitor(call& c) {
   std::string level = "INFO";
   bool as_json = false;
-  c.flags.text("log-level", level, "Lowest level to show; INFO unless given.");
-  c.flags.boolean("log-json", as_json, "Show the log as JSON.");
+  c.flags.text(
+      "log-level", level,
+      "Minimum log level: trace, debug, info, warn or err. Defaults to info.");
+  c.flags.boolean("log-json", as_json, "Print log lines as JSON.");
   auto api = c.begin();
   if (!api)
     return api.exit_code();

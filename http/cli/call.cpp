@@ -35,7 +35,7 @@ void add_text(flag_set& flags, const std::string& name,
 }
 
 std::string variable(const std::string& name) {
-  return " Also read from PRAETOR_" + name + " and CONSUL_" + name + ".";
+  return " Can also be set with PRAETOR_" + name + " or CONSUL_" + name + ".";
 }
 
 } // namespace
@@ -52,50 +52,53 @@ void call::declare_connection() {
   if (what_.takes == connection::none)
     return;
   add_text(flags, "http-addr", how.address, "address",
-           "Address and port of the agent's HTTP API, or unix://PATH of its "
-           "socket. 127.0.0.1:8500 unless given." +
+           "Address of the agent's HTTP API: HOST:PORT, https://HOST:PORT or "
+           "unix://PATH. Defaults to 127.0.0.1:8500." +
                variable("HTTP_ADDR"));
   add_text(flags, "token", how.token, "value",
-           "ACL token to send; without one the agent uses its own." +
+           "ACL token for the request. Defaults to the agent's default token." +
                variable("HTTP_TOKEN"));
   add_text(flags, "token-file", how.token_file, "value",
-           "File that holds the ACL token; it beats -token." +
+           "File that contains the ACL token. Overrides -token." +
                variable("HTTP_TOKEN_FILE"));
   add_text(flags, "ca-file", how.ca_file, "value",
-           "File of the authorities trusted for TLS." + variable("CACERT"));
+           "CA file for verifying the agent's TLS certificate." +
+               variable("CACERT"));
   add_text(flags, "ca-path", how.ca_path, "value",
-           "Directory of the authorities trusted for TLS." +
+           "Directory of CA files for verifying the agent's TLS certificate." +
                variable("CAPATH"));
   add_text(flags, "client-cert", how.client_cert, "value",
-           "Certificate to show to an agent that verifies its clients." +
+           "Client certificate file, required if the agent has verify_incoming "
+           "enabled." +
                variable("CLIENT_CERT"));
   add_text(flags, "client-key", how.client_key, "value",
-           "Key of the certificate given by -client-cert." +
+           "Private key file of the client certificate." +
                variable("CLIENT_KEY"));
-  add_text(flags, "tls-server-name", how.tls_server_name, "value",
-           "Name expected in the agent's certificate." +
-               variable("TLS_SERVER_NAME"));
+  add_text(
+      flags, "tls-server-name", how.tls_server_name, "value",
+      "Server name to send in SNI and to verify in the agent's certificate." +
+          variable("TLS_SERVER_NAME"));
   if (what_.takes == connection::agent)
     return;
   add_text(flags, "datacenter", how.datacenter, "value",
-           "Datacenter to ask; the agent's own unless given.");
+           "Datacenter to query. Defaults to the agent's datacenter.");
   flag stale;
-  stale.help = "Let any server answer, not only the leader: quicker, and "
-               "perhaps a moment behind.";
+  stale.help = "Allow any server to respond, not only the leader. The result "
+               "may be stale, but the read works without a leader.";
   stale.is_boolean = true;
   stale.is_connection = true;
   stale.set = [this](const std::string& text) -> status {
     auto value = client::parse_boolean(text);
     if (!value)
-      return fail(errc::bad_input, "strconv.ParseBool: parsing \"" + text +
-                                       "\": invalid syntax");
+      return bad_input("expected true or false");
     how.stale = *value;
     return {};
   };
   flags.add("stale", std::move(stale));
   if (what_.takes == connection::spaces)
     add_text(flags, "namespace", how.name_space, "default",
-             "Namespace to ask." + variable("NAMESPACE"));
+             "Namespace to query. Namespaces are not supported." +
+                 variable("NAMESPACE"));
 }
 
 std::string call::usage() const {
@@ -163,7 +166,8 @@ std::string call::excess(std::size_t arguments_max) const {
 }
 
 opened_api begin_in_format(call& c, std::string& format) {
-  c.flags.text("format", format, "pretty or json.");
+  c.flags.text("format", format,
+               "Output format: pretty or json. Defaults to pretty.");
   return c.begin([&] {
     if (format != "pretty" && format != "json")
       return "Unknown format: " + format;

@@ -30,7 +30,7 @@ struct command {
   const char* path;      // "kv get"
   const char* synopsis;  // one line in the list of commands
   const char* arguments; // after the path in the usage line
-  const char* about;     // paragraphs of help, parted by '\n'
+  const char* about;     // paragraphs parted by '\n'; empty for a group
   connection takes;
   int (*run)(call&); // absent: a group of commands
 };

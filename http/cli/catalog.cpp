@@ -97,12 +97,14 @@ int catalog_nodes(call& c) {
   metadata wanted;
   std::string service;
   c.flags.boolean("detailed", in_detail,
-                  "Print full ids, tagged addresses and metadata.");
-  c.flags.text("filter", filter, "An expression that nodes must satisfy.");
+                  "Print full node IDs, tagged addresses and metadata.");
+  c.flags.text("filter", filter, "Filter expression that nodes must match.");
   c.flags.text("near", near,
-               "Sort by distance from this node; _agent is the agent's own.");
-  c.flags.pairs("node-meta", wanted, "Only nodes with this metadata.");
-  c.flags.text("service", service, "Only nodes that provide this service.");
+               "Sort by estimated round-trip time from this node. Use _agent "
+               "for the local agent.");
+  c.flags.pairs("node-meta", wanted, "List only nodes with this metadata.");
+  c.flags.text("service", service,
+               "List only nodes that provide this service.");
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
@@ -127,10 +129,11 @@ int catalog_services(call& c) {
   std::string node;
   metadata wanted;
   bool with_tags = false;
-  c.flags.text("node", node, "Only services of this node (id or name).");
+  c.flags.text("node", node,
+               "List only the services of the node with this ID or name.");
   c.flags.pairs("node-meta", wanted,
-                "Only services of nodes with this metadata.");
-  c.flags.boolean("tags", with_tags, "Print the tags as well.");
+                "List only the services of nodes with this metadata.");
+  c.flags.boolean("tags", with_tags, "Print the tags of each service.");
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();

@@ -62,7 +62,7 @@ std::string differences(const json::object& before, const json::object& after) {
   for (const auto& one : before)
     if (!after.contains(one.key()))
       out += (out.empty() ? "" : ", ") + std::string(one.key());
-  return out.empty() ? "written again" : out;
+  return out.empty() ? "rewritten without changes" : out;
 }
 
 /// What there is to say of a record that is there alone.
@@ -82,12 +82,13 @@ std::string summary(std::string_view kind, const json::value& record) {
 std::string record_words(std::string_view kind, const json::value& before,
                          const json::value& after) {
   if (kind == "restore")
-    return "the whole state was restored from an archive";
+    return "cluster state restored from a snapshot";
   if (kind == "key")
     return key_words(before, after);
   if (kind == "leader" && after.is_object())
     return "leads in term " + std::to_string(number_of(after, "Term")) +
-           (before.is_null() ? "" : ", after " + text_of(before, "Node"));
+           (before.is_null() ? ""
+                             : ", previous leader " + text_of(before, "Node"));
   if (before.is_object() && after.is_object()) {
     auto old = text_of(before, "Status");
     auto now = text_of(after, "Status");
@@ -124,7 +125,7 @@ std::string change_author(const json::value& change) {
   if (auto address = text_of(by, "Address"); !address.empty())
     out += (out.empty() ? "" : ", ") + address;
   if (auto node = text_of(by, "Node"); !node.empty())
-    out += (out.empty() ? "at " : " at ") + node;
+    out += (out.empty() ? "agent " : " at ") + node;
   return printable(out);
 }
 

@@ -57,17 +57,20 @@ struct change_options {
 
   void declare(flag_set& to) {
     to.text("since", since,
-            "Begin after this index or time, or so long ago; 15m unless given. "
-            "0: with the oldest that is known.");
+            "Start after this Raft index, RFC 3339 time or duration before "
+            "now. 0 starts at the oldest retained change. Defaults to 15m.");
     to.text("format", format,
-            "pretty, or json: one object on each line, with both versions of "
-            "what has changed.");
-    to.boolean("follow", follow, "Go on with changes as they happen.");
+            "Output format: pretty or json. json prints one object per line, "
+            "with the record before and after the change. Defaults to pretty.");
+    to.boolean("follow", follow,
+               "Keep running and print new changes as they happen.");
     to.texts("kind", kinds,
-             "Only changes of this kind, such as key, service, check, node, "
-             "session or token.");
-    to.texts("service", services, "Only this service and its checks.");
-    to.texts("node", nodes, "Only this node and what is on it.");
+             "Show only changes of this kind, such as key, service, check, "
+             "node, session or token.");
+    to.texts("service", services,
+             "Show only changes to this service and its checks.");
+    to.texts("node", nodes,
+             "Show only changes to this node and its services and checks.");
   }
 };
 
@@ -112,9 +115,9 @@ public:
         note_loss(got ? client::unexpected(*got).text : got.failure().text);
         std::this_thread::sleep_for(pause_when_lost);
       } else if (got->status == 410 && since_ != long_ago) {
-        c_.refuse("Some changes were missed: the cluster no longer knows all "
-                  "after " +
-                  since_ + ". Going on with the oldest that it knows.");
+        c_.refuse("Some changes were missed: the change history no longer "
+                  "contains all changes after " +
+                  since_ + ". Continuing from the oldest retained change.");
         begin_anew();
       } else if (got->status != 200) {
         return refuse(*got);
@@ -147,7 +150,8 @@ private:
 
   int refuse(const client::response& got) {
     if (got.status == 404)
-      return c_.refuse("The agent's release keeps no journal of changes");
+      return c_.refuse("Failed to read the change history: this agent's "
+                       "version does not support it; upgrade the agent");
     return c_.refuse("Error querying Consul agent: " +
                      client::unexpected(got).text);
   }
@@ -159,13 +163,13 @@ private:
 
   void note_loss(const std::string& why) {
     if (!is_away_)
-      c_.refuse("Lost the cluster, trying again: " + why);
+      c_.refuse("Failed to read the change history, retrying: " + why);
     is_away_ = true;
     waits_ = false;
   }
   void note_touch() {
     if (is_away_)
-      c_.refuse("The cluster is back.");
+      c_.refuse("Reconnected to the cluster.");
     is_away_ = false;
     has_begun_ = waits_ = true;
   }

@@ -93,15 +93,18 @@ result<child> child::start(const child_options& options) {
     return ok.failure();
   int input = open_input(options);
   if (input < 0)
-    return fail(errc::io, "cannot open the input of the command");
+    return fail(errc::io,
+                "failed to open the standard input of the child process: " +
+                    health::system_error_text(errno));
   std::vector<char*> raw;
   for (auto& word : words)
     raw.push_back(word.data());
   raw.push_back(nullptr);
   int pid = ::fork();
   if (pid < 0) {
+    auto reason = health::system_error_text(errno);
     ::close(input);
-    return fail(errc::io, "cannot start a process");
+    return fail(errc::io, "failed to start the child process: " + reason);
   }
   if (pid == 0) {
     ::dup2(input, STDIN_FILENO);
@@ -119,14 +122,15 @@ std::optional<std::string> child::ended() {
   auto got = ::waitpid(pid_, &status, WNOHANG);
   if (got == 0 || (got < 0 && errno == EINTR))
     return std::nullopt;
-  return got < 0 ? "the process is gone" : ending(status);
+  return got < 0 ? "failed to get the exit status of the child process"
+                 : ending(status);
 }
 
 std::string child::wait() {
   int status = 0;
   while (::waitpid(pid_, &status, 0) < 0)
     if (errno != EINTR)
-      return "the process is gone";
+      return "failed to get the exit status of the child process";
   return ending(status);
 }
 

@@ -67,8 +67,8 @@ void warn_of_other_clusters(call& c, const client::client& api) {
     if (text_of(tags, "role") == "consul" && leads_alone &&
         !known.contains(raft_address(one)))
       c.refuse("Warning: server " + text_of(one, "Name") +
-               " has begun a cluster of its own and keeps its own data. To "
-               "add it to this cluster, stop it, empty its data directory, and "
+               " has bootstrapped a separate cluster with its own data. To add "
+               "it to this cluster, stop it, empty its data directory, and "
                "start it without -bootstrap and -bootstrap-expect=1.");
   }
 }
@@ -103,7 +103,9 @@ int info(call& c) {
 
 int join(call& c) {
   bool wan = false;
-  c.flags.boolean("wan", wan, "Join a server to another datacenter's.");
+  c.flags.boolean("wan", wan,
+                  "Join this server to the servers of another datacenter in "
+                  "the WAN gossip pool.");
   if (auto code = c.parse())
     return *code;
   if (c.arguments().empty())
@@ -152,7 +154,7 @@ int leave(call& c) {
 
 int force_leave(call& c) {
   bool prune = false;
-  c.flags.boolean("prune", prune, "Remove the node from the list as well.");
+  c.flags.boolean("prune", prune, "Also remove the node from the member list.");
   if (auto code = c.parse())
     return *code;
   if (c.arguments().size() != 1)
@@ -181,7 +183,8 @@ int reload(call& c) {
 
 int version(call& c) {
   std::string format = "pretty";
-  c.flags.text("format", format, "pretty or json.");
+  c.flags.text("format", format,
+               "Output format: pretty or json. Defaults to pretty.");
   if (auto code = c.parse())
     return *code;
   if (format == "pretty") {
@@ -205,12 +208,14 @@ int version(call& c) {
 
 int validate_files(call& c) {
   validation asked;
-  c.flags.boolean("quiet", asked.quiet, "Print nothing if all is well.");
+  c.flags.boolean("quiet", asked.quiet,
+                  "Print nothing if the configuration is valid.");
   c.flags.boolean("explain", asked.explain,
-                  "Print each setting in force, and the file and line, the "
-                  "flag or the default that it comes from.");
+                  "Print each effective setting and its source: a file and "
+                  "line, a flag or the default.");
   c.flags.text("config-format", asked.format,
-               "Read every file as this format: hcl or json.");
+               "Parse all files in this format regardless of their extension: "
+               "hcl or json.");
   if (auto code = c.parse())
     return *code;
   if (c.arguments().empty())
@@ -219,16 +224,16 @@ int validate_files(call& c) {
   if (!format.empty() && format != "hcl" && format != "json")
     return c.refuse("-config-format must be either 'hcl' or 'json");
   if (!c.config.validate)
-    return c.refuse("Configuration files cannot be checked here");
+    return c.refuse("This build cannot validate configuration files");
   asked.words = c.arguments();
   return c.config.validate(asked, c.to);
 }
 
 int help(call& c) {
   std::string format = "pretty";
-  c.flags.text(
-      "format", format,
-      "With `config`: pretty, or markdown for a page of all settings.");
+  c.flags.text("format", format,
+               "Output format of `help config`: pretty or markdown. Defaults "
+               "to pretty.");
   if (auto code = c.parse())
     return *code;
   if (format != "pretty" && format != "markdown")

@@ -6,480 +6,446 @@ namespace praetor::http::cli {
 namespace {
 
 const command command_table[] = {
-    {"acl", "Manage access control", "<subcommand> [options] [args]",
-     "Manage access control. Each subcommand explains itself with -h.",
+    {"acl", "Manage ACLs", "<subcommand> [options] [args]", "",
      connection::none, nullptr},
-    {"acl auth-method", "Manage auth methods", "<subcommand> [options] [args]",
-     "Manage auth methods. Each subcommand explains itself with -h.",
-     connection::none, nullptr},
+    {"acl auth-method", "Manage ACL auth methods",
+     "<subcommand> [options] [args]", "", connection::none, nullptr},
     {"acl auth-method create", "Create an auth method",
      "-name NAME -type TYPE [options]",
-     "Creates an auth method: a way to trade a credential of another system "
-     "for a token.",
+     "Creates an auth method, which lets clients exchange a credential from "
+     "another system for an ACL token.",
      connection::spaces, acl_method_create},
     {"acl auth-method delete", "Delete an auth method", "-name NAME [options]",
-     "Deletes an auth method, its binding rules, and the tokens got by it.",
+     "Deletes an auth method with its binding rules and login tokens.",
      connection::spaces, acl_method_delete},
-    {"acl auth-method list", "List the auth methods", "[options]",
-     "Lists the auth methods.", connection::spaces, acl_method_list},
-    {"acl auth-method read", "Show an auth method", "-name NAME [options]",
-     "Shows an auth method.", connection::spaces, acl_method_read},
-    {"acl auth-method update", "Change an auth method", "-name NAME [options]",
-     "Changes an auth method; what is not given stays.", connection::spaces,
-     acl_method_update},
-    {"acl binding-rule", "Manage binding rules",
-     "<subcommand> [options] [args]",
-     "Manage binding rules. Each subcommand explains itself with -h.",
-     connection::none, nullptr},
+    {"acl auth-method list", "List auth methods", "[options]",
+     "Lists all auth methods.", connection::spaces, acl_method_list},
+    {"acl auth-method read", "Read an auth method", "-name NAME [options]",
+     "Prints an auth method.", connection::spaces, acl_method_read},
+    {"acl auth-method update", "Update an auth method", "-name NAME [options]",
+     "Updates an auth method. Unspecified fields keep their values.",
+     connection::spaces, acl_method_update},
+    {"acl binding-rule", "Manage ACL binding rules",
+     "<subcommand> [options] [args]", "", connection::none, nullptr},
     {"acl binding-rule create", "Create a binding rule", "[options]",
-     "Creates a binding rule: what those may do who log in by an auth "
-     "method.",
+     "Creates a binding rule, which grants permissions to clients that log in "
+     "with an auth method.",
      connection::spaces, acl_rule_create},
     {"acl binding-rule delete", "Delete a binding rule", "-id ID [options]",
      "Deletes a binding rule.", connection::spaces, acl_rule_delete},
-    {"acl binding-rule list", "List the binding rules", "[options]",
-     "Lists the binding rules, or those of one auth method.",
+    {"acl binding-rule list", "List binding rules", "[options]",
+     "Lists all binding rules, or those of one auth method.",
      connection::spaces, acl_rule_list},
-    {"acl binding-rule read", "Show a binding rule", "-id ID [options]",
-     "Shows a binding rule.", connection::spaces, acl_rule_read},
-    {"acl binding-rule update", "Change a binding rule", "-id ID [options]",
-     "Changes a binding rule; what is not given stays.", connection::spaces,
-     acl_rule_update},
-    {"acl bootstrap", "Create the first management token", "[options]",
-     "Creates the first token, which may do everything. It works once.",
+    {"acl binding-rule read", "Read a binding rule", "-id ID [options]",
+     "Prints a binding rule.", connection::spaces, acl_rule_read},
+    {"acl binding-rule update", "Update a binding rule", "-id ID [options]",
+     "Updates a binding rule. Unspecified fields keep their values, except "
+     "-bind-type, which defaults to service.",
+     connection::spaces, acl_rule_update},
+    {"acl bootstrap", "Bootstrap the ACL system", "[options]",
+     "Creates the initial management token, which has all permissions. The ACL "
+     "system can be bootstrapped only once.",
      connection::servers, acl_bootstrap},
-    {"acl policy", "Manage policies", "<subcommand> [options] [args]",
-     "Manage policies. Each subcommand explains itself with -h.",
+    {"acl policy", "Manage ACL policies", "<subcommand> [options] [args]", "",
      connection::none, nullptr},
     {"acl policy create", "Create a policy", "-name NAME [options]",
-     "Creates a policy: rules under a name, for tokens and roles.",
+     "Creates a policy: a named set of rules for tokens and roles.",
      connection::spaces, acl_policy_create},
     {"acl policy delete", "Delete a policy", "[options] -id POLICY",
-     "Deletes a policy; tokens and roles lose what it allowed.",
+     "Deletes a policy. Tokens and roles lose the permissions it granted.",
      connection::spaces, acl_policy_delete},
-    {"acl policy list", "List the policies", "[options]", "Lists the policies.",
+    {"acl policy list", "List policies", "[options]", "Lists all policies.",
      connection::spaces, acl_policy_list},
-    {"acl policy read", "Show a policy", "[options] POLICY",
-     "Shows a policy and its rules.", connection::spaces, acl_policy_read},
-    {"acl policy update", "Change a policy", "[options]",
-     "Changes a policy; what is not given stays.", connection::spaces,
-     acl_policy_update},
-    {"acl role", "Manage roles", "<subcommand> [options] [args]",
-     "Manage roles. Each subcommand explains itself with -h.", connection::none,
-     nullptr},
+    {"acl policy read", "Read a policy", "[options] -id ID",
+     "Prints a policy and its rules.", connection::spaces, acl_policy_read},
+    {"acl policy update", "Update a policy", "[options]",
+     "Updates a policy. Unspecified fields keep their values.",
+     connection::spaces, acl_policy_update},
+    {"acl role", "Manage ACL roles", "<subcommand> [options] [args]", "",
+     connection::none, nullptr},
     {"acl role create", "Create a role", "-name NAME [options]",
-     "Creates a role: policies and identities under a name, for tokens.",
+     "Creates a role: a named set of policies and identities for tokens.",
      connection::spaces, acl_role_create},
     {"acl role delete", "Delete a role", "[options] -id ROLE",
-     "Deletes a role; tokens lose what it allowed.", connection::spaces,
-     acl_role_delete},
-    {"acl role list", "List the roles", "[options]", "Lists the roles.",
+     "Deletes a role. Tokens lose the permissions it granted.",
+     connection::spaces, acl_role_delete},
+    {"acl role list", "List roles", "[options]", "Lists all roles.",
      connection::spaces, acl_role_list},
-    {"acl role read", "Show a role", "[options] ROLE", "Shows a role.",
+    {"acl role read", "Read a role", "[options] -id ID", "Prints a role.",
      connection::spaces, acl_role_read},
-    {"acl role update", "Change a role", "[options]",
-     "Changes a role; what is not given stays.", connection::spaces,
-     acl_role_update},
-    {"acl set-agent-token", "Give the agent a token of its own",
+    {"acl role update", "Update a role", "[options]",
+     "Updates a role. Unspecified fields keep their values.",
+     connection::spaces, acl_role_update},
+    {"acl set-agent-token", "Set one of the agent's ACL tokens",
      "[options] TYPE TOKEN",
-     "Gives the running agent a token for its own requests. TYPE is "
-     "default, agent, recovery, replication, dns or "
-     "config_file_service_registration; TOKEN is the secret itself, @FILE, or "
-     "- for standard input.",
+     "Sets a token that the running agent uses. TYPE is default, agent, "
+     "recovery, replication, dns or config_file_service_registration. TOKEN is "
+     "a secret ID, @FILE, or - for standard input.",
      connection::servers, acl_set_agent_token},
-    {"acl token", "Manage tokens", "<subcommand> [options] [args]",
-     "Manage tokens. Each subcommand explains itself with -h.",
+    {"acl token", "Manage ACL tokens", "<subcommand> [options] [args]", "",
      connection::none, nullptr},
-    {"acl token clone", "Copy a token", "[options]",
-     "Creates a token that may do what another one may.", connection::spaces,
-     acl_token_clone},
+    {"acl token clone", "Clone a token", "[options]",
+     "Creates a token with the same permissions as an existing token.",
+     connection::spaces, acl_token_clone},
     {"acl token create", "Create a token", "[options]",
      "Creates a token with policies, roles or identities.", connection::spaces,
      acl_token_create},
     {"acl token delete", "Delete a token", "[options] -id TOKEN",
      "Deletes a token.", connection::spaces, acl_token_delete},
-    {"acl token list", "List the tokens", "[options]",
-     "Lists the tokens, without their secrets.", connection::spaces,
+    {"acl token list", "List tokens", "[options]",
+     "Lists all tokens, without their secret IDs.", connection::spaces,
      acl_token_list},
-    {"acl token read", "Show a token", "[options] -id TOKENID",
-     "Shows a token.", connection::spaces, acl_token_read},
-    {"acl token update", "Change a token", "[options]",
-     "Changes a token. Policies, roles and identities are replaced by those "
-     "given, unless they are to be merged.",
+    {"acl token read", "Read a token", "[options] -id TOKENID",
+     "Prints a token.", connection::spaces, acl_token_read},
+    {"acl token update", "Update a token", "[options]",
+     "Updates a token. The specified policies, roles and identities replace "
+     "the existing ones unless you pass the corresponding -merge flag.",
      connection::spaces, acl_token_update},
-    {"acl translate-rules", "Rewrite rules of the old syntax",
-     "[options] TRANSLATE",
-     "Rewrites rules of the old syntax, which tokens had before there were "
-     "policies. TRANSLATE is the rules themselves, @FILE, or - for standard "
-     "input.",
+    {"acl translate-rules", "Translate legacy ACL rules", "[options] TRANSLATE",
+     "Translates legacy ACL rules to the current syntax. TRANSLATE is a string "
+     "of rules, @FILE, or - for standard input.",
      connection::servers, acl_translate_rules},
-    {"agent", "Run a node", "[options]",
-     "Runs this node of the cluster until it is interrupted.", connection::none,
-     agent},
-    {"catalog", "Ask the catalogue", "<subcommand> [options] [args]",
-     "Ask the catalogue. Each subcommand explains itself with -h.",
+    {"agent", "Run an agent", "[options]",
+     "Starts a server or client agent and runs until it is interrupted.",
+     connection::none, agent},
+    {"catalog", "Query the catalog", "<subcommand> [options] [args]", "",
      connection::none, nullptr},
-    {"catalog datacenters", "List the datacenters", "[options]",
-     "Lists the known datacenters, the nearest first.", connection::servers,
-     catalog_datacenters},
-    {"catalog nodes", "List the nodes", "[options]",
-     "Lists the nodes of a datacenter, or those that satisfy all the "
-     "conditions given.",
+    {"catalog datacenters", "List datacenters", "[options]",
+     "Lists all known datacenters, sorted by round-trip time.",
+     connection::servers, catalog_datacenters},
+    {"catalog nodes", "List nodes", "[options]",
+     "Lists the nodes of a datacenter that match all specified filters.",
      connection::servers, catalog_nodes},
-    {"catalog services", "List the services", "[options]",
-     "Lists the services of a datacenter, or those that satisfy all the "
-     "conditions given.",
+    {"catalog services", "List services", "[options]",
+     "Lists the services of a datacenter that match all specified filters.",
      connection::spaces, catalog_services},
-    {"changes", "Show what has changed, and who did it", "[options] [PREFIX]",
-     "Shows the changes of the last 15 minutes, one on each line: when, its "
-     "index, what, from which value to which, and for whom. With a PREFIX, "
-     "only keys that begin so.\n"
-     "With -follow, goes on with changes as they happen, each once and in "
-     "order, also while agents and servers are restarted. If the cluster no "
-     "longer knows some of them, standard error says so.",
+    {"changes", "Show the change history", "[options] [PREFIX]",
+     "Prints the changes of the last 15 minutes, one per line: time, Raft "
+     "index, record, old and new value, and author. With PREFIX, prints only "
+     "changes to keys with that prefix.\nWith -follow, prints new changes as "
+     "they happen, each once and in order, even across agent and server "
+     "restarts. If some changes are no longer retained, a warning is printed "
+     "on standard error.",
      connection::servers, changes},
-    {"config", "Manage config entries", "<subcommand> [options] [args]",
-     "Manage config entries. Each subcommand explains itself with -h.",
+    {"config", "Manage config entries", "<subcommand> [options] [args]", "",
      connection::none, nullptr},
     {"config delete", "Delete a config entry",
      "[options] -kind <config kind> -name <config name>",
-     "Deletes a config entry. One that does not exist is no error.",
+     "Deletes a config entry. Succeeds even if the entry does not exist.",
      connection::spaces, config_delete},
     {"config list", "List the config entries of a kind",
      "[options] -kind <config kind>",
-     "Lists the names of the config entries of a kind.", connection::spaces,
+     "Lists the names of all config entries of one kind.", connection::spaces,
      config_list},
-    {"config read", "Show a config entry",
+    {"config read", "Read a config entry",
      "[options] -kind <config kind> -name <config name>",
      "Prints a config entry as JSON.", connection::spaces, config_read},
-    {"config write", "Create or change a config entry",
+    {"config write", "Create or update a config entry",
      "[options] <configuration>",
-     "Creates or changes a config entry. The configuration is a file of HCL "
-     "or JSON, or - for standard input.",
+     "Creates or updates a config entry from an HCL or JSON file, or from "
+     "standard input if the argument is -.",
      connection::spaces, config_write},
-    {"connect", "Manage the service mesh", "<subcommand> [options] [args]",
-     "Manage the service mesh. Each subcommand explains itself with -h.",
+    {"connect", "Manage the service mesh", "<subcommand> [options] [args]", "",
      connection::none, nullptr},
-    {"connect ca", "Manage the mesh's certificate authority",
-     "<subcommand> [options] [args]",
-     "Manage the mesh's certificate authority. Each subcommand explains itself "
-     "with -h.",
-     connection::none, nullptr},
-    {"connect ca get-config", "Show how certificates are signed", "[options]",
-     "Prints how certificates are signed, as JSON.", connection::servers,
+    {"connect ca", "Manage the service mesh CA",
+     "<subcommand> [options] [args]", "", connection::none, nullptr},
+    {"connect ca get-config", "Show the CA configuration", "[options]",
+     "Prints the service mesh CA configuration as JSON.", connection::servers,
      connect_ca_get},
-    {"connect ca set-config", "Change how certificates are signed", "[options]",
-     "Changes how certificates are signed.", connection::servers,
-     connect_ca_set},
-    {"connect envoy", "Run an Envoy proxy", "[options] [-- ENVOY'S OPTIONS]",
-     "Runs an Envoy that stands beside a service, or is a gateway. The agent "
-     "configures it, and tells it every change.",
+    {"connect ca set-config", "Update the CA configuration", "[options]",
+     "Updates the service mesh CA configuration from a JSON file.",
+     connection::servers, connect_ca_set},
+    {"connect envoy", "Run an Envoy proxy", "[options] [-- ENVOY_OPTIONS]",
+     "Runs Envoy as a sidecar proxy or a gateway. The local agent configures "
+     "it over xDS.",
      connection::agent, connect_envoy},
-    {"connect explain", "Say whether one service may call another, and why",
+    {"connect explain", "Explain why a connection is allowed or denied",
      "[options] SOURCE DESTINATION",
-     "Names the rule that decides about a call, and those that it overrides. "
-     "The exit code is 0 if all or some requests are allowed, 1 if none are, "
-     "and 2 after an error.",
+     "Prints the intention or default policy that decides whether SOURCE may "
+     "call DESTINATION, and the intentions that it overrides. The exit code is "
+     "0 if all or some requests are allowed, 1 if all are denied, and 2 on "
+     "error.",
      connection::servers, connect_explain},
-    {"connect expose", "Expose a service through a gateway", "[options]",
-     "Lets a service be reached through an ingress gateway, and allows the "
-     "gateway to connect to it.",
+    {"connect expose", "Expose a service through an ingress gateway",
+     "[options]",
+     "Adds a service to a listener of an ingress gateway and creates an "
+     "intention that allows the gateway to connect to it.",
      connection::servers, connect_expose},
     {"connect proxy", "Run the built-in proxy", "[options]",
-     "Carries the TCP connections of a service with mutual TLS, as far as "
-     "intentions allow them. It needs no Envoy.",
+     "Runs the built-in TCP proxy, which secures a service's connections with "
+     "mutual TLS and enforces intentions. It does not require Envoy.",
      connection::servers, connect_proxy},
-    {"debug", "Collect data about an agent into an archive", "[options]",
-     "Collects what an agent says about itself, at once and for a while, into "
-     "one archive. It may hold secrets: look before passing it on.",
+    {"debug", "Capture a debug archive from an agent", "[options]",
+     "Captures an agent's configuration, metrics, logs and profiles in an "
+     "archive. The archive may contain secrets: review it before sharing it.",
      connection::agent, debug},
-    {"doctor", "Tell what is wrong with the cluster", "[options]",
-     "Tells what is wrong with the servers and what to do about it: lost "
-     "servers, slow or full disks, clocks, members that come and go, "
-     "certificates about to end, limits nearly reached, old backups, access "
-     "control.\n"
-     "The exit code is 0 if nothing is wrong, 1 if there are warnings, and 2 "
+    {"doctor", "Diagnose cluster problems", "[options]",
+     "Checks the cluster and suggests a fix for each problem: failed servers, "
+     "slow or full disks, clock skew, flapping members, expiring certificates, "
+     "nearly reached limits, outdated backups and ACL misconfiguration.\nThe "
+     "exit code is 0 if there are no problems, 1 if there are warnings, and 2 "
      "if there are errors.",
      connection::agent, doctor},
-    {"event", "Fire an event", "[options] [payload]",
-     "Fires a named event at all nodes of a datacenter, or at those that match "
-     "the filters. The payload is optional.",
+    {"event", "Fire a user event", "[options] [payload]",
+     "Fires a user event with an optional payload on all nodes of a "
+     "datacenter, or on those that match the filters.",
      connection::agent, event},
-    {"exec", "Run a command on nodes", "[options] [-|command...]",
-     "Runs a command on all nodes that allow it, or on those that match the "
-     "filters, and shows what each prints. With - the script is read from "
-     "standard input.",
+    {"exec", "Run a command on remote nodes", "[options] [-|command...]",
+     "Runs a command on the nodes that match the filters and prints their "
+     "output. Only nodes with disable_remote_exec = false take part. If the "
+     "command is -, a script is read from standard input.",
      connection::servers, exec},
-    {"force-leave", "Make a failed member leave", "[options] name",
-     "Declares a failed member to have left, so that nobody tries to reach it "
-     "any longer.",
+    {"force-leave", "Force a failed member into the left state",
+     "[options] name",
+     "Marks a failed member as left, so that the cluster stops trying to "
+     "reconnect to it.",
      connection::agent, force_leave},
-    {"help", "Explain settings and commands",
+    {"help", "Show help for commands and settings",
      "[options] [config [KEY]] | "
      "[COMMAND]",
-     "Explains every setting that a configuration file may have: its type, its "
-     "default, and whether a reload applies it. With a key such as ports.http, "
-     "a section such as dns_config, or a part of keys, explains these alone.\n"
-     "With the name of a command, explains the command.",
+     "`help COMMAND` prints the help of a command.\n`help config` describes "
+     "every configuration setting: its type, its default, and whether a reload "
+     "applies it. KEY limits the output to one setting (ports.http), one "
+     "section (dns_config), or the settings whose names contain KEY.",
      connection::none, help},
-    {"info", "Show the agent's counters", "[options]",
-     "Prints what the agent counts about itself.", connection::agent, info},
-    {"intention", "Manage who may connect to whom",
-     "<subcommand> [options] [args]",
-     "Manage who may connect to whom. Each subcommand explains itself with -h.",
-     connection::none, nullptr},
-    {"intention check", "Say whether a connection is allowed",
+    {"info", "Show agent statistics", "[options]",
+     "Prints the agent's Raft, gossip and runtime statistics.",
+     connection::agent, info},
+    {"intention", "Manage service mesh intentions",
+     "<subcommand> [options] [args]", "", connection::none, nullptr},
+    {"intention check", "Check whether a connection is allowed",
      "[options] SRC DST",
-     "Says whether one service may connect to another. The exit code is 0 "
-     "if so, 1 if not, and 2 if nobody knows.",
+     "Checks whether service SRC may connect to service DST. The exit code is "
+     "0 if the connection is allowed, 1 if it is denied, and 2 on error.",
      connection::servers, intention_check},
     {"intention create", "Create an intention", "[options] SRC DST",
-     "Creates an intention: whether one service may connect to another. "
-     "With -file, the arguments are files of intentions in JSON.",
+     "Creates an intention that allows or denies connections from service SRC "
+     "to service DST. With -file, the arguments are JSON files.",
      connection::servers, intention_create},
     {"intention delete", "Delete an intention", "[options] SRC DST",
-     "Deletes the intention from one service to another, or the one whose "
-     "id is the only argument.",
+     "Deletes the intention from SRC to DST. A single argument is treated as "
+     "an intention ID.",
      connection::servers, intention_delete},
-    {"intention get", "Show an intention", "[options] SRC DST",
-     "Shows the intention from one service to another, or the one whose id "
-     "is the only argument.",
+    {"intention get", "Read an intention", "[options] SRC DST",
+     "Prints the intention from SRC to DST. A single argument is treated as an "
+     "intention ID.",
      connection::servers, intention_get},
-    {"intention match", "List the intentions about a service",
+    {"intention match", "List the intentions that match a service",
      "[options] SRC|DST",
-     "Lists the intentions about a service, in the order in which they "
-     "count.",
+     "Lists the intentions that match a service, in order of precedence.",
      connection::servers, intention_match},
-    {"join", "Join a cluster", "[options] address ...",
-     "Tells the running agent to join the cluster of the nodes at these "
-     "addresses.",
+    {"join", "Join the agent to a cluster", "[options] address ...",
+     "Joins the running agent to a cluster through the addresses of one or "
+     "more existing members.",
      connection::agent, join},
-    {"keygen", "Draw a gossip key", "",
-     "Prints a random key that is fit for the encryption of gossip.",
+    {"keygen", "Generate a gossip encryption key", "",
+     "Prints a random 32-byte gossip encryption key, base64-encoded.",
      connection::none, keygen},
-    {"keyring", "Manage gossip keys", "[options]",
-     "Lists, installs, uses and removes the keys that gossip is encrypted "
-     "with, on all nodes at once. Exactly one action must be given.",
+    {"keyring", "Manage gossip encryption keys", "[options]",
+     "Lists or changes the gossip encryption keys of all members. Specify "
+     "exactly one of -list, -list-primary, -install, -use and -remove.",
      connection::agent, keyring},
-    {"kv", "Read and write the key/value store",
-     "<subcommand> [options] [args]",
-     "Read and write the key/value store. Each subcommand explains itself with "
-     "-h.",
+    {"kv", "Read and write the KV store", "<subcommand> [options] [args]", "",
      connection::none, nullptr},
     {"kv delete", "Delete keys", "[options] KEY_OR_PREFIX",
-     "Deletes a key or, with -recurse, every key below a prefix. A key that "
-     "does not exist is no error.",
+     "Deletes a key or, with -recurse, all keys with a prefix. Succeeds even "
+     "if the key does not exist.",
      connection::spaces, kv_delete},
-    {"kv diff", "Compare versions of keys", "[options] KEY[@INDEX] KEY[@INDEX]",
-     "Shows how the values of two keys differ, or two versions of one key: "
-     "app/conf@57 is the value after the change with index 57. With -recurse, "
-     "compares the keys below two prefixes. The exit code is 0 if they are "
-     "equal, 1 if they differ, and 2 after an error.",
+    {"kv diff", "Compare keys or key versions",
+     "[options] KEY[@INDEX] KEY[@INDEX]",
+     "Compares the values of two keys or of two versions of one key. KEY@57 is "
+     "the value at Raft index 57. With -recurse, compares all keys under two "
+     "prefixes. The exit code is 0 if the values are equal, 1 if they differ, "
+     "and 2 on error.",
      connection::spaces, kv_diff},
-    {"kv export", "Print a tree as JSON", "[KEY_OR_PREFIX]",
-     "Prints the keys below a prefix as JSON that kv import reads.",
+    {"kv export", "Export keys as JSON", "[KEY_OR_PREFIX]",
+     "Prints all keys with a prefix in the JSON format that kv import reads.",
      connection::spaces, kv_export},
     {"kv get", "Read keys", "[options] [KEY_OR_PREFIX]",
-     "Prints the value of a key, or with -recurse or -keys what is below a "
+     "Prints the value of a key. With -recurse or -keys, lists all keys with a "
      "prefix.",
      connection::spaces, kv_get},
     {"kv history", "List the versions of a key", "[options] KEY",
-     "Lists the versions of a key that the cluster still knows, the oldest "
-     "first: index, time, value, and who wrote it.",
+     "Lists the retained versions of a key, oldest first, with their Raft "
+     "index, time, value and author.",
      connection::spaces, kv_history},
-    {"kv import", "Write a tree from JSON", "[DATA]",
-     "Writes the keys that kv export printed. DATA is the JSON itself, @FILE, "
+    {"kv import", "Import keys from JSON", "[DATA]",
+     "Writes keys from the output of kv export. DATA is a JSON string, @FILE, "
      "or - for standard input.",
      connection::spaces, kv_import},
     {"kv put", "Write a key", "[options] KEY [DATA]",
-     "Writes a key. DATA is the value itself, @FILE, or - for standard input; "
-     "without it the value is empty.",
+     "Writes a key. DATA is a string, @FILE, or - for standard input. Without "
+     "DATA, the value is empty.",
      connection::spaces, kv_put},
     {"kv restore", "Restore earlier versions of keys",
      "[options] -at=INDEX KEY_OR_PREFIX",
-     "Makes a key, or with -recurse every key below a prefix, what it was "
-     "after the change with that index. Keys that did not exist then are "
-     "deleted. Either all of it happens, at one index, or nothing. The output "
-     "names each version that gave way, so kv diff shows what it said.\n"
-     "Locks stay with their holders: a locked key that would change refuses "
-     "the whole, unless -keep-locked is given.",
+     "Atomically restores a key or, with -recurse, all keys with a prefix to "
+     "their state at a Raft index. Keys that did not exist at that index are "
+     "deleted. The output lists each replaced version as KEY@INDEX, which you "
+     "can pass to kv diff.\nLocks are not restored. If a locked key would "
+     "change, the restore fails unless you pass -keep-locked.",
      connection::spaces, kv_restore},
-    {"lab", "Run a cluster with faults on command", "[options]",
-     "Runs a whole cluster on this machine, for testing programs against it. "
-     "`lab -h` lists the options.",
+    {"lab", "Run a local cluster with fault injection", "[options]",
+     "Runs a cluster on this machine and injects faults on demand, for testing "
+     "applications. `lab -h` lists the options.",
      connection::none, run_by_main},
-    {"leave", "Leave the cluster", "[options]",
-     "Tells the agent to leave the cluster and to end.", connection::agent,
-     leave},
-    {"lock", "Run a command under a lock", "[options] prefix child...",
-     "Waits for the lock at a prefix of the key/value store, runs the command "
-     "and releases the lock. If the lock is lost, the command gets SIGTERM.",
+    {"leave", "Gracefully leave the cluster and shut down", "[options]",
+     "Makes the agent leave the cluster gracefully and shut down.",
+     connection::agent, leave},
+    {"lock", "Run a command while holding a lock", "[options] prefix child...",
+     "Acquires a lock at a KV prefix, runs the child command and releases the "
+     "lock. If the lock is lost, the child process receives SIGTERM.",
      connection::servers, lock},
-    {"login", "Trade a credential for a token", "[options]",
-     "Trades a credential for a token by an auth method, and writes the "
-     "token to a file.",
+    {"login", "Log in with an auth method", "[options]",
+     "Exchanges a bearer token for an ACL token through an auth method and "
+     "writes the ACL token to a file.",
      connection::spaces, login},
-    {"logout", "Destroy a token got by login", "[options]",
-     "Destroys the token of this very request, which must have been got by "
-     "login.",
+    {"logout", "Revoke a login token", "[options]",
+     "Deletes the ACL token that authenticates this request. The token must "
+     "have been created by login.",
      connection::servers, logout},
-    {"maint", "Put a node or service under maintenance", "[options]",
-     "Takes this node or one of its services out of all answers until "
-     "maintenance is disabled again. Without options, shows what is under "
-     "maintenance.",
+    {"maint", "Control node or service maintenance mode", "[options]",
+     "Enables or disables maintenance mode, which adds a critical health check "
+     "to the local node or one of its services and so removes it from DNS "
+     "results. Without options, lists what is in maintenance mode.",
      connection::agent, maint},
-    {"members", "List the members of the cluster", "[options]",
-     "Lists the members of the cluster as the agent sees them.",
+    {"members", "List cluster members", "[options]",
+     "Lists the cluster members that the agent knows through gossip.",
      connection::agent, members},
-    {"migrate", "Take over the data of a Consul agent",
+    {"migrate", "Convert a Consul data directory",
      "[options] CONSUL-DIR [NEW-DIR]",
-     "Reads the data folder of a Consul agent that is stopped, and writes one "
-     "for praetor with everything in it: keys, catalogue, sessions, ACLs, "
-     "queries, configuration entries, intentions and certificates with their "
-     "indexes, and the agent's id, services, checks, keys and tokens. Changes "
-     "nothing in CONSUL-DIR. Without NEW-DIR, says what is there and writes "
-     "nothing. Run it as the user that praetor runs as, who then owns the new "
-     "files.\n"
-     "Of several servers, one brings the state (-first), and the others join "
-     "it (-join), as client agents do. Take the one that led: stop it last. If "
-     "nobody knows, run the command on each without NEW-DIR, and take the one "
-     "whose last entry has the highest term, and among equals the highest "
-     "index. It has every write that a client was told of.\n"
-     "Consul does not note which of the last entries a majority had. So a "
-     "write may come along that was never confirmed, as it would if Consul "
-     "itself were started again.",
+     "Converts the data directory of a stopped Consul agent into a new praetor "
+     "data directory. It migrates keys, the catalog, sessions, ACLs, prepared "
+     "queries, config entries, intentions and certificates with their indexes, "
+     "and the agent's node ID, services, checks, gossip keys and tokens. "
+     "CONSUL-DIR is not modified. Without NEW-DIR, prints a summary and writes "
+     "nothing. Run it as the user that praetor runs as.\nIn a multi-server "
+     "cluster, migrate one server with -first and the others with -join. Use "
+     "-first on the last leader, and stop that server last. If the leader is "
+     "unknown, run the command without NEW-DIR on each server and choose the "
+     "one whose last log entry has the highest term, then the highest index. "
+     "That server has every acknowledged write.\nConsul does not record which "
+     "of the last log entries were committed, so the result may include an "
+     "unacknowledged write, as it would after a restart of Consul.",
      connection::none, migrate},
-    {"monitor", "Follow the agent's log", "[options]",
-     "Shows the agent's log as it is written, at a level of its own.",
+    {"monitor", "Stream the agent's log", "[options]",
+     "Streams the agent's log. The log level is independent of the agent's "
+     "configured level.",
      connection::agent, monitor},
-    {"operator", "Look after the cluster", "<subcommand> [options]",
-     "Look after the cluster. Each subcommand explains itself with -h.",
+    {"operator", "Cluster operator tools", "<subcommand> [options]", "",
      connection::none, nullptr},
-    {"operator autopilot", "Manage the care of servers",
-     "<subcommand> [options]",
-     "Manage the care of servers. Each subcommand explains itself with -h.",
-     connection::none, nullptr},
-    {"operator autopilot get-config", "Show the configuration", "[options]",
-     "Prints how servers are cared for.", connection::servers,
-     autopilot_get_config},
-    {"operator autopilot set-config", "Change the configuration", "[options]",
-     "Changes how servers are cared for; what is not given stays.",
+    {"operator autopilot", "Inspect and configure Autopilot",
+     "<subcommand> [options]", "", connection::none, nullptr},
+    {"operator autopilot get-config", "Show the Autopilot configuration",
+     "[options]", "Prints the current Autopilot configuration.",
+     connection::servers, autopilot_get_config},
+    {"operator autopilot set-config", "Update the Autopilot configuration",
+     "[options]",
+     "Updates the Autopilot configuration. Unspecified settings keep their "
+     "values.",
      connection::servers, autopilot_set_config},
-    {"operator autopilot state", "Show the servers' health", "[options]",
-     "Prints how healthy the servers are, and how many of them may fail.",
+    {"operator autopilot state", "Show server health", "[options]",
+     "Prints each server's health and the cluster's failure tolerance.",
      connection::servers, autopilot_state},
-    {"operator features", "Show which features are used", "[options]",
-     "Prints which features of this release are used. What servers of earlier "
-     "releases cannot read is used once all servers know it, and a day later: "
-     "until then, servers may be taken back to the earlier release.\n"
-     "`operator autopilot set-config -disable-upgrade-migration=true` ends "
-     "that day at once.",
+    {"operator features", "Show which features are enabled", "[options]",
+     "Lists this version's features and whether each is enabled. A feature "
+     "that older servers do not support is enabled 24 hours after all servers "
+     "are upgraded. Until then, you can roll the servers back.\nTo enable the "
+     "features without waiting, run `operator autopilot set-config "
+     "-disable-upgrade-migration=true`.",
      connection::servers, operator_features},
-    {"operator raft", "Manage the Raft peers", "<subcommand> [options]",
-     "Manage the Raft peers. Each subcommand explains itself with -h.",
+    {"operator raft", "Manage Raft peers", "<subcommand> [options]", "",
      connection::none, nullptr},
-    {"operator raft list-peers", "List the Raft peers", "[options]",
-     "Lists the servers that take part in Raft.", connection::servers,
-     raft_list_peers},
+    {"operator raft list-peers", "List Raft peers", "[options]",
+     "Lists the servers in the current Raft configuration.",
+     connection::servers, raft_list_peers},
     {"operator raft remove-peer", "Remove a Raft peer", "[options]",
-     "Removes a server from Raft that is gone for good.", connection::servers,
-     raft_remove_peer},
-    {"recover", "Go on after servers or disks were lost", "[options] DIR...",
-     "Reads the data directories of servers that are stopped, given all that "
-     "are left of them, and says what can be saved, what is lost, and what it "
-     "would do. It does that after a yes. Until then it writes nothing, and it "
-     "deletes nothing. What it did is in the file recovery.log of each "
-     "directory.\n"
-     "Start with it when too many servers are gone to elect a leader, when a "
-     "server does not start because its files are damaged, and when all have "
-     "new addresses.",
+     "Removes a permanently failed server from the Raft configuration.",
+     connection::servers, raft_remove_peer},
+    {"recover", "Recover from lost quorum or damaged data", "[options] DIR...",
+     "Inspects the data directories of stopped servers and prints a recovery "
+     "plan, including any data that would be lost. Pass the directories of all "
+     "surviving servers. Nothing is written until you confirm the plan, and no "
+     "files are deleted. Every action is logged to recovery.log in each "
+     "directory.\nUse it when too few servers remain to elect a leader, when a "
+     "server fails to start because its files are damaged, or when the "
+     "addresses of all servers have changed.",
      connection::none, recover},
-    {"reload", "Read the configuration again", "",
-     "Tells the agent to read its configuration files again.",
-     connection::agent, reload},
-    {"rtt", "Estimate the distance of nodes", "[options] node1 [node2]",
-     "Estimates the round trip time between two nodes, or from the agent's own "
-     "to one.",
+    {"reload", "Reload the agent's configuration", "",
+     "Makes the agent reload its configuration files.", connection::agent,
+     reload},
+    {"rtt", "Estimate the round-trip time between nodes",
+     "[options] node1 [node2]",
+     "Estimates the round-trip time between two nodes from their network "
+     "coordinates. The second node defaults to the local agent.",
      connection::agent, rtt},
-    {"services", "Register services with the agent",
-     "<subcommand> [options] [args]",
-     "Register services with the agent. Each subcommand explains itself with "
-     "-h.",
-     connection::none, nullptr},
-    {"services deregister", "Remove services", "[options] [FILE...]",
-     "Removes the services that the files define, or the one given by -id, "
-     "from the agent.",
+    {"services", "Manage the local agent's services",
+     "<subcommand> [options] [args]", "", connection::none, nullptr},
+    {"services deregister", "Deregister services", "[options] [FILE...]",
+     "Deregisters the services defined in the files, or the service specified "
+     "by -id, from the local agent.",
      connection::spaces, services_deregister},
-    {"services exported-services", "List the exported services", "[options]",
-     "Lists the services that the exported-services entry names, each with the "
-     "peers that may call it. A wildcard stands for all services.",
+    {"services exported-services", "List exported services", "[options]",
+     "Lists the services in the exported-services config entry and the peers "
+     "that each is exported to. A wildcard matches all services.",
      connection::servers, services_exported},
     {"services register", "Register services", "[options] [FILE...]",
-     "Registers the services that the JSON files define, or one given by "
-     "flags, with the agent.",
+     "Registers the services defined in HCL or JSON files, or one service "
+     "defined by flags, with the local agent.",
      connection::spaces, services_register},
-    {"sim", "Simulate a cluster in a storm of faults", "[options]",
-     "Runs whole servers in virtual time, and checks their promises. `sim -h` "
-     "lists the options.",
+    {"sim", "Simulate a cluster under random faults", "[options]",
+     "Runs servers in virtual time under injected faults and checks their "
+     "invariants. `sim -h` lists the options.",
      connection::none, run_by_main},
-    {"snapshot", "Save and restore the cluster's state",
-     "<subcommand> [options] [args]",
-     "Save and restore the cluster's state. Each subcommand explains itself "
-     "with -h.",
-     connection::none, nullptr},
-    {"snapshot agent", "Save snapshots again and again", "[options]",
-     "Saves a snapshot whenever the newest one in the folder is as old as the "
-     "interval, and removes the oldest. Of several such agents one acts, and "
-     "another one goes on when it ends. With -interval=0, saves one snapshot "
-     "and ends.\n"
-     "Servers do the same by themselves if their configuration has `snapshot { "
-     "path = ... }`.",
+    {"snapshot", "Save, restore and inspect snapshots",
+     "<subcommand> [options] [args]", "", connection::none, nullptr},
+    {"snapshot agent", "Save snapshots periodically", "[options]",
+     "Saves a snapshot whenever the newest one in the directory is older than "
+     "the interval, and deletes the oldest snapshots. Multiple snapshot agents "
+     "elect a leader, and only the leader saves snapshots. With -interval=0, "
+     "saves one snapshot and exits.\nServers can save snapshots without this "
+     "command: set snapshot.path in their configuration.",
      connection::servers, snapshot_agent},
-    {"snapshot inspect", "Describe a snapshot file", "[options] FILE",
-     "Checks a snapshot and tells what it is of.", connection::none,
+    {"snapshot inspect", "Inspect a snapshot file", "[options] FILE",
+     "Verifies a snapshot file and prints its metadata.", connection::none,
      snapshot_inspect},
     {"snapshot restore", "Restore a snapshot", "[options] FILE",
-     "Replaces the state of the cluster by that of a snapshot, or with -only "
-     "a part of it. That part is then as it was in the snapshot: what was made "
-     "since is removed.\n"
-     "Services that an agent registers are the agent's: it puts them right "
-     "again.",
+     "Replaces the cluster state with the contents of a snapshot. With -only, "
+     "replaces only the specified part. Records in the restored state that "
+     "were created after the snapshot are deleted.\nAgents register their "
+     "local services again through anti-entropy.",
      connection::servers, snapshot_restore},
     {"snapshot save", "Save a snapshot", "[options] FILE",
-     "Saves the state of the cluster to a file.", connection::servers,
-     snapshot_save},
-    {"tls", "Create certificates", "<subcommand> <subcommand> [options]",
-     "Create certificates. Each subcommand explains itself with -h.",
+     "Saves a snapshot of the cluster state to a file and verifies it.",
+     connection::servers, snapshot_save},
+    {"tls", "Create TLS certificates and CAs",
+     "<subcommand> <subcommand> [options]", "", connection::none, nullptr},
+    {"tls ca", "Manage the CA for agent TLS", "<subcommand> [options]", "",
      connection::none, nullptr},
-    {"tls ca", "Create certificate authorities",
-     "<subcommand> [options] filename-prefix",
-     "Create certificate authorities. Each subcommand explains itself with -h.",
-     connection::none, nullptr},
-    {"tls ca create", "Create a certificate authority", "[options]",
-     "Creates an authority and writes its certificate and key into files of "
-     "this folder.",
+    {"tls ca create", "Create a CA", "[options]",
+     "Creates a certificate authority (CA) and writes its certificate and "
+     "private key to the current directory.",
      connection::none, tls_ca_create},
-    {"tls cert", "Create certificates",
-     "<subcommand> [options] [filename-prefix]",
-     "Create certificates. Each subcommand explains itself with -h.",
+    {"tls cert", "Manage TLS certificates", "<subcommand> [options]", "",
      connection::none, nullptr},
     {"tls cert create", "Create a certificate", "[options]",
-     "Creates a certificate by the authority whose files are in this folder.",
+     "Creates a certificate signed by the CA from tls ca create, and writes it "
+     "and its private key to the current directory.",
      connection::none, tls_cert_create},
-    {"validate", "Check configuration files",
+    {"validate", "Validate configuration files",
      "[options] FILE_OR_DIRECTORY... [AGENT OPTIONS]",
-     "Checks configuration files as the agent would. The exit code is 0 if "
-     "they are valid and 1 if not.\n"
-     "Options of `agent` may follow the files, or `--`: then the outcome is "
-     "that of a whole command line.",
+     "Validates configuration files as the agent does at startup. The exit "
+     "code is 0 if they are valid and 1 otherwise.\nTo validate a complete "
+     "agent command line, add agent flags after the files or after `--`.",
      connection::none, validate_files},
     {"version", "Print the version", "[options]",
-     "Prints the version of this program, and in a line of its own the release "
-     "of Consul whose API and command line it speaks.",
+     "Prints the version of this program and the Consul version whose API and "
+     "CLI it implements.",
      connection::none, version},
     {"watch", "Watch for changes", "[options] [child...]",
-     "Runs a command with the present data on its standard input, and again "
-     "whenever the data changes. Without a command, prints the data once.",
+     "Runs the child command with the current data as JSON on its standard "
+     "input, and again whenever the data changes. Without a command, prints "
+     "the data once and exits.",
      connection::servers, watch},
 };
 

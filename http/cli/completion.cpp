@@ -128,14 +128,14 @@ int install_completion(const completion_files& where, const streams& to) {
       return "already installed in " + one.file.string();
     std::ofstream out(one.file, std::ios::app);
     out << one.line << "\n";
-    return out.flush() ? std::string() : "cannot write " + one.file.string();
+    return out.flush() ? std::string() : "failed to write " + one.file.string();
   });
 }
 
 int uninstall_completion(const completion_files& where, const streams& to) {
   return change_shells(where, to, [](const shell& one, const auto& lines) {
     if (!holds(lines, one.line))
-      return "does not installed in " + one.file.string();
+      return "not installed in " + one.file.string();
     // Written aside first, so that a full disk costs nobody his settings, and
     // beside the file itself, which may be a link.
     std::error_code failed;
@@ -150,7 +150,8 @@ int uninstall_completion(const completion_files& where, const streams& to) {
       files::permissions(aside, files::status(file).permissions(), failed);
     if (out && !failed)
       files::rename(aside, file, failed);
-    return out && !failed ? std::string() : "cannot write " + one.file.string();
+    return out && !failed ? std::string()
+                          : "failed to write " + one.file.string();
   });
 }
 

@@ -23,9 +23,10 @@ struct entry_choice {
   std::string name;
 
   void declare(flag_set& to, bool has_name = true) {
-    to.text("kind", kind, "Kind of the entry, such as service-defaults.");
+    to.text("kind", kind,
+            "Kind of the config entry, such as service-defaults. Required.");
     if (has_name)
-      to.text("name", name, "Name of the entry.");
+      to.text("name", name, "Name of the config entry. Required.");
   }
 
   std::string both() const { return kind + "/" + name; }
@@ -106,8 +107,10 @@ int config_write(call& c) {
   bool cas = false;
   std::uint64_t index = 0;
   c.flags.boolean("cas", cas,
-                  "Write only if the entry's index is still -modify-index.");
-  c.flags.number("modify-index", index, "The index that -cas compares with.");
+                  "Check-and-set: write only if the entry's ModifyIndex equals "
+                  "-modify-index.");
+  c.flags.number("modify-index", index,
+                 "ModifyIndex that -cas compares against.");
   if (auto code = c.parse())
     return *code;
   if (c.arguments().size() != 1)

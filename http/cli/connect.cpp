@@ -28,13 +28,12 @@ struct exposure {
 
   void declare(flag_set& to) {
     to.text("ingress-gateway", gateway,
-            "Name of the gateway; it must be given.");
-    to.text("service", service,
-            "Name of the service to expose; it must be given.");
-    to.number("port", port,
-              "Port on which the gateway listens; it must be given.");
-    to.text("protocol", protocol, "Protocol of the service; tcp unless given.");
-    to.texts("host", hosts, "Name in DNS by which the service is reached.");
+            "Name of the ingress gateway. Required.");
+    to.text("service", service, "Name of the service to expose. Required.");
+    to.number("port", port, "Listener port on the gateway. Required.");
+    to.text("protocol", protocol, "Protocol of the service. Defaults to tcp.");
+    to.texts("host", hosts,
+             "Host name that the gateway routes to the service.");
   }
 };
 
@@ -167,7 +166,7 @@ int connect_ca_get(call& c) {
 int connect_ca_set(call& c) {
   std::string file;
   c.flags.text("config-file", file,
-               "File with the configuration in JSON; it must be given.");
+               "JSON file that contains the CA configuration. Required.");
   auto api = c.begin(no_problem, no_client);
   if (!api)
     return api.exit_code();

@@ -47,36 +47,43 @@ struct envoy_options {
   bool exposes_servers = false;
 
   void declare(flag_set& flags) {
-    flags.text("proxy-id", id, "Id of the proxy on this agent.");
+    flags.text("proxy-id", id, "Service ID of the proxy on the local agent.");
     flags.text("sidecar-for", sidecar,
-               "Id of the service instance that the proxy stands beside.");
-    flags.text("grpc-addr", grpc_address,
-               "Where the agent configures proxies, as HOST:PORT or "
-               "unix://PATH, with TLS as https://HOST:PORT; unless given, the "
-               "agent is asked.");
-    flags.text("grpc-ca-file", grpc_authorities,
-               "Authorities that vouch for that port; unless given, those of "
-               "-ca-file.");
+               "ID of the local service instance whose sidecar proxy to run.");
+    flags.text(
+        "grpc-addr", grpc_address,
+        "Address of the agent's gRPC (xDS) port: HOST:PORT, https://HOST:PORT "
+        "or unix://PATH. Defaults to the port that the agent reports.");
+    flags.text(
+        "grpc-ca-file", grpc_authorities,
+        "CA file for verifying the agent's gRPC port. Defaults to -ca-file.");
     flags.text("admin-bind", admin,
-               "Where Envoy's admin interface listens. Whoever reaches it has "
-               "full control of the proxy.");
+               "Address of Envoy's admin API, which gives full control of the "
+               "proxy without authentication. Defaults to localhost:19000.");
     flags.text("admin-access-log-path", admin_log,
-               "File for the log of that interface.");
+               "Access log file of Envoy's admin API. Defaults to /dev/null.");
     flags.text("envoy-binary", binary,
-               "Envoy's program; unless given, PATH is searched for envoy.");
-    flags.boolean("bootstrap", only_prints,
-                  "Print what Envoy would be started with, as JSON.");
+               "Path of the Envoy binary. Defaults to envoy in PATH.");
+    flags.boolean(
+        "bootstrap", only_prints,
+        "Print the bootstrap configuration as JSON instead of starting Envoy.");
     flags.boolean("no-central-config", without_config,
-                  "Leave the proxy's registered configuration out of it.");
+                  "Generate the bootstrap configuration without the proxy's "
+                  "registered Config and proxy-defaults.");
     gateway.declare(flags);
-    flags.boolean("mesh-gateway", is_mesh_gateway, "As -gateway=mesh.");
+    flags.boolean("mesh-gateway", is_mesh_gateway,
+                  "Deprecated: use -gateway=mesh.");
     flags.boolean("expose-servers", exposes_servers,
-                  "Is refused: servers reach one another directly.");
+                  "Not supported: servers of different datacenters must "
+                  "connect directly.");
     flags.text("envoy-version", version,
-               "The release of Envoy; unless given, its program is asked.");
-    flags.boolean("ignore-envoy-compatibility", ignores_version,
-                  "Start an Envoy that is older than those that fit.");
-    flags.text("namespace", unused_, "Has no effect: there is one namespace.");
+               "Envoy version to check for compatibility. Defaults to the "
+               "output of envoy --version.");
+    flags.boolean(
+        "ignore-envoy-compatibility", ignores_version,
+        "Start Envoy even if it is older than the supported versions.");
+    flags.text("namespace", unused_,
+               "Has no effect: namespaces are not supported.");
   }
 
   /// The error about flags that exclude each other, or null.
@@ -100,10 +107,9 @@ struct envoy_options {
              "-gateway is required";
     if (registers && !is_gateway)
       return "Auto-Registration can only be used for gateways";
-    return exposes_servers
-               ? "'-expose-servers' is not supported: join the servers of "
-                 "datacenters by retry_join_wan"
-               : nullptr;
+    return exposes_servers ? "'-expose-servers' is not supported: federate "
+                             "datacenters with retry_join_wan instead"
+                           : nullptr;
   }
 
 private:
@@ -127,8 +133,9 @@ result<std::string> find_agent(const client::client& api,
     secure = port("TLS");
   }
   if (plain == 0 && secure == 0)
-    return fail(errc::unavailable, "the agent has no port for proxies: set "
-                                   "ports.grpc there");
+    return fail(errc::unavailable,
+                "the agent's gRPC port is disabled: set ports.grpc or "
+                "ports.grpc_tls in its configuration");
   auto host = api.how().socket_path.empty() ? api.how().host : "127.0.0.1:0";
   host.resize(host.rfind(':') + 1);
   return secure != 0 && (knows_authority || plain == 0)
@@ -155,8 +162,8 @@ status add_agent(const client::client& api, const envoy_options& how,
   if (!address->starts_with("https://") && !is_named_secure)
     return {};
   if (trusted->empty())
-    return bad_input("the port for proxies has TLS: name its authority by "
-                     "-grpc-ca-file");
+    return bad_input(
+        "the agent's gRPC port uses TLS: specify its CA with -grpc-ca-file");
   to.authorities = *trusted;
   to.certificate_file = api.how().client_cert;
   to.key_file = api.how().client_key;
@@ -258,10 +265,12 @@ status check_version(call& c, const envoy_options& how) {
   auto oldest = minor_of(*std::rbegin(xds::envoy_versions));
   if (found.empty() || (minor_of(found) >= oldest && minor_of(found) <= newest))
     return {};
-  auto text = "Envoy " + printable(found) + " is none of those that fit, 1." +
+  auto text = "Envoy " + printable(found) +
+              " is outside the supported versions, 1." +
               std::to_string(oldest) + " to 1." + std::to_string(newest);
   if (minor_of(found) < oldest && !how.ignores_version && !how.only_prints)
-    return bad_input(text + "; -ignore-envoy-compatibility starts it anyway");
+    return bad_input(text +
+                     "; use -ignore-envoy-compatibility to start it anyway");
   c.to.err << "==> " << text << std::endl;
   return {};
 }
@@ -305,10 +314,10 @@ error become_envoy(const envoy_options& how, const std::string& bootstrap,
   auto folder = std::string(chosen && *chosen ? chosen : "/tmp") +
                 "/praetor-envoy-XXXXXX";
   if (::mkdtemp(folder.data()) == nullptr)
-    return failed("mkdtemp " + folder);
+    return failed("Failed to create a temporary directory: " + folder);
   auto path = folder + "/bootstrap.json";
   if (::mkfifo(path.c_str(), 0600) != 0)
-    return failed("mkfifo " + path);
+    return failed("Failed to create the bootstrap pipe: " + path);
   write_once(path, bootstrap);
   std::vector<std::string> words = {how.binary, "--config-path", path};
   auto about_restart = [](const std::string& one) {

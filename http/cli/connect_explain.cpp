@@ -17,7 +17,7 @@ std::string intention_words(const json::value& one) {
   auto action = text_of(one, "Action");
   return printable(text_of(one, "SourceName") + " => " +
                    text_of(one, "DestinationName")) +
-         " (" + (action.empty() ? "by request" : action) + ", precedence " +
+         " (" + (action.empty() ? "L7 permissions" : action) + ", precedence " +
          std::to_string(number_of(one, "Precedence")) + ")";
 }
 
@@ -62,7 +62,7 @@ int explain_call(call& c, const std::vector<json::value>& rules,
   auto usual = policy != (acl_policy.empty() ? "allow" : acl_policy)
                    ? "the default intention policy is \"" + policy + "\""
                : acl_policy.empty()
-                   ? "access control is off, which allows everything"
+                   ? "ACLs are disabled, so all connections are allowed"
                    : "acl.default_policy is \"" + policy + "\"";
   auto first = rules.empty() ? json::value() : rules.front();
   auto permissions = items_of(member_of(first, "Permissions"));
@@ -81,13 +81,15 @@ int explain_call(call& c, const std::vector<json::value>& rules,
             ? "No intention matches, and " + usual + "."
             : "The intention " + intention_words(first) + " decides.");
   if (needs_token)
-    c.say("It asks for a JWT, which no proxy checks, so it allows nothing.");
+    c.say("It requires a JWT, which proxies cannot verify, so all requests are "
+          "denied.");
   if (!permissions.empty()) {
-    c.say("The first of its permissions that matches a request counts:");
+    c.say("The first of its permissions that matches a request applies:");
     for (auto& one : permissions)
       c.say("  " + text_of(one, "Action") + " " +
             printable(compact(member_of(one, "HTTP"))) +
-            (requires_token(one) ? " (denied: no proxy checks its JWT)" : ""));
+            (requires_token(one) ? " (denied: proxies cannot verify its JWT)"
+                                 : ""));
     c.say("For other requests, " + usual + ".");
   }
   for (std::size_t i = 1; i < rules.size(); ++i)

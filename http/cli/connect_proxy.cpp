@@ -60,11 +60,9 @@ status add_upstream(const std::string& text, local_upstreams& to) {
   std::int64_t number = 0;
   auto [end, problem] =
       std::from_chars(port.data(), port.data() + port.size(), number);
-  if (problem != std::errc() || end != port.data() + port.size())
-    return fail(errc::bad_input, "strconv.ParseInt: parsing " +
-                                     health::quote(port) + ": invalid syntax");
-  if (number < 1 || number > UINT16_MAX)
-    return bad_input("a port is a number from 1 to 65535");
+  if (problem != std::errc() || end != port.data() + port.size() ||
+      number < 1 || number > UINT16_MAX)
+    return bad_input("the port must be an integer from 1 to 65535");
   to[name] = {address, number, is_query};
   return {};
 }
@@ -83,22 +81,29 @@ struct proxy_options {
   local_upstreams to;
 
   void declare(flag_set& flags) {
-    flags.text("proxy-id", id, "Id of the proxy on this agent.");
+    flags.text("proxy-id", id, "Service ID of the proxy on the local agent.");
     flags.text("sidecar-for", sidecar,
-               "Id of the service instance that the proxy stands beside.");
-    flags.text("service", service, "Name of the service to stand for.");
-    flags.text("service-addr", service_address, "Where that service listens.");
-    flags.text("listen", listen, "Where connections to the service come in.");
-    flags.text("log-level", log_level, "The least level that is logged.");
+               "ID of the local service instance whose sidecar proxy to run.");
+    flags.text("service", service,
+               "Name of the service that the proxy represents.");
+    flags.text(
+        "service-addr", service_address,
+        "Address of the local service, as HOST:PORT. Required with -listen.");
+    flags.text("listen", listen,
+               "Address to accept inbound mesh connections on, as HOST:PORT.");
+    flags.text("log-level", log_level, "Minimum log level. Defaults to INFO.");
     flags.text("pprof-addr", profile_address,
                "Has no effect: the proxy serves no profiles.");
-    flags.text("register-id", suffix, "End of the id that is registered.");
-    flags.boolean("log-json", is_json, "Log in JSON.");
-    flags.boolean("register", registers, "Register the proxy with the agent.");
+    flags.text("register-id", suffix,
+               "Suffix for the service ID that -register uses.");
+    flags.boolean("log-json", is_json, "Write log lines as JSON.");
+    flags.boolean("register", registers,
+                  "Register the proxy with the local agent. Requires -service "
+                  "and -listen.");
     flag local_upstream;
     local_upstream.help =
-        "Service to connect to, as NAME:PORT or NAME:ADDRESS:PORT. "
-        "May be given more than once.";
+        "Upstream service and its local listener, as NAME:PORT or "
+        "NAME:ADDRESS:PORT. May be specified multiple times.";
     local_upstream.placeholder = "value";
     local_upstream.set = [this](const std::string& text) {
       return add_upstream(text, to);
@@ -230,7 +235,8 @@ result<std::string> sidecar_of(const client::client& api,
     return fail(errc::io, "Failed looking up sidecar proxy info for " +
                               instance + ": " + services.failure().text);
   if (!services->is_object())
-    return fail(errc::corrupt, "the list of services is not a JSON object");
+    return fail(errc::corrupt, "failed to list the agent's services: the "
+                               "response is not a JSON object");
   std::string found;
   std::size_t count = 0;
   for (const auto& [id, service] : services->as_object()) {

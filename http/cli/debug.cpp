@@ -257,13 +257,19 @@ void announce(const collector& work) {
 int debug(call& c) {
   debug_options options;
   c.flags.boolean("archive", options.archive,
-                  "false: leave a directory instead of an archive.");
+                  "Write a .tar.gz archive. Set to false to write a directory. "
+                  "Defaults to true.");
   c.flags.texts("capture", options.capture,
-                "What to collect: agent, host, cluster, metrics, logs, pprof.");
-  c.flags.duration("duration", options.duration, "How long to collect.");
+                "Data to capture: agent, host, cluster, metrics, logs or "
+                "pprof. Defaults to all.");
+  c.flags.duration("duration", options.duration,
+                   "Total capture time, at least 10s. Defaults to 2m.");
   c.flags.duration("interval", options.interval,
-                   "How often to collect what changes.");
-  c.flags.text("output", options.output, "Path, without the extension.");
+                   "Interval between captures of metrics, logs and profiles, "
+                   "at least 5s. Defaults to 30s.");
+  c.flags.text("output", options.output,
+               "Path of the archive, without the extension. Defaults to a "
+               "timestamped name in the current directory.");
   auto api = c.begin([&] {
     return !c.arguments().empty()
                ? "==> debug: Too many arguments provided, expected 0"
@@ -296,7 +302,7 @@ int debug(call& c) {
   constexpr std::size_t folder_max = 60;
   if (std::filesystem::path(options.output).filename().string().size() >
       folder_max)
-    return c.refuse(failed + "the name of -output has more than " +
+    return c.refuse(failed + "the file name of -output is longer than " +
                     std::to_string(folder_max) + " bytes");
   collector work{
       c, *api, options, text_of(member_of(*parsed, "Config"), "Version"), {}};

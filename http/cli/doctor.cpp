@@ -174,8 +174,8 @@ void add_leader_facts(const client::client& api, const json::value& members,
   for (const auto& [which, use] : features_of(members, autopilot))
     if (use.without.empty() && !use.is_on(seconds_now()))
       facts.upgrade_seconds = use.from - seconds_now();
-  facts.voters = voters_from(read(api, "the health of the servers",
-                                  "/v1/operator/autopilot/state", facts));
+  facts.voters = voters_from(
+      read(api, "server health", "/v1/operator/autopilot/state", facts));
   auto backups = read(api, "backups", "/v1/snapshot/backups", facts);
   facts.backups = backups_from(backups);
   facts.backups.are_made |= !backups.is_object(); // nothing is known
@@ -190,14 +190,13 @@ void add_leader_facts(const client::client& api, const json::value& members,
 
 // A client agent is asked about itself, too.
 void add_client(const client::client& api, cluster_facts& facts) {
-  auto self = read(api, "this agent", "/v1/agent/self", facts);
+  auto self = read(api, "agent configuration", "/v1/agent/self", facts);
   const auto& config = member_of(self, "Config");
   if (!config.is_object() || truth_of(config, "Server"))
     return;
   auto& one = facts.agents.emplace_back();
   one.name = text_of(config, "NodeName");
-  add_metrics(read(api, "metrics of this agent", "/v1/agent/metrics", facts),
-              one);
+  add_metrics(read(api, "agent metrics", "/v1/agent/metrics", facts), one);
 }
 
 cluster_facts gather(const client::client& api, bool has_servers,
@@ -206,7 +205,7 @@ cluster_facts gather(const client::client& api, bool has_servers,
   facts.has_leader = has_leader;
   if (has_servers)
     for (const auto& one :
-         items_of(read(api, "the servers", "/v1/operator/servers", facts)))
+         items_of(read(api, "server reports", "/v1/operator/servers", facts)))
       facts.agents.push_back(server_from(one));
   auto members = read(api, "members", "/v1/agent/members", facts);
   for (const auto& one : items_of(members))
@@ -261,9 +260,9 @@ int doctor(call& c) {
   if (format == "json")
     c.say(to_json(found));
   else if (found.empty())
-    c.say("Nothing is wrong: " + std::to_string(facts.members.size()) +
+    c.say("No problems found: " + std::to_string(facts.members.size()) +
           " members, " + std::to_string(facts.voters.size()) +
-          " servers that vote.");
+          " voting servers.");
   else
     c.say(to_page(found));
   if (found.empty() || found.front().level == health::severity::note)

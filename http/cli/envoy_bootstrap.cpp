@@ -259,7 +259,7 @@ result<json::value> fill_template(std::string text,
     auto found = fields.find(name);
     if (found == fields.end())
       return bad_input("{{" + name +
-                       "}} is no field; conditions and loops "
+                       "}} is not a known template field; conditions and loops "
                        "are not supported");
     auto quoted = json::serialize(json::string(found->second));
     text.replace(at, end + 2 - at, quoted, 1, quoted.size() - 2);
@@ -297,13 +297,14 @@ std::optional<std::string> resolve_host(const std::string& host) {
 result<listening_place> split_place(const std::string& text) {
   auto parts = health::split_host_port(text);
   if (!parts)
-    return fail(errc::bad_input, "address " + text + ": wanted is HOST:PORT");
+    return fail(errc::bad_input, "address " + text + ": expected HOST:PORT");
   listening_place out;
   auto* end = parts->port.data() + parts->port.size();
   auto [at, why] = std::from_chars(parts->port.data(), end, out.port);
   if (at != end || why != std::errc() || out.port < 1 || out.port > 65535)
     return fail(errc::bad_input,
-                "address " + text + ": a port is a number from 1 to 65535");
+                "address " + text +
+                    ": the port must be an integer from 1 to 65535");
   out.address = parts->host;
   return out;
 }

@@ -58,7 +58,7 @@ status add_addresses(call& c, const gateway_options& how, json::object& to) {
   for (auto& one : how.bindings) {
     auto equals = one.find('=');
     if (equals == one.npos)
-      return bad_input("-bind-address " + one + ": wanted is NAME=HOST:PORT");
+      return bad_input("-bind-address " + one + ": expected NAME=HOST:PORT");
     if (auto ok = put_address(c, "-bind-address", one.substr(equals + 1),
                               bound[one.substr(0, equals)].emplace_object());
         !ok)
@@ -81,7 +81,8 @@ result<std::string> find_gateway(const client::client& api,
   if (!all)
     return all.failure();
   if (!all->is_object())
-    return fail(errc::corrupt, "the list of services is not a JSON object");
+    return fail(errc::corrupt, "failed to list the agent's services: the "
+                               "response is not a JSON object");
   auto kind = how.kind + "-gateway";
   std::vector<std::string> found;
   for (const auto& [id, one] : all->as_object())
@@ -90,10 +91,12 @@ result<std::string> find_gateway(const client::client& api,
       found.emplace_back(id);
   if (found.size() == 1)
     return found.front();
-  return bad_input(found.empty()
-                       ? "No " + kind + " is registered here: add -register"
-                       : "More than one " + kind +
-                             " is registered here: choose by -proxy-id");
+  return bad_input(
+      found.empty()
+          ? "No " + kind +
+                " is registered with this agent: add -register to register one"
+          : "More than one " + kind +
+                " is registered with this agent: select one with -proxy-id");
 }
 
 } // namespace
@@ -101,20 +104,23 @@ result<std::string> find_gateway(const client::client& api,
 void gateway_options::declare(flag_set& flags) {
   flags.text("gateway", kind,
              "Kind of gateway to run: mesh, terminating or ingress.");
-  flags.boolean("register", registers, "Register the gateway first.");
+  flags.boolean(
+      "register", registers,
+      "Register the gateway with the local agent before starting Envoy.");
   flags.text("service", service,
-             "Name of the gateway; unless given, that of its kind, such as "
+             "Service name of the gateway. Defaults to its kind, such as "
              "mesh-gateway.");
-  flags.text("address", address,
-             "Where this datacenter reaches the gateway, as HOST:PORT; the "
-             "host may be a template. Unless given, the node's port 8443.");
+  flags.text(
+      "address", address,
+      "LAN address to register for the gateway, as HOST:PORT. The host may be "
+      "an address template. Defaults to the node's address and port 8443.");
   flags.text("wan-address", wan_address,
-             "Where other datacenters reach the gateway.");
+             "WAN address to register for the gateway, as HOST:PORT.");
   flags.texts("bind-address", bindings,
-              "Where the gateway listens instead, as NAME=HOST:PORT. May be "
-              "given more than once.");
+              "Address to listen on instead of -address, as NAME=HOST:PORT.");
   flags.text("deregister-after-critical", deregister_after,
-             "Deregister a gateway that is down for so long.");
+             "Deregister the gateway after its health check has been critical "
+             "for this duration.");
 }
 
 result<std::string> settle_gateway(call& c, const client::client& api,

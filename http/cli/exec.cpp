@@ -33,15 +33,23 @@ struct exec_options {
   span wait_replication = std::chrono::milliseconds(200);
 
   void declare(flag_set& to) {
-    to.text("node", node, "Only nodes whose name matches.");
-    to.text("service", service, "Only nodes with such a service.");
-    to.text("tag", tag, "Only services with such a tag.");
-    to.text("prefix", prefix, "Where in the key/value store the job lies.");
-    to.boolean("shell", shell, "Let a shell run the command.");
-    to.boolean("verbose", verbose, "Print each step.");
-    to.duration("wait", wait, "Silence after which the job counts as done.");
+    to.text("node", node, "Regular expression that selects nodes by name.");
+    to.text("service", service,
+            "Regular expression that selects nodes by the name of a service.");
+    to.text("tag", tag,
+            "Regular expression that selects nodes by a service tag. Requires "
+            "-service.");
+    to.text("prefix", prefix,
+            "KV prefix for the job and its results. Defaults to _rexec.");
+    to.boolean("shell", shell,
+               "Run the command with a shell. Defaults to true.");
+    to.boolean("verbose", verbose, "Enable verbose output.");
+    to.duration("wait", wait,
+                "Time to wait for further output before the job is considered "
+                "complete. Defaults to 2s.");
     to.duration("wait-repl", wait_replication,
-                "Time for the job to reach all servers first.");
+                "Time to wait for the job to replicate before firing the "
+                "event. Defaults to 200ms.");
   }
 
   std::string problem() const {

@@ -8,13 +8,8 @@
 namespace praetor::http::cli {
 namespace {
 
-error parse_error() {
-  return fail(errc::bad_input, "parse error");
-}
-
-error not_a_boolean(const std::string& text) {
-  return fail(errc::bad_input,
-              "strconv.ParseBool: parsing \"" + text + "\": invalid syntax");
+error parse_error(const std::string& expected) {
+  return fail(errc::bad_input, "parse error: expected " + expected);
 }
 
 /// Numbers may carry a sign and, as in Go, a base: 0x1f, 0o17, 0b1.
@@ -53,7 +48,8 @@ flag number_flag(Number& to, std::string help) {
   out.set = [&to](const std::string& text) -> status {
     auto value = parse_number<Number>(text);
     if (!value)
-      return parse_error();
+      return parse_error(std::is_signed_v<Number> ? "an integer"
+                                                  : "a non-negative integer");
     to = *value;
     return {};
   };
@@ -68,7 +64,7 @@ flag boolean_flag(Bool& to, std::string help) {
   out.set = [&to](const std::string& text) -> status {
     auto value = client::parse_boolean(text);
     if (!value)
-      return not_a_boolean(text);
+      return bad_input("expected true or false");
     to = *value;
     return {};
   };
@@ -118,7 +114,7 @@ void flag_set::text(const std::string& name, std::optional<std::string>& to,
 void flag_set::texts(const std::string& name, std::vector<std::string>& to,
                      std::string help) {
   flag out;
-  out.help = std::move(help) + " May be given more than once.";
+  out.help = std::move(help) + " May be specified multiple times.";
   out.placeholder = "value";
   out.set = [&to](const std::string& text) -> status {
     to.push_back(text);
@@ -144,7 +140,7 @@ void flag_set::duration(const std::string& name, span& to, std::string help) {
   out.set = [&to](const std::string& text) -> status {
     auto value = parse_duration(text);
     if (!value)
-      return parse_error();
+      return parse_error("a duration such as 30s");
     to = *value;
     return {};
   };
@@ -154,7 +150,7 @@ void flag_set::duration(const std::string& name, span& to, std::string help) {
 void flag_set::pairs(const std::string& name,
                      std::map<std::string, std::string>& to, std::string help) {
   flag out;
-  out.help = std::move(help) + " May be given more than once.";
+  out.help = std::move(help) + " May be specified multiple times.";
   out.placeholder = "key=value";
   out.set = [&to](const std::string& text) -> status {
     auto equals = text.find('=');

@@ -7,11 +7,11 @@ namespace praetor::http::cli {
 int migrate(call& c) {
   migration what;
   c.flags.boolean("first", what.is_first,
-                  "Of several servers, take over this one with the state of "
-                  "the cluster. Do that once.");
+                  "Migrate this server with the cluster state. Use it for "
+                  "exactly one server of a multi-server cluster.");
   c.flags.boolean("join", what.joins_others,
-                  "Take over only what is the agent's own, and leave the state "
-                  "to the server that was taken over first.");
+                  "Migrate only the agent's local state. The server receives "
+                  "the cluster state from the server migrated with -first.");
   if (auto code = c.parse())
     return *code;
   auto& names = c.arguments();
@@ -20,9 +20,9 @@ int migrate(call& c) {
   if (names.size() > 2)
     return c.refuse(c.excess(2));
   if (what.is_first && what.joins_others)
-    return c.refuse("-first and -join exclude each other");
+    return c.refuse("Cannot specify both -first and -join");
   if (!c.node.migrate)
-    return c.refuse("Data folders cannot be changed here");
+    return c.refuse("This build cannot modify data directories");
   what.from = names[0];
   if (names.size() == 2)
     what.to = names[1];
@@ -32,16 +32,17 @@ int migrate(call& c) {
 int recover(call& c) {
   recovery what;
   c.flags.boolean("others-run", what.others_run,
-                  "The other servers run and are a majority; only this one is "
-                  "damaged.");
-  c.flags.boolean("yes", what.is_agreed, "Do it without asking.");
+                  "Recover only this server. Use it when the other servers are "
+                  "running and have quorum.");
+  c.flags.boolean("yes", what.is_agreed,
+                  "Apply the recovery plan without asking for confirmation.");
   if (auto code = c.parse())
     return *code;
   what.directories = c.arguments();
   if (what.directories.empty())
     return c.refuse("Missing DIR argument");
   if (!c.node.recover)
-    return c.refuse("Data folders cannot be changed here");
+    return c.refuse("This build cannot modify data directories");
   return c.node.recover(what, c.to);
 }
 

@@ -197,13 +197,18 @@ int intention_create(call& c) {
   bool by_files = false;
   bool replaces = false;
   std::map<std::string, std::string> meta;
-  c.flags.boolean("allow", allows, "Allow connections; so it is unless -deny.");
-  c.flags.boolean("deny", denies, "Deny connections.");
-  c.flags.boolean("file", by_files,
-                  "The arguments are files with an intention in JSON each.");
-  c.flags.boolean("replace", replaces,
-                  "Replace an intention between the same two services.");
-  c.flags.pairs("meta", meta, "Metadata of the intention.");
+  c.flags.boolean(
+      "allow", allows,
+      "Create an intention that allows connections. This is the default.");
+  c.flags.boolean("deny", denies,
+                  "Create an intention that denies connections.");
+  c.flags.boolean(
+      "file", by_files,
+      "Treat the arguments as JSON files that contain one intention each.");
+  c.flags.boolean(
+      "replace", replaces,
+      "Replace an existing intention with the same source and destination.");
+  c.flags.pairs("meta", meta, "Metadata to set on the intention.");
   if (auto code = c.parse())
     return *code;
   if (allows && denies)
@@ -285,9 +290,10 @@ int intention_check(call& c) {
 int intention_match(call& c) {
   bool by_source = false;
   bool by_destination = false;
-  c.flags.boolean("source", by_source, "The service is the one that connects.");
-  c.flags.boolean("destination", by_destination,
-                  "The service is connected to; so it is unless -source.");
+  c.flags.boolean("source", by_source, "Match intentions by their source.");
+  c.flags.boolean(
+      "destination", by_destination,
+      "Match intentions by their destination. This is the default.");
   if (auto code = c.parse())
     return *code == 0 ? 0 : 2;
   const auto& words = c.arguments();

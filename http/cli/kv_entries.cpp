@@ -31,7 +31,7 @@ status read_text(const json::value& v, std::string& to) {
     return {};
   if (!v.is_string())
     return fail(errc::bad_input,
-                "is " + described(v) + ", and must be a string");
+                "is " + described(v) + ", but must be a string");
   to.assign(v.get_string().data(), v.get_string().size());
   return {};
 }
@@ -47,8 +47,7 @@ status read_number(const json::value& v, std::uint64_t& to) {
     to = v.to_number<std::uint64_t>(problem);
   if (!v.is_number() || problem || !is_exact)
     return fail(errc::bad_input, "is " + described(v) +
-                                     ", and must be a whole number from 0 "
-                                     "to " +
+                                     ", but must be an integer from 0 to " +
                                      std::to_string(UINT64_MAX));
   return {};
 }
@@ -57,7 +56,7 @@ result<kv_import_entry> read_entry(const json::value& from,
                                    const std::string& number) {
   if (!from.is_object())
     return unreadable(number + " is " + described(from) +
-                      ", and must be an object with key, flags and value");
+                      ", but must be an object with key, flags and value");
   kv_import_entry out;
   std::string encoded;
   // The key comes first, because the message about another field names it.
@@ -114,9 +113,9 @@ result<std::vector<kv_import_entry>> read_kv_entries(std::string_view text) {
   if (parsed->is_null())
     return out;
   if (!parsed->is_array())
-    return unreadable("it is " + described(*parsed) +
-                      ", and must be a list of entries, as kv export prints "
-                      "it");
+    return unreadable(
+        "the input is " + described(*parsed) +
+        ", but must be a list of entries in the format of kv export");
   for (const auto& one : parsed->get_array()) {
     auto entry = read_entry(one, "entry " + std::to_string(out.size() + 1));
     if (!entry)

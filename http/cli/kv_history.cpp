@@ -19,7 +19,7 @@ constexpr const char* no_answer = "Error querying Consul agent: ";
 
 // Such an agent answers with what there is now.
 constexpr const char* no_versions =
-    "the agent's release keeps no earlier versions of keys";
+    "this agent's version does not support key history; upgrade the agent";
 
 // -- kv diff ------------------------------------------------------------------
 
@@ -69,7 +69,7 @@ result<values> fetch_values(const client::client& api, const version_name& of,
     auto key = text_of(one, "Key");
     auto value = decode_base64(text_of(one, "Value"));
     if (!value || !key.starts_with(of.key))
-      return fail(errc::corrupt, "the answer has no entries of keys");
+      return fail(errc::corrupt, "the response is not a list of KV entries");
     if (auto at = parse_uint(of.index);
         at && number_of(one, "ModifyIndex") > *at)
       return fail(errc::unsupported, no_versions);
@@ -123,15 +123,19 @@ struct restore_options {
   bool keep_locked = false;
 
   void declare(flag_set& to) {
-    to.number("at", at, "The index to go back to, from changes or kv history.");
-    to.boolean("recurse", recurse, "Restore every key below the prefix.");
-    to.boolean("dry-run", dry_run, "Only tell what would change.");
-    to.boolean("keep-locked", keep_locked, "Leave locked keys as they are.");
+    to.number("at", at,
+              "Raft index to restore to, as shown by changes or kv history. "
+              "Required.");
+    to.boolean("recurse", recurse, "Restore all keys with the prefix.");
+    to.boolean("dry-run", dry_run,
+               "Print what would change without changing anything.");
+    to.boolean("keep-locked", keep_locked,
+               "Skip locked keys instead of failing.");
     to.boolean("cas", cas,
-               "Restore only if nothing there has changed after "
-               "-modify-index.");
+               "Check-and-set: restore only if none of the keys has changed "
+               "after -modify-index.");
     to.number("modify-index", modify_index,
-              "The index that -cas compares with; -dry-run tells it.");
+              "Index that -cas compares against, as printed by -dry-run.");
   }
 
   std::string fault(const call& c) const {
@@ -140,7 +144,7 @@ struct restore_options {
     if (c.arguments().empty() && !recurse)
       return "Error! Missing KEY argument";
     if (at == 0)
-      return "Must specify -at, the index to go back to";
+      return "Must specify -at, the index to restore to";
     if (cas != (modify_index != 0))
       return cas ? "Must specify -modify-index with -cas!"
                  : "Cannot specify -modify-index without -cas!";
@@ -181,14 +185,13 @@ int say_restored(call& c, const restore_options& options,
     c.say(restored_line(one, options.dry_run));
   for (const auto& one : items_of(member_of(done, "Locked")))
     if (one.is_string())
-      c.say("Left as it is, because it is locked: " +
-            printable(one.get_string()));
+      c.say("Skipped locked key: " + printable(one.get_string()));
   auto index = std::to_string(number_of(done, "Index"));
   if (changes.empty())
     return c.say("Nothing differs from index " + std::to_string(options.at));
   if (options.dry_run)
-    return c.say("Nothing was changed. To do just this, add -cas "
-                 "-modify-index=" +
+    return c.say("Dry run: nothing was changed. To apply exactly these "
+                 "changes, use -cas -modify-index=" +
                  index + " in place of -dry-run");
   return c.say("Success! Restored to index " + std::to_string(options.at) +
                ": " + std::to_string(changes.size()) + " keys, at index " +
@@ -199,7 +202,8 @@ int say_restored(call& c, const restore_options& options,
 
 int kv_history(call& c) {
   std::string format = "pretty";
-  c.flags.text("format", format, "pretty or json.");
+  c.flags.text("format", format,
+               "Output format: pretty or json. Defaults to pretty.");
   auto api = c.begin([&]() -> std::string {
     if (format != "pretty" && format != "json")
       return "Unknown format: " + format;
@@ -220,7 +224,7 @@ int kv_history(call& c) {
     return c.say(indented(*got, "    "));
   auto versions = items_of(*got);
   if (versions.empty())
-    return c.refuse("Error! No version is known of: " + printable(key));
+    return c.refuse("Error! No history exists for key: " + printable(key));
   std::vector<row> rows = {{"Index", "Time", "Value", "By"}};
   for (const auto& one : versions) {
     const auto& after = member_of(one, "After");
@@ -235,7 +239,7 @@ int kv_history(call& c) {
 
 int kv_diff(call& c) {
   bool recurse = false;
-  c.flags.boolean("recurse", recurse, "Compare all keys below two prefixes.");
+  c.flags.boolean("recurse", recurse, "Compare all keys under two prefixes.");
   if (auto code = c.parse())
     return *code == 0 ? 0 : is_in_trouble;
   auto trouble = [&](const std::string& text) {

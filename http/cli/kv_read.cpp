@@ -116,13 +116,17 @@ int kv_get(call& c) {
   bool keys = false;
   bool recurse = false;
   std::string separator = "/";
-  c.flags.boolean("base64", base64, "Print the value in base 64.");
+  c.flags.boolean("base64", base64, "Print the value base64-encoded.");
   c.flags.boolean("detailed", in_detail,
-                  "Print the indexes, flags and session as well.");
-  c.flags.boolean("keys", keys, "List only the keys below the prefix.");
-  c.flags.boolean("recurse", recurse, "List every key below the prefix.");
+                  "Also print the key's metadata: indexes, flags and session.");
+  c.flags.boolean(
+      "keys", keys,
+      "List the names of the keys with the prefix, without their values.");
+  c.flags.boolean("recurse", recurse,
+                  "Print all keys with the prefix, and their values.");
   c.flags.text("separator", separator,
-               "Where -keys cuts a key off; \"/\" unless given.");
+               "With -keys, list key names only up to this separator. Defaults "
+               "to \"/\".");
   if (auto code = c.parse())
     return *code;
   const auto& words = c.arguments();

@@ -37,20 +37,26 @@ struct put_options {
   bool renew = false;
 
   void declare(flag_set& to) {
-    to.boolean("acquire", acquire, "Lock the key with the -session.");
-    to.boolean("release", release, "Unlock the key of the -session.");
-    to.boolean("base64", base64, "The value is given in base 64.");
+    to.boolean("acquire", acquire,
+               "Acquire a lock on the key. Requires -session.");
+    to.boolean("release", release,
+               "Release the lock on the key. Requires -session.");
+    to.boolean("base64", base64,
+               "Decode the value from base64 before writing it.");
     to.boolean("cas", cas,
-               "Write only if the key's index is still -modify-index.");
-    to.number("flags", flags, "A number of the user's to keep with the key.");
+               "Check-and-set: write only if the key's ModifyIndex equals "
+               "-modify-index.");
+    to.number("flags", flags,
+              "Unsigned integer to store with the key for the application's "
+              "own use.");
     to.number("modify-index", modify_index,
-              "The index that -cas compares with.");
-    to.text("session", session, "The session for -acquire and -release.");
+              "ModifyIndex that -cas compares against.");
+    to.text("session", session, "Session ID for -acquire and -release.");
     to.text("ttl", ttl,
-            "Remove the key after this time, unless it is written or renewed "
-            "before: 30s.");
+            "Time to live, such as 30s. The key expires unless it is written "
+            "or renewed within this time.");
     to.boolean("renew", renew,
-               "Give the key its time to live again; it keeps its value.");
+               "Renew the key's TTL without changing its value.");
   }
 
   client::request request(const client::client& api,
@@ -87,7 +93,7 @@ int say_put(call& c, const put_options& options, const std::string& key,
     return c.refuse("Error! Did not release lock");
   if (!*done && options.renew)
     return c.refuse("Error! Did not renew " + key +
-                    ": it has ended, or has no time to live");
+                    ": the key has expired, does not exist or has no TTL");
   if (options.renew)
     return c.say("Success! Renewed: " + key);
   if (options.acquire && !options.cas)
@@ -143,7 +149,7 @@ int kv_put(call& c) {
     return c.refuse(
         "Error! Missing -session (required with -acquire and -release)");
   if (options.renew && words.size() == 2)
-    return c.refuse("Error! -renew takes no value");
+    return c.refuse("Error! Cannot specify DATA with -renew");
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
@@ -157,10 +163,11 @@ int kv_delete(call& c) {
   bool recurse = false;
   std::uint64_t modify_index = 0;
   c.flags.boolean("cas", cas,
-                  "Delete only if the key's index is still -modify-index.");
-  c.flags.boolean("recurse", recurse, "Delete every key below the prefix.");
+                  "Check-and-set: delete only if the key's ModifyIndex equals "
+                  "-modify-index.");
+  c.flags.boolean("recurse", recurse, "Delete all keys with the prefix.");
   c.flags.number("modify-index", modify_index,
-                 "The index that -cas compares with.");
+                 "ModifyIndex that -cas compares against.");
   if (auto code = c.parse())
     return *code;
   const auto& words = c.arguments();

@@ -31,19 +31,24 @@ struct lock_options {
 
   void declare(flag_set& to) {
     to.boolean("child-exit-code", child_exit_code,
-               "Exit with 2 if the command fails.");
+               "Exit with code 2 if the child process fails.");
     to.boolean("pass-stdin", pass_stdin,
-               "Give the command our standard input.");
+               "Pass standard input to the child process.");
     to.boolean("shell", shell,
-               "Hand the command to a shell ($SHELL, else /bin/sh).");
-    to.boolean("verbose", verbose, "Print each step.");
+               "Run the command with $SHELL, or /bin/sh if it is unset. "
+               "Defaults to true.");
+    to.boolean("verbose", verbose, "Enable verbose output.");
     to.number("monitor-retry", monitor_retry,
-              "Failed looks at the lock that are forgiven; 3 unless given.");
-    to.number("n", holders, "How many may hold the lock; 1 unless given.");
-    to.text("name", name, "Name of the session.");
+              "Number of times to retry a failed request while monitoring the "
+              "lock before the lock is considered lost. Defaults to 3.");
+    to.number("n", holders,
+              "Maximum number of lock holders. A value above 1 creates a "
+              "semaphore. Defaults to 1.");
+    to.text("name", name, "Name of the session that holds the lock.");
     to.duration("timeout", timeout,
-                "Time after which lock gives up; 0 means never.");
-    to.duration("try", timeout, "The old name of -timeout.");
+                "Maximum time to wait for the lock. Defaults to 0, which waits "
+                "forever.");
+    to.duration("try", timeout, "Deprecated: use -timeout.");
   }
 
   const char* problem() const {

@@ -157,7 +157,8 @@ public:
       auto gone = try_write(api_, "DELETE", contender(), "", "", 0);
       return gone ? status() : status(gone.failure());
     }
-    return fail(errc::conflict, "the semaphore is too busy");
+    return fail(errc::conflict,
+                "failed to update the semaphore: too many concurrent changes");
   }
 
   result<bool> clean_up() override {

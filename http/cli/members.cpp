@@ -96,10 +96,13 @@ int members(call& c) {
   std::string segment = "_all";
   std::string status = ".*";
   c.flags.boolean("detailed", in_detail, "Print the tags of each member.");
-  c.flags.boolean("wan", wan, "List the servers of all datacenters.");
-  c.flags.text("segment", segment, "Only members of this segment.");
-  c.flags.text("status", status,
-               "Only members whose status matches this regular expression.");
+  c.flags.boolean("wan", wan,
+                  "List the WAN gossip pool: the servers of all datacenters.");
+  c.flags.text("segment", segment,
+               "List only the members of this network segment.");
+  c.flags.text(
+      "status", status,
+      "List only members whose status matches this regular expression.");
   if (auto code = c.parse())
     return *code;
   auto pattern = compile_pattern(status);

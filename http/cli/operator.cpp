@@ -104,7 +104,8 @@ result<json::value> as_count(const std::string& text) {
   char* end = nullptr;
   auto value = std::strtoull(text.c_str(), &end, 0);
   if (text.empty() || text[0] == '-' || *end != '\0')
-    return fail(errc::bad_input, "parse error");
+    return fail(errc::bad_input,
+                "parse error: expected a non-negative integer");
   return json::value(static_cast<std::uint64_t>(value));
 }
 
@@ -240,8 +241,9 @@ int raft_list_peers(call& c) {
 int raft_remove_peer(call& c) {
   std::string address;
   std::string id;
-  c.flags.text("address", address, "Address (IP:port) of the peer.");
-  c.flags.text("id", id, "Id of the peer.");
+  c.flags.text("address", address,
+               "Raft address of the server to remove, as IP:PORT.");
+  c.flags.text("id", id, "ID of the server to remove.");
   if (auto code = c.parse())
     return *code;
   const std::string failed = "Error removing peer: ";
@@ -291,7 +293,8 @@ int autopilot_get_config(call& c) {
 
 int autopilot_state(call& c) {
   std::string format = "pretty";
-  c.flags.text("format", format, "How to print the result: pretty or json.");
+  c.flags.text("format", format,
+               "Output format: pretty or json. Defaults to pretty.");
   auto api = c.begin();
   if (!api)
     return api.exit_code();
@@ -309,29 +312,40 @@ int autopilot_set_config(call& c) {
   std::optional<bool> cleanup;
   std::optional<bool> no_migration;
   change_bool(c, cleanup, "cleanup-dead-servers",
-              "Whether dead servers go when new ones arrive.");
+              "Remove dead servers automatically when new servers join.");
   change_bool(c, no_migration, "disable-upgrade-migration",
-              "Whether new features are used as soon as all servers are "
-              "upgraded, instead of a day later.");
+              "Enable new features as soon as all servers are upgraded, "
+              "instead of 24 hours later.");
   change(c, changes, "last-contact-threshold", "LastContactThreshold",
-         "Silence after which a server counts as unhealthy.", as_duration);
+         "Maximum time without contact with the leader before a server is "
+         "considered unhealthy.",
+         as_duration);
   change(c, changes, "max-trailing-logs", "MaxTrailingLogs",
-         "Log entries that a healthy server may be behind.", as_count);
+         "Maximum number of log entries by which a healthy server may trail "
+         "the leader.",
+         as_count);
   change(c, changes, "min-quorum", "MinQuorum",
-         "Servers that must remain when dead ones are removed.", as_count);
+         "Minimum number of servers that must remain when dead servers are "
+         "removed.",
+         as_count);
   change(c, changes, "redundancy-zone-tag", "RedundancyZoneTag",
-         "Node metadata that names a server's zone.", as_text);
-  change(c, changes, "server-stabilization-time", "ServerStabilizationTime",
-         "How long a new server must be healthy before it votes.", as_duration);
+         "Has no effect: the value is stored only for API compatibility.",
+         as_text);
+  change(
+      c, changes, "server-stabilization-time", "ServerStabilizationTime",
+      "Time for which a new server must be healthy before it becomes a voter.",
+      as_duration);
   change(c, changes, "upgrade-version-tag", "UpgradeVersionTag",
-         "Node metadata that names a server's version.", as_text);
+         "Has no effect: the value is stored only for API compatibility.",
+         as_text);
   auto api = c.begin();
   if (!api)
     return api.exit_code();
   auto got = fetch(*api, api->read(autopilot_path));
   if (!got || !got->is_object())
-    return c.refuse("Error querying Autopilot configuration: " +
-                    (got ? "not an object" : got.failure().text));
+    return c.refuse(
+        "Error querying Autopilot configuration: " +
+        (got ? "the response is not a JSON object" : got.failure().text));
   auto& config = got->get_object();
   for (const auto& member : changes)
     config[member.key()] = member.value();
@@ -355,7 +369,9 @@ int autopilot_set_config(call& c) {
 
 int rtt(call& c) {
   bool wan = false;
-  c.flags.boolean("wan", wan, "Names are NODE.DATACENTER, between servers.");
+  c.flags.boolean(
+      "wan", wan,
+      "Use WAN coordinates. Specify the servers as NODE.DATACENTER.");
   if (auto code = c.parse())
     return *code;
   auto names = c.arguments();

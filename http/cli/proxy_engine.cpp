@@ -66,7 +66,8 @@ private:
       if (stops_)
         break;
       if (next.has_failed)
-        log.warn("no answer to " + question + ": " + got.body);
+        log.warn("failed to query the agent, will retry: " + question + ": " +
+                 got.body);
       if (next.news)
         to_.news[question] = follows.newest();
       to_.changed.notify_all();
@@ -128,7 +129,7 @@ private:
     for (auto& each : one.targets) {
       auto found = resolve_host(each.address);
       if (!found)
-        engine_.warn("no address for " + each.address);
+        engine_.warn("failed to resolve upstream host: " + each.address);
       each.address = found.value_or("");
     }
     std::erase_if(one.targets, [](auto& each) { return each.address.empty(); });
@@ -137,10 +138,10 @@ private:
   void report_faults(const xds::safeguards& now) {
     if (!now.inbound_fault.empty() &&
         now.inbound_fault != reported_.inbound_fault)
-      engine_.warn(now.inbound_fault + "; all clients are denied");
+      engine_.warn(now.inbound_fault + "; all inbound connections are denied");
     if (!now.outbound_fault.empty() &&
         now.outbound_fault != reported_.outbound_fault)
-      engine_.warn(now.outbound_fault + "; no upstream is served");
+      engine_.warn(now.outbound_fault + "; all upstreams are disabled");
     reported_ = now;
   }
 

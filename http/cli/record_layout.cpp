@@ -40,11 +40,11 @@ std::string snake_cased(std::string_view name) {
   return out;
 }
 
-const char* go_type(const json::value& value) {
+const char* type_name(const json::value& value) {
   if (value.is_array())
-    return "[]interface {}";
+    return "list";
   if (value.is_object())
-    return "map[string]interface {}";
+    return "map";
   if (value.is_string())
     return "string";
   return value.is_bool() ? "bool" : value.is_double() ? "float64" : "int";
@@ -170,7 +170,7 @@ private:
   json::value misfit(const json::value& from, const char* type,
                      const std::string& path) {
     return wrong("'" + path + "' expected type '" + type +
-                 "', got unconvertible type '" + go_type(from) + "'");
+                 "', got unconvertible type '" + type_name(from) + "'");
   }
 
   json::value read(const member& to, const json::value& from,
@@ -222,7 +222,7 @@ private:
     if (from.is_array())
       items = from.get_array();
     else if (!lenient_)
-      return other(from, "[]interface {}", path, nullptr);
+      return other(from, "list", path, nullptr);
     json::array out;
     for (std::size_t i = 0; i < items.size(); ++i) {
       auto place = path + "[" + std::to_string(i) + "]";
@@ -264,7 +264,7 @@ private:
 
   json::value not_a_map(const json::value& from, const std::string& path) {
     return wrong("'" + path + "' expected a map, got '" +
-                 (from.is_array() ? "slice" : go_type(from)) + "'");
+                 (from.is_array() ? "slice" : type_name(from)) + "'");
   }
 
   json::value scalar(member_type type, const json::value& from,
@@ -312,8 +312,8 @@ private:
     return value || word.empty()
                ? json::value(value.value_or(false))
                : wrong("cannot parse '" + path +
-                       "' as bool: strconv.ParseBool: parsing \"" + word +
-                       "\": invalid syntax");
+                       "' as bool: expected true or false, got \"" + word +
+                       "\"");
   }
 
   json::value number(member_type type, const json::value& from,
@@ -338,8 +338,8 @@ private:
       return value;
     return wrong(
         "cannot parse '" + path + "' as " +
-        (whole ? "int: strconv.ParseInt" : "float: strconv.ParseFloat") +
-        ": parsing \"" + digits + "\": invalid syntax");
+        (whole ? "int: expected an integer" : "float: expected a number") +
+        ", got \"" + digits + "\"");
   }
 
   json::value duration(const json::value& from, const std::string& path) {
@@ -375,9 +375,8 @@ json::object laid_out(layout to, const json::value& record) {
 
 result<json::object> read_record(layout to, const json::value& record) {
   if (!record.is_object())
-    return fail(errc::bad_input,
-                "the text must be an object, and is of type '" +
-                    std::string(go_type(record)) + "'");
+    return fail(errc::bad_input, "expected a JSON object, got '" +
+                                     std::string(type_name(record)) + "'");
   reader from(source::record);
   auto out = from.members(to, record, "");
   if (auto ok = from.outcome(); !ok)

@@ -48,7 +48,8 @@ std::string top_help(const product& self) {
 int show_group(const command& group, bool help, const streams& to,
                const product& self) {
   auto text = "Usage: " + self.command + ' ' + group.path + ' ' +
-              group.arguments + "\n\n" + wrapped(group.about, 2, 78) +
+              group.arguments + "\n\n" +
+              wrapped(group.synopsis + std::string("."), 2, 78) +
               "\nSubcommands:\n" + listing(group.path);
   (help ? to.out : to.err) << text << std::flush;
   return help ? 0 : 1;

@@ -291,7 +291,7 @@ result<json::object> object_in(std::string_view text) {
   if (parsed->is_null())
     return json::object();
   if (!parsed->is_object())
-    return fail(errc::bad_input, "the text must be an object");
+    return fail(errc::bad_input, "the top-level value must be a JSON object");
   return std::move(parsed->get_object());
 }
 
@@ -363,8 +363,8 @@ result<std::vector<json::value>> services_in(const json::object& settings) {
     return ok.failure();
   if (out.empty() && has_others)
     return fail(errc::bad_input,
-                "it defines no service: a definition stands under the key "
-                "\"service\", several in a list under \"services\"");
+                "no service is defined: use the key \"service\" for one "
+                "service or \"services\" for a list");
   std::erase_if(out, [](const json::value& one) { return one.is_null(); });
   return out;
 }
@@ -380,9 +380,8 @@ read_service_files(const std::vector<std::string>& paths, std::ostream& notes) {
           return read_service_file(file); // says that it is not there
         if (file == path)
           return fail(errc::unsupported,
-                      "config: the name of " + file +
-                          " must end with .hcl or .json, which tells how the "
-                          "file is read");
+                      "config: unknown format of " + file +
+                          ": the file extension must be .hcl or .json");
         notes << "skipping file " << file
               << ", extension must be .hcl or .json\n";
         continue;

@@ -27,13 +27,18 @@ struct registration {
 
   void declare(flag_set& to) {
     to.text("name", name, "Name of the service.");
-    to.text("id", id, "Id of the service; its name unless given.");
-    to.text("kind", kind, "Kind of the service.");
-    to.text("address", address, "Address of the service.");
+    to.text("id", id,
+            "ID of the service instance. Defaults to the service name.");
+    to.text("kind", kind,
+            "Kind of the service, such as mesh-gateway. Omit it for an "
+            "ordinary service.");
+    to.text("address", address,
+            "Address of the service. Defaults to the node's address.");
     to.number("port", port, "Port of the service.");
-    to.texts("tag", tags, "Tag of the service.");
-    to.pairs("meta", meta, "Metadata of the service.");
-    to.pairs("tagged-address", tagged, "Address under a name, host:port.");
+    to.texts("tag", tags, "Tag to add to the service.");
+    to.pairs("meta", meta, "Metadata to set on the service.");
+    to.pairs("tagged-address", tagged,
+             "Tagged address of the service, as NAME=HOST:PORT.");
   }
 };
 
@@ -52,7 +57,7 @@ result<json::value> tagged_address(const std::string& text) {
       std::from_chars(digits.data(), digits.data() + digits.size(), port);
   if (problem != std::errc() || end != digits.data() + digits.size())
     return fail(errc::bad_input,
-                "strconv.Atoi: parsing \"" + digits + "\": invalid syntax");
+                "address " + text + ": the port must be an integer");
   if (host.size() >= 2 && host.front() == '[' && host.back() == ']')
     host = host.substr(1, host.size() - 2);
   return json::value{{"Address", host}, {"Port", port}};
@@ -165,7 +170,7 @@ int services_register(call& c) {
 
 int services_deregister(call& c) {
   std::string id;
-  c.flags.text("id", id, "Id of the service.");
+  c.flags.text("id", id, "ID of the service instance to deregister.");
   if (auto code = c.parse())
     return *code;
   bool by_files = !c.arguments().empty();
@@ -204,10 +209,11 @@ int services_deregister(call& c) {
 int services_exported(call& c) {
   std::string format = "pretty";
   std::string filter;
-  c.flags.text("format", format, "How to print the result: pretty or json.");
+  c.flags.text("format", format,
+               "Output format: pretty or json. Defaults to pretty.");
   c.flags.text("filter", filter,
-               "An expression that services must satisfy, such as "
-               "'\"east\" in Consumers.Peers'.");
+               "Filter expression that services must match, such as '\"east\" "
+               "in Consumers.Peers'.");
   auto api = c.begin([&] {
     return format == "pretty" || format == "json"
                ? c.excess(0)

@@ -39,8 +39,8 @@ std::string restored_parts(const std::string& told) {
 // this one has no place for.
 void tell_left_out(call& c, client::response& answer, const std::string& who) {
   if (auto& missing = answer.headers["x-praetor-left-out"]; !missing.empty())
-    c.refuse("[WARN] Left out, because " + who +
-             " keeps no such records: " + missing);
+    c.refuse("[WARN] Skipped records that " + who +
+             " does not support: " + missing);
 }
 
 } // namespace
@@ -48,8 +48,8 @@ void tell_left_out(call& c, client::response& answer, const std::string& who) {
 int snapshot_save(call& c) {
   std::string format = "praetor";
   c.flags.text("format", format,
-               "Who is to restore the file: praetor, or consul, of release 1.8 "
-               "or a later one.");
+               "Snapshot format: praetor, or consul for a snapshot that Consul "
+               "1.8 or later can restore. Defaults to praetor.");
   if (auto code = parse_file_name(c))
     return *code;
   bool for_consul = format == "consul";
@@ -68,8 +68,8 @@ int snapshot_save(call& c) {
   if (for_consul) {
     auto archive = read_archive(got->body);
     if (archive && !archive->facts.producer.empty())
-      return c.refuse("Error saving snapshot: the servers are of a release "
-                      "that cannot write for Consul; upgrade them first");
+      return c.refuse("Error saving snapshot: the servers' version does not "
+                      "support -format=consul; upgrade the servers first");
   }
   if (auto ok = write_snapshot(name, name + ".unverified", got->body); !ok)
     return c.refuse(ok.failure().text);
@@ -82,8 +82,8 @@ int snapshot_save(call& c) {
 int snapshot_restore(call& c) {
   std::vector<std::string> only;
   c.flags.texts("only", only,
-                "Restore this part alone, and leave all else as it is: "
-                "kv/PREFIX, service/NAME, queries, config, intentions or acl.");
+                "Restore only this part of the state: kv/PREFIX, service/NAME, "
+                "queries, config, intentions or acl.");
   if (auto code = parse_file_name(c))
     return *code;
   auto* api = c.connect();

@@ -105,7 +105,8 @@ status snapshot_saver::save() {
     std::error_code why;
     fs::remove(folder / name, why);
     if (why)
-      say("WARN", "Could not remove " + name + ": " + why.message());
+      say("WARN",
+          "Failed to remove old snapshot " + name + ": " + why.message());
   }
   return {};
 }
@@ -150,7 +151,7 @@ void snapshot_saver::take_turn() {
   how.name = "Consul Snapshot Agent";
   auto session = kept_session::create(api_, how);
   if (!session)
-    return say("ERR", "Could not create a session (will retry): " +
+    return say("ERR", "Failed to create a session (will retry): " +
                           session.failure().text);
   auto lock = hold_key(api_, given_.lock_key, (*session)->id());
   say("INFO", "Waiting to obtain leadership...");
@@ -158,7 +159,7 @@ void snapshot_saver::take_turn() {
     tell_alive();
     auto ours = lock->attempt(alive_ttl / 3);
     if (!ours && !stop_requested())
-      return say("ERR", "Could not take the lock (will retry): " +
+      return say("ERR", "Failed to acquire the lock (will retry): " +
                             ours.failure().text);
     if (ours && *ours) {
       say("INFO", "Obtained leadership");
@@ -186,7 +187,7 @@ void snapshot_saver::register_service() {
   auto done = api_.call_ok(ask);
   is_registered_ = done.has_value();
   if (!done)
-    say("WARN", "Could not register the service " + given_.service + ": " +
+    say("WARN", "Failed to register the service " + given_.service + ": " +
                     done.failure().text);
 }
 

@@ -86,9 +86,14 @@ status take(const agent_keys& known, const std::string& name,
   if (is_idle(name, value))
     return {};
   if (name.find("_storage.") != name.npos)
-    return bad_input(name + " is not supported: snapshots are written to "
-                            "local_storage");
-  return bad_input(name + " is not known, or its value is of another type");
+    return bad_input(name + " is not supported: use local_storage");
+  if (known.texts.contains(name))
+    return bad_input(name + " must be a string");
+  if (known.numbers.contains(name))
+    return bad_input(name + " must be an integer");
+  if (known.flags.contains(name))
+    return bad_input(name + " must be a boolean");
+  return bad_input("invalid config key " + name);
 }
 
 status read(const agent_keys& known, const bj::object& all,
@@ -107,27 +112,26 @@ status read(const agent_keys& known, const bj::object& all,
 
 void snapshot_agent_settings::declare(flag_set& to) {
   to.duration("interval", interval,
-              "Time between two snapshots; 1h unless given. 0 saves one "
-              "snapshot and ends.");
+              "Interval between snapshots. 0 saves one snapshot and exits. "
+              "Defaults to 1h.");
   to.number("retain", retain,
-            "Number of snapshots kept in the folder; 30 unless given, 0 for "
-            "all.");
+            "Number of snapshots to retain. 0 retains all. Defaults to 30.");
   to.text("local-path", path,
-          "Folder for the snapshots; this one unless given.");
+          "Directory to save snapshots in. Defaults to the current directory.");
   to.text("lock-key", lock_key,
-          "Key by which agents agree on the one that acts; "
-          "consul-snapshot/lock unless given.");
+          "KV key that the snapshot agents use to elect a leader. Defaults to "
+          "consul-snapshot/lock.");
   to.number("max-failures", failures_max,
-            "Failures in a row after which another agent has its turn; 3 "
-            "unless given.");
+            "Number of consecutive failures after which the snapshot agent "
+            "gives up leadership. Defaults to 3.");
   to.text("service", service,
-          "Service as which the agent registers itself; consul-snapshot unless "
-          "given.");
+          "Service name under which the snapshot agent registers. Defaults to "
+          "consul-snapshot.");
   to.duration("deregister-after", deregister_after,
-              "Time after which the service of an agent that has failed is "
-              "deregistered; 72h unless given.");
+              "Time after which the service of a failed snapshot agent is "
+              "deregistered. Defaults to 72h.");
   to.texts("config-file", files,
-           "File with these settings, in HCL or JSON; flags win.");
+           "HCL or JSON configuration file. Flags override its settings.");
 }
 
 status read_agent_file(std::string_view text, snapshot_agent_settings& into,
@@ -147,15 +151,15 @@ std::string problem_with(const snapshot_agent_settings& given) {
   constexpr span interval_min = std::chrono::seconds(1);
   if (given.interval != span{} && given.interval < interval_min)
     return "-interval is " + format_duration(given.interval) +
-           ", and must be 0 or at least " + format_duration(interval_min);
+           ", but must be 0 or at least " + format_duration(interval_min);
   if (given.retain < 0)
     return "-retain is " + std::to_string(given.retain) +
-           ", and must be at least 0";
+           ", but must be at least 0";
   if (given.failures_max < 1)
     return "-max-failures is " + std::to_string(given.failures_max) +
-           ", and must be at least 1";
+           ", but must be at least 1";
   if (given.lock_key.empty() || given.lock_key.front() == '/')
-    return "-lock-key must name a key, without a slash in front";
+    return "-lock-key must not be empty or begin with a '/'";
   return {};
 }
 

@@ -46,21 +46,27 @@ struct certificate_options {
   std::vector<std::string> addresses;
 
   void declare(flag_set& to) {
-    to.boolean("server", server, "A certificate for a server.");
-    to.boolean("client", client, "A certificate for a client agent.");
-    to.boolean("cli", cli, "A certificate for the command line.");
+    to.boolean("server", server, "Create a server certificate.");
+    to.boolean("client", client, "Create a certificate for a client agent.");
+    to.boolean("cli", cli, "Create a certificate for the CLI.");
     to.text("node", node,
-            "Name of the server's node, for a name NODE.server.DC.DOMAIN in "
-            "the certificate.");
-    to.text("dc", datacenter, "Datacenter of the certificate's name.");
-    to.text("domain", domain, "Domain of the certificate's name.");
-    to.text("ca", authority, "File of the authority's certificate.");
-    to.text("key", authority_key, "File of the authority's key.");
-    to.number("days", days, "Days of validity, from today.");
+            "Node name of the server. Adds NODE.server.DC.DOMAIN as a DNS "
+            "name. Requires -server.");
+    to.text("dc", datacenter,
+            "Datacenter in the certificate's name. Defaults to dc1.");
+    to.text("domain", domain,
+            "Domain in the certificate's name. Defaults to consul.");
+    to.text("ca", authority,
+            "CA certificate file. Defaults to DOMAIN-agent-ca.pem.");
+    to.text("key", authority_key,
+            "CA private key file. Defaults to DOMAIN-agent-ca-key.pem.");
+    to.number("days", days, "Validity period in days. Defaults to 365.");
     to.texts("additional-dnsname", names,
-             "A further name; localhost is always there.");
+             "Additional DNS name for the certificate. localhost is always "
+             "included.");
     to.texts("additional-ipaddress", addresses,
-             "A further address; 127.0.0.1 is always there.");
+             "Additional IP address for the certificate. 127.0.0.1 is included "
+             "except with -cli.");
   }
 
   const char* kind() const {
@@ -93,7 +99,7 @@ std::string with_domain(std::string text, const std::string& domain) {
 
 int refuse_days(call& c, std::int64_t days) {
   return c.refuse("-days is " + std::to_string(days) +
-                  ", and must be between 1 and " + std::to_string(days_max));
+                  ", but must be between 1 and " + std::to_string(days_max));
 }
 
 result<key_pair> read_authority(const std::string& file,
@@ -114,12 +120,14 @@ int tls_ca_create(call& c) {
   std::string domain = "consul";
   bool is_limited = false;
   std::vector<std::string> names;
-  c.flags.number("days", days, "Days of validity, from today.");
-  c.flags.text("domain", domain, "Domain of the cluster.");
+  c.flags.number("days", days, "Validity period in days. Defaults to 1825.");
+  c.flags.text("domain", domain, "Domain of the cluster. Defaults to consul.");
   c.flags.boolean("name-constraint", is_limited,
-                  "Let it vouch for names of the domain and localhost alone.");
+                  "Add a name constraint, so that the CA can sign only for the "
+                  "domain and localhost.");
   c.flags.texts("additional-name-constraint", names,
-                "With -name-constraint: further names that it may vouch for.");
+                "Additional DNS name that the CA can sign for. Requires "
+                "-name-constraint.");
   if (auto code = c.parse())
     return *code;
   if (days < 1 || days > days_max)

@@ -25,16 +25,18 @@ struct watch_options : watch_query {
 
   void declare(flag_set& to) {
     to.text("type", type,
-            "What to watch: key, keyprefix, services, nodes, service, checks "
-            "or event.");
-    to.text("key", key, "The key, for type key.");
-    to.text("prefix", prefix, "The prefix, for type keyprefix.");
-    to.text("service", service, "The service, for types service and checks.");
-    to.text("state", state, "The state of checks, for type checks.");
-    to.text("name", name, "The name of events, for type event.");
+            "Watch type: key, keyprefix, services, nodes, service, checks or "
+            "event. Required.");
+    to.text("key", key, "Key to watch, for -type=key.");
+    to.text("prefix", prefix, "Key prefix to watch, for -type=keyprefix.");
+    to.text("service", service,
+            "Service to watch, for -type=service and -type=checks.");
+    to.text("state", state, "Check state to watch, for -type=checks.");
+    to.text("name", name, "Event name to watch, for -type=event.");
     to.text("passingonly", passing,
-            "true: only instances whose checks pass, for type service.");
-    to.texts("tag", tags, "Tag of the service, for type service.");
+            "Set to true to include only instances whose checks are passing, "
+            "for -type=service.");
+    to.texts("tag", tags, "Service tag to filter by, for -type=service.");
   }
 };
 
@@ -151,16 +153,17 @@ int watch(call& c) {
   child_options how;
   w.declare(c.flags);
   c.flags.boolean("shell", how.shell,
-                  "Hand the command to a shell ($SHELL, else /bin/sh).");
+                  "Run the command with $SHELL, or /bin/sh if it is unset. "
+                  "Defaults to true.");
   if (auto code = c.parse())
     return *code;
   if (w.type.empty())
     return c.misuse("Watch type must be specified");
   auto passing = client::parse_boolean(w.passing);
   if (!w.passing.empty() && !passing)
-    return c.refuse("Failed to parse passingonly flag: strconv.ParseBool: "
-                    "parsing \"" +
-                    w.passing + "\": invalid syntax");
+    return c.refuse(
+        "Failed to parse passingonly flag: expected true or false, got \"" +
+        w.passing + "\"");
   w.passing_only = passing.value_or(false);
   if (auto problem = fault_of(w); !problem.empty())
     return c.refuse(problem);

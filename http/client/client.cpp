@@ -286,7 +286,8 @@ result<response> client::call(const request& what) const {
   std::unique_ptr<CURL, void (*)(CURL*)> handle(curl().easy_init(),
                                                 curl().easy_cleanup);
   if (!handle)
-    return fail(errc::io, "no memory for a connection");
+    return fail(errc::io,
+                "failed to initialize the HTTP client: out of memory");
   char detail[CURL_ERROR_SIZE] = {};
   transfer t;
   t.what = &what;
@@ -301,7 +302,7 @@ result<response> client::call(const request& what) const {
   auto code = curl().easy_perform(handle.get());
   curl().easy_getinfo(handle.get(), CURLINFO_RESPONSE_CODE, &t.got.status);
   if (code == CURLE_ABORTED_BY_CALLBACK || code == CURLE_WRITE_ERROR)
-    return fail(errc::unavailable, "the call was ended early");
+    return fail(errc::unavailable, "the request was canceled");
   if (code != CURLE_OK)
     return fail(errc::io,
                 method_word(what.method) + " \"" + without_secrets(url(what)) +

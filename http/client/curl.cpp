@@ -14,14 +14,14 @@ void load_symbol(void* library, const char* name, Function& to) {
   to = reinterpret_cast<Function>(dlsym(library, name));
   if (to)
     return;
-  std::fprintf(stderr, "praetor: %s\n", dlerror());
+  std::fprintf(stderr, "praetor: failed to load libcurl: %s\n", dlerror());
   std::abort();
 }
 
 curl_library load() {
   auto* library = dlopen(library_name, RTLD_NOW | RTLD_LOCAL);
   if (!library) {
-    std::fprintf(stderr, "praetor: %s\n", dlerror());
+    std::fprintf(stderr, "praetor: failed to load libcurl: %s\n", dlerror());
     std::abort();
   }
   curl_library all;

@@ -244,8 +244,8 @@ def one_shot(binary, home):
     config = home / "agent.hcl"
     config.write_text('snapshot_agent { aws_storage { s3_bucket = "b" } }')
     failed = node.cli("snapshot", "agent", f"-config-file={config}")
-    contains(failed.err, "aws_storage.s3_bucket is not supported: snapshots "
-             "are written to local_storage")
+    contains(failed.err, "aws_storage.s3_bucket is not supported: "
+             "use local_storage")
 
 
 if __name__ == "__main__":

@@ -211,8 +211,8 @@ def explain(binary):
         got = node.cli("connect", "explain", "web", "db")
         return got.code, got.out.splitlines()
 
-    equal(said(), (0, ["web may call db.", ("No intention matches, and access "
-                       "control is off, which allows everything.")]))
+    equal(said(), (0, ["web may call db.", ("No intention matches, and ACLs "
+                       "are disabled, so all connections are allowed.")]))
     intend(node, "*", "*", "deny")
     equal(said(), (1, ["web may not call db.",
                        "The intention * => * (deny, precedence 5) decides."]))

@@ -142,7 +142,7 @@ def restore_choices(binary):
     equal(refused.code, 1, "exit code")
     contains(refused.err, f'key "a/lock" is locked by session {session}')
     done = node.cli(*back, "-keep-locked", "a/").ok().out
-    contains(done, "because it is locked: a/lock\n")
+    contains(done, "Skipped locked key: a/lock\n")
     equal([(one["Key"], one["Value"]) for one in node.get("/v1/kv/?recurse")],
           [("a/lock", text64("held")), ("a/x", text64("1"))])
     contains(node.cli(*back, "-keep-locked", "a/").ok().out, "a/lock")
@@ -277,12 +277,12 @@ def follow(binary, home):
         until("those after the leader's end", lambda: heard() == written)
         lost.start()
         asked.kill()
-        until("the loss", lambda: "Lost the cluster" in said()[1])
+        until("the loss", lambda: "retrying" in said()[1])
         asked.start()
         write()
         until("those after a restart", lambda: heard() == written)
-        equal(said()[1].count("Lost the cluster"),
-              said()[1].count("The cluster is back."), said()[1])
+        equal(said()[1].count("retrying"),
+              said()[1].count("Reconnected"), said()[1])
 
 
 @test("who follows is told when changes were missed")

@@ -215,7 +215,8 @@ def _(binary, home):
     last = changes(new, "kind=leader&since=15m")[-1]
     equal(last["After"]["Address"], f"{new.address}:8300")
     check(last["After"]["Term"] > last["Before"]["Term"], "a later term")
-    contains(new.cli("changes", "-kind=leader").ok().out, f", after {name}")
+    contains(new.cli("changes", "-kind=leader").ok().out,
+             f", previous leader {name}")
 
 
 @test("streams of one address go on where each was, also after a snapshot")

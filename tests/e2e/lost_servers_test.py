@@ -152,7 +152,7 @@ def _(binary, home):
     for number, one in enumerate(alone):
         one.put("/v1/kv/whose", str(number))
     joined = first.cli("join", second.address, third.address).ok()
-    contains(joined.err, "server s1 has begun a cluster of its own")
+    contains(joined.err, "server s1 has bootstrapped a separate cluster")
     first.until_log("server=s1 address=" + second.address)
     until("operators see it", lambda: "other_cluster" in first.cli(
         "operator", "autopilot", "state").ok().out)

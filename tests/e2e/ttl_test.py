@@ -215,7 +215,7 @@ def _(binary, home):
     check(time.monotonic() - began > 4, "it ended too early")
     gone = kv("put", "-renew", "a")
     equal(gone.code, 1)
-    contains(gone.out + gone.err, "it has ended, or has no time to live")
+    contains(gone.out + gone.err, "has expired, does not exist or has no TTL")
     wrong = kv("put", "-ttl=4", "a", "1")
     equal(wrong.code, 1)
     contains(wrong.out + wrong.err, "Invalid ttl")

@@ -71,14 +71,15 @@ TEST_CASE("what cannot be read is named as Go names it") {
   CHECK(s.problem({"---"}) == "bad flag syntax: ---");
   CHECK(s.problem({"-=x"}) == "bad flag syntax: -=x");
   CHECK(s.problem({"-loud=maybe"}) ==
-        "invalid boolean value \"maybe\" for -loud: strconv.ParseBool: "
-        "parsing \"maybe\": invalid syntax");
+        "invalid boolean value \"maybe\" for -loud: expected true or false");
   CHECK(s.problem({"-index=abc"}) ==
-        "invalid value \"abc\" for flag -index: parse error");
+        "invalid value \"abc\" for flag -index: parse error: expected a "
+        "non-negative integer");
   CHECK(s.problem({"-index=-1"}) ==
-        "invalid value \"-1\" for flag -index: parse error");
-  CHECK(s.problem({"-wait=5"}) ==
-        "invalid value \"5\" for flag -wait: parse error");
+        "invalid value \"-1\" for flag -index: parse error: expected a "
+        "non-negative integer");
+  CHECK(s.problem({"-wait=5"}) == "invalid value \"5\" for flag -wait: parse "
+                                  "error: expected a duration such as 30s");
   CHECK(s.problem({"-meta=x"}) == "invalid value \"x\" for flag -meta: "
                                   "Missing \"=\" value in argument: x");
 }

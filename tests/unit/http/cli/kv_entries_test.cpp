@@ -43,7 +43,7 @@ TEST_CASE("names of fields match in any letter case, and null is empty") {
 TEST_CASE("a value of the wrong type is named by entry, field and cause") {
   const std::string failed = "Cannot unmarshal data: ";
   const std::string number =
-      ", and must be a whole number from 0 to 18446744073709551615";
+      ", but must be an integer from 0 to 18446744073709551615";
   CHECK(fault_of(R"([{"key": "a"}, {"flags": "42", "key": "b"}])") ==
         failed + R"(entry 2 (key "b"): the field "flags" is the string "42")" +
             number);
@@ -52,17 +52,17 @@ TEST_CASE("a value of the wrong type is named by entry, field and cause") {
           failed + R"(entry 1 (key "a"): the field "flags" is )" + wrong +
               number);
   CHECK(fault_of(R"([{"key": "a", "value": 5}])") ==
-        failed + "entry 1 (key \"a\"): the field \"value\" is 5, and must be a "
+        failed + "entry 1 (key \"a\"): the field \"value\" is 5, but must be a "
                  "string");
   CHECK(fault_of(R"([{"key": ["a"]}])") ==
-        failed + "entry 1: the field \"key\" is a list, and must be a string");
+        failed + "entry 1: the field \"key\" is a list, but must be a string");
   CHECK(fault_of(R"([{"value": ""}])") ==
         failed + "entry 1: the field \"key\" is missing or empty");
-  CHECK(fault_of("[null]") == failed + "entry 1 is null, and must be an object "
+  CHECK(fault_of("[null]") == failed + "entry 1 is null, but must be an object "
                                        "with key, flags and value");
   CHECK(fault_of(R"({"key": "a"})") ==
-        failed + "it is an object, and must be a list of entries, as kv export "
-                 "prints it");
+        failed + "the input is an object, but must be a list of entries in the "
+                 "format of kv export");
 }
 
 TEST_CASE("a value that is no base 64, and a key that is none, have a place") {

@@ -109,16 +109,14 @@ TEST_CASE("every setting that cannot be read is told") {
   CHECK(sent("ingress-gateway",
              R"({"listeners":[{"port":"abc","protocol":["a","b"]}]})") ==
         "2 error(s) decoding:\n\n* 'Listeners[0].Protocol' expected type "
-        "'string', got unconvertible type '[]interface {}'\n* cannot parse "
-        "'Listeners[0].Port' as int: strconv.ParseInt: parsing \"abc\": "
-        "invalid syntax");
+        "'string', got unconvertible type 'list'\n* cannot parse "
+        "'Listeners[0].Port' as int: expected an integer, got \"abc\"");
   CHECK(sent("service-resolver", R"({"connect_timeout":"abc"})") ==
         "1 error(s) decoding:\n\n* error decoding 'ConnectTimeout': time: "
         "invalid duration \"abc\"");
   CHECK(sent("service-defaults", R"({"expose":{"checks":"x"},"meta":5})") ==
         "2 error(s) decoding:\n\n* 'Meta' expected a map, got 'int'\n* cannot "
-        "parse 'Expose.Checks' as bool: strconv.ParseBool: parsing \"x\": "
-        "invalid syntax");
+        "parse 'Expose.Checks' as bool: expected true or false, got \"x\"");
 }
 
 TEST_CASE("a record in a file must have the types that the API wants") {
@@ -133,8 +131,7 @@ TEST_CASE("a record in a file must have the types that the API wants") {
         "unconvertible type 'string'\n* 'Meta[x]' expected type 'string', got "
         "unconvertible type 'int'\n* 'SourceName' expected type 'string', got "
         "unconvertible type 'int'");
-  CHECK(fault("[]") ==
-        "the text must be an object, and is of type '[]interface {}'");
+  CHECK(fault("[]") == "expected a JSON object, got 'list'");
 }
 
 TEST_CASE("a kind of entry that does not exist has no shape") {

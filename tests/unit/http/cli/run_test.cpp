@@ -158,7 +158,7 @@ TEST_CASE("a certificate is for one kind of agent, and for some days") {
   check_refused({"tls", "cert", "create", "-client", "-node=x"},
                 "-node requires -server\n");
   check_refused({"tls", "ca", "create", "-days=0"},
-                "-days is 0, and must be between 1 and 2000000\n");
+                "-days is 0, but must be between 1 and 2000000\n");
 }
 
 TEST_CASE("acl commands check their words before they ask") {

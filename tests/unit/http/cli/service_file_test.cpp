@@ -66,7 +66,7 @@ TEST_CASE("a key that nobody knows is named with its place") {
 TEST_CASE("a file without a service is refused, unless it has checks only") {
   CHECK(spelled(R"({"ID": "a", "Name": "redis"})")
             .failure()
-            .text.starts_with("it defines no service: "));
+            .text.starts_with("no service is defined: "));
   CHECK(*spelled(R"({"check": {"id": "c", "ttl": "5s"}})") == "");
   CHECK(*spelled("{}") == "");
 }

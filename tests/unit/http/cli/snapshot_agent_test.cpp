@@ -46,16 +46,17 @@ TEST_CASE_FIXTURE(file, "a file of Consul's agent is read, in both languages") {
 
 TEST_CASE_FIXTURE(file, "what cannot be followed is refused by name") {
   CHECK(read(R"(aws_storage { s3_bucket = "b" })") ==
-        "aws_storage.s3_bucket is not supported: snapshots are written to "
-        "local_storage");
+        "aws_storage.s3_bucket is not supported: use local_storage");
   CHECK(read(R"(snapshot { retain = "x" })") ==
-        "snapshot.retain is not known, or its value is of another type");
+        "snapshot.retain must be an integer");
+  CHECK(read("snapshot { retian = 1 }") ==
+        "invalid config key snapshot.retian");
   CHECK(read(R"(snapshot { interval = "x" })")
             .starts_with("snapshot.interval: "));
   CHECK(read("snapshot {") != "");
   given.interval = 1ms;
   CHECK(problem_with(given) ==
-        "-interval is 1ms, and must be 0 or at least 1s");
+        "-interval is 1ms, but must be 0 or at least 1s");
 }
 
 } // namespace snapshot_agent_test
