@@ -195,7 +195,7 @@ status carry_connections(const client::client& api, const proxy_options& how,
   proxy_source from{how.id, *made};
   auto id = text_of(from.registration, "ID");
   auto put = [&](const std::string& path) {
-    return api.call_ok(api.write("PUT", path)).has_value();
+    return api.call_ok(api.write("PUT", path));
   };
   bool is_registered = false;
   // An agent that has lost the check gets the whole registration again.
@@ -207,8 +207,11 @@ status carry_connections(const client::client& api, const proxy_options& how,
                  : register_proxy(api, from.registration);
     };
   auto ok = run_proxy(api, from, engine);
-  if (is_registered && !put("/v1/agent/service/deregister/" + id))
-    engine.warn("the agent keeps the registration " + id);
+  if (!is_registered)
+    return ok;
+  if (auto removed = put("/v1/agent/service/deregister/" + id); !removed)
+    engine.warn("failed to deregister the proxy: " + id + ": " +
+                removed.failure().text);
   return ok;
 }
 

@@ -86,8 +86,12 @@ struct collector {
   debug_options& options;
   std::string version;
   archive_files files;
-  std::string profile = {}; // of the round
-  std::string trace = {};   // of agents that have one
+  result<std::string> profile = std::string(); // of the round
+  result<std::string> trace = std::string();   // of agents that have one
+
+  void report(const std::string& name, const error& failure) {
+    c.refuse("==> Capture of " + name + " failed: " + failure.text);
+  }
 
   void fetch(const std::string& name, const std::string& path, bool wan) {
     client::request ask;
@@ -96,25 +100,31 @@ struct collector {
       ask.query.emplace_back("wan", "1");
     auto got = api.call_ok(ask);
     if (!got)
-      c.refuse("==> Capture of " + name + " failed: " + got.failure().text);
+      report(name, got.failure());
     else
       files.emplace_back(name, indented_json(got->body));
   }
 
   /// Nothing if the agent has no such profile. 0 seconds: it is of one moment.
-  std::string read_profile(const char* name, long long seconds = 0) {
+  result<std::string> read_profile(const char* name, long long seconds = 0) {
     client::request ask;
     ask.path = std::string("/debug/pprof/") + name;
     ask.stop = &stop_requested();
     if (seconds > 0)
       ask.query.emplace_back("seconds", std::to_string(seconds));
-    auto got = api.call_ok(ask);
-    return got ? std::move(got->body) : std::string();
+    auto got = api.call(ask);
+    if (got && got->status == 200)
+      return std::move(got->body);
+    if (stop_requested() || (got && (got->status == 404 || got->status == 501)))
+      return std::string();
+    return got ? client::unexpected(*got) : got.failure();
   }
 
-  void add_profile(const std::string& name, std::string bytes) {
-    if (!bytes.empty())
-      files.emplace_back(name, std::move(bytes));
+  void add_profile(const std::string& name, result<std::string> bytes) {
+    if (!bytes)
+      report(name, bytes.failure());
+    else if (!bytes->empty())
+      files.emplace_back(name, *std::move(bytes));
   }
 
   void capture_static() {
@@ -144,8 +154,9 @@ struct collector {
       text += bytes;
       return true;
     };
-    // The timer makes every call fail; the text that arrived is the result.
-    static_cast<void>(api.call(ask));
+    // The timer cancels the call; the text that arrived is the result.
+    if (auto ended = api.call_ok(ask); !ended && !over)
+      report("logs", ended.failure());
     timer.join();
     return text;
   }
@@ -174,8 +185,8 @@ struct collector {
       std::this_thread::sleep_for(pause);
     for (auto& one : profilers)
       one.join();
-    add_profile(place + "profile.prof", std::exchange(profile, {}));
-    add_profile(place + "trace.out", std::exchange(trace, {}));
+    add_profile(place + "profile.prof", std::exchange(profile, std::string()));
+    add_profile(place + "trace.out", std::exchange(trace, std::string()));
   }
 
   /// False when a signal ended it before its time.
@@ -208,19 +219,20 @@ struct collector {
     files.emplace_back("index.json", indented(about, "\t"));
   }
 
-  bool write_file(const std::string& name, const std::string& bytes) {
+  status write_file(const std::string& name, const std::string& bytes) {
     std::error_code ignored;
     auto folder = std::filesystem::path(name).parent_path();
     if (!folder.empty())
       std::filesystem::create_directories(folder, ignored);
-    return static_cast<bool>(write_secret_file(name, bytes, if_there::replace));
+    return write_secret_file(name, bytes, if_there::replace);
   }
 
   int save() {
     if (!options.archive) {
       for (const auto& [name, bytes] : files)
-        if (!write_file(options.output + "/" + name, bytes))
-          return c.refuse("==> Cannot write " + options.output + "/" + name);
+        if (auto ok = write_file(options.output + "/" + name, bytes); !ok)
+          return c.refuse("==> Failed to write the debug directory: " +
+                          ok.failure().text);
       return c.say("Saved debug directory: " + options.output);
     }
     auto base = std::filesystem::path(options.output).filename().string();
@@ -228,8 +240,8 @@ struct collector {
     for (const auto& [name, bytes] : files)
       inside.emplace_back(base + "/" + name, bytes);
     auto name = options.output + ".tar.gz";
-    if (!write_file(name, gzip(tar(inside, unix_time()))))
-      return c.refuse("==> Archive creation failed: cannot write " + name);
+    if (auto ok = write_file(name, gzip(tar(inside, unix_time()))); !ok)
+      return c.refuse("==> Archive creation failed: " + ok.failure().text);
     return c.say("    Saved debug archive: " + name);
   }
 };

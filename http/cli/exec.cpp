@@ -193,7 +193,10 @@ private:
     auto ask = api_.read("/v1/kv/" + key);
     ask.query.emplace_back("raw", "");
     auto got = api_.call_ok(ask);
-    return got ? got->body : "";
+    if (got)
+      return got->body;
+    c_.refuse("Failed to read the result " + key + ": " + got.failure().text);
+    return "";
   }
 
   void show(const std::string& key) {

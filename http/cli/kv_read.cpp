@@ -26,8 +26,7 @@ result<json::value> fetch_keys(client::client& api, const std::string& key,
   if (got->status == 404)
     return json::value(json::array());
   if (got->status != 200)
-    return fail(errc::conflict,
-                "Unexpected response code: " + std::to_string(got->status));
+    return client::unexpected(*got);
   return parse_json(got->body);
 }
 

@@ -99,6 +99,8 @@ public:
   guard& operator=(const guard&) = delete;
 
   bool lost() const { return lost_; }
+  /// Once the lock is lost: the error that caused it, or empty.
+  const std::string& failure() const { return failure_; }
 
 private:
   void look() {
@@ -112,6 +114,7 @@ private:
         continue;
       }
       if (!ours || !*ours) {
+        failure_ = ours ? "" : ours.failure().text;
         lost_.store(true);
         return;
       }
@@ -122,6 +125,7 @@ private:
   lock_holder& held_;
   std::int64_t retries_;
   std::atomic<bool> stopping_ = false;
+  std::string failure_; // written before lost_ is set
   std::atomic<bool> lost_ = false;
   std::thread thread_;
 };
@@ -178,6 +182,8 @@ struct runner {
       }
       std::this_thread::sleep_for(child_poll);
     }
+    if (held.lost() && !held.failure().empty())
+      c.refuse("Failed to monitor the lock: " + held.failure());
     note(held.lost() ? "Lock lost, killing child"
                      : "Shutdown triggered, killing child");
     note("Terminating child pid " + std::to_string(started->pid()));
