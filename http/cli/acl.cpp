@@ -197,10 +197,6 @@ int list_records(call& c, const acl_kind& kind, const std::string& method) {
   return text.empty() ? 0 : c.say(text);
 }
 
-int refuse_with_usage(call& c, const std::string& text) {
-  return c.refuse(text + "\n" + c.usage());
-}
-
 int delete_record(call& c, client::client& api, const acl_kind& kind,
                   const std::string& id) {
   auto done = api.call_ok(api.write("DELETE", kind.path + "/" + id));

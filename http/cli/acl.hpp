@@ -107,8 +107,4 @@ int list_records(call& c, const acl_kind& kind, const std::string& method = "");
 int delete_record(call& c, client::client& api, const acl_kind& kind,
                   const std::string& id);
 
-/// Refuses and explains the command; the ACL commands leave no blank line
-/// between.
-int refuse_with_usage(call& c, const std::string& text);
-
 } // namespace praetor::http::cli

@@ -145,9 +145,9 @@ int acl_method_create(call& c) {
   if (auto code = c.parse())
     return *code;
   if (type.empty())
-    return refuse_with_usage(c, "Missing required '-type' flag");
+    return c.misuse("Missing required '-type' flag");
   if (name.empty())
-    return refuse_with_usage(c, "Missing required '-name' flag");
+    return c.misuse("Missing required '-name' flag");
   auto* api = c.connect();
   if (api == nullptr)
     return 1;

@@ -77,7 +77,7 @@ int acl_policy_create(call& c) {
   if (auto code = c.parse())
     return *code;
   if (name.empty())
-    return refuse_with_usage(c, "Missing require '-name' flag");
+    return c.misuse("Missing require '-name' flag");
   auto* api = c.connect();
   if (api == nullptr)
     return 1;

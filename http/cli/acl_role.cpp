@@ -27,7 +27,7 @@ int acl_role_create(call& c) {
   if (auto code = c.parse())
     return *code;
   if (name.empty())
-    return refuse_with_usage(c, "Missing require '-name' flag");
+    return c.misuse("Missing require '-name' flag");
   if (given.empty())
     return c.refuse("Cannot create a role without specifying -policy-name, "
                     "-policy-id, -service-identity, or -node-identity at "

@@ -52,11 +52,11 @@ int acl_rule_create(call& c) {
   if (auto code = c.parse())
     return *code;
   if (method.empty())
-    return refuse_with_usage(c, "Missing required '-method' flag");
+    return c.misuse("Missing required '-method' flag");
   if (given.type.empty())
-    return refuse_with_usage(c, "Missing required '-bind-type' flag");
+    return c.misuse("Missing required '-bind-type' flag");
   if (given.name.empty())
-    return refuse_with_usage(c, "Missing required '-bind-name' flag");
+    return c.misuse("Missing required '-bind-name' flag");
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
@@ -123,9 +123,9 @@ int acl_rule_update(call& c) {
   if (old->is_null())
     return c.refuse("Binding rule not found with ID " + health::quote(*whole));
   if (replaces && given.type.empty())
-    return refuse_with_usage(c, "Missing required '-bind-type' flag");
+    return c.misuse("Missing required '-bind-type' flag");
   if (replaces && given.name.empty())
-    return refuse_with_usage(c, "Missing required '-bind-name' flag");
+    return c.misuse("Missing required '-bind-name' flag");
   json::object rule{{"ID", *whole},
                     {"AuthMethod", text_of(*old, "AuthMethod")}};
   if (!replaces)

@@ -126,8 +126,7 @@ std::optional<int> call::parse() {
   auto parsed = flags.parse(words_);
   if (parsed)
     return std::nullopt;
-  to.err << parsed.failure().text << "\nUsage:\n" << flags.help();
-  return 1;
+  return misuse(parsed.failure().text);
 }
 
 client::client* call::connect(const char* problem) {
@@ -155,7 +154,8 @@ int call::say(const std::string& text) {
 }
 
 int call::misuse(const std::string& text) {
-  return refuse(text + "\n\n" + usage());
+  return refuse(text + "\nRun '" + self.command + ' ' + what_.path +
+                " -h' for usage.");
 }
 
 std::string call::excess(std::size_t arguments_max) const {

@@ -89,7 +89,7 @@ public:
   int refuse(const std::string& text);
   /// Prints a line on standard output; returns exit code 0.
   int say(const std::string& text);
-  /// As refuse, followed by an empty line and the usage.
+  /// As refuse, followed by a line that points to -h.
   int misuse(const std::string& text);
   /// "Too many arguments (expected N, got M)", or nothing if there are not.
   std::string excess(std::size_t arguments_max) const;

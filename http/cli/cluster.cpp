@@ -140,8 +140,7 @@ int leave(call& c) {
     std::string extra;
     for (const auto& word : c.arguments())
       extra += (extra.empty() ? "" : " ") + word;
-    c.to.out << c.usage();
-    return c.refuse("Error found unexpected args: [" + extra + "]");
+    return c.misuse("Error found unexpected args: [" + extra + "]");
   }
   auto* api = c.connect();
   if (api == nullptr)

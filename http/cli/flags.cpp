@@ -2,6 +2,7 @@
 
 #include "http/client/settings.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/suggestion.hpp"
 
 #include <charconv>
 
@@ -174,8 +175,13 @@ status flag_set::take(const std::string& word,
     name.resize(equals);
   }
   auto found = flags_.find(name);
-  if (found == flags_.end())
-    return fail(errc::bad_input, "flag provided but not defined: -" + name);
+  if (found == flags_.end()) {
+    std::vector<std::string_view> names;
+    for (const auto& known : flags_)
+      names.push_back(known.first);
+    return bad_input("flag provided but not defined: -" + name +
+                     did_you_mean("-", name, names));
+  }
   const auto& what = found->second;
   if (!value && what.is_boolean)
     value = "true";
@@ -209,6 +215,14 @@ status flag_set::parse(const std::vector<std::string>& words) {
   arguments_.assign(words.begin() + static_cast<std::ptrdiff_t>(next),
                     words.end());
   return {};
+}
+
+std::string did_you_mean(std::string_view prefix, std::string_view typed,
+                         const std::vector<std::string_view>& names) {
+  auto closest = closest_name(typed, names);
+  if (!closest)
+    return {};
+  return "\nDid you mean " + std::string(prefix) + std::string(*closest) + "?";
 }
 
 std::string wrapped(const std::string& text, std::size_t indent,

@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace praetor::http::cli {
@@ -60,6 +61,11 @@ private:
   std::map<std::string, flag> flags_;
   std::vector<std::string> arguments_;
 };
+
+/// A new line, "Did you mean PREFIXNAME?", if one of the names resembles what
+/// was typed; otherwise empty.
+std::string did_you_mean(std::string_view prefix, std::string_view typed,
+                         const std::vector<std::string_view>& names);
 
 /// The words of the text in lines of at most `width` columns, each indented.
 std::string wrapped(const std::string& text, std::size_t indent,

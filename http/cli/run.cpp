@@ -2,6 +2,7 @@
 // commands.
 
 #include "http/cli/commands.hpp"
+#include "protocol/base/public_text.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -9,6 +10,9 @@
 
 namespace praetor::http::cli {
 namespace {
+
+// As a shell reports a command that it does not find.
+constexpr int no_command_code = 127;
 
 bool is_help(const std::string& word) {
   return word == "-h" || word == "-help" || word == "--help";
@@ -53,6 +57,43 @@ int show_group(const command& group, bool help, const streams& to,
               "\nSubcommands:\n" + listing(group.path);
   (help ? to.out : to.err) << text << std::flush;
   return help ? 0 : 1;
+}
+
+/// The line that suggests a member of the group, or empty.
+std::string similar_command(const std::string& group, const std::string& typed,
+                            const product& self) {
+  auto members = members_of(group);
+  auto prefix = self.command + (group.empty() ? "" : " " + group) + " ";
+  return did_you_mean(prefix, typed, {members.begin(), members.end()});
+}
+
+int reject_command(const std::string& typed, const streams& to,
+                   const product& self) {
+  if (typed.size() > 1 && typed[0] == '-') {
+    auto flag = typed.substr(0, typed.find('='));
+    auto name = flag.substr(flag.starts_with("--") ? 2 : 1);
+    to.err << "flag provided but not defined: " << printable(flag)
+           << did_you_mean("-", name, {"help", "version"});
+  } else {
+    to.err << "Unknown command: " << printable(typed)
+           << similar_command("", typed, self);
+  }
+  to.err << "\nRun '" << self.command << " -h' for a list of commands.\n";
+  return no_command_code;
+}
+
+int reject_subcommand(const command& group, const std::string& typed,
+                      const streams& to, const product& self) {
+  auto suggestion = similar_command(group.path, typed, self);
+  // Without a likely typo the list of subcommands is the best suggestion, and
+  // Consul prints it too.
+  if (suggestion.empty()) {
+    show_group(group, false, to, self);
+    to.err << '\n';
+  }
+  to.err << "Unknown command: " << group.path << ' ' << printable(typed)
+         << suggestion << '\n';
+  return 1;
 }
 
 /// Finds the longest path of words that names a command or group; `used` is
@@ -119,14 +160,21 @@ int run(const std::vector<std::string>& arguments, const streams& to,
   std::size_t used = 0;
   const auto* found = descend(words, used);
   if (found == nullptr) {
-    bool asked = help && words.empty();
-    (asked ? to.out : to.err) << top_help(self) << std::flush;
-    return asked ? 0 : 127;
+    if (!words.empty())
+      return reject_command(words[0], to, self);
+    if (!help && !arguments.empty())
+      return reject_command(arguments[0], to, self);
+    (help ? to.out : to.err) << top_help(self) << std::flush;
+    return help ? 0 : no_command_code;
   }
   if (first > 0 && !help) {
-    to.err << "Flags of a command go after its name.\n\n" << top_help(self);
+    to.err << "Flags must follow the command name: " << self.command << ' '
+           << found->path << ' ' << found->arguments << '\n';
     return 1;
   }
+  if (found->run == nullptr && !help && used < words.size() &&
+      !words[used].starts_with('-'))
+    return reject_subcommand(*found, words[used], to, self);
   if (found->run == nullptr)
     return show_group(*found, help, to, self);
   words.erase(words.begin(), words.begin() + static_cast<std::ptrdiff_t>(used));

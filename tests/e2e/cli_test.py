@@ -41,11 +41,11 @@ def no_command(binary):
         contains(got.err, f"\n    {name} ")
 
 
-@test("an unknown command is answered like none")
+@test("an unknown command is named and the code is 127")
 def unknown_command(binary):
     got = run(binary, "bogus")
     equal((got.code, got.out), (127, ""), "exit code and output")
-    contains(got.err, "Available commands are:")
+    contains(got.err, "Unknown command: bogus\n")
 
 
 @test("help that is asked for goes to standard output and is no failure")

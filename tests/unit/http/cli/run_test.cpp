@@ -39,16 +39,33 @@ void check_refused(const std::vector<std::string>& words,
   CHECK(got.err == text);
 }
 
-TEST_CASE("no command and an unknown one list the commands and give 127") {
-  for (const auto& words :
-       std::vector<std::vector<std::string>>{{}, {"bogus"}, {"-bogus"}}) {
-    auto got = run_words(words);
-    CHECK(got.code == 127);
-    CHECK(got.out == "");
-    CHECK(got.err.rfind("Usage: praetor [--version]", 0) == 0);
-    CHECK(got.err.find("\n    members ") != std::string::npos);
-  }
+TEST_CASE("no command lists the commands and gives 127") {
+  auto got = run_words({});
+  CHECK(got.code == 127);
+  CHECK(got.out == "");
+  CHECK(got.err.rfind("Usage: praetor [--version]", 0) == 0);
+  CHECK(got.err.find("\n    members ") != std::string::npos);
   CHECK(run_words({"-h"}).code == 0);
+}
+
+TEST_CASE("a mistyped command gets a suggestion instead of the usage") {
+  const std::string hint = "\nRun 'praetor -h' for a list of commands.\n";
+  CHECK(run_words({"membres"}).code == 127);
+  CHECK(run_words({"membres"}).err ==
+        "Unknown command: membres\nDid you mean praetor members?" + hint);
+  CHECK(run_words({"bogus", "-h"}).err == "Unknown command: bogus" + hint);
+  CHECK(run_words({"--verison"}).code == 127);
+  CHECK(run_words({"--verison"}).err ==
+        "flag provided but not defined: --verison\nDid you mean -version?" +
+            hint);
+  CHECK(run_words({"-token=secret"}).err ==
+        "flag provided but not defined: -token" + hint);
+  check_refused(
+      {"acl", "tokne", "list"},
+      "Unknown command: acl tokne\nDid you mean praetor acl token?\n");
+  check_refused(
+      {"-stale", "members"},
+      "Flags must follow the command name: praetor members [options]\n");
 }
 
 TEST_CASE("every spelling of version prints the same") {
@@ -93,12 +110,13 @@ TEST_CASE("a group without a command lists its own on standard error") {
   }
 }
 
-TEST_CASE("an unknown flag is named, and the known ones are listed") {
-  auto got = run_words({"kv", "get", "-nope", "k"});
-  CHECK(got.code == 1);
-  CHECK(got.err.rfind("flag provided but not defined: -nope\nUsage:\n", 0) ==
-        0);
-  CHECK(got.err.find("-detailed") != std::string::npos);
+TEST_CASE("a mistyped flag gets a suggestion instead of the usage") {
+  const std::string hint = "\nRun 'praetor kv get -h' for usage.\n";
+  check_refused({"kv", "get", "-nope", "k"},
+                "flag provided but not defined: -nope" + hint);
+  check_refused(
+      {"kv", "get", "-recurs", "k"},
+      "flag provided but not defined: -recurs\nDid you mean -recurse?" + hint);
 }
 
 TEST_CASE("kv get wants at most one key") {
@@ -177,7 +195,7 @@ TEST_CASE("acl commands check their words before they ask") {
                 "Error! Missing TOKEN argument\n");
   auto got = run_words({"acl", "policy", "create"});
   CHECK(got.code == 1);
-  CHECK(got.err.rfind("Missing require '-name' flag\nUsage: ", 0) == 0);
+  CHECK(got.err.rfind("Missing require '-name' flag\nRun ", 0) == 0);
 }
 
 TEST_CASE("a watch takes only what its type knows") {
@@ -193,7 +211,7 @@ TEST_CASE("a duration that is none is told in Go's words") {
   auto got = run_words(
       {"operator", "autopilot", "set-config", "-last-contact-threshold=5"});
   CHECK(got.err.rfind("invalid value \"5\" for flag -last-contact-threshold: "
-                      "time: missing unit in duration \"5\"\nUsage:\n",
+                      "time: missing unit in duration \"5\"\nRun ",
                       0) == 0);
 }
 
