@@ -101,6 +101,15 @@ int remote_command(const std::vector<std::string>& arguments,
   chosen.declare(flags, verb == "watch");
   auto ok = flags.parse({arguments.begin() + 1, arguments.end()});
   bool is_known = verb == "do" || verb == "nodes" || verb == "watch";
+  if (!chosen.asks_help && (!is_known || !ok)) {
+    auto suggestion =
+        http::cli::did_you_mean("praetor lab ", verb, {"do", "nodes", "watch"});
+    to.err << (is_known ? ok.failure().text
+                        : "Unknown command: lab " + verb + suggestion)
+           << "\nRun 'praetor lab " << (is_known ? verb + " " : "")
+           << "-h' for usage.\n";
+    return 1;
+  }
   if (!ok || !is_known || chosen.asks_help ||
       flags.arguments().empty() == (verb == "do")) {
     (chosen.asks_help ? to.out : to.err)

@@ -3,6 +3,7 @@
 #include "actors/base/host_limits.hpp"
 #include "actors/sim/fault_sequences.hpp"
 #include "actors/sim/hunt.hpp"
+#include "actors/sim/option_names.hpp"
 #include "actors/sim/shrink.hpp"
 #include "protocol/base/duration.hpp"
 
@@ -177,6 +178,8 @@ std::string read_options(const std::vector<std::string>& args, wishes& into) {
     if (!name.starts_with("-"))
       return "unexpected argument \"" + name + "\"";
     name.erase(0, name.starts_with("--") ? 2 : 1);
+    if (auto why = check_option_name(name); !why.empty())
+      return why;
     if (name == "shrink") {
       into.shrinks = true;
       continue;
