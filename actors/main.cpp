@@ -153,7 +153,7 @@ int leave(node& running) {
     if (event == agent_event::interrupt || event == agent_event::terminate)
       break;
   }
-  log::warn("agent: leaving was cut short by a signal");
+  log::warn("agent: graceful leave interrupted by a signal");
   leaving.detach();
   return 1;
 }
@@ -206,14 +206,15 @@ int wait_for_end(node& running, const arguments& args) {
     if (event == agent_event::reload) {
       notify_reloading();
       if (auto ok = reload(running, args); !ok)
-        log::error("agent: Reload config failed, the running one stays: {}",
+        log::error("agent: Reload config failed, keeping the current "
+                   "configuration: {}",
                    ok.failure().text);
       notify_ready();
       continue;
     }
     notify_stopping();
     if (is_broken) {
-      log::error("agent: This server cannot use its log any more. Exiting");
+      log::error("agent: Raft log storage failed on this server. Exiting");
       return 1;
     }
     bool is_signal = event != agent_event::leave_requested;
@@ -346,6 +347,10 @@ int main(int argc, char** argv) {
       return praetor::actors::fail_start(ok.failure().text);
     args.erase(args.begin());
   }
+  // These two print their own help.
+  if (args.size() == 2 && args[0] == "help" &&
+      (args[1] == "sim" || args[1] == "lab"))
+    args = {args[1], "-h"};
   bool asks_help = false;
   for (auto& one : args)
     asks_help = asks_help || one == "-h" || one == "-help" || one == "--help";

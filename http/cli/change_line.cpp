@@ -62,7 +62,7 @@ std::string differences(const json::object& before, const json::object& after) {
   for (const auto& one : before)
     if (!after.contains(one.key()))
       out += (out.empty() ? "" : ", ") + std::string(one.key());
-  return out.empty() ? "rewritten without changes" : out;
+  return out.empty() ? "updated" : out;
 }
 
 /// What there is to say of a record that is there alone.

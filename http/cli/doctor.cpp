@@ -205,7 +205,7 @@ cluster_facts gather(const client::client& api, bool has_servers,
   facts.has_leader = has_leader;
   if (has_servers)
     for (const auto& one :
-         items_of(read(api, "server reports", "/v1/operator/servers", facts)))
+         items_of(read(api, "server status", "/v1/operator/servers", facts)))
       facts.agents.push_back(server_from(one));
   auto members = read(api, "members", "/v1/agent/members", facts);
   for (const auto& one : items_of(members))

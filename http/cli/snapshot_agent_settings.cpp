@@ -117,7 +117,8 @@ void snapshot_agent_settings::declare(flag_set& to) {
   to.number("retain", retain,
             "Number of snapshots to retain. 0 retains all. Defaults to 30.");
   to.text("local-path", path,
-          "Directory to save snapshots in. Defaults to the current directory.");
+          "Existing directory to save snapshots in. Defaults to the current "
+          "directory.");
   to.text("lock-key", lock_key,
           "KV key that the snapshot agents use to elect a leader. Defaults to "
           "consul-snapshot/lock.");

@@ -45,7 +45,7 @@ def exits(binary, home):
             use_up(pool)
             check(not is_acknowledged(node, b"v" * 500_000), "a lost write")
             equal(node.wait(), 1, "exit code")
-            contains(node.log(), "cannot use its log any more")
+            contains(node.log(), "Raft log storage failed")
             check("starting leave" not in node.log(), "it left the cluster")
             (pool / "other").unlink()
             cached = segments(disk / "data")

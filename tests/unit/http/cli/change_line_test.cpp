@@ -51,6 +51,8 @@ TEST_CASE("a line says when, what, and for whom") {
   one.after = std::make_shared<const model::kv_entry>(entry("30"));
   CHECK(line_of(one) == "2026-12-20T14:00:00Z  57  key      a  \"25\" -> "
                         "\"30\"  by token secret-less, 10.0.0.1 at n1");
+  CHECK(praetor::http::cli::change_author({{"By", {{"Node", "n1"}}}}) ==
+        "agent n1");
 }
 
 TEST_CASE("keys are shown by short values, or by their sizes") {
