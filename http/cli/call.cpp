@@ -1,5 +1,6 @@
 #include "http/cli/call.hpp"
 
+#include "http/cli/examples.hpp"
 #include "http/cli/text.hpp"
 #include "http/json/text_file.hpp"
 #include "protocol/base/ascii.hpp"
@@ -96,9 +97,10 @@ void call::declare_connection() {
   };
   flags.add("stale", std::move(stale));
   if (what_.takes == connection::spaces)
-    add_text(flags, "namespace", how.name_space, "default",
-             "Namespace to query. Namespaces are not supported." +
-                 variable("NAMESPACE"));
+    add_text(
+        flags, "namespace", how.name_space, "default",
+        "Not supported: the agent rejects requests that name a namespace." +
+            variable("NAMESPACE"));
 }
 
 std::string call::usage() const {
@@ -115,7 +117,7 @@ std::string call::usage() const {
     out += '\n' + wrapped(about.substr(at, end - at), 2, 78);
     at = end + 1;
   }
-  return out + flags.help();
+  return out + flags.help() + example_section(what_.path, self.command);
 }
 
 std::optional<int> call::parse() {

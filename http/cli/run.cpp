@@ -2,6 +2,7 @@
 // commands.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/examples.hpp"
 #include "protocol/base/public_text.hpp"
 
 #include <algorithm>
@@ -54,7 +55,10 @@ int show_group(const command& group, bool help, const streams& to,
   auto text = "Usage: " + self.command + ' ' + group.path + ' ' +
               group.arguments + "\n\n" +
               wrapped(group.synopsis + std::string("."), 2, 78) +
-              "\nSubcommands:\n" + listing(group.path);
+              "\nSubcommands:\n" + listing(group.path) +
+              "\nCommand Options\n\n  -h\n     Print this help or, after a "
+              "subcommand, the subcommand's help.\n" +
+              example_section(group.path, self.command);
   (help ? to.out : to.err) << text << std::flush;
   return help ? 0 : 1;
 }
@@ -160,9 +164,9 @@ int run(const std::vector<std::string>& arguments, const streams& to,
   std::size_t used = 0;
   const auto* found = descend(words, used);
   if (found == nullptr) {
-    if (!words.empty())
+    if (!words.empty() && words[0] != "--")
       return reject_command(words[0], to, self);
-    if (!help && !arguments.empty())
+    if (!help && first > 0)
       return reject_command(arguments[0], to, self);
     (help ? to.out : to.err) << top_help(self) << std::flush;
     return help ? 0 : no_command_code;

@@ -16,6 +16,8 @@ import sys
 # "    kv    Read and write the key/value store" in a list of commands.
 LISTED = re.compile(r"^ {4}(\S+) +(\S.*)$")
 FLAG = re.compile(r"^ {2}-")
+# An example, or a row of a table whose columns are aligned with spaces.
+PREFORMATTED = re.compile(r"^ +\$ |\S {2,}\S")
 
 
 def ask(program: str, *words: str) -> str:
@@ -52,15 +54,22 @@ def paragraphs(lines: list[str]) -> list[list[str]]:
     return [one for one in found if one]
 
 
+def is_preformatted(lines: list[str]) -> bool:
+    return any(PREFORMATTED.search(line) for line in lines)
+
+
 def body(text: str) -> str:
-    """A command's help without its usage line."""
+    """A command's help without its usage lines."""
     out = []
-    for lines in paragraphs(text.splitlines()[1:]):
+    for lines in paragraphs(text.splitlines())[1:]:
+        if lines[0] == "Subcommands:":
+            continue
+        if is_preformatted(lines):
+            out += [".PP\n.nf", *map(roff, lines), ".fi"]
+            continue
         if FLAG.match(lines[0]):
             out.append(f".TP\n.B {roff(lines[0].strip())}")
             lines = lines[1:]
-        elif lines[0] == "Subcommands:":
-            continue
         elif not lines[0].startswith(" "):
             out.append(f".PP\n.B {roff(lines[0])}")
             lines = lines[1:]
@@ -73,8 +82,9 @@ def body(text: str) -> str:
 def describe(program: str, path: list[str]) -> str:
     """The sections of a command and of all below it."""
     text = ask(program, *path, "-h")
-    usage = text.splitlines()[0].removeprefix("Usage: ")
-    out = f'.SH "{roff(" ".join(path)).upper()}"\n.B {roff(usage)}\n'
+    out = f'.SH "{roff(" ".join(path)).upper()}"\n'
+    for usage in paragraphs(text.splitlines())[0]:
+        out += f".B {roff(usage.removeprefix('Usage: ').strip())}\n.br\n"
     out += body(text)
     if "\nSubcommands:\n" in text:
         for name, _ in listed(text):
@@ -92,11 +102,11 @@ def command_page(program: str, version: str, name: str, about: str) -> str:
 
 def main_page(version: str, commands: list[tuple[str, str]]) -> str:
     out = title("praetor", version)
-    out += (".SH NAME\npraetor \\- service discovery: a node of the cluster, "
-            "and the commands that ask it\n"
+    out += (".SH NAME\npraetor \\- Consul\\-compatible service discovery, "
+            "KV store and service mesh\n"
             ".SH SYNOPSIS\n.B praetor\n.I command\n"
             ".RI [ options ]\n.RI [ arguments ]\n.SH COMMANDS\n"
-            "Each has a manual page of its own.\n")
+            "Each command has its own manual page.\n")
     for name, about in commands:
         out += f".TP\n.BR praetor\\-{roff(name)} (1)\n{roff(about)}\n"
     return out
@@ -107,9 +117,9 @@ def settings_page(program: str, version: str) -> str:
     out += (".SH NAME\npraetor\\-config \\- settings of the agent\n"
             ".SH DESCRIPTION\n"
             ".B praetor agent\nreads files in HCL or JSON. A dot in a key "
-            "leads into a section:\n.B ports.http\nis\n"
+            "denotes a nested block:\n.B ports.http\nis written as\n"
             ".BR \"ports { http = 8500 }\" .\n"
-            "Letter case does not matter.\n.SH SETTINGS\n")
+            "Keys are case\\-insensitive.\n.SH SETTINGS\n")
     for lines in paragraphs(ask(program, "help", "config").splitlines()):
         key, _, facts = lines[0].partition(" ")
         about = " ".join(line.strip() for line in lines[1:])

@@ -89,6 +89,8 @@ TEST_CASE("every command explains itself with -h") {
     CHECK(got.code == 0);
     CHECK(got.err == "");
     CHECK(got.out.rfind("Usage: praetor " + std::string(item.path), 0) == 0);
+    CHECK(got.out.find("\nExample:\n\n  $ praetor " + std::string(item.path)) !=
+          std::string::npos);
   }
 }
 
