@@ -1,0 +1,147 @@
+#!/usr/bin/env python3
+"""Writes docs/reference/cli.md from a program's help: cli_reference.py PROGRAM.
+
+With --print after the program, prints the page instead."""
+
+import pathlib
+import re
+import sys
+import textwrap
+from collections.abc import Iterator
+
+from manual import FLAG, ask, is_preformatted, listed, paragraphs
+
+PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/reference/cli.md"
+WIDTH = 100
+API_HEADING = "HTTP API Options"
+# A command that accepts every HTTP API option.
+API_COMMAND = ("kv", "get")
+# Text that is already code, or a flag or placeholder that should be.
+CODE = re.compile(r"`[^`]*`|(?<!\S)(?:-[a-z][\w-]*(?:=\w+)?|@FILE|-(?= for)"
+                  r"|\$\{\.\.\.\}|\$SHELL|_[a-z]+|(?:https|unix)://[A-Z:]+"
+                  r"|(?:PRAETOR|CONSUL)_[A-Z_]+)")
+
+INTRODUCTION = """\
+# CLI reference
+
+This page lists every command, with the same text as `praetor COMMAND -h` and
+`man praetor-COMMAND`. It is generated; to update it, run
+`scripts/packaging/cli_reference.py "$(scripts/build)"` in the source tree.
+
+Flags follow the command name and precede its arguments. `-flag=value`,
+`-flag value` and `--flag=value` are equivalent, except that a boolean flag is
+turned off only by `-flag=false`. Unless a command documents other exit codes,
+it exits with 0 on success and 1 on error. `praetor -autocomplete-install`
+enables tab completion in Bash and Zsh."""
+
+Options = dict[str, str]
+
+
+def markdown(text: str) -> str:
+    text = CODE.sub(lambda match: f"`{match[0].strip('`')}`", text)
+    return text.replace("|", "\\|")
+
+
+def prose(text: str) -> str:
+    return textwrap.fill(text, WIDTH, break_on_hyphens=False,
+                         break_long_words=False)
+
+
+def joined(lines: list[str]) -> str:
+    return " ".join(line.strip() for line in lines)
+
+
+def code_block(lines: list[str]) -> str:
+    return "```text\n" + textwrap.dedent("\n".join(lines)) + "\n```"
+
+
+def table(headings: tuple[str, str], rows: dict[str, str]) -> str:
+    lines = ["| {} | {} |".format(*headings), "|---|---|"]
+    lines += [f"| {name} | {markdown(text)} |" for name, text in rows.items()]
+    return "\n".join(lines)
+
+
+def option_table(options: Options) -> str:
+    return table(("Flag", "Description"),
+                 {f"`{flag}`": text for flag, text in options.items()})
+
+
+def command_table(path: tuple[str, ...], text: str) -> str:
+    rows = {}
+    for name, summary in listed(text):
+        words = (*path, name)
+        rows[f"[`{' '.join(words)}`](#{'-'.join(words)})"] = summary
+    return table(("Command", "Description"), rows)
+
+
+def sections(text: str) -> dict[str, list[list[str]]]:
+    """The paragraphs after the usage lines, by the heading above them."""
+    found: dict[str, list[list[str]]] = {"": []}
+    heading = ""
+    for lines in paragraphs(text.splitlines())[1:]:
+        if not lines[0].startswith(" "):
+            heading, lines = lines[0], lines[1:]
+            found[heading] = []
+        if lines:
+            found[heading].append(lines)
+    return found
+
+
+def options_of(section: list[list[str]]) -> Options:
+    return {lines[0].strip(): joined(lines[1:]) for lines in section}
+
+
+def api_note(own: Options, common: Options) -> str:
+    missing = [flag.partition("=")[0] for flag in common if flag not in own]
+    exceptions = " except " + markdown(", ".join(missing)) if missing else ""
+    return prose("Accepts the [HTTP API options](#http-api-options)"
+                 f"{exceptions}.")
+
+
+def describe(program: str, path: tuple[str, ...],
+             common: Options) -> Iterator[str]:
+    """The Markdown blocks of a command and its subcommands."""
+    text = ask(program, *path, "-h")
+    yield "#" * (len(path) + 1) + " " + " ".join(path)
+    yield code_block([line.removeprefix("Usage: ").strip()
+                      for line in paragraphs(text.splitlines())[0]])
+    for heading, section in sections(text).items():
+        if heading == API_HEADING:
+            yield api_note(options_of(section), common)
+        elif heading == "Subcommands:":
+            yield command_table(path, text)
+        elif FLAG.match(section[0][0]) and not is_preformatted(section[0]):
+            yield option_table(options_of(section))
+        else:
+            yield from [heading] if heading else []
+            for lines in section:
+                yield (code_block(lines) if is_preformatted(lines)
+                       else prose(markdown(joined(lines))))
+    if "\nSubcommands:\n" in text:
+        for name, _ in listed(text):
+            yield from describe(program, (*path, name), common)
+
+
+def page(program: str) -> str:
+    top = ask(program, "-h")
+    common = options_of(sections(ask(program, *API_COMMAND, "-h"))[API_HEADING])
+    blocks = [INTRODUCTION, command_table((), top), "## HTTP API options",
+              "Commands that send requests to an agent accept these flags.",
+              option_table(common)]
+    for name, _ in listed(top):
+        blocks += describe(program, (name,), common)
+    return "\n\n".join(blocks) + "\n"
+
+
+def main() -> None:
+    if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["--print"]):
+        sys.exit(__doc__)
+    text = page(sys.argv[1])
+    if sys.argv[2:]:
+        sys.stdout.write(text)
+    else:
+        PAGE.write_text(text)
+
+
+if __name__ == "__main__":
+    main()
