@@ -5,7 +5,9 @@
 #include "actors/gossip/prober.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/gossip/consul_probe.hpp"
 #include "protocol/gossip/codec.hpp"
+#include "protocol/gossip/memberlist.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -90,8 +92,11 @@ void on_event(gossip_prober_ptr self, gossip::event& what) {
   auto& state = self->state;
   if (auto* line = std::get_if<gossip::note>(&what))
     return write_line(state, level_of(line->how), line->text);
-  if (auto* ended = std::get_if<gossip::join_ended>(&what))
-    return end_join(state, *ended);
+  if (auto* ended = std::get_if<gossip::join_ended>(&what)) {
+    if (!start_consul_probe(state, *ended))
+      end_join(state, *ended);
+    return;
+  }
   if (std::holds_alternative<gossip::leave_ended>(what)) {
     for (auto& promise : std::exchange(state.leavers, {}))
       promise.deliver(true);
@@ -135,10 +140,8 @@ void perform(gossip_prober_ptr self) {
 
 // -- packets ------------------------------------------------------------------
 
-// Counts and logs a packet or stream that is sealed with another key, plain
-// text where that is forbidden, or garbage.
-void refuse(gossip_prober_state& state, const gossip::endpoint& from,
-            const char* what) {
+// Counts a rejected packet or stream, and logs it at a limited rate.
+void log_rejection(gossip_prober_state& state, const std::string& message) {
   ++state.refused;
   auto now = state.time->now();
   if (now < state.refused_line_due)
@@ -147,11 +150,18 @@ void refuse(gossip_prober_state& state, const gossip::endpoint& from,
   auto times = std::exchange(state.refused, 0);
   auto many = times > 1 ? fmt::format(" ({} since the last such line)", times)
                         : std::string();
-  write_line(state, log::level::error,
-             fmt::format("memberlist: {} from {} does not open with any of "
-                         "our {} gossip keys, it is dropped{}",
-                         what, gossip::to_text(from),
-                         state.seal.ring().keys().size(), many));
+  write_line(state, log::level::error, "memberlist: " + message + many);
+}
+
+// For a packet or stream that is sealed with another key, plain text where that
+// is forbidden, or garbage.
+void refuse(gossip_prober_state& state, const gossip::endpoint& from,
+            const char* what) {
+  log_rejection(
+      state, fmt::format(
+                 "failed to decrypt {} from {}: none of the {} installed "
+                 "gossip keys matches; check that all agents use the same key",
+                 what, gossip::to_text(from), state.seal.ring().keys().size()));
 }
 
 void on_datagram(gossip_prober_ptr self, const gossip_datagram& came) {
@@ -267,6 +277,11 @@ change_keys(gossip_prober_ptr self, const gossip::key_request& wanted) {
 
 void on_call(gossip_prober_ptr self, const gossip_call& came) {
   auto& state = self->state;
+  if (gossip::is_memberlist_stream(came.bytes)) {
+    came.reply->send({});
+    return log_rejection(state, "rejected a connection from " + came.from.host +
+                                    ": " + gossip::peer_is_consul);
+  }
   auto plain = state.seal.open(came.bytes);
   if (!plain) {
     came.reply->send({});
@@ -286,6 +301,8 @@ void on_call(gossip_prober_ptr self, const gossip_call& came) {
 }
 
 void on_answer(gossip_prober_ptr self, const gossip_answer& came) {
+  if (auto ended = finish_consul_probe(self->state, came))
+    return end_join(self->state, *ended);
   if (came.which >= key_tickets_begin)
     return on_key_answer(self, came);
   auto& state = self->state;

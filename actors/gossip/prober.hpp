@@ -16,7 +16,7 @@ inline constexpr span refused_log_interval = std::chrono::seconds(5);
 /// Addresses of one join at most: half of the exchanges that can be under way.
 inline constexpr std::size_t join_addresses_max = gossip::exchanges_max / 2;
 
-/// First ticket of the streams about keys, above all tickets of the core.
+/// First ticket of key requests and Consul probes, above all of the core's.
 inline constexpr gossip::ticket key_tickets_begin = 1ull << 63;
 
 /// How many members are asked at once to change their key rings, and how long
@@ -62,6 +62,8 @@ struct gossip_prober_state : gossip_prober_parts {
   /// By ticket: the round, and the name of the member that was asked.
   std::map<gossip::ticket, std::pair<std::shared_ptr<key_round>, std::string>>
       key_requests;
+  /// By ticket: failed joins that wait for the response to a Consul probe.
+  std::map<gossip::ticket, gossip::join_ended> consul_probes;
   gossip::ticket next_key_ticket = key_tickets_begin;
   std::map<std::uint64_t, joining> joins;
   std::map<gossip::ticket, std::uint64_t> join_of;

@@ -2,6 +2,7 @@
 
 #include "actors/io/read_buffer.hpp"
 #include "actors/io/sockets.hpp"
+#include "protocol/gossip/memberlist.hpp"
 #include "protocol/gossip/settings.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -208,12 +209,18 @@ void gossip_stream::on_read(ssize_t size, const uv_buf_t* buffer) {
   if (closed_ || size == 0)
     return;
   if (size < 0)
-    return fail(false, "the stream ended before the answer was there");
+    return fail(false, gossip::peer_closed_stream);
   auto more = static_cast<std::size_t>(size);
   if (budget_->buffered + more > gossip_buffered_max)
     return fail(false, "too much is being received");
   budget_->buffered += more;
   pending_.append(buffer->base, more);
+  if (gossip::is_memberlist_stream(pending_)) {
+    // The prober gets a request from Consul unframed, in order to log it.
+    if (auto call = std::exchange(requested_, nullptr))
+      call(self_, pending_);
+    return fail(false, gossip::peer_is_consul);
+  }
   if (pending_.size() < head_bytes)
     return;
   auto length = length_of(pending_);

@@ -4,6 +4,7 @@
 #include "protocol/base/assert.hpp"
 #include "protocol/gossip/codec.hpp"
 #include "protocol/gossip/core.hpp"
+#include "protocol/gossip/memberlist.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -48,6 +49,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     auto read = gossip::decode_stream(gossip::encode_stream(*found));
     PRAETOR_ASSERT(read && *read == *found);
   }
+  if (gossip::is_memberlist_stream(bytes))
+    PRAETOR_ASSERT(!gossip::decode_stream(bytes));
   hear(bytes);
   return 0;
 }

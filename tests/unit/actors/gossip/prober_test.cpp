@@ -253,7 +253,7 @@ TEST_SUITE("gossip prober") {
       all.world.tell(a, at::received::value,
                      gossip_datagram{pool::place(7), "garbage"});
     CHECK(all.members(a)->members.size() == 1);
-    CHECK(count_of(log.text.str(), "does not open") == 1);
+    CHECK(count_of(log.text.str(), "failed to decrypt") == 1);
     CHECK(count_of(log.text.str(), "127.0.0.2:8301") == 1);
     all.world.pass(refused_log_interval);
     all.world.tell(a, at::received::value,
