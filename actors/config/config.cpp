@@ -33,7 +33,7 @@ public:
     auto parsed = parse_source(source);
     if (!parsed)
       return parsed.failure();
-    auto done = read_settings(*parsed, draft, source.format == "hcl");
+    auto done = read_settings(*parsed, draft);
     if (!done)
       return fail(done.failure().code, "failed to parse " + source.name + ": " +
                                            done.failure().text);
@@ -130,7 +130,7 @@ result<agent_config> read_config(const std::vector<std::string>& args,
   auto flags = parse_agent_flags(args);
   if (!flags) {
     if (flags.failure().code == errc::unsupported)
-      write_agent_usage(help);
+      help << "Run 'praetor agent -h' for usage.\n";
     return flags.failure();
   }
   if (flags->help_requested) {

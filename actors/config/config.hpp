@@ -435,8 +435,8 @@ struct agent_config {
 };
 
 /// The configuration that the words after "agent" ask for. `help` receives
-/// the usage, for -h and after a bad flag. An error of code `unsupported` is
-/// a bad flag and stands alone on its line; the agent prints any other after
+/// the usage for -h, and a pointer to -h after a bad flag. An error of code
+/// `unsupported` is a bad flag and is printed as it is; any other follows
 /// "==> ". Files are read, interfaces and the host's name are looked up.
 result<agent_config> load_config(const std::vector<std::string>& args,
                                  std::ostream& help);

@@ -45,12 +45,30 @@ void read_rows(const section_rows& rows, section_reader& in,
     });
 }
 
+/// The hint gets a line of its own, because the line before it is Consul's.
+std::string hint_for(const std::string& path, const reading_log& log) {
+  auto name = fold_case(path.substr(path.rfind('.') + 1));
+  std::vector<const setting*> namesakes;
+  for (auto* known : all_settings()) {
+    if (known->key == path && !known->section().empty())
+      return "\n\t  Did you mean \"" + name + "\" inside the block \"" +
+             std::string(known->section()) + "\"?";
+    if (known->name() == name && known->key != path)
+      namesakes.push_back(known);
+  }
+  auto ask = [](std::string_view key) {
+    return "\n\t  Did you mean \"" + std::string(key) + "\"?";
+  };
+  if (auto typo = log.suggestions.find(path); typo != log.suggestions.end())
+    return ask(typo->second);
+  // The right name in the wrong block.
+  return namesakes.size() == 1 ? ask(namesakes.front()->key) : "";
+}
+
 } // namespace
 
-status read_settings(const json::object& from, config_draft& into,
-                     bool is_hcl) {
+status read_settings(const json::object& from, config_draft& into) {
   reading_log log;
-  log.has_whole_numbers = is_hcl;
   {
     static const section_rows rows = sort_by_section();
     section_reader in(from, "", log);
@@ -59,18 +77,11 @@ status read_settings(const json::object& from, config_draft& into,
   // Sorted, so that the same file always gives the same text.
   std::sort(log.wrong_types.begin(), log.wrong_types.end());
   std::sort(log.unknown_keys.begin(), log.unknown_keys.end());
-  if (!log.wrong_types.empty()) {
-    auto text =
-        std::to_string(log.wrong_types.size()) + " error(s) decoding:\n";
-    for (auto& one : log.wrong_types)
-      text += "\n* " + one;
-    return fail(errc::bad_input, text);
-  }
-  if (!log.unknown_keys.empty()) {
-    for (auto& one : log.unknown_keys)
-      one = "invalid config key " + one;
-    return fail(errc::bad_input, list_errors(log.unknown_keys));
-  }
+  auto errors = log.wrong_types;
+  for (auto& path : log.unknown_keys)
+    errors.push_back("invalid config key " + path + hint_for(path, log));
+  if (!errors.empty())
+    return fail(errc::bad_input, list_errors(errors));
   for (auto& one : log.bad_values)
     into.bad_values.push_back(std::move(one));
   if (into.config.services.size() >= definitions_max ||

@@ -71,10 +71,8 @@ result<config_draft> build_draft(const agent_flags& flags,
                                  setting_origins* origins = nullptr);
 
 /// Reads one file's object over what is there. The error names what does not
-/// belong, without naming the file. HCL tells whole numbers from others, and
-/// its errors say so.
-status read_settings(const boost::json::object& from, config_draft& into,
-                     bool is_hcl = false);
+/// belong, without naming the file.
+status read_settings(const boost::json::object& from, config_draft& into);
 
 /// What -dev presets, before any file is read.
 void preset_dev_mode(config_draft& draft);

@@ -1,6 +1,7 @@
 #include "actors/config/flags.hpp"
 
 #include "actors/config/reader.hpp"
+#include "protocol/base/suggestion.hpp"
 
 #include <algorithm>
 #include <array>
@@ -157,7 +158,7 @@ result<std::int64_t> parse_whole(std::string_view text) {
     text.remove_prefix(1);
   auto [end, why] = std::from_chars(text.data(), text.data() + text.size(), x);
   if (end != text.data() + text.size() || why == std::errc::invalid_argument)
-    return fail(errc::bad_input, "invalid syntax");
+    return fail(errc::bad_input, "expected an integer");
   if (why == std::errc::result_out_of_range)
     return fail(errc::bad_input, "value out of range");
   return x;
@@ -183,12 +184,21 @@ error bad_flag(std::string text) {
   return fail(errc::unsupported, std::move(text));
 }
 
+error unknown_flag(const std::string& name) {
+  std::vector<std::string_view> names;
+  for (auto& known : flags)
+    names.push_back(known.name);
+  auto message = "flag provided but not defined: -" + name;
+  if (auto closest = closest_name(name, names))
+    message += "\nDid you mean -" + std::string(*closest) + "?";
+  return bad_flag(message);
+}
+
 status set_whole(const flag& one, const std::string& value, agent_flags& out) {
   auto x = parse_whole(value);
   if (!x)
     return bad_flag("invalid value \"" + value + "\" for flag -" +
-                    std::string(one.name) + ": strconv.Atoi: parsing \"" +
-                    value + "\": " + x.failure().text);
+                    std::string(one.name) + ": " + x.failure().text);
   slot(out.values, one.key) = *x;
   return {};
 }
@@ -198,8 +208,7 @@ status set_boolean(const flag& one, const std::string& value,
   auto x = parse_boolean(value);
   if (!x)
     return bad_flag("invalid boolean value \"" + value + "\" for -" +
-                    std::string(one.name) + ": strconv.ParseBool: parsing \"" +
-                    value + "\": invalid syntax");
+                    std::string(one.name) + ": expected true or false");
   if (one.kind == flag_kind::dev)
     out.dev_mode = *x;
   else if (one.kind == flag_kind::help)
@@ -274,7 +283,7 @@ result<agent_flags> parse_agent_flags(const std::vector<std::string>& args) {
       return bad_flag("bad flag syntax: " + word);
     auto known = find_flag(name);
     if (known == nullptr)
-      return bad_flag("flag provided but not defined: -" + name);
+      return unknown_flag(name);
     if (equals == std::string::npos && is_boolean(known->kind)) {
       value = "true";
     } else if (equals == std::string::npos) {

@@ -37,7 +37,7 @@ struct agent_flags {
   std::vector<std::string> warnings;
 };
 
-/// Errors are worded as Go words them; code `unsupported`.
+/// Errors begin as those of Go's flag package; code `unsupported`.
 result<agent_flags> parse_agent_flags(const std::vector<std::string>& args);
 
 /// The flag that sets the key of a file: "-bind"; empty: none does.

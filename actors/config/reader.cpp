@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/suggestion.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -29,6 +30,19 @@ std::int64_t to_whole(double x, std::int64_t low, std::int64_t high) {
   if (x >= static_cast<double>(high))
     return high;
   return static_cast<std::int64_t>(std::trunc(x));
+}
+
+/// The value itself is not shown, because it may be a secret.
+const char* describe_type(const json::value& value) {
+  if (value.is_bool())
+    return "a boolean";
+  if (value.is_number())
+    return "a number";
+  if (value.is_string())
+    return "a string";
+  if (value.is_array())
+    return "a list";
+  return value.is_object() ? "an object" : "null";
 }
 
 } // namespace
@@ -62,9 +76,13 @@ section_reader::section_reader(const json::object& object, std::string path,
 }
 
 section_reader::~section_reader() {
-  for (auto& one : entries_)
-    if (!one.was_used)
-      note(log_.unknown_keys, path_of(one.key));
+  for (auto& one : entries_) {
+    if (one.was_used || log_.unknown_keys.size() >= complaints_max)
+      continue;
+    log_.unknown_keys.push_back(path_of(one.key));
+    if (auto closest = closest_name(one.key, absent_keys_))
+      log_.suggestions[path_of(one.key)] = path_of(*closest);
+  }
 }
 
 bool section_reader::has(std::string_view key) const {
@@ -89,8 +107,10 @@ const json::value* section_reader::find(std::string_view key, bool wants_list) {
     if (found == nullptr && !one.was_used && one.folded == key)
       found = &one;
   }
-  if (found == nullptr)
+  if (found == nullptr) {
+    absent_keys_.push_back(key);
     return nullptr;
+  }
   found->was_used = true;
   auto value = found->value;
   if (!wants_list && value->is_array() && value->get_array().size() == 1)
@@ -98,49 +118,20 @@ const json::value* section_reader::find(std::string_view key, bool wants_list) {
   return value->is_null() ? nullptr : value;
 }
 
-/// Go's names for the kinds of JSON values, which users know from the errors.
-const char* section_reader::type_name(const json::value& value) const {
-  switch (value.kind()) {
-  case json::kind::null:
-    return "<nil>";
-  case json::kind::bool_:
-    return "bool";
-  case json::kind::int64:
-  case json::kind::uint64:
-    return log_.has_whole_numbers ? "int" : "float64";
-  case json::kind::double_:
-    return "float64";
-  case json::kind::string:
-    return "string";
-  case json::kind::array:
-    return "[]interface {}";
-  case json::kind::object:
-    return "map[string]interface {}";
-  }
-  return "unknown";
-}
-
-/// The same, as told where only the outer kind matters.
-const char* section_reader::kind_name(const json::value& value) const {
-  if (value.is_array())
-    return "slice";
-  return value.is_object() ? "map" : type_name(value);
-}
-
 void section_reader::mismatch(const std::string& path, const char* wanted,
                               const json::value& found) {
-  note(log_.wrong_types, "'" + path + "' expected type '" + wanted +
-                             "', got unconvertible type '" + type_name(found) +
-                             "'");
+  note(log_.wrong_types, "wrong type for " + path + ": expected " + wanted +
+                             ", found " + describe_type(found));
 }
 
 bool section_reader::read_text(const json::value& value,
-                               const std::string& path, std::string& out) {
+                               const std::string& path, std::string& out,
+                               const char* wanted) {
   auto found = &value;
   if (found->is_array() && found->get_array().size() == 1)
     found = &found->get_array()[0];
   if (!found->is_string()) {
-    mismatch(path, "string", *found);
+    mismatch(path, wanted, *found);
     return false;
   }
   out = view_of(found->get_string());
@@ -159,7 +150,7 @@ void section_reader::flag(std::string_view key, bool& out) {
   if (value->is_bool())
     out = value->get_bool();
   else
-    mismatch(path_of(key), "bool", *value);
+    mismatch(path_of(key), "a boolean", *value);
 }
 
 void section_reader::flag(std::string_view key, std::optional<bool>& out) {
@@ -169,7 +160,7 @@ void section_reader::flag(std::string_view key, std::optional<bool>& out) {
   if (value->is_bool())
     out = value->get_bool();
   else
-    mismatch(path_of(key), "bool", *value);
+    mismatch(path_of(key), "a boolean", *value);
 }
 
 bool section_reader::number(std::string_view key, const char* wanted,
@@ -187,26 +178,26 @@ bool section_reader::number(std::string_view key, const char* wanted,
 
 void section_reader::integer(std::string_view key, int& out) {
   double x = 0;
-  if (number(key, "int", x))
+  if (number(key, "an integer", x))
     out = static_cast<int>(to_whole(x, std::numeric_limits<int>::min(),
                                     std::numeric_limits<int>::max()));
 }
 
 void section_reader::integer(std::string_view key, std::int64_t& out) {
   double x = 0;
-  if (number(key, "int", x))
+  if (number(key, "an integer", x))
     out = to_whole(x, std::numeric_limits<std::int64_t>::min(),
                    std::numeric_limits<std::int64_t>::max());
 }
 
-void section_reader::natural(std::string_view key, std::uint64_t& out,
-                             const char* wanted) {
+void section_reader::natural(std::string_view key, std::uint64_t& out) {
   double x = 0;
-  if (!number(key, wanted, x))
+  if (!number(key, "a non-negative integer", x))
     return;
   if (x < 0) {
-    note(log_.wrong_types, "cannot parse '" + path_of(key) + "', " +
-                               std::to_string(x) + " overflows uint");
+    note(log_.wrong_types,
+         "wrong type for " + path_of(key) +
+             ": expected a non-negative integer, found a negative number");
     return;
   }
   out = static_cast<std::uint64_t>(
@@ -215,14 +206,14 @@ void section_reader::natural(std::string_view key, std::uint64_t& out,
 
 void section_reader::natural(std::string_view key, std::uint32_t& out) {
   std::uint64_t wide = out;
-  natural(key, wide, "uint32");
+  natural(key, wide);
   out = static_cast<std::uint32_t>(
       std::min<std::uint64_t>(wide, std::numeric_limits<std::uint32_t>::max()));
 }
 
 void section_reader::real(std::string_view key, double& out) {
   double x = 0;
-  if (number(key, "float64", x))
+  if (number(key, "a number", x))
     out = x;
 }
 
@@ -232,9 +223,7 @@ const json::array* section_reader::list(std::string_view key) {
     return nullptr;
   if (value->is_array())
     return &value->get_array();
-  note(log_.wrong_types, "'" + path_of(key) +
-                             "': source data must be an array or slice, got " +
-                             kind_name(*value));
+  mismatch(path_of(key), "a list", *value);
   return nullptr;
 }
 
@@ -247,8 +236,7 @@ const json::object* section_reader::map(const json::value* value,
     return &value->get_array()[0].get_object();
   if (value->is_object())
     return &value->get_object();
-  note(log_.wrong_types,
-       "'" + path + "' expected a map, got '" + kind_name(*value) + "'");
+  mismatch(path, "an object", *value);
   return nullptr;
 }
 
@@ -282,7 +270,8 @@ void section_reader::duration(std::string_view key, span& out,
                               std::string name) {
   std::string given;
   auto value = find(key, false);
-  if (value == nullptr || !read_text(*value, path_of(key), given))
+  if (value == nullptr ||
+      !read_text(*value, path_of(key), given, "a duration such as \"10s\""))
     return;
   if (name.empty())
     name = path_of(key);
@@ -321,9 +310,7 @@ void section_reader::texts_map(
     if (pair.value().is_null())
       continue;
     if (!pair.value().is_array()) {
-      note(log_.wrong_types,
-           "'" + path + "': source data must be an array or slice, got " +
-               kind_name(pair.value()));
+      mismatch(path, "a list", pair.value());
       continue;
     }
     auto& items = pair.value().get_array();

@@ -17,6 +17,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -26,10 +27,11 @@ namespace praetor::actors {
 
 /// What was found wrong, sorted by how it is told.
 struct reading_log {
-  std::vector<std::string> wrong_types;  // "'ports.http' expected type ..."
+  std::vector<std::string> wrong_types;  // "wrong type for ports.http: ..."
   std::vector<std::string> unknown_keys; // "ports.bogus"
   std::vector<std::string> bad_values;   // "ttl: invalid duration: ..."
-  bool has_whole_numbers = false; // 5 is an "int" in HCL, else a "float64"
+  /// For an unknown key that looks like a typo, the path of the likely key.
+  std::map<std::string, std::string> suggestions;
 };
 
 /// Complaints kept per kind: a hostile file must not fill memory with them,
@@ -55,8 +57,7 @@ public:
   void flag(std::string_view key, std::optional<bool>& out);
   void integer(std::string_view key, int& out);
   void integer(std::string_view key, std::int64_t& out);
-  void natural(std::string_view key, std::uint64_t& out,
-               const char* wanted = "uint64");
+  void natural(std::string_view key, std::uint64_t& out);
   void natural(std::string_view key, std::uint32_t& out);
   void real(std::string_view key, double& out);
   void texts(std::string_view key, std::vector<std::string>& out);
@@ -112,8 +113,6 @@ private:
   /// null. A list of one stands for its element unless a list is wanted.
   const boost::json::value* find(std::string_view key, bool wants_list);
   std::string path_of(std::string_view key) const;
-  const char* type_name(const boost::json::value& value) const;
-  const char* kind_name(const boost::json::value& value) const;
   void mismatch(const std::string& path, const char* wanted,
                 const boost::json::value& found);
   const boost::json::array* list(std::string_view key);
@@ -124,12 +123,15 @@ private:
                                  const std::string& path);
   bool number(std::string_view key, const char* wanted, double& out);
   bool read_text(const boost::json::value& value, const std::string& path,
-                 std::string& out);
+                 std::string& out, const char* wanted = "a string");
 
   const boost::json::object& object_;
   std::string path_;
   reading_log& log_;
   std::vector<entry> entries_;
+  /// Keys that were looked up in vain: the candidates for a suggestion. They
+  /// are literals or names in the table of settings, and outlive the reader.
+  std::vector<std::string_view> absent_keys_;
 };
 
 /// Letters A to Z made small; anything else as it is.

@@ -84,7 +84,7 @@ def by_the_name_of_consul(binary, home):
     contains(run(consul, "kv", "get", "-h").out, "Usage: consul kv get ")
     said = run(consul, "agent", "-zz").err
     check(said.startswith("flag provided but not defined: -zz\n"
-                          "Usage: consul agent"), said)
+                          "Run 'consul agent -h'"), said)
     node = Node(consul).start()
     node.until_log("==> Consul agent running!\n")
     for line in ("==> Starting Consul agent...\n",

@@ -31,7 +31,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   if (!parsed)
     return 0;
   config_draft draft;
-  if (!read_settings(*parsed, draft, is_hcl))
+  if (!read_settings(*parsed, draft))
     return 0;
   // A path from the outside would touch this machine's files.
   draft.config.data_dir.clear();

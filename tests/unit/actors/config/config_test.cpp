@@ -152,7 +152,7 @@ TEST_CASE("help is written and no agent is to be started") {
   std::ostringstream again;
   auto bad = load_config({"-bogus"}, again);
   CHECK(bad.failure().code == errc::unsupported);
-  CHECK(again.str().starts_with("Usage: "));
+  CHECK(again.str() == "Run 'praetor agent -h' for usage.\n");
 }
 
 TEST_CASE("validate says whether a set of files would do") {

@@ -120,8 +120,8 @@ TEST_CASE("service may be a list of one, not of two") {
   CHECK(read(R"({"service":[{"name":"a"}]})").services.size() == 1);
   std::string why;
   read(R"({"service":[{"name":"a"},{"name":"b"}]})", &why);
-  CHECK(why == "1 error(s) decoding:\n\n* 'service' expected a map, got "
-               "'slice'");
+  CHECK(why == "1 error occurred:\n\t* wrong type for service: expected an "
+               "object, found a list\n\n");
 }
 
 TEST_CASE("unknown keys of definitions are told with their paths") {
@@ -131,7 +131,9 @@ TEST_CASE("unknown keys of definitions are told with their paths") {
        &why);
   CHECK(why == "2 errors occurred:\n"
                "\t* invalid config key service.checks[0].script\n"
-               "\t* invalid config key services[1].EnableTagOverride\n\n");
+               "\t  Did you mean \"service.checks[0].scriptargs\"?\n"
+               "\t* invalid config key services[1].EnableTagOverride\n"
+               "\t  Did you mean \"services[1].enable_tag_override\"?\n\n");
 }
 
 TEST_CASE("weights not given stay at one") {
@@ -195,7 +197,7 @@ agent_config read_hcl(std::string_view text) {
   auto parsed = http::parse_hcl(text);
   REQUIRE(parsed.has_value());
   config_draft draft;
-  auto done = read_settings(*parsed, draft, true);
+  auto done = read_settings(*parsed, draft);
   CHECK_MESSAGE(done.has_value(), (done ? "" : done.failure().text));
   return draft.config;
 }

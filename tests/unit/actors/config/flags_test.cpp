@@ -31,16 +31,14 @@ TEST_CASE("booleans stand alone or take Go's words for true and false") {
   CHECK(values_of({"-server"}) == R"({"server":true})");
   CHECK(values_of({"-server=F"}) == R"({"server":false})");
   CHECK(error_of({"-server=maybe"}) ==
-        "invalid boolean value \"maybe\" for -server: strconv.ParseBool: "
-        "parsing \"maybe\": invalid syntax");
+        "invalid boolean value \"maybe\" for -server: expected true or false");
 }
 
 TEST_CASE("port flags lead into the section of ports") {
   CHECK(values_of({"-http-port=1", "-dns-port", "-1"}) ==
         R"({"ports":{"http":1,"dns":-1}})");
   CHECK(error_of({"-http-port=abc"}) ==
-        "invalid value \"abc\" for flag -http-port: strconv.Atoi: parsing "
-        "\"abc\": invalid syntax");
+        "invalid value \"abc\" for flag -http-port: expected an integer");
   CHECK(error_of({"-http-port=99999999999999999999"})
             .ends_with(": value out of range"));
 }

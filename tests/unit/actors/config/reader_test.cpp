@@ -60,27 +60,11 @@ TEST_CASE("a value of the wrong type is told and not coerced") {
   CHECK(text == "kept");
   CHECK(list.empty());
   CHECK(log.wrong_types ==
-        texts{"'p' expected type 'int', got unconvertible type 'string'",
-              "'q' expected type 'bool', got unconvertible type 'float64'",
-              "'r' expected type 'string', got unconvertible type 'bool'",
-              "'s': source data must be an array or slice, got string",
-              "'t[0]' expected type 'string', got unconvertible type "
-              "'float64'"});
-}
-
-TEST_CASE("HCL's whole numbers are called int") {
-  auto from = object(R"({"a":5,"b":5.5})");
-  reading_log log;
-  log.has_whole_numbers = true;
-  std::string unused;
-  {
-    section_reader in(from, "", log);
-    in.text("a", unused);
-    in.text("b", unused);
-  }
-  REQUIRE(log.wrong_types.size() == 2);
-  CHECK(log.wrong_types[0].ends_with("'int'"));
-  CHECK(log.wrong_types[1].ends_with("'float64'"));
+        texts{"wrong type for p: expected an integer, found a string",
+              "wrong type for q: expected a boolean, found a number",
+              "wrong type for r: expected a string, found a boolean",
+              "wrong type for s: expected a list, found a string",
+              "wrong type for t[0]: expected a string, found a number"});
 }
 
 TEST_CASE("a list of one stands for its element, a list of two does not") {
@@ -96,7 +80,8 @@ TEST_CASE("a list of one stands for its element, a list of two does not") {
   }
   CHECK(text == "x");
   CHECK(map == model::string_map{{"k", "v"}});
-  CHECK(log.wrong_types == texts{"'c' expected a map, got 'slice'"});
+  CHECK(log.wrong_types ==
+        texts{"wrong type for c: expected an object, found a list"});
 }
 
 TEST_CASE("null leaves everything as it was") {
@@ -176,7 +161,8 @@ TEST_CASE("numbers beyond a type's range come out at its edge") {
   CHECK(d == std::numeric_limits<std::uint32_t>::max());
   CHECK(e == 2);
   CHECK(c == 1);
-  CHECK(log.wrong_types == texts{"cannot parse 'c', -1.000000 overflows uint"});
+  CHECK(log.wrong_types == texts{"wrong type for c: expected a non-negative "
+                                 "integer, found a negative number"});
 }
 
 TEST_CASE("errors are counted and listed") {

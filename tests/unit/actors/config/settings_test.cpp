@@ -250,7 +250,7 @@ TEST_CASE("sinks of the audit log have names, in HCL and in JSON") {
     sink "b" { path = "/b" delivery_guarantee = "enforced" } })");
   REQUIRE(hcl);
   config_draft draft;
-  REQUIRE(read_settings(*hcl, draft, true));
+  REQUIRE(read_settings(*hcl, draft));
   auto json = finished(R"("audit":{"enabled":true,"sink":{
     "My sink":{"path":"/a","rotate_bytes":7,"rotate_duration":"1h"},
     "b":{"path":"/b","delivery_guarantee":"enforced"}}})");
