@@ -1,6 +1,6 @@
 #pragma once
 
-// What `help config` and the reference in settings.md say about the keys of a
+// What `help config` and docs/reference/settings.md say about the keys of a
 // configuration file. Both are made of the table of settings.
 
 #include "protocol/base/result.hpp"
@@ -15,7 +15,8 @@ namespace praetor::actors {
 /// keys.
 result<std::string> explain_settings(std::string_view word);
 
-/// The same for all settings as a page in Markdown.
+/// All settings as a Markdown page, grouped by topic. A description that begins
+/// with "Deprecated " puts its setting among the deprecated ones.
 std::string settings_page();
 
 } // namespace praetor::actors

@@ -16,22 +16,22 @@ namespace praetor::actors::rows {
 template <class T>
 constexpr std::string_view type_name() {
   if constexpr (std::same_as<T, std::string>)
-    return "text";
+    return "string";
   else if constexpr (std::same_as<T, bool> ||
                      std::same_as<T, std::optional<bool>>)
-    return "true or false";
+    return "boolean";
   else if constexpr (std::same_as<T, span>)
     return "duration";
   else if constexpr (std::same_as<T, double>)
     return "number";
   else if constexpr (std::integral<T>)
-    return "whole number";
+    return "integer";
   else if constexpr (std::same_as<T, std::vector<std::string>>)
-    return "list of text";
+    return "list of strings";
   else if constexpr (std::same_as<T, std::map<std::string, span>>)
-    return "map from text to durations";
+    return "map of durations";
   else
-    return "map from text to text";
+    return "map of strings";
 }
 
 template <class T>
@@ -153,7 +153,7 @@ constexpr setting idle_member(std::string_view key, std::string_view why) {
 
 /// A whole section that nothing acts on.
 constexpr setting idle_section(std::string_view key, std::string_view why) {
-  setting made{key, why, "", "section", false};
+  setting made{key, why, "", "object", false};
   made.read = [](const setting& self, section_reader& in, config_draft& into) {
     auto* given = in.any_object(self.name());
     auto* enabled = given ? given->if_contains("enabled") : nullptr;

@@ -35,6 +35,13 @@ std::vector<const setting*> all_settings() {
   return found;
 }
 
+std::vector<const setting*> sorted_settings() {
+  auto all = all_settings();
+  std::sort(all.begin(), all.end(),
+            [](const setting* a, const setting* b) { return a->key < b->key; });
+  return all;
+}
+
 void warn_of_idle_settings(config_draft& draft) {
   std::vector<std::string> told;
   for (auto* one : draft.idle_keys)

@@ -19,7 +19,7 @@ struct setting {
   std::string_view about; // of a key without effect: why it has none
   /// The member of config_draft that holds the value; empty: none does.
   std::string_view field;
-  std::string_view type; // "text", "whole number", ...
+  std::string_view type; // "string", "integer", ...
   bool has_effect = true;
   bool is_reloadable = false;
   /// Whether its value is shown to nobody.
@@ -41,6 +41,9 @@ struct setting {
 
 /// All of them, by group.
 std::vector<const setting*> all_settings();
+
+/// All of them, by key.
+std::vector<const setting*> sorted_settings();
 
 /// The groups: who a node is and where it is reached; how it serves; who may
 /// do what; and keys that nothing acts on.

@@ -7,171 +7,233 @@ namespace {
 
 constexpr setting node_table[] = {
     FIXED("node_name", config.node_name,
-          "Name of the node in the catalogue; the host's unless set."),
+          "Name of this node, unique in the datacenter. Defaults to the "
+          "hostname."),
     FIXED("node_id", config.node_id,
-          "UUID of the node; made at the first start and kept."),
+          "UUID of this node. By default it is generated at the first start "
+          "and saved in the data directory."),
     FIXED("disable_host_node_id", config.disable_host_node_id,
-          "Draws the node's id; when false, derives it from the machine's."),
+          "Generates a random node ID. If false, the ID is derived from the "
+          "host's machine ID."),
     RELOADED("node_meta", config.node_meta,
-             "Pairs that the catalogue keeps with the node."),
-    FIXED("datacenter", config.datacenter, "Datacenter of the node."),
+             "Key/value metadata that is stored with the node in the catalog."),
+    FIXED("datacenter", config.datacenter,
+          "Name of the datacenter that this agent belongs to."),
     FIXED("primary_datacenter", config.primary_datacenter,
-          "Datacenter that keeps access control and the mesh's authority."),
+          "Datacenter that is authoritative for ACLs and holds the root CA of "
+          "the service mesh. Defaults to this datacenter."),
     FIXED("acl_datacenter", acl_datacenter,
-          "Older name of primary_datacenter; switches access control on."),
-    FIXED("data_dir", config.data_dir, "Folder that holds the node's state."),
-    FIXED("pid_file", config.pid_file, "File that holds the process id."),
-    FIXED("server", config.server, "Makes the node one of the servers."),
+          "Deprecated alias of primary_datacenter. Setting it also enables "
+          "ACLs."),
+    FIXED("data_dir", config.data_dir,
+          "Directory in which the agent stores its state. Required except with "
+          "-dev."),
+    FIXED("pid_file", config.pid_file,
+          "File to which the agent writes its process ID."),
+    FIXED("server", config.server,
+          "Runs the agent as a server instead of a client."),
     FIXED("bootstrap", config.bootstrap,
-          "Lets this server elect itself without others."),
+          "Lets this server elect itself leader. Set it on at most one server; "
+          "bootstrap_expect is safer."),
     FIXED("bootstrap_expect", config.bootstrap_expect,
-          "Number of servers to wait for before the first election."),
+          "Number of servers to wait for before the first leader election."),
     FIXED("non_voting_server", config.non_voting_server,
-          "Marks the server as one without a vote."),
+          "Deprecated alias of read_replica."),
     FIXED("read_replica", config.non_voting_server,
-          "Newer name of non_voting_server."),
+          "Makes this server a non-voter: it receives the Raft log but does "
+          "not count towards the quorum."),
     FIXED("raft_snapshot_threshold", config.raft_snapshot_threshold,
-          "Number of log entries after which a snapshot is written."),
+          "Number of new Raft log entries that triggers a snapshot. 0 means "
+          "16384."),
     FIXED("raft_snapshot_interval", config.raft_snapshot_interval,
-          "Time between looks at whether a snapshot is due."),
+          "Minimum time between Raft snapshots, unless the log grows by more "
+          "than 64 MiB. 0s means 30s."),
     FIXED("raft_trailing_logs", config.raft_trailing_logs,
-          "Number of log entries kept behind a snapshot."),
-    FIXED(
-        "snapshot.path", config.backups.path,
-        "Folder into which the leader writes backups of the whole state, each "
-        "verified by restoring it into memory; none named: no backups."),
+          "Number of Raft log entries that are retained after a snapshot. 0 "
+          "means 10240."),
+    FIXED("snapshot.path", config.backups.path,
+          "Directory to which the leader writes scheduled backups. Each backup "
+          "is verified by restoring it in memory. If empty, scheduled backups "
+          "are disabled."),
     FIXED("snapshot.interval", config.backups.interval,
-          "Time between two backups."),
+          "Time between scheduled backups."),
     FIXED("snapshot.retain", config.backups.retain,
-          "Number of backups kept in the folder; 0: all."),
+          "Number of scheduled backups to retain. 0 retains all of them."),
     FIXED("journal.enabled", config.journal.is_kept,
-          "Remembers changes of the state, for those who follow them and for "
-          "older versions of keys."),
+          "Records changes in memory on each server, for the change history "
+          "and for earlier versions of keys."),
     FIXED("journal.max_bytes", config.journal.bytes_max,
-          "Memory that remembered changes may take; the oldest go first."),
+          "Memory limit of the change history, in bytes. The oldest changes "
+          "are dropped first."),
     FIXED("journal.max_age", config.journal.age_max,
-          "Time after which a change is forgotten."),
+          "Age at which a change is dropped from the change history."),
     FIXED("journal.key_versions", config.journal.key_versions,
-          "Number of versions of each key that are kept whatever their age."),
-    FIXED("segment", config.segment, "Network segment; not supported."),
-    FIXED("domain", config.domain, "Domain that DNS answers."),
-    FIXED("alt_domain", config.alt_domain, "Second domain that DNS answers."),
+          "Number of versions of each key that are retained regardless of "
+          "journal.max_age."),
+    FIXED("segment", config.segment,
+          "Network segments are not supported. The agent does not start if "
+          "this is set."),
+    FIXED("domain", config.domain,
+          "Domain in which the agent answers DNS queries."),
+    FIXED("alt_domain", config.alt_domain,
+          "Additional domain in which the agent answers DNS queries."),
 
     FIXED("bind_addr", addresses.bind,
-          "Address for traffic inside the cluster; may be a template."),
+          "Address to listen on for traffic from other agents. May be a "
+          "go-sockaddr template."),
     FIXED("client_addr", addresses.client,
-          "Addresses for HTTP and DNS, separated by blanks; 0.0.0.0 includes "
-          "IPv6."),
+          "Space-separated addresses to listen on for HTTP, HTTPS, DNS and "
+          "gRPC. 0.0.0.0 also listens on IPv6."),
     FIXED("advertise_addr", addresses.advertise,
-          "Address that other nodes are told."),
+          "Address at which other agents in the datacenter reach this one. "
+          "Defaults to bind_addr or, if that is 0.0.0.0, to the host's private "
+          "IP address."),
     FIXED("advertise_addr_ipv4", addresses.advertise_ipv4,
-          "IPv4 address of a node with both kinds, beside advertise_addr."),
+          "IPv4 address that a dual-stack node advertises in addition to "
+          "advertise_addr."),
     FIXED("advertise_addr_ipv6", addresses.advertise_ipv6,
-          "IPv6 address of a node with both kinds, beside advertise_addr."),
-    FIXED("advertise_addr_wan", addresses.advertise_wan,
-          "Address that other datacenters are told."),
+          "IPv6 address that a dual-stack node advertises in addition to "
+          "advertise_addr."),
+    FIXED(
+        "advertise_addr_wan", addresses.advertise_wan,
+        "Address advertised to other datacenters. Defaults to advertise_addr."),
     FIXED("advertise_addr_wan_ipv4", addresses.advertise_wan_ipv4,
-          "IPv4 address that other datacenters are told."),
+          "IPv4 address advertised to other datacenters."),
     FIXED("advertise_addr_wan_ipv6", addresses.advertise_wan_ipv6,
-          "IPv6 address that other datacenters are told."),
-    FIXED("serf_lan", addresses.serf_lan, "Address for gossip in the LAN."),
-    FIXED("serf_wan", addresses.serf_wan, "Address for gossip in the WAN."),
-    FIXED("addresses.dns", addresses.dns, "Addresses for DNS alone."),
+          "IPv6 address advertised to other datacenters."),
+    FIXED("serf_lan", addresses.serf_lan,
+          "Address to listen on for LAN gossip. Defaults to bind_addr."),
+    FIXED("serf_wan", addresses.serf_wan,
+          "Address to listen on for WAN gossip. Defaults to bind_addr."),
+    FIXED("addresses.dns", addresses.dns,
+          "Addresses to listen on for DNS. Overrides client_addr."),
     FIXED("addresses.http", addresses.http,
-          "Addresses for HTTP alone, unix:// sockets included."),
-    FIXED("addresses.https", addresses.https, "Addresses for HTTPS alone."),
+          "Addresses or unix:// sockets to listen on for HTTP. Overrides "
+          "client_addr."),
+    FIXED("addresses.https", addresses.https,
+          "Addresses to listen on for HTTPS. Overrides client_addr."),
     FIXED("addresses.grpc_tls", addresses.grpc_tls,
-          "Addresses for gRPC with TLS alone."),
+          "Addresses to listen on for gRPC over TLS. Overrides client_addr."),
     FIXED("addresses.grpc", addresses.grpc,
-          "Addresses for gRPC alone, unix:// sockets included."),
+          "Addresses or unix:// sockets to listen on for gRPC. Overrides "
+          "client_addr."),
     FIXED("serf_lan_allowed_cidrs", config.serf_lan_allowed_cidrs,
-          "Networks that may gossip in the LAN; none named: all."),
+          "Networks (CIDR) whose agents may join the LAN gossip pool. If "
+          "empty, all are allowed."),
     FIXED("serf_wan_allowed_cidrs", config.serf_wan_allowed_cidrs,
-          "Networks that may gossip in the WAN; none named: all."),
+          "Networks (CIDR) whose servers may join the WAN gossip pool. If "
+          "empty, all are allowed."),
     FIXED("translate_wan_addrs", config.translate_wan_addresses,
-          "Answers with WAN addresses about other datacenters."),
+          "Returns WAN addresses in DNS and HTTP responses about other "
+          "datacenters."),
     FIXED("reconnect_timeout", config.reconnect_timeout,
-          "Time after which a failed member of the LAN is forgotten."),
+          "Time after which a failed member is removed from the LAN gossip "
+          "pool. 0s means 72h."),
     FIXED("reconnect_timeout_wan", config.reconnect_timeout_wan,
-          "Time after which a failed member of the WAN is forgotten."),
+          "Time after which a failed server is removed from the WAN gossip "
+          "pool. 0s means 72h."),
 
-    FIXED("ports.dns", config.ports.dns, "Port for DNS; -1: off."),
-    FIXED("ports.http", config.ports.http, "Port for HTTP; -1: off."),
-    FIXED("ports.https", config.ports.https, "Port for HTTPS; -1: off."),
+    FIXED("ports.dns", config.ports.dns,
+          "Port for DNS (UDP and TCP). -1 disables it."),
+    FIXED("ports.http", config.ports.http,
+          "Port for the HTTP API. -1 disables it."),
+    FIXED("ports.https", config.ports.https,
+          "Port for the HTTPS API. -1 disables it."),
     FIXED("ports.expose_min_port", config.ports.expose_min,
-          "First port at which sidecars expose checks."),
+          "First port of the range in which sidecar proxies expose health "
+          "checks."),
     FIXED("ports.expose_max_port", config.ports.expose_max,
-          "Last port at which sidecars expose checks."),
+          "Last port of the range in which sidecar proxies expose health "
+          "checks."),
     FIXED("ports.grpc_tls", config.ports.grpc_tls,
-          "Port where Envoy gets its configuration over TLS; -1: off."),
+          "Port for gRPC over TLS, which serves xDS to Envoy. -1 disables it."),
     FIXED("ports.grpc", config.ports.grpc,
-          "Port where Envoy gets its configuration; -1: off, with -dev 8502."),
+          "Port for plaintext gRPC, which serves xDS to Envoy. -1 disables it. "
+          "With -dev, the default is 8502."),
     FIXED("ports.server", config.ports.server,
-          "Port for traffic between servers."),
+          "Port on which servers accept RPC and Raft traffic."),
     FIXED("ports.serf_lan", config.ports.serf_lan,
-          "Port for gossip in the LAN."),
+          "Port for LAN gossip (UDP and TCP)."),
     FIXED("ports.serf_wan", config.ports.serf_wan,
-          "Port for gossip in the WAN; -1: off."),
+          "Port for WAN gossip (UDP and TCP). -1 disables it."),
     FIXED("ports.sidecar_min_port", config.ports.sidecar_min,
-          "First port for sidecars that name none."),
+          "First port of the range assigned to sidecar proxies that specify no "
+          "port."),
     FIXED("ports.sidecar_max_port", config.ports.sidecar_max,
-          "Last port for sidecars that name none."),
+          "Last port of the range assigned to sidecar proxies that specify no "
+          "port."),
 
     FIXED("start_join", config.join.start_join,
-          "Nodes to join once; the agent ends when none answers."),
+          "Addresses of agents to join once at startup. The agent exits if it "
+          "cannot join any of them."),
     FIXED("start_join_wan", config.join.start_join_wan,
-          "Servers of other datacenters to join once."),
+          "Addresses of servers in other datacenters to join once at startup."),
     FIXED("retry_join", config.join.retry_join,
-          "Nodes to join until one answers."),
+          "Addresses of agents to join at startup. The agent retries until a "
+          "join succeeds."),
     FIXED("retry_join_wan", config.join.retry_join_wan,
-          "Servers of other datacenters to join until one answers."),
+          "Addresses of servers in other datacenters to join at startup. The "
+          "server retries until a join succeeds."),
     FIXED("retry_interval", config.join.retry_interval,
-          "Pause between attempts to join."),
+          "Maximum delay between retry_join attempts. The delay starts at "
+          "100ms and doubles."),
     FIXED("retry_interval_wan", config.join.retry_interval_wan,
-          "Pause between attempts to join in the WAN."),
+          "Maximum delay between retry_join_wan attempts."),
     FIXED("retry_max", config.join.retry_max,
-          "Number of attempts to join; 0: no end."),
+          "Number of times to retry retry_join before the agent exits. 0 means "
+          "no limit."),
     FIXED("retry_max_wan", config.join.retry_max_wan,
-          "Number of attempts to join in the WAN; 0: no end."),
-    FIXED("rejoin_after_leave", config.join.rejoin_after_leave,
-          "Joins again a cluster that the node has left."),
+          "Number of times to retry retry_join_wan before the agent exits. 0 "
+          "means no limit."),
+    FIXED(
+        "rejoin_after_leave", config.join.rejoin_after_leave,
+        "Rejoins the cluster at startup even if the agent left it gracefully."),
     FIXED("leave_on_terminate", leave_on_terminate,
-          "Leaves the cluster on SIGTERM; true for clients unless set."),
+          "Leaves the cluster gracefully on SIGTERM. Defaults to true on "
+          "clients and false on servers."),
     FIXED("skip_leave_on_interrupt", skip_leave_on_interrupt,
-          "Stays in the cluster on SIGINT; true for servers unless set."),
+          "Exits on SIGINT without leaving the cluster. Defaults to true on "
+          "servers and false on clients."),
     FIXED("node_transport", config.node_transport,
-          "What carries messages between nodes: \"link\" or \"basp\"."),
+          "Transport for RPC between agents: \"link\", or \"basp\" (the "
+          "protocol of the C++ Actor Framework, without TLS)."),
 
     FIXED("performance.leave_drain_time", config.performance.leave_drain_time,
-          "Time for which a server that has left answers on."),
+          "Time for which a server continues to serve requests after it has "
+          "left the cluster."),
     FIXED("performance.raft_multiplier", config.performance.raft_multiplier,
-          "Stretches the times after which a silent leader is replaced."),
+          "Scales the Raft election timeout, which is 40ms times this value "
+          "and at least 200ms. Must be between 1 and 10."),
     FIXED("performance.rpc_hold_timeout", config.performance.rpc_hold_timeout,
-          "Time for which a request waits for a leader."),
+          "Maximum time for which a request waits for a leader to be elected."),
     FIXED("gossip_lan.gossip_nodes", config.gossip_lan.gossip_nodes,
-          "Number of members told at a time."),
+          "Number of members to which each round of LAN gossip is sent."),
     FIXED("gossip_lan.gossip_interval", config.gossip_lan.gossip_interval,
-          "Pause between rounds of gossip."),
+          "Time between rounds of LAN gossip."),
     FIXED("gossip_lan.probe_interval", config.gossip_lan.probe_interval,
-          "Pause between probes of members."),
+          "Time between failure detection probes in the LAN pool."),
     FIXED("gossip_lan.probe_timeout", config.gossip_lan.probe_timeout,
-          "Time for which a probe waits for its answer."),
+          "Time to wait for the response to a probe in the LAN pool."),
     FIXED("gossip_lan.suspicion_mult", config.gossip_lan.suspicion_mult,
-          "Stretches the time before a suspected member counts as failed."),
+          "Multiplier for the time before a suspected LAN member is declared "
+          "failed."),
     FIXED("gossip_lan.retransmit_mult", config.gossip_lan.retransmit_mult,
-          "Stretches how often news are passed on."),
+          "Multiplier for the number of times that a LAN gossip message is "
+          "retransmitted."),
     FIXED("gossip_wan.gossip_nodes", config.gossip_wan.gossip_nodes,
-          "Number of members told at a time in the WAN."),
+          "Number of servers to which each round of WAN gossip is sent."),
     FIXED("gossip_wan.gossip_interval", config.gossip_wan.gossip_interval,
-          "Pause between rounds of gossip in the WAN."),
+          "Time between rounds of WAN gossip."),
     FIXED("gossip_wan.probe_interval", config.gossip_wan.probe_interval,
-          "Pause between probes in the WAN."),
+          "Time between failure detection probes in the WAN pool."),
     FIXED("gossip_wan.probe_timeout", config.gossip_wan.probe_timeout,
-          "Time for which a probe in the WAN waits for its answer."),
+          "Time to wait for the response to a probe in the WAN pool."),
     FIXED("gossip_wan.suspicion_mult", config.gossip_wan.suspicion_mult,
-          "Stretches the time before a suspected server counts as failed."),
+          "Multiplier for the time before a suspected WAN member is declared "
+          "failed."),
     FIXED("gossip_wan.retransmit_mult", config.gossip_wan.retransmit_mult,
-          "Stretches how often news are passed on in the WAN."),
+          "Multiplier for the number of times that a WAN gossip message is "
+          "retransmitted."),
 };
 
 } // namespace

@@ -81,210 +81,246 @@ defined(std::string_view key, std::string_view type, std::string_view about,
 }
 
 constexpr setting service_table[] = {
-    defined("services", "list of sections",
-            "Services of this agent, with the fields that the API takes, in "
-            "small letters.",
+    defined("services", "list of objects",
+            "Services to register with this agent. The fields are those of the "
+            "HTTP API, in snake_case.",
             read_services),
-    defined("service", "section", "One service, defined as in services.",
+    defined("service", "object",
+            "A single service to register, with the same fields as an element "
+            "of services.",
             read_services),
-    defined("checks", "list of sections",
-            "Checks of the node, or by service_id of a service.", read_checks),
-    defined("check", "section", "One check, defined as in checks.",
+    defined("checks", "list of objects",
+            "Health checks to register with this agent. A check belongs to the "
+            "node unless it sets service_id.",
             read_checks),
-    defined("watches", "list of sections",
-            "Programs to run, or web services to call, when data change.",
+    defined("check", "object",
+            "A single health check to register, with the same fields as an "
+            "element of checks.",
+            read_checks),
+    defined("watches", "list of objects",
+            "Watches, each of which runs a program or calls an HTTP endpoint "
+            "when the watched data changes.",
             read_watches),
 
     RELOADED("log_level", config.log.level,
-             "Least severe lines that are logged: TRACE, DEBUG, INFO, WARN or "
-             "ERR."),
-    FIXED("log_json", config.log.json, "Writes log lines as JSON objects."),
+             "Minimum level of the messages to log: TRACE, DEBUG, INFO, WARN "
+             "or ERR."),
+    FIXED("log_json", config.log.json, "Writes log messages as JSON objects."),
     FIXED("log_file", config.log.file,
-          "File that the log goes to as well; of a folder its consul.log."),
+          "File to write the log to, in addition to standard output. For a "
+          "directory, the file is named consul.log."),
     FIXED("log_rotate_bytes", config.log.rotate_bytes,
-          "Size from which a log file is put aside; 0: any."),
+          "Size in bytes at which the log file is rotated. 0 means no limit."),
     FIXED("log_rotate_duration", config.log.rotate_duration,
-          "Age from which a log file is put aside."),
+          "Age at which the log file is rotated."),
     FIXED("log_rotate_max_files", config.log.rotate_max_files,
-          "Number of older log files kept; 0: all, -1: none."),
-    FIXED("enable_syslog", config.log.syslog, "Sends the log to syslog."),
+          "Number of rotated log files to retain. 0 retains all of them, and "
+          "-1 retains none."),
+    FIXED("enable_syslog", config.log.syslog, "Also sends the log to syslog."),
     FIXED("syslog_facility", config.log.syslog_facility,
-          "Facility of the lines that go to syslog."),
+          "Syslog facility to use if enable_syslog is set."),
 
     FIXED("audit.enabled", config.audit.enabled,
-          "Writes a line for each write, refused request and login."),
-    rows::special(
-        "audit.sink", "named sections",
-        "Files with these lines: path, mode, rotate_bytes, rotate_duration, "
-        "rotate_max_files; delivery_guarantee is \"best-effort\" or "
-        "\"enforced\", which refuses what cannot be written down.",
-        read_audit_sinks),
+          "Enables the audit log, which records every write, denied request "
+          "and login."),
+    rows::special("audit.sink", "map of objects",
+                  "Audit log files, by name. Each has path, mode, "
+                  "rotate_bytes, rotate_duration, rotate_max_files and "
+                  "delivery_guarantee: \"best-effort\", or \"enforced\" to "
+                  "reject requests that cannot be logged.",
+                  read_audit_sinks),
 
     FIXED("default_query_time", config.default_query_time,
-          "Wait of a blocking query that names none."),
+          "Time for which a blocking query waits if it has no wait parameter."),
     FIXED("max_query_time", config.max_query_time,
-          "Longest wait of any blocking query."),
+          "Maximum time for which a blocking query waits."),
     FIXED("discovery_max_stale", config.discovery_max_stale,
-          "Above 0s, any server answers about the catalogue and health."),
+          "If greater than 0s, catalog and health queries that specify no "
+          "consistency mode are stale reads, which any server can serve."),
     FIXED("disable_http_unprintable_char_filter",
           config.disable_http_unprintable_char_filter,
-          "Takes paths with characters that cannot be printed."),
+          "Accepts URL paths that contain non-printable characters."),
     FIXED("session_ttl_min", config.session_ttl_min,
-          "Shortest TTL of a session. The servers' value applies."),
+          "Minimum TTL of a session. Only the value on the servers applies. 0s "
+          "means 10s."),
     FIXED("enable_debug", config.enable_debug,
-          "Serves /debug/ also without access control."),
+          "Serves the profiling endpoints under /debug/ even if ACLs are "
+          "disabled."),
     FIXED("http_config.block_endpoints", config.http.block_endpoints,
-          "Beginnings of paths that are answered by 403."),
+          "URL path prefixes for which the agent returns 403."),
     FIXED("http_config.allow_write_http_from", config.http.allow_write_from,
-          "Networks that may write to the agent; none named: all."),
+          "Networks (CIDR) from which the agent accepts HTTP write requests. "
+          "If empty, all are allowed."),
     FIXED("http_config.allowed_hosts", config.http.allowed_hosts,
-          "Host names that the agent answers to, beside addresses and its DNS "
-          "domain; none named: all. Ends DNS rebinding."),
+          "Hostnames accepted in the Host header, in addition to IP addresses "
+          "and the agent's DNS domain. This prevents DNS rebinding attacks. If "
+          "empty, all are accepted."),
     FIXED("http_config.response_headers", config.http.response_headers,
-          "Headers of every answer."),
+          "Headers added to every HTTP response."),
     FIXED("http_config.use_cache", config.http.use_cache,
-          "Answers ?cached from memory."),
+          "Serves requests with the ?cached parameter from the agent's cache."),
     FIXED("limits.grpc_max_conns_per_client",
           config.limits.grpc_max_conns_per_client,
-          "Number of gRPC connections that one address may have; 0: any "
-          "number."),
+          "Maximum number of gRPC connections from one IP address. 0 means no "
+          "limit."),
     FIXED("limits.http_max_conns_per_client",
           config.limits.http_max_conns_per_client,
-          "Number of connections that one client may have."),
+          "Maximum number of HTTP connections from one IP address."),
     FIXED("limits.https_handshake_timeout",
           config.limits.https_handshake_timeout,
-          "Time within which a client must have agreed on encryption."),
-    RELOADED(
-        "limits.rpc_rate", config.limits.rpc_rate,
-        "Requests a second that a client agent sends to servers; negative: "
-        "any number."),
+          "Time within which an HTTPS client must complete the TLS handshake."),
+    RELOADED("limits.rpc_rate", config.limits.rpc_rate,
+             "Maximum number of RPC requests per second that a client agent "
+             "sends to the servers. A negative value means no limit."),
     RELOADED("limits.rpc_max_burst", config.limits.rpc_max_burst,
-             "Number of requests that a client agent may send at once."),
+             "Number of RPC requests that a client agent may send in a burst "
+             "if limits.rpc_rate is set."),
     FIXED("limits.rpc_max_conns_per_client",
           config.limits.rpc_max_conns_per_client,
-          "Number of connections that one address may have to a server; 0: any "
-          "number."),
+          "Maximum number of RPC connections that a server accepts from one IP "
+          "address. 0 means no limit."),
     FIXED("limits.rpc_handshake_timeout", config.limits.rpc_handshake_timeout,
-          "Time within which a node that connects must say who it is."),
+          "Time within which a connecting agent must complete the RPC "
+          "handshake."),
     FIXED("limits.kv_max_value_size", config.limits.kv_max_value_size,
-          "Size of the largest value, in bytes."),
+          "Maximum size of a KV value, in bytes."),
     FIXED("limits.txn_max_req_len", config.limits.txn_max_req_len,
-          "Size of the largest transaction, in bytes."),
+          "Maximum size of a transaction request, in bytes."),
     FIXED("unix_sockets.user", config.unix_sockets.user,
-          "Owner of the socket files, by name or number."),
+          "Owner of the Unix socket files, as a name or ID."),
     FIXED("unix_sockets.group", config.unix_sockets.group,
-          "Group of the socket files, by name or number."),
+          "Group of the Unix socket files, as a name or ID."),
     FIXED("unix_sockets.mode", config.unix_sockets.mode,
-          "Mode of the socket files, in octal digits."),
-    FIXED("ui", config.ui, "Serves the web page."),
-    FIXED("ui_dir", config.ui_dir, "Folder with a web page of one's own."),
-    FIXED("ui_content_path", config.ui_content_path, "Path of the web page."),
-    FIXED("ui_config.enabled", config.ui, "Newer name of ui."),
-    FIXED("ui_config.dir", config.ui_dir, "Newer name of ui_dir."),
+          "Permissions of the Unix socket files, in octal."),
+    FIXED("ui", config.ui, "Deprecated alias of ui_config.enabled."),
+    FIXED("ui_dir", config.ui_dir, "Deprecated alias of ui_config.dir."),
+    FIXED("ui_content_path", config.ui_content_path,
+          "Deprecated alias of ui_config.content_path."),
+    FIXED("ui_config.enabled", config.ui, "Serves the built-in web UI."),
+    FIXED(
+        "ui_config.dir", config.ui_dir,
+        "Directory with a custom web UI to serve instead of the built-in one."),
     FIXED("ui_config.content_path", config.ui_content_path,
-          "Newer name of ui_content_path."),
+          "URL path at which the web UI is served."),
 
     RELOADED("recursors", config.recursors,
-             "DNS servers that are asked about other domains."),
-    FIXED(
-        "dns_config.allow_stale", config.dns.allow_stale,
-        "Whether a server that does not lead answers DNS from its own state."),
-    RELOADED(
-        "dns_config.max_stale", config.dns.max_stale,
-        "How long ago a server that answers may have heard of the leader."),
-    RELOADED(
-        "dns_config.use_cache", config.dns.use_cache,
-        "Whether a client agent repeats answers while no server is reached."),
+             "Upstream DNS servers for queries outside the agent's domain."),
+    FIXED("dns_config.allow_stale", config.dns.allow_stale,
+          "Lets any server answer DNS queries from its local state, without "
+          "contacting the leader."),
+    RELOADED("dns_config.max_stale", config.dns.max_stale,
+             "Maximum time since a server's last contact with the leader for "
+             "it to give stale DNS answers."),
+    RELOADED("dns_config.use_cache", config.dns.use_cache,
+             "Lets a client agent answer DNS queries from its cache while no "
+             "server is reachable."),
     RELOADED("dns_config.cache_max_age", config.dns.cache_max_age,
-             "How old a repeated answer may be."),
-    RELOADED("dns_config.a_record_limit", config.dns.a_record_limit,
-             "Number of addresses in an answer; 0: all."),
+             "Maximum age of a cached DNS answer. 0s means no limit."),
+    RELOADED(
+        "dns_config.a_record_limit", config.dns.a_record_limit,
+        "Maximum number of A or AAAA records in an answer. 0 means no limit."),
     RELOADED("dns_config.disable_compression", config.dns.disable_compression,
-             "Writes every name of an answer in full."),
+             "Disables name compression in DNS responses."),
     RELOADED("dns_config.enable_truncate", config.dns.enable_truncate,
-             "Marks answers that leave something out."),
+             "Sets the truncated (TC) flag on UDP responses that omit records, "
+             "so that clients retry over TCP."),
     RELOADED("dns_config.node_ttl", config.dns.node_ttl,
-             "TTL of what is said about nodes."),
+             "TTL of the records in node lookups."),
     RELOADED("dns_config.only_passing", config.dns.only_passing,
-             "Leaves out instances with a warning."),
+             "Omits service instances whose health is warning, in addition to "
+             "critical ones."),
     RELOADED("dns_config.recursor_timeout", config.dns.recursor_timeout,
-             "Time for which another DNS server is waited for."),
+             "Time to wait for a response from an upstream DNS server."),
     RELOADED("dns_config.service_ttl", config.dns.service_ttl,
-             "TTL of what is said about services, by name or \"prefix*\"."),
+             "TTL of the records in service lookups, by service name or "
+             "\"prefix*\"."),
     RELOADED("dns_config.udp_answer_limit", config.dns.udp_answer_limit,
-             "Number of instances in an answer by UDP."),
+             "Maximum number of service instances in a UDP response."),
     RELOADED("dns_config.enable_additional_node_meta_txt",
              config.dns.node_meta_txt,
-             "Adds a node's metadata as TXT records."),
+             "Adds node metadata to DNS responses as TXT records."),
     RELOADED("dns_config.soa.refresh", config.dns.soa.refresh,
-             "Refresh time in the start of authority record, in seconds."),
+             "Refresh interval of the SOA record, in seconds."),
     RELOADED("dns_config.soa.retry", config.dns.soa.retry,
-             "Retry time in the start of authority record."),
+             "Retry interval of the SOA record, in seconds."),
     RELOADED("dns_config.soa.expire", config.dns.soa.expire,
-             "Time of expiry in the start of authority record."),
+             "Expiry time of the SOA record, in seconds."),
     RELOADED("dns_config.soa.min_ttl", config.dns.soa.min_ttl,
-             "Time for which it is remembered that a name does not exist."),
+             "Minimum TTL of the SOA record, in seconds. Resolvers cache "
+             "negative answers for this long."),
 
-    FIXED("enable_script_checks", config.checks_policy.enable_scripts,
-          "Runs programs as checks, whoever registers them."),
+    FIXED(
+        "enable_script_checks", config.checks_policy.enable_scripts,
+        "Allows script checks, including those registered through the HTTP "
+        "API. Without ACLs, any API client can then run programs on the host."),
     FIXED("enable_local_script_checks",
           config.checks_policy.enable_local_scripts,
-          "Runs programs as checks that come from files."),
+          "Allows script checks that are defined in configuration files."),
     FIXED("check_update_interval", config.checks_policy.update_interval,
-          "Pause before a new output alone is told to the servers."),
+          "Delay before a check's new output is synced to the servers if its "
+          "status has not changed."),
     RELOADED("discard_check_output", config.checks_policy.discard_output,
-             "Keeps no output of checks."),
+             "Discards the output of health checks instead of storing it."),
     FIXED("check_output_max_size", config.checks_policy.output_max_size,
-          "Bytes kept of a check's output."),
+          "Maximum size of the stored output of a health check, in bytes."),
     FIXED("check_redirect_other_hosts",
           config.checks_policy.redirect_other_hosts,
-          "Lets HTTP checks follow redirects to other hosts."),
+          "Lets HTTP checks follow redirects to other hosts or ports."),
     FIXED("check_allowed_cidrs", config.checks_policy.allowed_cidrs,
-          "Networks that checks may call; none named: all."),
+          "Networks (CIDR) that health checks may connect to. If empty, all "
+          "are allowed."),
     FIXED("check_flap_limit", config.checks_policy.flap_limit,
-          "Changes of a check within the window that are told; 0: all."),
+          "Maximum number of status changes that a check reports within "
+          "check_flap_window. 0 means no limit."),
     FIXED("check_flap_window", config.checks_policy.flap_window,
-          "Time over which changes of a check are counted."),
-    FIXED("disable_coordinates", config.disable_coordinates,
-          "Sends no network coordinates."),
+          "Period over which the status changes of a check are counted for "
+          "check_flap_limit."),
+    FIXED(
+        "disable_coordinates", config.disable_coordinates,
+        "Stops the agent from sending its network coordinates to the servers."),
     FIXED("disable_remote_exec", config.disable_remote_exec,
-          "Runs no programs for `exec`."),
+          "Ignores the commands that `praetor exec` sends."),
     FIXED("enable_central_service_config", config.central_service_config,
-          "Fills services up with configuration entries."),
-    rows::special("config_entries.bootstrap", "list of sections",
-                  "Configuration entries that a new leader writes.",
+          "Merges the service-defaults and proxy-defaults configuration "
+          "entries into proxy registrations."),
+    rows::special("config_entries.bootstrap", "list of objects",
+                  "Configuration entries that a server creates when it becomes "
+                  "the leader, unless they exist.",
                   read_bootstrap_entries),
 
     FIXED("telemetry.disable_hostname", config.telemetry.disable_hostname,
-          "Leaves the host's name out of metrics."),
+          "Omits the hostname from the names of gauges."),
     FIXED("telemetry.dogstatsd_addr", config.telemetry.dogstatsd_address,
-          "DogStatsD that metrics are sent to: host:port or unix:///path."),
+          "Address of a DogStatsD server to send metrics to: host:port or "
+          "unix:///path."),
     FIXED("telemetry.dogstatsd_tags", config.telemetry.dogstatsd_tags,
-          "Tags of the metrics that DogStatsD gets."),
+          "Tags added to all metrics that are sent to DogStatsD."),
     FIXED("telemetry.filter_default", config.telemetry.filter_default,
-          "Keeps metrics that no rule of prefix_filter names."),
+          "Reports the metrics that match no rule in telemetry.prefix_filter."),
     FIXED("telemetry.prefix_filter", prefix_filter,
-          "Beginnings of metrics to keep, \"+a\", and to drop, \"-b\"; the "
-          "longest match wins."),
+          "Metric name prefixes to allow (\"+consul.raft\") or block "
+          "(\"-consul.http\"). The longest match applies."),
     FIXED("telemetry.metrics_prefix", config.telemetry.metrics_prefix,
-          "First part of each metric's name."),
+          "Prefix of all metric names."),
     FIXED("telemetry.prometheus_retention_time",
           config.telemetry.prometheus_retention_time,
-          "Above 0s, serves metrics in the format of Prometheus."),
+          "If greater than 0s, enables the Prometheus format of "
+          "/v1/agent/metrics."),
     FIXED("telemetry.otlp_endpoint", config.telemetry.otlp_endpoint,
-          "URL of a collector of OpenTelemetry, such as "
-          "http://127.0.0.1:4318, that gets traces of slow requests by OTLP; "
-          "none named: no traces."),
+          "URL of an OpenTelemetry collector, such as http://127.0.0.1:4318, "
+          "to which traces of slow requests are sent by OTLP/HTTP. If empty, "
+          "tracing is disabled."),
     SECRET("telemetry.otlp_headers", config.telemetry.otlp_headers,
-           "Headers of the requests to that collector."),
+           "HTTP headers sent to the OpenTelemetry collector."),
     FIXED("telemetry.otlp_service_name", config.telemetry.otlp_service_name,
-          "Name of the service in those traces."),
+          "Service name in exported traces."),
     FIXED("telemetry.trace_slower_than", config.telemetry.trace_slower_than,
-          "Time from which on a request becomes a trace; 0s: all do."),
+          "Minimum duration of a request for it to be traced. 0s traces all "
+          "requests."),
     FIXED("telemetry.statsd_address", config.telemetry.statsd_address,
-          "statsd that metrics are sent to."),
+          "Address of a statsd server to send metrics to."),
     FIXED("telemetry.statsite_address", config.telemetry.statsite_address,
-          "statsite that metrics are sent to."),
+          "Address of a statsite server to send metrics to."),
 };
 
 } // namespace

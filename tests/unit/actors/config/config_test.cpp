@@ -226,7 +226,7 @@ TEST_CASE("validate judges values as the agent does") {
             .find("/nowhere/ca") != std::string::npos);
   CHECK(verdict("limits { rpc_rate = 5 }") == "");
   CHECK(verdict("limits { rpc_client_timeout = \"5s\" }") ==
-        "limits.rpc_client_timeout has no effect: the time is built in\n");
+        "limits.rpc_client_timeout has no effect: the RPC timeout is fixed\n");
   CHECK(verdict("auto_encrypt { ip_san = [\"10.0.0.1\", \"x\"] }") ==
         "Cannot parse ip \"x\" from AutoEncrypt.IPSAN\n");
 }

@@ -26,12 +26,13 @@ std::string about(std::string_view word) {
 
 TEST_CASE("a setting is told with type, default and how it is applied") {
   CHECK(about("dns_config.node_ttl") ==
-        "dns_config.node_ttl (duration, default \"0s\", applied by a reload)\n"
-        "    TTL of what is said about nodes.\n");
-  CHECK(about("datacenter") == "datacenter (text, default \"dc1\", applied by "
-                               "a restart)\n    Datacenter of the node.\n");
+        "dns_config.node_ttl (duration, default \"0s\", reloadable)\n"
+        "    TTL of the records in node lookups.\n");
+  CHECK(about("datacenter") ==
+        "datacenter (string, default \"dc1\", needs a restart)\n"
+        "    Name of the datacenter that this agent belongs to.\n");
   CHECK(about("license_path") ==
-        "license_path (text)\n    Has no effect: no licence is needed.\n");
+        "license_path (string)\n    Ignored: no license key is required.\n");
 }
 
 TEST_CASE("a section or a part of a key names settings, in any letter case") {
@@ -45,21 +46,31 @@ TEST_CASE("a section or a part of a key names settings, in any letter case") {
 }
 
 TEST_CASE("an unknown key names the nearest ones") {
-  CHECK(about("data_dri") == "There is no setting \"data_dri\". The nearest: "
-                             "data_dir");
+  CHECK(about("data_dri") ==
+        "Unknown setting \"data_dri\". Similar settings: data_dir");
   CHECK(about("port.http").find("ports.http") != std::string::npos);
   CHECK(about(std::string(300, 'x')) ==
-        "the key has 300 bytes, allowed are 256");
+        "the setting name is too long: 300 bytes (limit 256)");
 }
 
 TEST_CASE("the page of all settings is the one in the tree") {
   auto path = std::filesystem::path(__FILE__).parent_path() /
-              "../../../../actors/config/settings.md";
+              "../../../../docs/reference/settings.md";
   std::ifstream file(path);
   std::string text{std::istreambuf_iterator<char>(file), {}};
   bool is_same = text == settings_page();
   CHECK_MESSAGE(is_same, "run: praetor help -format=markdown config "
-                         ">actors/config/settings.md");
+                         ">docs/reference/settings.md");
+}
+
+TEST_CASE("the page has one table row for each setting") {
+  auto page = settings_page();
+  for (auto* entry : all_settings()) {
+    auto row = "\n| `" + std::string(entry->key) + "` | ";
+    CHECK_MESSAGE(page.find(row) != page.npos, entry->key);
+    CHECK_MESSAGE(page.find(row) == page.rfind(row), entry->key);
+    CHECK_MESSAGE(entry->about.find('|') == page.npos, entry->key);
+  }
 }
 
 TEST_CASE("lines of keys are found in both languages") {

@@ -34,21 +34,21 @@ std::string file_of(const setting& one, const std::string& value) {
 
 /// A value that is no key's default.
 std::string odd_value(const setting& one) {
-  if (one.type == "true or false")
+  if (one.type == "boolean")
     return one.usual() == "true" ? "false" : "true";
-  if (one.type == "whole number" || one.type == "number")
+  if (one.type == "integer" || one.type == "number")
     return "17";
   if (one.type == "duration")
     return "\"17s\"";
-  if (one.type == "list of text")
+  if (one.type == "list of strings")
     return "[\"odd\"]";
-  if (one.type == "map from text to durations")
+  if (one.type == "map of durations")
     return R"({"odd":"17s"})";
-  if (one.type == "map from text to text" || one.type == "section")
+  if (one.type == "map of strings" || one.type == "object")
     return R"({"odd":"17"})";
   if (one.key == "acl.tokens.managed_service_provider")
     return R"([{"accessor_id":"odd","secret_id":"odd"}])";
-  return one.type == "list of sections" ? R"([{"kind":"odd"}])" : "\"odd\"";
+  return one.type == "list of objects" ? R"([{"kind":"odd"}])" : "\"odd\"";
 }
 
 config_draft read(const std::string& text) {
