@@ -124,13 +124,15 @@ result<std::string>
 access_control::told_rules(const std::string& secret) const {
   auto* found = find(secret);
   if (!found)
-    return fail(errc::unavailable, "no server answers");
+    return fail(errc::unavailable,
+                "failed to resolve the ACL token: no server responded");
   auto& one = *found;
   if (has_expired(one))
     return model::token_not_found();
   if (one.is_told)
     return one.text;
-  return one.who ? fail(errc::unavailable, "no server answers")
+  return one.who ? fail(errc::unavailable,
+                        "failed to resolve the ACL token: no server responded")
                  : one.who.failure();
 }
 

@@ -38,7 +38,9 @@ void ask_keeper(caf::scheduled_actor* self, const rights_source& with,
     none.failure = fail(errc::unavailable, std::move(why));
     then(none);
   };
-  auto failed = [=](caf::error&) { fail_with("no server answers"); };
+  auto failed = [=](caf::error&) {
+    fail_with("failed to resolve the ACL token: no server responded");
+  };
   auto& primary = with.access->rules().primary;
   if (primary.empty())
     request(self, with.cluster, at::call::value, std::move(question))
@@ -48,7 +50,9 @@ void ask_keeper(caf::scheduled_actor* self, const rights_source& with,
             std::move(question))
         .then(then, failed);
   else
-    fail_with("no way leads to " + primary);
+    fail_with(
+        "failed to resolve the ACL token: no path to the primary datacenter " +
+        primary);
 }
 
 void ask_rights(caf::scheduled_actor* self, const rights_source& with,

@@ -171,7 +171,7 @@ struct call_handler {
                                      "\" does not have associated TTL"));
     // A connection may be open for longer than the checkers are there.
     if (state().is_stopping)
-      return answer_now(self, error_reply(503, "the agent is stopping"));
+      return answer_now(self, error_reply(503, "the agent is shutting down"));
     auto checker = state().checkers.find(asked.id);
     PRAETOR_ASSERT(checker != state().checkers.end());
     state().core.on_renewal(asked.id, state().parts->wall_ms());
@@ -326,7 +326,9 @@ struct call_handler {
   // The session carries out the others itself.
   template <class Other>
   agent_reply operator()(const Other&) {
-    return answer_now(self, error_reply(500, "not for the agent"));
+    return answer_now(
+        self, error_reply(
+                  500, "internal error: the agent cannot handle this request"));
   }
 };
 

@@ -82,7 +82,8 @@ result<std::optional<agent::seen_node>> read_seen_node(std::string_view body) {
   boost::system::error_code failed;
   auto whole = json::parse(json::string_view(body.data(), body.size()), failed);
   if (failed)
-    return fail(errc::corrupt, "a node as a server shows it: it is no JSON");
+    return fail(errc::corrupt, "failed to read the aliased node: the server's "
+                               "response is not valid JSON");
   if (whole.is_null())
     return std::optional<agent::seen_node>();
   auto text = [](const json::value& of, const char* name) {

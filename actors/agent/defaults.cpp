@@ -49,7 +49,8 @@ void on_told(agent_ptr self, const remote_reply& given) {
   mesh.question = 0;
   if (given.failure.code != errc::ok || given.status != 200) {
     // Asked again with the next registration or comparison.
-    log::debug("agent: the defaults of proxies are unknown: {}",
+    log::debug("agent: failed to fetch the configuration entries for proxy "
+               "defaults: {}",
                given.failure.text);
     return;
   }
@@ -72,7 +73,8 @@ void ask_server(agent_ptr self) {
       .then([=](const remote_reply& given) { on_told(self, given); },
             [=](caf::error&) {
               remote_reply failed;
-              failed.failure = fail(errc::no_leader, "the gateway is gone");
+              failed.failure =
+                  fail(errc::no_leader, "the agent's RPC client has stopped");
               on_told(self, failed);
             });
 }

@@ -105,8 +105,8 @@ void execute(agent_ptr self, const user_event& event) {
     return log::warn("agent: remote exec blocked by ACLs: event_id={}",
                      event.id);
   if (!may_exec())
-    return log::warn("agent: remote exec event is left out, {} jobs run: "
-                     "event_id={}",
+    return log::warn("agent: ignoring remote exec event, the limit of {} "
+                     "running jobs is reached: event_id={}",
                      exec_jobs_max, event.id);
   auto made = std::make_shared<remote_exec_parts>();
   made->node = config.node_name;
@@ -175,9 +175,10 @@ agent_reply list_events(agent_ptr self, const http::agent::list_events& asked,
   if (!waits)
     return answer_now(self, render_events(state, asked, pretty, who));
   if (state.event_waiters.size() >= event_waiters_max)
-    return answer_now(self,
-                      error_reply(429, std::to_string(event_waiters_max) +
-                                           " clients wait for events already"));
+    return answer_now(
+        self, error_reply(429, std::to_string(event_waiters_max) +
+                                   " blocking queries are already waiting for "
+                                   "events, which is the limit; retry later"));
   auto promise = answer_later(self);
   auto ticket = state.next_ticket++;
   auto timer =

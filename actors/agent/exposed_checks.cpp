@@ -89,8 +89,8 @@ void expose_checks(agent_ptr self) {
     if (one.path.listener_port <= ports.expose_max)
       now[id] = one;
     else
-      log::warn("agent: Check is not exposed, all ports up to "
-                "ports.expose_max_port are taken: check={}",
+      log::warn("agent: failed to expose check: no free port in the range; "
+                "raise ports.expose_max_port: check={}",
                 id);
   }
   for (auto& [id, one] : now)

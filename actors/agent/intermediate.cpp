@@ -30,8 +30,8 @@ void look_after(agent_ptr self, span pause) {
 void on_no_intermediate(agent_ptr self, const std::string& why) {
   auto& told = self->state.mesh->intermediate_fault;
   if (told != why)
-    log::warn("connect: the primary datacenter signs no certificate for this "
-              "one: {}",
+    log::warn("connect: failed to get an intermediate CA certificate from the "
+              "primary datacenter: {}",
               why);
   told = why;
   look_after(self, intermediate_retry);
@@ -57,8 +57,8 @@ void keep_intermediate(agent_ptr self, const std::string& certificates,
     if (done.failure.code != errc::ok)
       return on_no_intermediate(self, done.failure.text);
     if (done.accepted)
-      log::info("connect: the primary datacenter has signed the intermediate "
-                "certificate of this one");
+      log::info("connect: received a new intermediate CA certificate from the "
+                "primary datacenter");
     auto& mesh = *self->state.mesh;
     mesh.intermediate_since = seconds_now(self->state);
     mesh.intermediate_fault.clear();
@@ -141,8 +141,9 @@ agent_reply sign_intermediate(agent_ptr self,
   auto authority = authority_of(state);
   auto* root = authority ? authority->active() : nullptr;
   if (!is_primary(state) || !root || root->private_key.empty())
-    return refused(fail(errc::unavailable, "this datacenter has no authority "
-                                           "that signs for others"));
+    return refused(fail(errc::unavailable,
+                        "failed to sign the intermediate CA "
+                        "certificate: this datacenter has no root CA"));
   auto settings = http::read_authority_settings(authority->config_json);
   if (!settings)
     return refused(settings.failure());
@@ -151,7 +152,7 @@ agent_reply sign_intermediate(agent_ptr self,
                                settings->intermediate_ttl, seconds_now(state));
   if (!signed_ones)
     return refused(signed_ones.failure());
-  log::info("connect: signed the intermediate certificate of another "
+  log::info("connect: signed an intermediate CA certificate for a secondary "
             "datacenter");
   return answer_now(self, http::text_reply(*std::move(signed_ones)));
 }

@@ -59,7 +59,8 @@ result<T> read(storage::disk& disk, const std::string& directory,
     return content.failure();
   result<T> found = decode(*content);
   if (found && local_file_name(id_of(*found)) != name)
-    return fail(errc::corrupt, "it has the name of another");
+    return fail(errc::corrupt,
+                "the file name does not match the ID in the file");
   return found;
 }
 
@@ -67,7 +68,8 @@ std::string fault_of(const status& outcome) {
   if (outcome)
     return {};
   auto& text = outcome.failure().text;
-  log::error("agent: what the API said is not kept: {}", text);
+  log::error("agent: failed to persist local state in the data directory: {}",
+             text);
   return "Failed to persist: " + text;
 }
 
@@ -103,14 +105,16 @@ status local_files::load_each(const std::string& directory, Decode decode,
     if (name.ends_with(aside_suffix)) {
       // Never finished, so nobody was told that it is kept.
       if (auto ok = disk_->remove(directory + "/" + name); !ok)
-        log::warn("agent: {}", ok.failure().text);
+        log::warn("agent: failed to remove an incomplete state file: {}",
+                  ok.failure().text);
       continue;
     }
     auto one = read<T>(*disk_, directory, name, decode);
     if (one)
       into.push_back(*std::move(one));
     else
-      log::error("agent: a kept file is left out: file={}/{} error=\"{}\"",
+      log::error("agent: failed to load a state file, skipping it: file={}/{} "
+                 "error=\"{}\"",
                  directory, name, one.failure().text);
   }
   return {};
@@ -128,7 +132,8 @@ result<model::kept_local> local_files::load() {
   if (auto expiries = load_expiries())
     found.expiries = *std::move(expiries);
   else if (expiries.failure().code != errc::not_found)
-    log::error("agent: a kept file is left out: file={}/{} error=\"{}\"",
+    log::error("agent: failed to load a state file, skipping it: file={}/{} "
+               "error=\"{}\"",
                directory_, expiries_name, expiries.failure().text);
   return found;
 }
@@ -172,7 +177,8 @@ status local_files::write(const std::string& directory, const std::string& name,
                           std::string_view content) {
   if (content.size() > local_file_bytes_max - storage::frame_size)
     return fail(errc::too_large,
-                std::to_string(content.size()) + " bytes; allowed are " +
+                std::to_string(content.size()) +
+                    " bytes exceed the size limit of " +
                     std::to_string(local_file_bytes_max - storage::frame_size));
   return storage::replace_file(*disk_, directory, name,
                                storage::frame(local_store_magic, content));

@@ -109,9 +109,10 @@ agent_reply join_members(agent_ptr self, const http::agent::join& asked) {
     return answer_now(self, http::empty_reply(200)); // ourselves
   auto& pool = asked.wan ? parts.wan : parts.lan;
   if (!pool)
-    return answer_now(self,
-                      error_reply(500, "this server has no WAN pool to join: "
-                                       "ports.serf_wan is -1"));
+    return answer_now(
+        self,
+        error_reply(500, "failed to join the WAN pool: WAN gossip is disabled "
+                         "on this server (ports.serf_wan is -1)"));
   return ask_prober<gossip_joined>(
       self, pool,
       [](const gossip_joined& done) {

@@ -220,11 +220,11 @@ void begin_authority(agent_ptr self) {
   auto command = is_primary(state) ? plan_authority(state, asked)
                                    : plan_without_root(asked);
   if (!command)
-    return log::error("connect: the mesh has no authority: {}",
+    return log::error("connect: failed to initialize the CA: {}",
                       command.failure().text);
   propose_change(self, *command, [](const model::outcome& done) {
     if (done.failure.code != errc::ok)
-      log::warn("connect: the mesh has no authority yet: {}",
+      log::warn("connect: failed to store the initial CA configuration: {}",
                 done.failure.text);
     else if (done.accepted)
       log::info("connect: initialized CA with provider: provider=consul");
@@ -328,9 +328,9 @@ agent_reply authorize(agent_ptr self, const http::agent::authorize& asked,
 agent_reply set_authority(agent_ptr self,
                           const http::agent::set_authority& asked) {
   if (!is_primary(self->state))
-    return answer_now(
-        self, error_reply(500, "the authority of the mesh is configured "
-                               "in the primary datacenter"));
+    return answer_now(self,
+                      error_reply(500, "the CA configuration can only be "
+                                       "changed in the primary datacenter"));
   auto command = plan_authority(self->state, asked);
   if (!command)
     return answer_now(self, mesh_refusal(command.failure()));
@@ -340,8 +340,9 @@ agent_reply set_authority(agent_ptr self,
       promise.deliver(
           error_reply(http::status_of(done.failure.code), done.failure.text));
     else if (!done.accepted)
-      promise.deliver(error_reply(500, "the configuration was changed by "
-                                       "somebody else meanwhile"));
+      promise.deliver(
+          error_reply(500, "failed to update the CA configuration: it was "
+                           "modified concurrently; retry the request"));
     else
       promise.deliver(http::empty_reply(200));
   });
@@ -354,7 +355,8 @@ void propose_change(agent_ptr self, const model::mesh_change& change,
   if (readers.has_older_servers() && is_of_later_release(change)) {
     model::outcome refused;
     refused.failure =
-        fail(errc::unavailable, "it waits until all servers are upgraded");
+        fail(errc::unavailable, "this change requires all servers to be "
+                                "upgraded; see 'praetor operator features'");
     return done(refused);
   }
   auto bytes = std::make_shared<const std::string>(
@@ -363,7 +365,9 @@ void propose_change(agent_ptr self, const model::mesh_change& change,
           proposal{std::move(bytes)})
       .then(done, [done](caf::error&) {
         model::outcome lost;
-        lost.failure = fail(errc::in_doubt, "the gateway is gone");
+        lost.failure =
+            fail(errc::in_doubt, "the agent's RPC client has stopped; the "
+                                 "write may or may not have been applied");
         done(lost);
       });
 }

@@ -374,8 +374,8 @@ rendered_ptr render_actors(const agent_state& state, bool as_text) {
                 {"work", "nanoseconds"},
                 {"goroutine", "count"}};
   made.began_ns = static_cast<std::int64_t>(state.parts->wall_ms() * 1'000'000);
-  made.comments = {"The actors of praetor stand for goroutines; sessions of "
-                   "clients and checks are not among them."};
+  made.comments = {"praetor reports its actors in place of goroutines. Client "
+                   "connections and health checks are not included."};
   for (auto& [name, load] : all_loads(state)) {
     made.samples.push_back(
         {{made.places.size()},

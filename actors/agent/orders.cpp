@@ -31,12 +31,12 @@ result<http::agent_action> own_form(const agent_state& state,
     out.request = http::agent::node_maintenance{what.enable, what.reason};
     out.token = own_token(state);
   } else if (id.empty() && state.parts->facts->config.server) {
-    return fail(errc::conflict, "A running server leaves only by its own "
-                                "command, praetor leave");
+    return fail(errc::conflict, "A running server cannot be removed remotely; "
+                                "run 'praetor leave' on that server");
   } else if (id.empty()) {
     out.request = http::agent::leave{};
   } else if (!state.local.services.contains(id)) {
-    return fail(errc::conflict, "The agent of \"" + state.local.node +
+    return fail(errc::conflict, "The agent on node \"" + state.local.node +
                                     "\" has no service \"" + id + "\"");
   } else if (what.verb == verb::maintenance) {
     out.request =
@@ -66,8 +66,9 @@ result<http::agent_action> read_order(const agent_state& state,
     if (std::holds_alternative<http::agent::list_proxies>(action->request))
       return *action;
   }
-  return fail(errc::denied, "Endpoint is blocked by the configuration of \"" +
-                                state.local.node + "\"");
+  return fail(errc::denied,
+              "Endpoint is blocked by the configuration of node \"" +
+                  state.local.node + "\"");
 }
 
 void call_server(agent_ptr self, const std::string& address, std::string target,
@@ -103,8 +104,9 @@ void obey(agent_ptr self, const std::string& server, const std::string& path,
                 header_of(order, order_node_header),
                 header_of(order, client_header)};
   if (!std::holds_alternative<http::agent::list_proxies>(action->request))
-    log::info("agent: Carrying out an order: request={} from={} at={}",
-              order.body, action->by.address, action->by.node);
+    log::info(
+        "agent: executing a remote operator command: request={} from={} at={}",
+        order.body, action->by.address, action->by.node);
   if (std::holds_alternative<http::agent::leave>(action->request))
     return tell(200, {}, true);
   request(self, caf::actor_cast<agent_actor>(self), at::call::value,
@@ -113,7 +115,7 @@ void obey(agent_ptr self, const std::string& server, const std::string& path,
           [=](const http::rendered_ptr& done) {
             tell(done->status, done->body ? *done->body : std::string());
           },
-          [=](caf::error&) { tell(503, "the agent is stopping"); });
+          [=](caf::error&) { tell(503, "the agent is shutting down"); });
 }
 
 http::rendered_ptr render_outcome(const order_outcomes& all) {
@@ -123,12 +125,13 @@ http::rendered_ptr render_outcome(const order_outcomes& all) {
   if (one.status != 0)
     return http::error_reply(one.status, one.body);
   return http::error_reply(
-      503, "The agent of \"" + node + "\" " +
-               (one.is_fetched
-                    ? "has the order, and has not told the outcome within 5 s"
-                    : "did not answer within 5 s, so nothing was changed. It "
-                      "may be down, run an older release, or lack an agent "
-                      "token with node:write"));
+      503,
+      "The agent on node \"" + node + "\" " +
+          (one.is_fetched ? "received the command, but did not report the "
+                            "result within 5 s"
+                          : "did not respond within 5 s, so nothing was "
+                            "changed. It may be down, run an older release, or "
+                            "lack an agent token with node:write"));
 }
 
 } // namespace
@@ -139,8 +142,10 @@ agent_reply announce_order(agent_ptr self, open_order what) {
     return answer_now(self, what.render({}));
   if (state.orders.size() >= open_orders_max)
     return answer_now(
-        self, http::error_reply(429, std::to_string(open_orders_max) +
-                                         " orders wait for agents already"));
+        self,
+        http::error_reply(429, std::to_string(open_orders_max) +
+                                   " operator commands are already pending, "
+                                   "which is the limit; retry later"));
   auto& config = state.parts->facts->config;
   model::user_event event;
   event.id = make_uuid();
@@ -173,7 +178,8 @@ agent_reply give_order(agent_ptr self, const http::agent::order& asked) {
 http::rendered_ptr take_step(agent_ptr self,
                              const http::agent::order_step& step) {
   auto found = self->state.orders.find(step.id);
-  auto unknown = http::error_reply(404, "No such order waits for this node");
+  auto unknown = http::error_reply(
+      404, "No such operator command is pending for this node");
   if (found == self->state.orders.end())
     return unknown;
   auto& order = *found->second;

@@ -30,8 +30,9 @@ private:
       carry_out(self);
     };
     request(self, self->state.parts->store, what...)
-        .then(done,
-              [done](caf::error&) { done("Failed to persist: no answer"); });
+        .then(done, [done](caf::error&) {
+          done("Failed to persist: the state file writer did not respond");
+        });
   }
 };
 

@@ -57,7 +57,8 @@ http::rendered_ptr render_all_proxies(const storage::catalog_table& catalog,
       continue;
     }
     proxy_report none;
-    none.refusal = told.status == 0 ? "its agent did not answer" : told.body;
+    none.refusal =
+        told.status == 0 ? "the proxy's agent did not respond" : told.body;
     for (auto& one : catalog.services_of_node(node))
       if (!one->kind.empty())
         write_proxy(json, node, *one, "unknown", none);

@@ -28,7 +28,9 @@ bool take_definitions(agent_ptr self, const local_definitions& wanted) {
   state.core.discard_outputs(wanted.discard_check_output);
   auto taken = take_services(self, wanted);
   if (!taken)
-    log::error("agent: definitions are refused: {}", taken.failure().text);
+    log::error(
+        "agent: failed to register the configured services and checks: {}",
+        taken.failure().text);
   // What was kept must be here before the first comparison with the
   // catalogue, which would otherwise lose it.
   state.core.restore(wanted.kept, {check_fault, http::stored_proxy_fault},

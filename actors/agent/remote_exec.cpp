@@ -25,7 +25,7 @@ std::string own_place(const remote_exec_state& state) {
 // -- what is written ----------------------------------------------------------
 
 void give_up(remote_exec_ptr self, const std::string& why) {
-  log::error("agent: remote exec is given up: event_id={} error=\"{}\"",
+  log::error("agent: failed to run remote exec job: event_id={} error=\"{}\"",
              self->state.event_id, why);
   self->state.is_over = true;
   self->quit();
@@ -60,9 +60,11 @@ void write_next(remote_exec_ptr self) {
           [=](const model::outcome& done) {
             self->state.is_writing = false;
             if (done.failure.code != errc::ok || !done.accepted)
-              return give_up(self, "cannot write " + key + ": " +
-                                       (done.accepted ? done.failure.text
-                                                      : "it is locked"));
+              return give_up(
+                  self,
+                  "failed to write key " + key + ": " +
+                      (done.accepted ? done.failure.text
+                                     : "the key is locked by another session"));
             // A job starts only if the agent token may write its output.
             if (key == "ack")
               run(self);
@@ -161,8 +163,8 @@ void begin(remote_exec_ptr self, const std::string& body) {
   state.job = *std::move(job);
   state.runs = true;
   state.last_word = state.time->now();
-  log::info("agent: remote exec: event_id={} session={}", state.event_id,
-            state.place.session);
+  log::info("agent: starting remote exec job: event_id={} session={}",
+            state.event_id, state.place.session);
   write(self, "ack", "");
 }
 
@@ -171,7 +173,7 @@ void look(remote_exec_ptr self) {
   auto key = own_place(state) + "job";
   auto missing = [=] {
     if (++self->state.looks >= exec_job_looks)
-      give_up(self, "there is no " + key);
+      give_up(self, "timed out waiting for key " + key);
   };
   if (state.readers) {
     auto newest = state.readers->newest();

@@ -140,8 +140,8 @@ void take(agent_ptr self, std::size_t which, const std::string& body) {
   for (auto& one : found)
     propose_change(self, one, [](const model::outcome& done) {
       if (done.failure.code != errc::ok)
-        log::warn("agent.server.replication: a change of the primary "
-                  "datacenter is refused: {}",
+        log::warn("agent.server.replication: failed to apply a change from the "
+                  "primary datacenter: {}",
                   done.failure.text);
     });
 }

@@ -132,7 +132,9 @@ agent_reply ask_servers(agent_ptr self, const std::string& target,
               settle(i, has_failed ? 0 : given.status,
                      has_failed ? given.failure.text : given.body);
             },
-            [=](caf::error&) { settle(i, 0, "no connection"); });
+            [=](caf::error&) {
+              settle(i, 0, "failed to connect to the server");
+            });
   }
   return job->promise;
 }

@@ -35,7 +35,7 @@ void send(agent_ptr self, const model::command& command, std::string what,
             done(is_denied);
           },
           [what, done](caf::error&) {
-            log::warn("agent: Syncing {} failed: no answer", what);
+            log::warn("agent: Syncing {} failed: no server responded", what);
             done(false);
           });
 }
@@ -141,7 +141,7 @@ void compare(agent_ptr self) {
     if (why.code == errc::ok)
       repair(self);
     else
-      log::warn("agent: the catalogue is unknown: {}", why.text);
+      log::warn("agent.anti_entropy: failed to read the catalog: {}", why.text);
   };
   auto& state = self->state;
   state.blocked.clear();
@@ -149,7 +149,8 @@ void compare(agent_ptr self) {
     state.core.expect_access_control();
   request(self, state.parts->cluster, at::sync::value, state.local.node)
       .then(done, [](caf::error&) {
-        log::warn("agent: the catalogue is unknown: no server answers");
+        log::warn("agent.anti_entropy: failed to read the catalog: no server "
+                  "responded");
       });
 }
 

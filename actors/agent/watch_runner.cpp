@@ -103,9 +103,9 @@ void on_bytes(watch_runner_ptr self, const received_bytes& given) {
     return;
   if (api.arrived() + given.bytes->size() > watch_answer_bytes_max) {
     api.drop();
-    return on_watch_failure(self, "an answer of more than " +
-                                std::to_string(watch_answer_bytes_max) +
-                                " bytes");
+    return on_watch_failure(self, "the response exceeds the limit of " +
+                                      std::to_string(watch_answer_bytes_max) +
+                                      " bytes");
   }
   if (auto got = api.take(given))
     on_answer(self, *got);

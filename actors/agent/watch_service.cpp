@@ -90,15 +90,15 @@ void watch_service::configure(const agent_config& config) {
   for (auto& text : config.watches) {
     auto watch = parse_watch(text);
     if (!watch) { // which the reading of the configuration would have told
-      log::error("agent: {}", watch.failure().text);
+      log::error("agent: failed to start a watch: {}", watch.failure().text);
       continue;
     }
     if (watch->is_old_handler)
       log::warn("agent: The 'handler' field in watches has been deprecated "
                 "and replaced with the 'args' field.");
     if (watch->args.empty() && !watch->callee) {
-      log::warn("agent: watches of type {} have no index, so their "
-                "handlers are not run",
+      log::warn("agent: ignoring a watch: the type {} does not support "
+                "blocking queries",
                 watch->what.type);
       continue;
     }

@@ -28,10 +28,10 @@ std::string few_descriptors(std::uint64_t there,
                          connections_per_client + descriptors_of_agent);
   if (there >= wanted)
     return {};
-  return "too few file descriptors: the limit of open files is " +
-         std::to_string(there) + ", wanted are " + std::to_string(wanted) +
-         "; beyond it clients wait. Raise it by \"ulimit -n\", or LimitNOFILE "
-         "of systemd";
+  return "too few file descriptors: the limit on open files is " +
+         std::to_string(there) + ", but at least " + std::to_string(wanted) +
+         " are recommended. New connections stall at the limit. Raise it with "
+         "\"ulimit -n\" or systemd's LimitNOFILE";
 }
 
 bool once_a_minute::passes(std::uint64_t now_ms) {

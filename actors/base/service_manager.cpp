@@ -20,7 +20,8 @@ void notify_manager(std::string_view lines) {
   sockaddr_un to{};
   to.sun_family = AF_UNIX;
   if (path.size() >= sizeof to.sun_path) {
-    log::warn("agent: NOTIFY_SOCKET is too long: bytes={} limit={}",
+    log::warn("agent: failed to notify systemd: the path in NOTIFY_SOCKET is "
+              "too long: bytes={} limit={}",
               path.size(), sizeof to.sun_path - 1);
     return;
   }
@@ -34,8 +35,7 @@ void notify_manager(std::string_view lines) {
       static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path.size());
   if (::sendto(socket, lines.data(), lines.size(), MSG_NOSIGNAL,
                reinterpret_cast<const sockaddr*>(&to), size) < 0)
-    log::warn("agent: the service manager cannot be told: {}",
-              std::strerror(errno));
+    log::warn("agent: failed to notify systemd: {}", std::strerror(errno));
   ::close(socket);
 }
 

@@ -76,14 +76,16 @@ status syslog_writer::connect() {
   sockaddr_un where{};
   where.sun_family = AF_UNIX;
   if (socket_.size() >= sizeof where.sun_path)
-    return fail(errc::bad_input, "the path is too long: " + socket_);
+    return fail(errc::bad_input,
+                "the path of the syslog socket is too long: " + socket_);
   std::memcpy(where.sun_path, socket_.data(), socket_.size());
   descriptor_ = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   if (descriptor_ < 0 ||
       ::connect(descriptor_, reinterpret_cast<const sockaddr*>(&where),
                 sizeof where) != 0)
-    return fail(errc::io, "enable_syslog: no syslog daemon answers at " +
-                              socket_ + ": " + std::strerror(errno));
+    return fail(errc::io,
+                "enable_syslog: failed to connect to the syslog daemon at " +
+                    socket_ + ": " + std::strerror(errno));
   return {};
 }
 

@@ -55,8 +55,9 @@ void on_no_signer(certificate_keeper_ptr self, const std::string& server,
   if (state.has_certificate)
     return;
   if (why == caf::sec::remote_lookup_failed && !state.is_open) {
-    log::warn("agent.auto_encrypt: the server signs no certificates, going on "
-              "without one: addr={}",
+    log::warn("agent.auto_encrypt: the server does not issue certificates, "
+              "continuing without one; set auto_encrypt.allow_tls on the "
+              "servers: addr={}",
               server);
     tell_servers(self);
   }
@@ -85,7 +86,7 @@ status take(certificate_keeper_ptr self, const certificate_reply& given,
     remind(self, time_to_renewal(state, given));
   }
   if (std::exchange(state.has_certificate, true)) {
-    log::info("agent.auto_encrypt: the certificate is renewed");
+    log::info("agent.auto_encrypt: renewed the TLS certificate");
     return {};
   }
   log::info("agent.auto_encrypt: automatically upgraded to TLS");

@@ -32,21 +32,23 @@ void follow_roots(certificate_signer_ptr self, const storage::state& now) {
   if (authority)
     more.authorities = roots_of(*authority);
   if (auto ok = state.use(std::move(more)); !ok)
-    log::error("agent.server: certificates of client agents are refused: {}",
+    log::error("agent.server: failed to load the CA for auto_encrypt client "
+               "certificates: {}",
                ok.failure().text);
 }
 
 status check(const certificate_signer_state& state,
              const certificate_request& asked) {
   if (asked.node.empty())
-    return bad_input("a certificate needs the name of a node");
+    return bad_input("the certificate request has no node name");
   if (asked.datacenter != state.datacenter)
-    return bad_input("the agent belongs to datacenter \"" + asked.datacenter +
-                     "\", this server to \"" + state.datacenter + "\"");
+    return bad_input("the requesting agent is in datacenter \"" +
+                     asked.datacenter + "\", but this server is in \"" +
+                     state.datacenter + "\"");
   for (auto& one : asked.dns_names)
     if (http::may_name_server(one, state.domain))
-      return fail(errc::denied,
-                  "auto_encrypt.dns_san: \"" + one + "\" is a name of servers");
+      return fail(errc::denied, "auto_encrypt.dns_san: \"" + one +
+                                    "\" is reserved for servers");
   if (!state.rights.access)
     return {};
   auto newest = state.readers->newest();
@@ -78,8 +80,9 @@ certificate_reply sign(certificate_signer_ptr self,
     return refused(settings.failure());
   if (!state.limit.take(state.time->now()))
     return refused(fail(errc::unavailable,
-                        "more than " + std::to_string(signatures_per_second) +
-                            " certificates a second are asked for"));
+                        "the rate limit of " +
+                            std::to_string(signatures_per_second) +
+                            " certificate requests per second is exceeded"));
   auto made = http::issue_agent_certificate(
       {*authority, asked.datacenter, asked.node, asked.dns_names,
        asked.addresses, asked.request, settings->leaf_ttl, state.seconds()});
@@ -97,7 +100,8 @@ certificate_reply sign(certificate_signer_ptr self,
   out.valid_after = made->valid_after;
   out.valid_before = made->valid_before;
   out.names_servers = own.names_servers;
-  log::info("agent.server: signed a certificate: node={}", asked.node);
+  log::info("agent.server: signed an auto_encrypt certificate: node={}",
+            asked.node);
   return out;
 }
 

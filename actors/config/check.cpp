@@ -255,9 +255,9 @@ status check_numbers(const agent_config& config) {
 status check_authority(const connect_settings& connect) {
   auto& provider = connect.ca_provider;
   if (provider == "vault" || provider == "aws-pca")
-    return bad_input("connect.ca_provider: \"" + provider +
-                     "\" is not supported. The mesh has an authority of its "
-                     "own, \"consul\"");
+    return bad_input(
+        "connect.ca_provider: \"" + provider +
+        "\" is not supported. Use the built-in CA provider, \"consul\"");
   if (!provider.empty() && provider != "consul")
     return bad_input(provider + " is not a valid CA provider");
   if (auto id = wanted_cluster_id(connect); !id.empty() && !is_uuid(id))
@@ -323,8 +323,8 @@ void lower(std::uint64_t& setting, const char* name, std::uint64_t most,
   if (setting <= most)
     return;
   warnings.push_back(std::string(name) + " = " + std::to_string(setting) +
-                     " is more than the log of Raft takes: " +
-                     std::to_string(most) + " holds instead");
+                     " exceeds the maximum size of a Raft log entry; using " +
+                     std::to_string(most) + " instead");
   setting = most;
 }
 

@@ -50,9 +50,9 @@ result<std::string> read_file(const std::string& path) {
   while (in.read(block, sizeof block) || in.gcount() > 0) {
     text.append(block, static_cast<std::size_t>(in.gcount()));
     if (text.size() > config_file_size_max)
-      return fail(errc::too_large, "config: " + path + " has more than " +
-                                       std::to_string(config_file_size_max) +
-                                       " bytes");
+      return fail(errc::too_large,
+                  "config: " + path + " exceeds the limit of " +
+                      std::to_string(config_file_size_max) + " bytes");
   }
   auto decoded = http::decode_text(std::move(text));
   if (!decoded)
@@ -70,9 +70,9 @@ result<std::vector<std::string>> list_files(const std::string& directory) {
       continue;
     names.push_back(at->path().filename().string());
     if (names.size() > config_files_max)
-      return fail(errc::too_large, "config: " + directory + " has more than " +
-                                       std::to_string(config_files_max) +
-                                       " files");
+      return fail(errc::too_large,
+                  "config: " + directory + " exceeds the limit of " +
+                      std::to_string(config_files_max) + " files");
   }
   if (why)
     return open_error(directory, why.value());

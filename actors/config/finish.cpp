@@ -116,9 +116,10 @@ void settle_listeners(config_draft& draft) {
       if (common.empty())
         common = found->second;
       else if (common != found->second)
-        draft.bad_values.push_back("tls." + std::string(section) + "." + key +
-                                   ": must be that of tls.defaults, \"" +
-                                   common + "\": a node shows one certificate");
+        draft.bad_values.push_back(
+            "tls." + std::string(section) + "." + key +
+            ": must be the same as in tls.defaults (\"" + common +
+            "\"), because an agent uses one certificate for all listeners");
     }
   for (auto* version : {&tls.min_version, &tls.grpc_min_version})
     if (version->starts_with("TLSv1_")) // as `tls` spells it
@@ -149,16 +150,14 @@ void settle_definitions(agent_config& config) {
     config.warnings.push_back(
         "check \"" + (check.id.empty() ? check.name : check.id) +
         "\": status \"" + check.status +
-        "\" is none of passing, warning and critical and has no effect");
+        "\" is ignored: it must be passing, warning or critical");
     check.status.clear();
   };
   for (auto& definition : config.services) {
     auto& service = definition.service;
     if (std::find(kinds.begin(), kinds.end(), service.kind) == kinds.end()) {
       config.warnings.push_back("service \"" + service.name + "\": kind \"" +
-                                service.kind +
-                                "\" is not known and has no "
-                                "effect");
+                                service.kind + "\" is unknown and is ignored");
       service.kind.clear();
     }
     for (auto& check : definition.checks)
@@ -224,25 +223,25 @@ void settle_backups(config_draft& draft) {
     return;
   if (backups.path.empty())
     draft.bad_values.push_back(
-        "snapshot.path: must name the folder into which backups are written");
+        "snapshot.path: must be set to the directory for scheduled backups");
   if (backups.interval < interval_min)
     draft.bad_values.push_back(
         "snapshot.interval: " + format_duration(backups.interval) +
-        " is less than the allowed " + format_duration(interval_min));
+        " is less than the minimum of " + format_duration(interval_min));
   if (backups.retain < 0)
     draft.bad_values.push_back(
         "snapshot.retain: " + std::to_string(backups.retain) +
-        " is less than the allowed 0");
+        " must not be negative");
   if (!draft.config.server)
     draft.config.warnings.push_back(
-        "snapshot has no effect on a client agent: servers make backups");
+        "snapshot has no effect on a client agent: only servers write backups");
 }
 
 void check_audit(config_draft& draft) {
   auto& audit = draft.config.audit;
   if (audit.enabled && audit.sinks.empty())
     draft.bad_values.push_back(
-        "audit.sink: must name a file for the lines of the audit log");
+        "audit.sink: at least one sink is required when audit.enabled is true");
   for (auto& one : audit.sinks) {
     auto refuse = [&](const char* key, const std::string& why) {
       draft.bad_values.push_back("audit.sink[" + one.name + "]." + key + ": " +
@@ -255,20 +254,20 @@ void check_audit(config_draft& draft) {
       std::string list;
       for (auto& each : known)
         list += (list.empty() ? "\"" : " or \"") + std::string(each) + "\"";
-      refuse(key, "\"" + given + "\" is not " + list);
+      refuse(key, "\"" + given + "\" is invalid: it must be " + list);
     };
     allow("type", one.type, {"file"});
     allow("format", one.format, {"json"});
     allow("delivery_guarantee", one.guarantee, {"best-effort", "enforced"});
     if (one.path.empty())
-      refuse("path", "must name the file");
+      refuse("path", "must be set to the path of the audit log file");
     if (one.rotate_bytes < 0)
       refuse("rotate_bytes",
-             std::to_string(one.rotate_bytes) + " is less than the allowed 0");
+             std::to_string(one.rotate_bytes) + " must not be negative");
     if (auto mode = file_mode(one.mode); !mode || (*mode & 0600) != 0600)
       refuse("mode", "\"" + one.mode +
-                         "\" is no mode in octal digits by which its owner "
-                         "reads and writes a file");
+                         "\" is invalid: it must be an octal file mode that "
+                         "lets the owner read and write, such as \"0600\"");
   }
 }
 
@@ -281,11 +280,11 @@ void check_journal(config_draft& draft) {
   };
   if (journal.bytes_max < bytes_min)
     refuse("max_bytes", std::to_string(journal.bytes_max) +
-                            " is less than the allowed " +
+                            " is less than the minimum of " +
                             std::to_string(bytes_min));
   if (journal.age_max < 1s)
-    refuse("max_age",
-           format_duration(journal.age_max) + " is less than the allowed 1s");
+    refuse("max_age", format_duration(journal.age_max) +
+                          " is less than the minimum of 1s");
   if (journal.key_versions < 0 || journal.key_versions > versions_max)
     refuse("key_versions", std::to_string(journal.key_versions) +
                                " is not between 0 and " +
@@ -300,16 +299,17 @@ void check_traces(config_draft& draft) {
   };
   if (chosen.trace_slower_than < span{})
     refuse("trace_slower_than: " + format_duration(chosen.trace_slower_than) +
-           " is less than the allowed 0s");
+           " must not be negative");
   for (auto& [name, value] : chosen.otlp_headers) {
     if (!is_otlp_header(name, value))
       refuse("otlp_headers: \"" + printable(name) +
-             "\" is no name of a header, or its value has control characters");
+             "\" is not a valid header name, or its value contains control "
+             "characters");
   }
   auto& url = chosen.otlp_endpoint;
   if (!url.empty() && !is_otlp_endpoint(url, chosen.otlp_endpoint_is_exact))
     refuse("otlp_endpoint: \"" + printable(without_secrets(url)) +
-           "\" is no URL like \"http://127.0.0.1:4318\"");
+           "\" is not a URL like \"http://127.0.0.1:4318\"");
 }
 
 void advise_on_servers(agent_config& config) {
@@ -368,9 +368,9 @@ status finish_config(config_draft& draft) {
                                  cidr);
   for (auto& host : config.http.allowed_hosts)
     if (host.empty() || !consists_of(host, "-._"))
-      draft.bad_values.push_back("http_config.allowed_hosts: \"" + host +
-                                 "\" is no host name; leave out scheme and "
-                                 "port");
+      draft.bad_values.push_back(
+          "http_config.allowed_hosts: \"" + host +
+          "\" is not a valid hostname; omit the scheme and the port");
   if (auto list = to_cipher_list(config.tls.cipher_suites); !list)
     draft.bad_values.push_back(
         "tls_cipher_suites: invalid tls cipher suites: " + list.failure().text);

@@ -52,7 +52,8 @@ result<std::string> read_node_id(const std::string& directory) {
     return id;
   id->erase(id->find_last_not_of(" \r\n\t") + 1);
   if (!is_uuid(*id))
-    return fail(errc::corrupt, path + " holds no UUID: \"" + *id + "\"");
+    return fail(errc::corrupt,
+                path + " does not contain a valid UUID: \"" + *id + "\"");
   return id;
 }
 

@@ -54,7 +54,8 @@ std::string otlp_obstacle(const variable_source& value,
     return "OTEL_TRACES_EXPORTER does not list otlp";
   auto protocol = otlp_variable(value, "PROTOCOL");
   if (equals_ignoring_case(protocol.value, "grpc"))
-    return protocol.name + " is grpc, and traces are sent by HTTP only";
+    return protocol.name +
+           " is grpc, but traces can only be exported over HTTP";
   if (!endpoint.value.empty() &&
       !is_otlp_endpoint(endpoint.value, endpoint.is_for_traces))
     return endpoint.name + " is not a URL like \"http://127.0.0.1:4318\"";
@@ -126,7 +127,7 @@ void finish_otel_settings(const agent_flags& flags, agent_config& config) {
     return;
   endpoint.clear();
   config.warnings.push_back("telemetry.otlp_endpoint is ignored: " +
-                            flags.traces_disabled_by + " turns traces off");
+                            flags.traces_disabled_by + " disables tracing");
 }
 
 } // namespace praetor::actors

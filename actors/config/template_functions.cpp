@@ -24,7 +24,7 @@ result<std::int64_t> whole_number(std::string_view text,
   auto [stop, why] = std::from_chars(digits.data(), end, x);
   if (why != std::errc() || stop != end)
     return bad_input(what + ": \"" + std::string(text) +
-                     "\" is not a whole number");
+                     "\" is not an integer");
   return x;
 }
 
@@ -243,7 +243,7 @@ result<template_value> limited(const arguments& given, template_list all) {
   if (!most)
     return most.failure();
   if (*most < 0)
-    return bad_input("limit: " + given[0] + " is below zero");
+    return bad_input("limit: " + given[0] + " must not be negative");
   if (static_cast<std::size_t>(*most) < all.size())
     all.resize(static_cast<std::size_t>(*most));
   return template_value(std::move(all));
@@ -397,14 +397,14 @@ result<template_value> call_function(const std::string& name,
     auto* text = std::get_if<std::string>(&given[i]);
     if (!text)
       return bad_input(name + ": argument " + std::to_string(i + 1) +
-                       " must be text");
+                       " must be a string");
     texts.push_back(std::move(*text));
   }
   if (!found->call)
     return source(name, texts, all);
   auto* list = std::get_if<template_list>(&given.back());
   if (!list)
-    return bad_input(name + " works on addresses, not on text");
+    return bad_input(name + " expects a list of addresses, not a string");
   return found->call(texts, std::move(*list));
 }
 

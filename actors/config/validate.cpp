@@ -70,8 +70,9 @@ int validate_config(const http::cli::validation& what,
     to.err << warning << "\n";
   // As in Consul, a file may be valid where its certificates are not.
   if (auto here = check_host(draft->config); !here)
-    to.err << "An agent does not start with it here: " << here.failure().text
-           << "\n";
+    to.err << "Warning: an agent would fail to start with this configuration "
+              "on this host: "
+           << here.failure().text << "\n";
   to.out << "Configuration is valid!\n";
   return 0;
 }

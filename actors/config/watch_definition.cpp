@@ -105,7 +105,7 @@ result<watch_callee> read_callee(const json::value& given) {
     return bad_input("Failed to parse 'http_handler_config': " + why);
   };
   if (!given.is_object())
-    return refuse("expected a map");
+    return refuse("expected an object");
   watch_callee made;
   taker in(given.get_object());
   std::string timeout;

@@ -32,8 +32,8 @@ void tell_ways(datacenter_router_ptr self) {
         dc == state.datacenter)
       continue;
     if (found.size() >= datacenters_max && !found.contains(dc)) {
-      log::warn("agent.server: datacenter is ignored, there are {} already: "
-                "datacenter={}",
+      log::warn("agent.server: ignoring a datacenter, the limit of {} "
+                "datacenters is reached: datacenter={}",
                 datacenters_max, dc);
       continue;
     }
@@ -83,8 +83,8 @@ void flood(datacenter_router_ptr self) {
       .then(
           [](const gossip_joined& done) {
             for (auto& why : done.failures)
-              log::debug("agent.server: WAN join of a server of ours "
-                         "failed, will retry: {}",
+              log::debug("agent.server: failed to join a server of this "
+                         "datacenter in the WAN pool, will retry: {}",
                          why);
           },
           [](caf::error&) {

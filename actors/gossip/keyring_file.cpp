@@ -19,11 +19,11 @@ result<gossip::keyring> keyring_file::load() const {
   boost::json::error_code failed;
   auto list = boost::json::parse(*bytes, failed);
   if (failed || !list.is_array())
-    return broken("not a JSON list of keys");
+    return broken("the keyring file is not a JSON list of keys");
   gossip::keyring ring;
   for (auto& one : list.get_array()) {
     if (!one.is_string())
-      return broken("a key is not a string");
+      return broken("a key in the keyring file is not a string");
     auto key = http::decode_base64(std::string_view(one.get_string()));
     if (!key)
       return broken(key.failure().text);
@@ -31,7 +31,7 @@ result<gossip::keyring> keyring_file::load() const {
       return broken(ok.failure().text);
   }
   if (ring.empty())
-    return broken("it has no keys");
+    return broken("the keyring file contains no keys");
   return ring;
 }
 

@@ -71,10 +71,10 @@ void report(member_reconciler_ptr self, const raft::seen_server& one) {
     return;
   claim.report_due = state.time->now() + stranger_report_interval;
   state.dirty.insert(one.name);
-  log::error("agent.server: a server belongs to another cluster and is not "
-             "added: server={} address={}. Both clusters keep their data. To "
-             "make it a member of this one, stop it, empty its data_dir, and "
-             "start it without bootstrap and bootstrap_expect = 1",
+  log::error("agent.server: failed to add a server, because it belongs to "
+             "another cluster: server={} address={}. Both clusters keep their "
+             "data. To add it to this cluster, stop it, empty its data_dir, "
+             "and start it without bootstrap or bootstrap_expect = 1",
              one.name, record_of(state.members.at(one.name)).address);
 }
 

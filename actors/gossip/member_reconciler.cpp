@@ -188,13 +188,15 @@ raft::autopilot_rules rules_of(const storage::state& state) {
 
 void change(member_reconciler_ptr self, const raft::membership_change& wanted) {
   auto& state = self->state;
-  log::info("agent.server.autopilot: {}: id={}", raft::to_text(wanted.kind),
-            wanted.who);
+  log::info(
+      "agent.server.autopilot: changing the Raft configuration: {}: id={}",
+      raft::to_text(wanted.kind), wanted.who);
   auto done = [=](const error& why) {
     self->state.changing = false;
     if (why.code == errc::ok)
       return;
-    log::warn("agent.server.autopilot: {} failed: id={} error=\"{}\"",
+    log::warn("agent.server.autopilot: failed to change the Raft "
+              "configuration: {}: id={} error=\"{}\"",
               raft::to_text(wanted.kind), wanted.who, why.text);
   };
   auto lost = [=](caf::error&) { self->state.changing = false; };
@@ -230,8 +232,8 @@ void make_leave(member_reconciler_ptr self, const std::string& name) {
   auto& state = self->state;
   if (!state.prober)
     return;
-  log::info("agent.server.autopilot: removing failed server from the members: "
-            "server={}",
+  log::info("agent.server.autopilot: removing failed server from the gossip "
+            "pool: server={}",
             name);
   request(self, state.prober, at::remove::value, gossip_force_leave{name})
       .then([](const error&) {},

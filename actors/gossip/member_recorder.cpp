@@ -17,7 +17,7 @@ void write(member_recorder_ptr self) {
     if (one.port != 0 && now.others.size() < model::known_members_max)
       now.others.push_back(one);
   if (auto ok = state.file->save(now); !ok)
-    log::warn("agent: the members are not kept: {}", ok.failure().text);
+    log::warn("agent: failed to save the member list: {}", ok.failure().text);
 }
 
 void write_soon(member_recorder_ptr self) {
@@ -73,7 +73,8 @@ model::known_members member_file::load() {
   auto found = read();
   if (found)
     return *std::move(found);
-  log::warn("agent: known members are left out: file={}/{} error=\"{}\"",
+  log::warn("agent: failed to load the saved member list, ignoring it: "
+            "file={}/{} error=\"{}\"",
             directory_, name_, found.failure().text);
   return {};
 }

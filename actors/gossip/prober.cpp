@@ -245,15 +245,17 @@ void on_key_answer(gossip_prober_ptr self, const gossip_answer& came) {
     given.failure = failed->text;
   } else {
     auto plain = state.seal.open(std::get<std::string>(came.what));
-    auto read = plain ? gossip::decode_stream(*plain)
-                      : result<gossip::stream_message>(fail(
-                            errc::denied, "the answer does not open with any "
-                                          "of our gossip keys"));
+    auto read =
+        plain ? gossip::decode_stream(*plain)
+              : result<gossip::stream_message>(
+                    fail(errc::denied, "failed to decrypt the response: none "
+                                       "of the installed gossip keys matches"));
     auto* answer = read ? std::get_if<gossip::key_answer>(&*read) : nullptr;
     if (answer)
       given = std::move(*answer);
     else
-      given.failure = read ? "it does not understand" : read.failure().text;
+      given.failure = read ? "unexpected response to the keyring request"
+                           : read.failure().text;
   }
   count(round->found, whom, given);
   ask_for_keys(self, round);
@@ -311,8 +313,9 @@ void on_answer(gossip_prober_ptr self, const gossip_answer& came) {
     if (auto plain = state.seal.open(*bytes))
       *bytes = std::move(*plain);
     else
-      what = gossip::exchange_failure{
-          false, "the answer does not open with any of our gossip keys"};
+      what = gossip::exchange_failure{false,
+                                      "failed to decrypt the response: none of "
+                                      "the installed gossip keys matches"};
   }
   state.core->on_answer(came.which, what, state.time->now());
   perform(self);
@@ -342,8 +345,8 @@ caf::typed_response_promise<gossip_joined> join(gossip_prober_ptr self,
       begun.done.failures.push_back("Failed to join " + address + ": " + why);
     };
     if (i >= join_addresses_max) {
-      fail_one("at most " + std::to_string(join_addresses_max) +
-               " addresses are tried at once");
+      fail_one("too many addresses: at most " +
+               std::to_string(join_addresses_max) + " can be joined at once");
       continue;
     }
     auto where = parse_endpoint(address, state.default_port);
@@ -434,14 +437,15 @@ result<gossip::endpoint> parse_endpoint(const std::string& text,
   if (is_bracketed && host.back() == ']')
     host = host.substr(1, host.size() - 2);
   if (host.empty() || host.size() > gossip::host_bytes_max)
-    return fail(errc::bad_input, "\"" + text + "\" names no host");
+    return fail(errc::bad_input,
+                "\"" + text + "\" does not contain a valid host");
   if (!has_port)
     return gossip::endpoint{host, default_port};
   std::uint16_t number = 0;
   auto [end, failed] =
       std::from_chars(port.data(), port.data() + port.size(), number);
   if (failed != std::errc() || end != port.data() + port.size() || number == 0)
-    return fail(errc::bad_input, "\"" + port + "\" is no port");
+    return fail(errc::bad_input, "\"" + port + "\" is not a valid port");
   return gossip::endpoint{host, number};
 }
 

@@ -78,9 +78,9 @@ status take_keys(gossip_prober_parts& into, const agent_config& config,
       if (auto ok = file->save(ring); !ok)
         return ok;
   } else if (!wished.key.empty()) {
-    log::info("agent: the gossip keys of {} are used, not those of the "
-              "configuration",
-              file->path());
+    log::info(
+        "agent: using the gossip keys in {} and ignoring the encrypt setting",
+        file->path());
   }
   into.seal.ring() = std::move(ring);
   into.seal.must_encrypt = wished.verify_outgoing;
@@ -146,8 +146,7 @@ void save_since(const std::string& folder, std::int64_t since) {
   if (auto ok = storage::replace_file(disk, folder, gossip::features_file,
                                       gossip::encode_since(since));
       !ok)
-    log::warn("agent: the time of the upgrade is not kept: {}",
-              ok.failure().text);
+    log::warn("agent: failed to save the upgrade time: {}", ok.failure().text);
 }
 
 // Since when this server knows what earlier releases lack. The first run on the

@@ -68,11 +68,11 @@ void follow_token_mode(member_reconciler_state& state) {
   if (state.agent_tokens == before)
     return;
   if (auto ok = state.save_agent_tokens(state.agent_tokens); !ok)
-    log::error("agent.server: failed to save that agent tokens are {}: {}",
+    log::error("agent.server: failed to save the agent token mode \"{}\": {}",
                to_text(state.agent_tokens), ok.failure().text);
   if (before == token_mode::optional)
-    log::info("agent.server: all members are upgraded; requests of agents "
-              "without an ACL token are anonymous from now on");
+    log::info("agent.server: all members are upgraded; requests from agents "
+              "without an ACL token now use the anonymous token");
 }
 
 } // namespace praetor::actors

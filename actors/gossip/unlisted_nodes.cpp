@@ -38,10 +38,12 @@ std::vector<storage::member_view> age_unlisted(member_reconciler_state& state) {
                                                  : storage::presence::gone;
     if (storage::to_show(catalog, view).empty())
       continue;
-    log::warn("agent.server: {} a node that has not joined: node={}",
-              view.state == storage::presence::gone ? "deregistering"
-                                                    : "marking as failed",
-              view.name);
+    log::warn(
+        "agent.server: {} a catalog node that is not a gossip member: node={}",
+        view.state == storage::presence::gone
+            ? "deregistering"
+            : "setting serfHealth to critical for",
+        view.name);
     overdue.push_back(std::move(view));
   }
   return overdue;

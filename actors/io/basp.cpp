@@ -78,7 +78,8 @@ public:
     auto common = common_.lock();
     if (!common ||
         !content.match_elements<at::call, caf::atom_value, caf::message>())
-      return refuse(*what, "the node stops, or the message is not for a door");
+      return refuse(*what,
+                    "the agent is shutting down, or the request is malformed");
     auto name = content.get_as<caf::atom_value>(1);
     caf::strong_actor_ptr to;
     {
@@ -88,8 +89,8 @@ public:
         to = found->second;
     }
     if (!to)
-      return refuse(*what, "no actor \"" + caf::to_string(name) +
-                               "\" is offered here");
+      return refuse(*what, "the RPC endpoint \"" + caf::to_string(name) +
+                               "\" does not exist on this agent");
     auto from =
         what->mid.is_request() && what->sender
             ? make_ref<basp_asker>(common->system, std::move(what->sender))

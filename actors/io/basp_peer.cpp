@@ -109,7 +109,7 @@ void lose(dialler_ptr self, const std::string& why) {
       std::clamp(state.back_off * 2, limits.retry_min, limits.retry_max);
   bool is_new = std::exchange(state.told, why) != why;
   log::write(is_new ? log::level::warn : log::level::debug,
-             "agent.basp: No connection: address={} error=\"{}\"",
+             "agent.basp: failed to connect: address={} error=\"{}\"",
              state.of->address(), why);
   state.of->on_lost(why);
   self->delayed_send(self, state.back_off, at::tick::value);
@@ -135,7 +135,7 @@ void dial(dialler_ptr self) {
           [self](const caf::node_id&, const caf::strong_actor_ptr& door,
                  const std::set<std::string>&) {
             if (!door)
-              return lose(self, "the peer has no door");
+              return lose(self, "the peer does not accept RPC requests");
             auto& now = self->state;
             now.door = door;
             now.back_off = {};
@@ -176,7 +176,7 @@ void basp::peer::submit(caf::atom_value name, caf::mailbox_element_ptr what,
                         caf::execution_unit* unit) {
   if (what->mid.is_response() || !what->stages.empty())
     return fail({what->sender, what->mid}, caf::sec::runtime_error,
-                "no message for a remote actor");
+                "this kind of message cannot be sent to another agent");
   asked by{what->sender, what->mid};
   bool is_request = what->mid.is_request();
   auto message =
@@ -191,7 +191,7 @@ void basp::peer::submit(caf::atom_value name, caf::mailbox_element_ptr what,
                                    : waiting_.size() >= limits_.waiting_max;
   if (is_full && (is_request || now_ != phase::up))
     return fail(by, caf::sec::runtime_error,
-                "queue full: too many messages wait for " + address_);
+                "queue full: too many pending messages for " + address_);
   auto id = is_request ? ++last_id_ : 0;
   if (now_ != phase::up) {
     waiting_.push_back({std::move(by), id, std::move(message)});
@@ -282,7 +282,7 @@ void basp::peer::on_lost(const std::string& why) {
 }
 
 void basp::peer::end() {
-  fail_all(phase::ended, "the node stops");
+  fail_all(phase::ended, "the agent is shutting down");
   caf::actor dialler;
   caf::strong_actor_ptr old_relay;
   {

@@ -43,7 +43,7 @@ status datagram_sender::connect_to(const sockaddr* peer, socklen_t size) {
                          sizeof send_time_max) == 0 &&
             ::connect(socket_, peer, size) == 0;
   if (!ok)
-    return give_up("connect to");
+    return give_up("failed to connect to");
   return {};
 }
 
@@ -53,7 +53,8 @@ status datagram_sender::open() {
     sockaddr_un peer{};
     peer.sun_family = AF_UNIX;
     if (path.size() >= sizeof peer.sun_path)
-      return bad_input("connect to " + address_ + ": a path may have at most " +
+      return bad_input("failed to connect to " + address_ +
+                       ": the socket path exceeds the limit of " +
                        std::to_string(sizeof peer.sun_path - 1) + " bytes");
     path.copy(peer.sun_path, path.size());
     return connect_to(reinterpret_cast<sockaddr*>(&peer), sizeof peer);
@@ -66,7 +67,8 @@ status datagram_sender::open() {
   addrinfo* found = nullptr;
   auto* host = where->host.empty() ? nullptr : where->host.c_str();
   if (int why = ::getaddrinfo(host, where->port.c_str(), &hints, &found))
-    return fail(errc::io, "look up " + address_ + ": " + ::gai_strerror(why));
+    return fail(errc::io,
+                "failed to resolve " + address_ + ": " + ::gai_strerror(why));
   auto connected = connect_to(found->ai_addr, found->ai_addrlen);
   ::freeaddrinfo(found);
   return connected;
@@ -83,7 +85,7 @@ status datagram_sender::send(const std::string& bytes) {
     if (n < 0 && errno == EINTR)
       continue;
     if (n < 0)
-      return give_up("send to");
+      return give_up("failed to send to");
     sent += static_cast<std::size_t>(n);
   }
   return {};

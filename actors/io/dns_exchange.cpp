@@ -208,7 +208,7 @@ void dns_exchange::on_reply(std::string reply) {
   if (!dns::is_reply_to(reply, query_)) {
     // Anybody may send a datagram; the true reply may still come.
     if (!by_udp)
-      on_failure("it answered another question");
+      on_failure("the response does not match the query");
     return;
   }
   if (by_udp && dns::is_truncated(reply)) {
@@ -227,9 +227,9 @@ void dns_exchange::on_reply(std::string reply) {
 
 void dns_exchange::on_failure(std::string why) {
   auto& servers = *options_.servers;
-  actors::log::debug("agent.dns: Name server did not answer: address={} "
-                     "error=\"{}\"",
-                     name_of(servers[(asked_ - 1) % servers.size()]), why);
+  actors::log::debug(
+      "agent.dns: failed to query a name server: address={} error=\"{}\"",
+      name_of(servers[(asked_ - 1) % servers.size()]), why);
   failure_ = std::move(why);
   close_attempt();
   if (!truncated_.empty())

@@ -41,8 +41,8 @@ void dns_upstream::set(const std::vector<std::string>& recursors,
         praetor::io::read_server_address(text, address)) {
       entry.addresses = {address};
     } else if (!read_recursor_name(text, entry.host, entry.port)) {
-      log::error("agent.dns: Recursor is not a host or host:port and is "
-                 "skipped: address={}",
+      log::error("agent.dns: ignoring an invalid recursor, expected host or "
+                 "host:port: address={}",
                  text);
       continue;
     }

@@ -20,7 +20,7 @@ result<json::object> read_object(std::string_view text) {
   if (problem)
     return fail(errc::corrupt, problem.message());
   if (!value.is_object())
-    return fail(errc::corrupt, "it is no object");
+    return fail(errc::corrupt, "the response is not a JSON object");
   return std::move(value.get_object());
 }
 
@@ -45,7 +45,7 @@ result<docker_engine> find_docker(std::string_view host,
   if (scheme != "tcp" && scheme != "http" && scheme != "https")
     return fail(errc::unsupported,
                 "docker host `" + std::string(host) +
-                    "`: only unix, tcp, http and https can be called");
+                    "`: the scheme must be unix, tcp, http or https");
   bool is_secret = scheme == "https" || !tls_verify.empty();
   if (is_secret)
     found.cert_dir = cert_path.empty() ? "." : cert_path;
@@ -130,7 +130,7 @@ result<std::string> read_exec_id(std::string_view answer) {
   auto* id = object->if_contains("Id");
   auto* text = id ? id->if_string() : nullptr;
   if (!text || text->empty())
-    return fail(errc::corrupt, "it has no id");
+    return fail(errc::corrupt, "the response has no exec ID");
   return std::string(*text);
 }
 
@@ -145,7 +145,7 @@ result<std::optional<int>> read_exit_code(std::string_view answer) {
   if (running && running->is_bool() && running->get_bool())
     return std::optional<int>();
   if (code && !code->is_null())
-    return fail(errc::corrupt, "its exit code is no number");
+    return fail(errc::corrupt, "the exit code is not a number");
   return std::optional<int>(0);
 }
 

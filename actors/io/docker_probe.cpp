@@ -33,7 +33,7 @@ protected:
       return fail(engine.failure().text);
     engine_ = *std::move(engine);
     if (!prepare({}))
-      return fail(failed("libcurl cannot send this request"));
+      return fail(failed("failed to prepare the HTTP request"));
     set_all();
     post(exec_create_path(options_.container), exec_create_body(options_.args));
   }

@@ -212,7 +212,7 @@ void gossip_stream::on_read(ssize_t size, const uv_buf_t* buffer) {
     return fail(false, gossip::peer_closed_stream);
   auto more = static_cast<std::size_t>(size);
   if (budget_->buffered + more > gossip_buffered_max)
-    return fail(false, "too much is being received");
+    return fail(false, "the receive buffer for gossip connections is full");
   budget_->buffered += more;
   pending_.append(buffer->base, more);
   if (gossip::is_memberlist_stream(pending_)) {
@@ -225,8 +225,10 @@ void gossip_stream::on_read(ssize_t size, const uv_buf_t* buffer) {
     return;
   auto length = length_of(pending_);
   if (length > exchange_bytes_max || pending_.size() > length + head_bytes)
-    return fail(false, "a state of " + std::to_string(length) +
-                           " bytes is too large or ends wrongly");
+    return fail(false, "invalid gossip message: the declared length of " +
+                           std::to_string(length) +
+                           " bytes is too large or does not match the data; "
+                           "the peer may not be a praetor agent's gossip port");
   if (pending_.size() < length + head_bytes)
     return;
   auto whole = pending_.substr(head_bytes);

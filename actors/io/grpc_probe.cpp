@@ -52,7 +52,7 @@ protected:
     }
     request_ = health::grpc_request(service);
     if (!prepare(options_.tls))
-      return fail(dialling("cannot send this request"));
+      return fail(dialling("failed to prepare the request"));
     set_all();
     begin_transfer(target_.host, target_.port);
   }

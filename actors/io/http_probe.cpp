@@ -122,7 +122,7 @@ protected:
       return fail(good.failure().text);
     url_ = parse_url(url);
     if (!url_ || !prepare(options_.tls))
-      return fail(error_text("net/http: cannot send this request"));
+      return fail(error_text("failed to prepare the HTTP request"));
     set_callbacks();
     if (!options_.authority.empty())
       trust_only({.pem = options_.authority});
@@ -320,7 +320,7 @@ private:
       options_.on_retry_after(
           std::chrono::seconds(std::min<curl_off_t>(delay, INT32_MAX)));
     if (options_.is_call && body_.total() > body_.last().size())
-      return fail(error_text("the answer has more than " +
+      return fail(error_text("the response exceeds the limit of " +
                              std::to_string(options_.output_max_size) +
                              " bytes"));
     if (options_.is_call)

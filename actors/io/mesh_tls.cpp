@@ -42,9 +42,9 @@ void restrict_mesh_tls(SSL_CTX& tls, const http::xds::tls_rules& rules) {
   SSL_CTX_set_max_proto_version(&tls, openssl_version(rules.max));
   if (!set_mesh_ciphers(tls, rules.ciphers) ||
       !set_mesh_curves(tls, rules.curves)) {
-    log::error("proxy: Failed to apply the mesh entry, so handshakes fail: "
-               "error=\"{}\"",
-               "OpenSSL has none of its CipherSuites or ECDHCurves");
+    log::error("proxy: failed to apply the TLS settings of the mesh "
+               "configuration entry, so TLS handshakes will fail: error=\"{}\"",
+               "OpenSSL supports none of its CipherSuites or ECDHCurves");
     SSL_CTX_set_max_proto_version(&tls, TLS1_VERSION);
   }
   ERR_clear_error();

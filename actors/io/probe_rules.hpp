@@ -39,6 +39,6 @@ struct tls_options {
 
 /// Why a target is not called that `may_call` refuses.
 inline constexpr const char* forbidden_target =
-    "the address is in none of check_allowed_cidrs";
+    "the address is not allowed by check_allowed_cidrs";
 
 } // namespace praetor::io

@@ -28,8 +28,9 @@ constexpr std::uint64_t accept_rest_ms = 100;
 void tell_shortage(int number, std::uint64_t now_ms) {
   static once_a_minute gate;
   if (gate.passes(now_ms))
-    log::error("agent: cannot accept connections, clients wait until others "
-               "end: {} (the limit of open files is {})",
+    log::error("agent: failed to accept a connection, new clients must wait: "
+               "{} (the limit on open files is {}; raise it with \"ulimit -n\" "
+               "or systemd's LimitNOFILE)",
                std::strerror(number), descriptors_max());
 }
 
@@ -85,7 +86,7 @@ result<int> bind_address(const std::string& address, int port, int type) {
       return socket;
   if (!to_socket_address(address, port, where, size))
     return fail(errc::bad_input, std::string("listen ") + network + ": \"" +
-                                     address + "\" is no IP address");
+                                     address + "\" is not a valid IP address");
   int socket = bind_socket(where, size, type, false);
   if (socket < 0)
     return listen_error(network, address, port, -socket);
@@ -189,9 +190,9 @@ result<std::unique_ptr<listener>> listener::local(const std::string& path,
   where.sun_family = AF_UNIX;
   if (path.size() >= sizeof where.sun_path)
     return fail(errc::bad_input,
-                "listen unix " + path + ": the path has " +
-                    std::to_string(path.size()) + " bytes, at most " +
-                    std::to_string(sizeof where.sun_path - 1) + " may be");
+                "listen unix " + path + ": the path is too long: " +
+                    std::to_string(path.size()) + " bytes (limit " +
+                    std::to_string(sizeof where.sun_path - 1) + ")");
   std::memcpy(where.sun_path, path.data(), path.size());
   // Removes a socket that an earlier run left behind, but no other file.
   struct stat info {};

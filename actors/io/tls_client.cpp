@@ -30,7 +30,7 @@ status use_client_certificate(SSL& ssl, const probe_rules& rules) {
       SSL_use_PrivateKey_file(&ssl, rules.key_file.c_str(), SSL_FILETYPE_PEM) ==
           1)
     return {};
-  return fail(errc::io, "cannot use the certificate " + rules.cert_file +
+  return fail(errc::io, "failed to load the certificate " + rules.cert_file +
                             " with the key " + rules.key_file + ": " +
                             take_tls_error());
 }

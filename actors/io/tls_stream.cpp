@@ -14,7 +14,7 @@ std::string take_tls_error() {
   auto code = ERR_peek_last_error();
   auto* text = code ? ERR_reason_error_string(code) : nullptr;
   ERR_clear_error();
-  return text ? text : "the peer ended the handshake";
+  return text ? text : "the peer closed the connection during the handshake";
 }
 
 tls_ptr make_tls(SSL_CTX& kind) {

@@ -73,7 +73,7 @@ public:
   void begin(int socket) {
     client_.open(owner_.loop_, socket, [this] { go_on(); });
     if (!is_inbound_)
-      return dial("no healthy instance");
+      return dial("the upstream has no healthy instance");
     shake_hands(nullptr);
   }
 
@@ -105,7 +105,7 @@ private:
   void fail_step(const std::string& why) {
     if (is_inbound_ && phase_ == phase::shaking_hands) {
       // Checks of the port end here every few seconds.
-      log::debug("proxy: No handshake: error=\"{}\"", why);
+      log::debug("proxy: TLS handshake failed: error=\"{}\"", why);
       return close();
     }
     dial(host_and_port(tried_.back()->address, tried_.back()->port) + ": " +
@@ -162,7 +162,7 @@ private:
   void shake_hands(const tunnel_target* with) {
     auto& tls = with ? *setup_->outgoing : *setup_->incoming;
     if (!secure().secure(tls, with ? with->sni.c_str() : nullptr))
-      return give_up("no memory for TLS");
+      return give_up("failed to set up TLS: out of memory");
     enter(phase::shaking_hands, setup_->plan.handshake_ms);
     go_on();
   }
@@ -174,7 +174,8 @@ private:
     if (is_inbound_)
       return dial("the service has no address");
     if (!model::equal_folded(peer_, tried_.back()->uri))
-      return fail_step("it is " + peer_ + ", not " + tried_.back()->uri);
+      return fail_step("the upstream's certificate is for " + peer_ + ", not " +
+                       tried_.back()->uri);
     begin_carrying();
   }
 

@@ -173,8 +173,10 @@ result<bool> tunnel_end::shake_hands() {
     return true;
   int why = SSL_get_error(tls_.get(), returned);
   if (why != SSL_ERROR_WANT_READ && why != SSL_ERROR_WANT_WRITE)
-    return fail(errc::io, why == SSL_ERROR_SSL ? praetor::io::take_tls_error()
-                                               : "closed in the handshake");
+    return fail(errc::io,
+                why == SSL_ERROR_SSL
+                    ? praetor::io::take_tls_error()
+                    : "the connection was closed during the TLS handshake");
   wait_for(why == SSL_ERROR_WANT_READ ? UV_READABLE : UV_WRITABLE);
   return false;
 }

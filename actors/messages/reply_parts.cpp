@@ -45,8 +45,9 @@ void fetch_next(caf::scheduled_actor* self, const std::shared_ptr<fetch>& job,
       .then(
           [=](const remote_reply& given) {
             if (given.failure.code != errc::ok || given.status != 200)
-              return lose(*job, "the server no longer has the rest of a long "
-                                "answer");
+              return lose(*job,
+                          "failed to fetch the rest of a large response: the "
+                          "server has discarded it; retry the request");
             job->whole.body += given.body;
             auto part = given;
             if (auto more = take_rest(part); !more.empty())
@@ -54,8 +55,8 @@ void fetch_next(caf::scheduled_actor* self, const std::shared_ptr<fetch>& job,
             job->done(job->whole);
           },
           [=](caf::error&) {
-            lose(*job, "the connection to the server was lost in the middle of "
-                       "a long answer");
+            lose(*job, "the connection to the server was lost while receiving "
+                       "a large response");
           });
 }
 

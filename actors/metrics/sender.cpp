@@ -25,7 +25,7 @@ void send(metrics_sender_ptr self, std::size_t number,
   for (auto& one : packets_for(sink, state.parts->naming, given)) {
     auto ok = sink.send(one);
     if (!ok && !state.is_failing[number])
-      log::warn("agent: metrics are lost: {}", ok.failure().text);
+      log::warn("agent: failed to send metrics: {}", ok.failure().text);
     state.is_failing[number] = !ok;
     if (!ok)
       return; // the other packets are not worth another wait

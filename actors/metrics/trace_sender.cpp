@@ -32,7 +32,7 @@ void send_next(trace_sender_ptr self) {
 // One line for each time that it begins, not for each request.
 void note_failure(trace_sender_ptr self, const std::string& why) {
   if (!std::exchange(self->state.is_failing, true))
-    log::warn("agent: traces do not reach their collector: {}", why);
+    log::warn("agent: failed to export traces: {}", why);
 }
 
 void settle(trace_sender_ptr self, std::size_t dropped) {
@@ -65,14 +65,14 @@ void on_answer(trace_sender_ptr self, const std::string& status_text,
   if (status >= 200 && status < 300) {
     auto receipt = http::read_receipt(output);
     if (receipt.refused > 0)
-      note_failure(self, "it refuses some: " + receipt.why);
+      note_failure(self, "the collector rejected some spans: " + receipt.why);
     else if (std::exchange(state.is_failing, false))
-      log::info("agent: traces reach their collector again");
+      log::info("agent: exporting traces works again");
     return settle(self, std::min<std::uint64_t>(receipt.refused, state.spans));
   }
-  note_failure(self, status == 0
-                         ? output
-                         : "it answers with status " + std::to_string(status));
+  note_failure(self, status == 0 ? output
+                                 : "the collector responded with status " +
+                                       std::to_string(status));
   if (!is_temporary(status))
     return settle(self, state.spans);
   auto pause = retry_after > span{} ? std::min(retry_after, collector_pause_max)

@@ -78,8 +78,8 @@ make_carrier(caf::actor_system& system, io::loop& on,
   }
   if (config.node_transport == "basp" && (tls->dials() || tls->demands()))
     return fail(errc::bad_input,
-                "node_transport = \"basp\" has no TLS: verify_outgoing and "
-                "verify_incoming_rpc need \"link\"");
+                "node_transport = \"basp\" does not support TLS: "
+                "verify_outgoing and verify_incoming_rpc require \"link\"");
   if (config.node_transport == "basp")
     return as_carrier(io::basp::make(system, {listen, ours, {}}));
   io::link_settings chosen;

@@ -42,10 +42,13 @@ void node_certificates::reload(const agent_config& config,
                                http_service& https) {
   std::lock_guard guard(mutex_);
   if (auto ok = configure_links(config.tls); !ok)
-    log::error("agent: TLS between nodes keeps its certificates: {}",
+    log::error("agent: failed to reload the RPC TLS certificates, using the "
+               "previous ones: {}",
                ok.failure().text);
   if (auto ok = https.configure(config.tls, more_); !ok)
-    log::error("agent: HTTPS keeps its certificates: {}", ok.failure().text);
+    log::error("agent: failed to reload the HTTPS certificates, using the "
+               "previous ones: {}",
+               ok.failure().text);
 }
 
 status node_certificates::add(signed_identity more, http_service& https) {
@@ -64,7 +67,8 @@ bool node_certificates::switch_tls() {
     return false;
   dials_plain_ = !dials_plain_;
   if (auto ok = configure_links(files_); !ok)
-    log::error("agent: TLS between nodes stays as it was: {}",
+    log::error("agent: failed to update the RPC TLS configuration, using the "
+               "previous one: {}",
                ok.failure().text);
   return true;
 }

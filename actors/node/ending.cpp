@@ -89,8 +89,9 @@ void node::parts::await_removal() {
       self->receive(caf::after(removal_pause) >> [] {});
   }
   if (is_member)
-    log::warn("agent.server: nobody has taken this server out of Raft; "
-              "'operator raft remove-peer' does");
+    log::warn(
+        "agent.server: failed to leave the Raft configuration: timed out; "
+        "remove this server with 'praetor operator raft remove-peer'");
 }
 
 void node::leave() {

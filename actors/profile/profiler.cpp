@@ -57,9 +57,8 @@ void add_samples(const stack_sampler& from, bool is_timed,
     into.samples.push_back(std::move(one));
   }
   if (from.lost() > 0)
-    into.samples.push_back(
-        {{places.add(without_code("[no room for the stack]"))},
-         values(from.lost())});
+    into.samples.push_back({{places.add(without_code("[sample buffer full]"))},
+                            values(from.lost())});
 }
 
 http::rendered_ptr render_stacks(profiler_ptr self) {
@@ -88,8 +87,8 @@ http::rendered_ptr render_memory(bool as_text) {
   http::profile made;
   made.began_ns = static_cast<std::int64_t>(wall_now_ms() * 1'000'000);
   made.units = {{"free_space", "bytes"}, {"inuse_space", "bytes"}};
-  made.comments = {"Totals of the C library: praetor does not record which "
-                   "function has allocated what."};
+  made.comments = {"Totals from the C library's allocator. praetor does not "
+                   "record allocations by function."};
   made.places = {without_code("[heap]"), without_code("[large blocks]")};
   made.samples = {{{0}, {bytes(all.fordblks), bytes(all.uordblks)}},
                   {{1}, {0, bytes(all.hblkhd)}}};
@@ -129,8 +128,8 @@ http::rendered_ptr begin(profiler_ptr self) {
   if (state.asked.kind == profile_kind::threads)
     state.stacks->ask_all();
   else if (!state.stacks->follow_work())
-    return refuse("Could not enable CPU profiling: the kernel refuses timers "
-                  "of threads\n");
+    return refuse("Could not enable CPU profiling: failed to create per-thread "
+                  "CPU timers\n");
   self->delayed_send(self, stack_collect_interval, at::tick::value);
   return nullptr;
 }

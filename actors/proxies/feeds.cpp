@@ -100,8 +100,8 @@ void on_answer(proxy_feeds_ptr self, feed& one, const own_api::answer& got) {
   // A denial is logged once, though the token may be given the right later.
   if (next.has_failed && (got.status != 403 || next.news) &&
       self->state.warnings.take(self->state.parts->time->now()))
-    log::warn("agent.envoy: Proxies wait for an answer: question={} "
-              "error=\"{}\"",
+    log::warn("agent.envoy: failed to query data for proxy configuration, will "
+              "retry: path={} error=\"{}\"",
               question, got.body);
   if (auto& newest = one.follows.newest()) {
     for (auto& [who, call] : next.news ? one.readers : one.newcomers)
@@ -125,7 +125,7 @@ void on_part(proxy_feeds_ptr self, feed* one, const received_bytes& given) {
   if (!one)
     return;
   if (one->api.arrived() + given.bytes->size() > proxy_answer_bytes_max)
-    on_lost(self, one, "the answer is too long");
+    on_lost(self, one, "the response is too large");
   else if (auto got = one->api.take(given))
     on_answer(self, *one, *got);
 }

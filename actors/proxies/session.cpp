@@ -93,7 +93,7 @@ void end_call(proxy_session_ptr self, std::int32_t call, grpc_code code,
   if (found == state.calls.end())
     return;
   if (code != grpc_code::ok && (!found->second.proof.empty() || may_warn(self)))
-    log::warn("agent.envoy: Proxy is not configured: proxy={} error=\"{}\"",
+    log::warn("agent.envoy: failed to configure proxy: proxy={} error=\"{}\"",
               found->second.client, why);
   forget(self, call, found->second);
   state.calls.erase(found);
@@ -168,9 +168,10 @@ void update_board(proxy_session_ptr self, proxy_stream& stream) {
   for (auto& name : stream.closed) {
     add(name + " is closed");
     if (!before.contains(name))
-      log::error("agent.envoy: Closed because the proxy rejected its new "
-                 "access rules: proxy={} resource={}",
-                 stream.client, name);
+      log::error(
+          "agent.envoy: blocked all traffic on a listener or route, because "
+          "the proxy rejected its new access rules: proxy={} resource={}",
+          stream.client, name);
   }
   state.parts->board->set(&stream, std::move(now));
 }
@@ -260,7 +261,7 @@ void on_opened(proxy_session_ptr self, const grpc_connection::event& given) {
 
 void report(const proxy_stream& from, const xds::request& said) {
   if (said.refusal && !from.proof.empty())
-    log::error("agent.envoy: Proxy refused its configuration: proxy={} "
+    log::error("agent.envoy: proxy rejected its configuration: proxy={} "
                "type={} error=\"{}\"",
                from.client, said.type, *said.refusal);
 }
@@ -271,9 +272,9 @@ status begin(proxy_stream& from, const xds::request& said) {
   from.is_proxy = from.told.names(xds::kind::listener).empty();
   if (from.is_proxy && said.node.empty())
     return bad_input(
-        "the first request must have the id of the proxy: node.id");
+        "the first request must contain the proxy's service ID in node.id");
   if (said.node.size() > proxy_id_bytes_max)
-    return bad_input("node.id may have at most " +
+    return bad_input("node.id exceeds the limit of " +
                      std::to_string(proxy_id_bytes_max) + " bytes");
   from.has_begun = true;
   from.client = said.node;
@@ -298,7 +299,7 @@ std::string excess_of(const proxy_stream& stream) {
     bool are_services = !stream.is_proxy && what == xds::kind::listener;
     auto limit = are_services ? xds::called_services_max : xds::names_max;
     if (stream.told.names(what).size() > limit)
-      return "a stream may name at most " + std::to_string(limit) +
+      return "a stream may subscribe to at most " + std::to_string(limit) +
              " resources of the type " + std::string(type_of(what));
   }
   return {};
@@ -339,7 +340,8 @@ void on_bytes(proxy_session_ptr self, const received_bytes& given) {
   auto said = state.connection->receive(*given.bytes);
   if (!said) {
     if (may_warn(self))
-      log::warn("agent.envoy: Not gRPC: from={} error=\"{}\"",
+      log::warn("agent.envoy: closed a connection that is not valid gRPC: "
+                "from={} error=\"{}\"",
                 state.stream->peer_address(), said.failure().text);
     flush(self);
     return close(self);
@@ -356,8 +358,8 @@ void on_bytes(proxy_session_ptr self, const received_bytes& given) {
   if (charge_stranger(self))
     return;
   if (may_warn(self))
-    log::warn("agent.envoy: Closed a connection: from={} error=\"requests that "
-              "are not authorized yet may hold at most {} bytes\"",
+    log::warn("agent.envoy: closed a connection: from={} error=\"unauthorized "
+              "requests exceed the buffer limit of {} bytes\"",
               state.stream->peer_address(), stranger_bytes_shared);
   close(self);
 }

@@ -75,7 +75,8 @@ std::optional<http::agent_action> without_wait(http::agent_action action) {
 void call_agent(const open_request& to, const serving_parts& with,
                 http::agent_action&& asked, on_reply<http::rendered_ptr> done) {
   if (!with.agent)
-    return to.answer(http::error_reply(400, "this node has no agent"));
+    return to.answer(http::error_reply(
+        400, "the agent endpoints are not available on this node"));
   asked.by = author_of(to, with, asked.token);
   leave(to, with, tracing::part::agent);
   request(to.actor(), with.agent, at::call::value, std::move(asked))

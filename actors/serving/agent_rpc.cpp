@@ -169,8 +169,8 @@ execute_for_datacenter(rpc_server_ptr self, const remote_query& query) {
   auto* put = command ? std::get_if<model::query_put>(&*command) : nullptr;
   if (!put) {
     auto promise = self->make_response_promise<remote_entries>();
-    promise.deliver(
-        remote_entries{fail(errc::bad_input, "not a prepared query"), {}});
+    promise.deliver(remote_entries{
+        fail(errc::bad_input, "the request is not a prepared query"), {}});
     return promise;
   }
   model::query_run run;

@@ -29,8 +29,9 @@ caf::result<http::api_answer> begin_call(api_caller_ptr self,
       return *std::move(cached);
   if (state.waiting >= api_calls_max)
     return http::api_answer{0, "",
-                            "more than " + std::to_string(api_calls_max) +
-                                " logins wait for other services"};
+                            "the limit of " + std::to_string(api_calls_max) +
+                                " pending requests to auth method providers is "
+                                "reached; retry later"};
   ++state.waiting;
   auto reply = self->make_response_promise<http::api_answer>();
   if (same) {

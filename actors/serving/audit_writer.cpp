@@ -61,8 +61,8 @@ void audit_files::tell(sink& of, const error& why, wall_ns now) {
   if (of.told != 0 &&
       now - of.told < std::chrono::nanoseconds(audit_loss_told_every).count())
     return;
-  log::error("agent.audit: lines of the audit log are lost: sink=\"{}\" "
-             "lines={} error=\"{}\"",
+  log::error("agent.audit: failed to write the audit log, entries were lost: "
+             "sink=\"{}\" lines={} error=\"{}\"",
              of.name, of.lost, why.text);
   of.lost = 0;
   of.told = now;

@@ -73,7 +73,7 @@ void write_line(http_session_ptr self, const http::rendered* answer,
   };
   if (is_crowded(*state.services))
     return fail_with(std::to_string(audit_lines_max) +
-                     " lines wait for the disk already");
+                     " entries are already waiting to be written");
   auto number = state.number;
   auto resume = [self, number](const std::function<void()>& act) {
     if (!is_open(self->state, number))
@@ -87,7 +87,9 @@ void write_line(http_session_ptr self, const http::rendered* answer,
             bool is_refused = trail.is_enforced && got.refusal.code != errc::ok;
             resume([&] { then(is_refused ? &got.refusal : nullptr); });
           },
-          [=](caf::error&) { resume([&] { fail_with("it has ended"); }); });
+          [=](caf::error&) {
+            resume([&] { fail_with("the audit log writer has stopped"); });
+          });
 }
 
 http::token_holder holder_of(const model::acl_token_ptr& token) {
@@ -168,9 +170,9 @@ void begin_audited(http_session_ptr self, const std::string& token,
       state.note->is_written = true; // as far as that is possible
       state.answers->answer(
           state.number,
-          http::error_reply(503, "refused, because the audit log cannot be "
-                                 "written: " +
-                                     refusal->text),
+          http::error_reply(
+              503, "request rejected: failed to write the audit log: " +
+                       refusal->text),
           nullptr);
     });
   });
@@ -195,11 +197,12 @@ void answer_audited(http_session_ptr self, const std::string& token,
     write_line(self, what.get(), [=](const error* refusal) {
       self->state.note->is_written = true;
       bool is_done = refusal && what->status < 400;
-      send(is_done ? http::error_reply(
-                         503, "carried out, but the audit log cannot be "
-                              "written: " +
-                                  refusal->text)
-                   : what);
+      send(is_done
+               ? http::error_reply(
+                     503,
+                     "request executed, but failed to write the audit log: " +
+                         refusal->text)
+               : what);
     });
   };
   if (http::is_login(*state.open, what->status) && what->body)
@@ -215,8 +218,8 @@ void note_departure(const http_session_state& state) {
   if (!state.open || !note || !note->is_carried_out || note->is_answered ||
       is_crowded(*state.services))
     return;
-  auto left =
-      http::error_reply(client_left, "the client left before it was answered");
+  auto left = http::error_reply(
+      client_left, "the client disconnected before the response was sent");
   caf::anon_send(state.services->audit->writer, at::save::value,
                  line_of(state, left.get()));
 }

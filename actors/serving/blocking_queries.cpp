@@ -302,9 +302,9 @@ void refuse(blocking_queries_ptr self, const watch_request& asked) {
   self->send(
       asked.who, at::watch::value,
       watch_answer{asked.number,
-                   http::error_reply(429, "too many blocking queries: " +
-                                              std::to_string(watchers_max) +
-                                              " wait already")});
+                   http::error_reply(
+                       429, "too many blocking queries: the limit of " +
+                                std::to_string(watchers_max) + " is reached")});
 }
 
 span stretched(blocking_queries_state& state, span wait) {

@@ -16,7 +16,8 @@ struct executor {
   void operator()(http::reply_action& x) const { to.answer(x.answer); }
   void operator()(http::forward_action& x) const { to.answer(x.refused); }
   void operator()(http::monitor_action&) const {
-    to.answer(http::error_reply(400, "only the agent itself shows its log"));
+    to.answer(http::error_reply(
+        400, "logs can only be streamed from the local agent"));
   }
   void operator()(http::snapshot_action& x) const {
     execute(to, with, std::move(x), std::move(body));

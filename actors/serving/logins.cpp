@@ -21,7 +21,8 @@ void take_step(const open_request& to, const serving_parts& with,
   auto& asked = std::get<http::api_call>(*step);
   auto caller = caf::actor_cast<api_caller_actor>(with.access->caller());
   if (!caller)
-    return done(fail(errc::unavailable, "this node cannot ask " + asked.url));
+    return done(fail(errc::unavailable,
+                     "this agent cannot send requests to " + asked.url));
   request(to.actor(), caller, at::call::value, std::move(asked))
       .then(if_awaited<http::api_answer>(
                 to,

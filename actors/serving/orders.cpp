@@ -77,8 +77,8 @@ void pass_order_on(const open_request& to, const serving_parts& with,
         who);
   if (!runs && !removes)
     return to.answer(http::error_reply(
-        409, "The agent of \"" + what.node +
-                 "\" is down, and would undo this when it returns"));
+        409, "The agent on node \"" + what.node +
+                 "\" is down, and would undo this change when it restarts"));
   if (!runs) {
     asked.request = http::agent::force_leave{node->name, true};
     asked.who = who;

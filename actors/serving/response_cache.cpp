@@ -96,7 +96,7 @@ void response_cache::answer_later(
             done(made);
           },
           [=](caf::error&) {
-            done(http::error_reply(500, "the agent is ending"));
+            done(http::error_reply(500, "the agent is shutting down"));
           });
 }
 

@@ -13,8 +13,9 @@ http::rendered_ptr unsent_answers::count(const http::rendered_ptr& answer) {
   if (before > 0 && before + size > unsent_answers_bytes_max) {
     *bytes_ -= size;
     return http::error_reply(
-        503, "more than " + std::to_string(unsent_answers_bytes_max >> 20) +
-                 " MiB of answers wait for clients that do not read them");
+        503,
+        "more than " + std::to_string(unsent_answers_bytes_max >> 20) +
+            " MiB of responses are buffered for slow clients; retry later");
   }
   auto counted = std::make_shared<http::rendered>(*answer);
   counted->body = std::shared_ptr<const std::string>(

@@ -170,7 +170,7 @@ def best_effort(binary, home):
             node.put(f"/v1/kv/{number}", b"v" * 10)
         kept = len(lines(path))  # whole lines alone
         check(kept < 21, f"{kept} lines")
-        equal(node.log().count("lines of the audit log are lost"), 1,
+        equal(node.log().count("failed to write the audit log"), 1,
               "lines of the log")
         until("the metric", lambda: lost_lines(node) > 0)
         (disk / "other").unlink()
@@ -196,7 +196,7 @@ def enforced(binary, home):
             if answer.text.startswith("refused"):
                 break
         equal(answer.status, 503)
-        equal(answer.text, "refused, because the audit log cannot be written: "
+        equal(answer.text, "request rejected: failed to write the audit log: "
               f"write {path}: No space left on device")
         found = node.http("GET", "/v1/kv/b?raw")
         check(found.body != str(number).encode(), "the write was carried out")
@@ -209,12 +209,12 @@ def enforced(binary, home):
 @test("settings that cannot be followed are refused")
 def refused(binary, home):
     for settings, why in (
-            (audit("", mode="0600"), "audit.sink[My sink].path: must name"),
-            (audit("/a", delivery_guarantee="sure"), '"sure" is not '
-             '"best-effort" or "enforced"'),
-            (audit("/a", mode="0444"), '.mode: "0444" is no mode'),
-            (audit("/a", type="syslog"), '"syslog" is not "file"'),
-            ({"audit": {"enabled": True}}, "audit.sink: must name a file"),
+            (audit("", mode="0600"), "audit.sink[My sink].path: must be"),
+            (audit("/a", delivery_guarantee="sure"), '"sure" is invalid: it '
+             'must be "best-effort" or "enforced"'),
+            (audit("/a", mode="0444"), '.mode: "0444" is invalid'),
+            (audit("/a", type="syslog"), 'is invalid: it must be "file"'),
+            ({"audit": {"enabled": True}}, "audit.sink: at least one sink"),
             (audit("/proc/none/a"), "audit.sink[My sink]: open /proc/none/a")):
         node = Node(binary, config=settings).launch()
         equal(node.wait(), 1, "exit status")

@@ -72,7 +72,7 @@ def joins(binary, home):
     server.put("/v1/connect/ca/configuration",
                {"Provider": "consul", "Config": {"PrivateKey": key}})
     until("another root", lambda: roots(server)[0] != first)
-    agent.until_log("the certificate is renewed")
+    agent.until_log("renewed the TLS certificate")
     check(https_issuer(agent, roots(server)[1]) != old_issuer,
           "the old root signed the certificate")
     equal(agent.http("GET", "/v1/kv/a?raw").ok().text, "1")

@@ -96,10 +96,10 @@ def rights(binary, home):
 @test("settings of backups that cannot be followed are refused")
 def refused(binary, home):
     for settings, why in (
-            ({"interval": "1h"}, "snapshot.path: must name the folder"),
+            ({"interval": "1h"}, "snapshot.path: must be set"),
             ({"path": "/b", "interval": "5ms"},
-             "snapshot.interval: 5ms is less than the allowed 1s"),
-            ({"path": "/b", "retain": -1}, "snapshot.retain: -1 is less")):
+             "snapshot.interval: 5ms is less than the minimum of 1s"),
+            ({"path": "/b", "retain": -1}, "snapshot.retain: -1 must not")):
         node = Node(binary, config={"snapshot": settings}).launch()
         equal(node.wait(), 1, "exit status")
         contains(node.log(), why)

@@ -148,7 +148,7 @@ def allowed_networks(binary):
             check_allowed_cidrs=networks, check_redirect_other_hosts=True)
         until_states(node, good="passing")
         for name in ("bad", "out", "tcp", "udp", "grpc", "ping"):
-            until_output(node, name, "none of check_allowed_cidrs")
+            until_output(node, name, "not allowed by check_allowed_cidrs")
             equal(states(node)[name], "critical", f"state of {name}")
         equal((bad.requests, h2.services), ([], []), "requests")
     refused = run(binary, "agent", "-dev", f"-bind={random_address()}",

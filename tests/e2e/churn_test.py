@@ -179,7 +179,7 @@ def leave(binary, home):
     peers = first.get("/v1/status/peers")
     equal(peers, [f"{first.address}:8300"], "the servers that are left")
     second.wait()
-    check("nobody has taken" not in second.log(), "Raft still has it")
+    check("failed to leave" not in second.log(), "Raft still has it")
     # The last one goes on alone.
     until("a write", lambda: first.http("PUT", "/v1/kv/x", b"1").status == 200)
     equal(json.loads(first.http("GET", "/v1/kv/x").body)[0]["Value"], "MQ==")

@@ -124,10 +124,10 @@ def tokens(binary):
     reader = token("reader", RULES.replace("write", "read"))
     other = token("other", RULES.replace('"web', '"db'))
     for wrong in reader, other:
-        refusals = node.log().count("Proxy is not configured")
+        refusals = node.log().count("failed to configure proxy")
         with Sidecar(node, "web", 0, token=wrong) as web:
             until("a refusal", lambda: node.log().count(
-                "Proxy is not configured") > refusals)
+                "failed to configure proxy") > refusals)
             equal(web.count("listener_manager.total_listeners_active"), 0)
     with Sidecar(node, "web", 1, token=token("writer", RULES)) as web:
         until("it listens", lambda: web.count(

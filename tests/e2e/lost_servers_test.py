@@ -158,7 +158,7 @@ def _(binary, home):
         "operator", "autopilot", "state").ok().out)
     # A restart makes for a later term, which others would follow.
     third.restart()
-    third.until_log("belongs to another cluster and is not added")
+    third.until_log("because it belongs to another cluster")
 
     def is_apart():
         return all(list(voters(one).values()) == [f"s{number}"] and

@@ -262,7 +262,7 @@ def rejected_listener(binary, home):
         equal(call(node, "web"), 200)
         intend(node, "web", "db", "deny")
         until("it is denied", lambda: call(node, "web") == 0)
-        node.until_log("Closed because the proxy rejected")
+        node.until_log("because the proxy rejected its new access rules")
         define(node, "proxy-defaults", "global")
         until("it is open again", lambda: call(node, "friend") == 200)
         equal(call(node, "web"), 0)

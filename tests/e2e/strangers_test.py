@@ -109,13 +109,13 @@ def _(binary):
 @test("too few file descriptors are said at the start, and once under load")
 def _(binary):
     node = Node(binary, limits=[(resource.RLIMIT_NOFILE, 150)]).start()
-    node.until_log("the limit of open files is 150, wanted are 1024")
+    node.until_log("the limit on open files is 150, but at least 1024")
     clients = [node.connect() for _ in range(180)]
-    node.until_log("cannot accept connections")
+    node.until_log("failed to accept")
     for one in clients:
         one.close()
     until("room for others", lambda: is_answered(node))
-    equal(node.log().count("cannot accept connections"), 1, "such lines")
+    equal(node.log().count("failed to accept"), 1, "such lines")
 
 
 def is_answered(node):

@@ -87,7 +87,7 @@ def disabled(binary):
             check(not is_tracing(node), f"traces with {name}")
             node = start(binary, {name: value}, otlp_endpoint=url)
             check(not is_tracing(node), f"traces with {name} and a file")
-            contains(node.log(), f"{name} turns traces off")
+            contains(node.log(), f"{name} disables tracing")
 
 
 @test("the endpoint for traces wins, and no path is appended to it")

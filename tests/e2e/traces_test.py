@@ -170,11 +170,11 @@ def away(binary):
         node = Node(binary, config=collector.settings()).start()
         node.put("/v1/kv/a", b"1")
         until("it is asked again", lambda: collector.refused > 1)
-        equal(node.log().count("traces do not reach their collector"), 1,
+        equal(node.log().count("failed to export traces"), 1,
               "lines of the log")
         collector.status = 200
         collector.find("PUT /v1/kv/{key}")
-        node.until_log("traces reach their collector again")
+        node.until_log("exporting traces works again")
 
 
 @test("without a collector there are no traces, and an odd URL is refused")

@@ -119,7 +119,7 @@ def denied(binary, home):
                     (reader["SecretID"], (SECRET, "leaf"), PERMISSION_DENIED)):
                 with Stream(node, token) as stream:
                     equal(stream.subscribe(*request).next(), status)
-        lines = node.log().count("agent.envoy: Prox") - node.log().count(
+        lines = node.log().count("agent.envoy: ") - node.log().count(
             "Proxy is connected")
         check(lines < 100, f"{lines} lines in the log")
 
@@ -168,7 +168,7 @@ def unfinished_requests(binary):
                 stack.enter_context(Stream(node, "")).send(
                     struct.pack(">BI", 0, 4 << 20) + bytes(3 << 20))
         until("connections are closed",
-              lambda: "not authorized yet" in node.log())
+              lambda: "unauthorized requests exceed" in node.log())
         grown = (node.rss() - before) >> 20
         check(grown < 160, f"{grown} MiB for 240 MiB of requests")
 

@@ -612,7 +612,8 @@ TEST_CASE_FIXTURE(agent_fixture, "an agent that stops takes no more updates of "
   for (auto* id : {"a", "b"}) {
     auto answer = call(http::agent::update_check{id, "passing", ""});
     CHECK(answer->status == 503);
-    CHECK(answer->body->find("the agent is stopping") != std::string::npos);
+    CHECK(answer->body->find("the agent is shutting down") !=
+          std::string::npos);
   }
 }
 

@@ -12,9 +12,9 @@ bool has(const std::string& text, const char* part) {
 TEST_CASE("too few descriptors are said with both numbers") {
   auto said = few_descriptors(150, 200);
   CHECK(has(said, "file descriptors"));
-  CHECK(has(said, "is 150, wanted are 1024"));
+  CHECK(has(said, "is 150, but at least 1024"));
   CHECK(few_descriptors(1024, 200).empty());
-  CHECK(has(few_descriptors(1024, 5000), "wanted are 5100"));
+  CHECK(has(few_descriptors(1024, 5000), "at least 5100"));
   CHECK(few_descriptors(5100, 5000).empty());
   CHECK(descriptors_max() > 0);
 }

@@ -164,8 +164,8 @@ TEST_CASE("syslog gets each line with its facility and severity") {
 
 TEST_CASE("a syslog that is not there, or an unknown facility, is refused") {
   CHECK(syslog_writer::open("LOCAL0", "/nowhere/log").failure().text ==
-        "enable_syslog: no syslog daemon answers at /nowhere/log: No such "
-        "file or directory");
+        "enable_syslog: failed to connect to the syslog daemon at "
+        "/nowhere/log: No such file or directory");
   CHECK(syslog_writer::open("bogus", "/dev/log").failure().text ==
         "syslog_facility: invalid syslog facility: bogus");
   CHECK(syslog_facility_number("daemon") == 3);

@@ -243,19 +243,20 @@ TEST_CASE_FIXTURE(signing_fixture, "no certificate is signed for a server's "
   make_root();
   begin();
   certificate_request asked;
-  CHECK(refusal(asked) == "a certificate needs the name of a node");
+  CHECK(refusal(asked) == "the certificate request has no node name");
   asked.node = "web1";
   asked.datacenter = "dc2";
-  CHECK(refusal(asked) ==
-        "the agent belongs to datacenter \"dc2\", this server to \"dc1\"");
+  CHECK(refusal(asked) == "the requesting agent is in datacenter \"dc2\", but "
+                          "this server is in \"dc1\"");
   asked.datacenter = "dc1";
   asked.dns_names = {"server.dc1.consul"};
   CHECK(refusal(asked) ==
-        "auto_encrypt.dns_san: \"server.dc1.consul\" is a name of servers");
+        "auto_encrypt.dns_san: \"server.dc1.consul\" is reserved for servers");
   asked.dns_names = {};
   for (int i = 0; i < signatures_per_second; ++i)
     CHECK(refusal(asked) == "the signing request has no key that signed it");
-  CHECK(refusal(asked) == "more than 50 certificates a second are asked for");
+  CHECK(refusal(asked) ==
+        "the rate limit of 50 certificate requests per second is exceeded");
 }
 
 } // namespace certificates_test

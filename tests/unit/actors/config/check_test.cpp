@@ -170,9 +170,9 @@ TEST_CASE("definitions with words that mean nothing make plain services") {
   CHECK(config.services[0].checks[0].status.empty());
   CHECK(config.warnings ==
         std::vector<std::string>{
-            "service \"a\": kind \"zz\" is not known and has no effect",
-            "check \"\": status \"odd\" is none of passing, warning and "
-            "critical and has no effect"});
+            "service \"a\": kind \"zz\" is unknown and is ignored",
+            "check \"\": status \"odd\" is ignored: it must be passing, "
+            "warning or critical"});
 }
 
 TEST_CASE("proxies and sidecars are judged with the settings") {
@@ -257,8 +257,8 @@ TEST_CASE("allowed hosts are names alone") {
   CHECK(config_of(R"("http_config":{"allowed_hosts":["consul.example"]})")
             .http.allowed_hosts == std::vector<std::string>{"consul.example"});
   CHECK(error_of(R"("http_config":{"allowed_hosts":["a.example:8500"]})") ==
-        one("http_config.allowed_hosts: \"a.example:8500\" is no host name; "
-            "leave out scheme and port"));
+        one("http_config.allowed_hosts: \"a.example:8500\" is not a valid "
+            "hostname; omit the scheme and the port"));
 }
 
 TEST_CASE("a recursor that is named twice is asked once") {
@@ -344,8 +344,8 @@ TEST_CASE("traces need the URL of a collector, and errors keep its secrets") {
     CHECK(text.find("secret") == text.npos);
   }
   auto text = error_of(telemetry(R"("trace_slower_than":"-1s")"));
-  CHECK(text.find("telemetry.trace_slower_than: -1s is less than the allowed "
-                  "0s") != text.npos);
+  CHECK(text.find("telemetry.trace_slower_than: -1s must not be negative") !=
+        text.npos);
 }
 
 TEST_CASE("a starting agent looks at level, node id, TLS and watches") {

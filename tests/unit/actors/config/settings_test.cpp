@@ -212,8 +212,10 @@ TEST_CASE("`tls` says the same as the older keys") {
   CHECK(tls.verify_server_hostname);
   auto two = finished(R"("tls":{"defaults":{"cert_file":"a"},
     "https":{"cert_file":"b"}})");
-  CHECK(two.failure().text.find("tls.https.cert_file: must be that of "
-                                "tls.defaults, \"a\"") != std::string::npos);
+  CHECK(
+      two.failure().text.find(
+          "tls.https.cert_file: must be the same as in tls.defaults (\"a\")") !=
+      std::string::npos);
 }
 
 TEST_CASE("a cloud's auto-join is refused by setting and provider") {
@@ -263,7 +265,7 @@ TEST_CASE("sinks of the audit log have names, in HCL and in JSON") {
   CHECK(sinks[0].mode == "0600");
   CHECK(sinks[1].guarantee == "enforced");
   auto why = finished(R"("audit":{"sink":{"a":{"path":"/a","mode":"0999"}}})");
-  CHECK(why.failure().text.find("audit.sink[a].mode: \"0999\" is no mode") !=
+  CHECK(why.failure().text.find("audit.sink[a].mode: \"0999\" is invalid") !=
         std::string::npos);
   REQUIRE(finished(R"("audit":{"enabled":false})").has_value());
 }

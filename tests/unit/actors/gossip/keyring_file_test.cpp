@@ -37,8 +37,10 @@ TEST_CASE_FIXTURE(keyring_fixture, "a key ring comes back from its file, the "
 
 TEST_CASE_FIXTURE(keyring_fixture, "a damaged file is told with its path") {
   CHECK(failure_of("{") == "/data/serf/local.keyring: not a JSON list of keys");
-  CHECK(failure_of("[1]") == "/data/serf/local.keyring: a key is not a string");
-  CHECK(failure_of("[]") == "/data/serf/local.keyring: it has no keys");
+  CHECK(failure_of("[1]") ==
+        "/data/serf/local.keyring: a key in the keyring file is not a string");
+  CHECK(failure_of("[]") ==
+        "/data/serf/local.keyring: the keyring file contains no keys");
   CHECK(failure_of(R"(["?"])").find("illegal base64") != std::string::npos);
   CHECK(failure_of(R"(["YWJj"])").find("16, 24 or 32 bytes") !=
         std::string::npos);

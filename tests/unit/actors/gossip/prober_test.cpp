@@ -162,7 +162,7 @@ TEST_SUITE("gossip prober") {
     CHECK(joined.reached == 1);
     REQUIRE(joined.failures.size() == 2);
     CHECK(joined.failures[0] ==
-          "Failed to join 1.2.3.4:99999: \"99999\" is no port");
+          "Failed to join 1.2.3.4:99999: \"99999\" is not a valid port");
     CHECK(joined.failures[1] == "Failed to join 127.0.0.9: dial tcp "
                                 "127.0.0.9:8301: connect: connection refused");
     CHECK(all.join(a, {}).reached == 0);

@@ -190,7 +190,7 @@ TEST_CASE_FIXTURE(proxy_trial, "other calls are unknown") {
   client.send(xds::message().text(2, type_of(xds::kind::cluster)).bytes());
   talk();
   CHECK(client.told["grpc-message"] ==
-        "the first request must have the id of the proxy: node.id");
+        "the first request must contain the proxy's service ID in node.id");
 }
 
 TEST_CASE_FIXTURE(proxy_trial, "a program that names services is led to their "

@@ -123,8 +123,8 @@ TEST_CASE_FIXTURE(audit_fixture, "where the log is enforced, a write begins "
   refusal = "the disk is full";
   auto got = put("/v1/kv/web/a", writer_header);
   CHECK(got.starts_with("HTTP/1.1 503"));
-  CHECK(got.ends_with("refused, because the audit log cannot be written: the "
-                      "disk is full"));
+  CHECK(got.ends_with(
+      "request rejected: failed to write the audit log: the disk is full"));
   CHECK(raft.commands.size() == before);
 }
 
@@ -147,8 +147,8 @@ TEST_CASE_FIXTURE(audit_fixture, "lines that wait for a disk have a limit") {
                                                    trail.place);
   CHECK(has(put("/v1/kv/web/a", writer_header), "200 OK"));
   trail.is_enforced = true;
-  CHECK(
-      has(put("/v1/kv/web/a", writer_header), "4096 lines wait for the disk"));
+  CHECK(has(put("/v1/kv/web/a", writer_header),
+            "4096 entries are already waiting"));
   CHECK(lines.empty());
   waiting.clear();
   CHECK(has(put("/v1/kv/web/a", writer_header), "200 OK"));
