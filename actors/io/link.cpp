@@ -71,7 +71,7 @@ void link_core::end() {
     one.to->end();
   // Closing a connection removes it from the set.
   for (auto& one : std::vector(connections.begin(), connections.end()))
-    one->close("the node stops");
+    one->close("the agent is shutting down");
   PRAETOR_ASSERT(connections.empty());
   dirty_.clear();
   close_and_delete(end_of_turn_);
@@ -83,8 +83,8 @@ void link_core::end() {
 void link_core::accept(int socket, std::string peer) {
   if (accepted >= settings.limits.accepted_max) {
     ::close(socket);
-    log::warn("agent.link: refused a connection: from={} error=\"{} are "
-              "open, no more may\"",
+    log::warn("agent.link: rejected a connection: from={} error=\"the limit of "
+              "{} connections is reached\"",
               peer, accepted);
     return;
   }
@@ -179,7 +179,8 @@ result<std::unique_ptr<link>> link::make(caf::actor_system& system, loop& on,
     auto read = std::from_chars(parts->port.data(), end, port);
     if (read.ptr != end || port < 0 || port > 65'535)
       return fail(errc::bad_input,
-                  "listen tcp: \"" + where + "\" has no port of 0 to 65535");
+                  "listen tcp: \"" + where +
+                      "\" must have a port between 0 and 65535");
     auto made = listener::tcp(parts->host, port,
                               [raw = core.get()](int socket, std::string peer) {
                                 raw->accept(socket, std::move(peer));
@@ -213,8 +214,8 @@ caf::actor link::reach(const std::string& address, caf::atom_value name,
     auto to = std::make_shared<channel>(core_, address, by);
     if (core.now == link_core::phase::ended ||
         core.peers.size() >= core.settings.limits.peers_max) {
-      log::warn("agent.link: No connection: address={} error=\"{} are open, "
-                "no more may\"",
+      log::warn("agent.link: failed to connect: address={} error=\"the limit "
+                "of {} peers is reached\"",
                 address, core.peers.size());
       to->end();
       return caf::actor_cast<caf::actor>(

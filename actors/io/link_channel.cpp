@@ -72,10 +72,11 @@ private:
                     : fail(errc::unavailable, "the queue is full");
     if (ok)
       return;
-    ok = append_frame(core_->system, out, header,
-                      caf::make_message(make_error(
-                          caf::sec::request_receiver_down,
-                          "the answer cannot be sent: " + ok.failure().text)));
+    ok =
+        append_frame(core_->system, out, header,
+                     caf::make_message(make_error(
+                         caf::sec::request_receiver_down,
+                         "failed to send the response: " + ok.failure().text)));
     PRAETOR_ASSERT(ok);
   }
 
@@ -137,12 +138,12 @@ void channel::submit(caf::atom_value target, caf::mailbox_element& what,
                      caf::execution_unit* unit) {
   asked by{what.sender, what.mid};
   if (what.mid.is_response() || !what.stages.empty())
-    return refuse(by, caf::sec::runtime_error, "no message for a remote actor",
-                  unit);
+    return refuse(by, caf::sec::runtime_error,
+                  "this kind of message cannot be sent to another agent", unit);
   if (auto waiting = gauge_->load(); waiting >= core_->queue_max(by_))
     return refuse(by, caf::sec::runtime_error,
                   "queue full: " + std::to_string(waiting) +
-                      " bytes wait for " + address_ + ", at most " +
+                      " bytes are pending for " + address_ + "; the limit is " +
                       std::to_string(core_->queue_max(by_)),
                   unit);
   bool is_request = what.mid.is_request();
@@ -243,7 +244,7 @@ void channel::on_alarm() {
   if (now_ != phase::dialling)
     return;
   auto socket = socket_;
-  std::string why = "no connection within " +
+  std::string why = "timed out after " +
                     std::to_string(core_->settings.limits.attempt_max /
                                    std::chrono::milliseconds(1)) +
                     " ms";
@@ -341,15 +342,15 @@ void channel::on_lost(const std::string& why) {
 void channel::tell_failure(const std::string& why) {
   bool is_new = std::exchange(core_->told[address_], why) != why;
   log::write(is_new ? log::level::warn : log::level::debug,
-             "agent.link: No connection: address={} lane={} error=\"{}\"",
+             "agent.link: failed to connect: address={} lane={} error=\"{}\"",
              address_, by_ == priority::control ? "control" : "bulk", why);
 }
 
 void channel::end() {
   now_ = phase::ended;
-  fail_all(box_.end(), "the node stops");
+  fail_all(box_.end(), "the agent is shutting down");
   if (auto socket = std::exchange(socket_, nullptr))
-    socket->close("the node stops");
+    socket->close("the agent is shutting down");
   lookup_.cancel();
   if (auto* old = std::exchange(alarm_, nullptr))
     uv_close(

@@ -53,11 +53,11 @@ result<caf::message> read_by_caf(caf::actor_system& system,
     if (auto failed = source(found))
       return fail(errc::bad_input,
                   "a message of " + std::to_string(payload.size()) +
-                      " bytes that CAF cannot read: " + caf::to_string(failed));
+                      " bytes could not be decoded: " + caf::to_string(failed));
   } catch (const std::exception& problem) {
     return fail(errc::bad_input,
                 "a message of " + std::to_string(payload.size()) +
-                    " bytes that CAF cannot read: " + problem.what());
+                    " bytes could not be decoded: " + problem.what());
   }
   return found;
 }
@@ -93,10 +93,10 @@ status append_frame(caf::actor_system& system, std::vector<char>& out,
     out.resize(at);
     if (done)
       return fail(errc::too_large, "a message of " + std::to_string(size) +
-                                       " bytes, at most " +
+                                       " bytes exceeds the limit of " +
                                        std::to_string(frame_bytes_max));
     return fail(errc::unsupported,
-                "a message with a type that is in no table: " +
+                "failed to encode a message of an unregistered type: " +
                     what.stringify());
   }
   put_header(out, at, header);
@@ -108,9 +108,10 @@ result<caf::message> read_payload(caf::actor_system& system, frame_kind kind,
   if (kind != frame_kind::failure)
     return read(system, payload);
   if (payload.size() < failure_fixed_bytes)
-    return fail(errc::bad_input,
-                "an error of " + std::to_string(payload.size()) +
-                    " bytes, at least " + std::to_string(failure_fixed_bytes));
+    return fail(errc::bad_input, "an error response of " +
+                                     std::to_string(payload.size()) +
+                                     " bytes is shorter than the minimum of " +
+                                     std::to_string(failure_fixed_bytes));
   byte_reader in(payload);
   auto code = in.u8();
   auto category = static_cast<caf::atom_value>(in.u64());

@@ -57,7 +57,7 @@ void connection::set_options() {
 void connection::accept(int socket) {
   if (!open(AF_UNSPEC) || uv_tcp_open(&tcp_, socket) != 0) {
     ::close(socket);
-    return close("the socket cannot be used");
+    return close("failed to set up the socket");
   }
   set_options();
   start_reading();
@@ -67,7 +67,7 @@ void connection::dial(const sockaddr* where, std::weak_ptr<dialler> who) {
   dialled_ = true;
   who_ = std::move(who);
   if (!open(where->sa_family))
-    return close("no socket is left");
+    return close("failed to create a socket; check the open file limit");
   set_options();
   bind_in_lab(tcp_);
   bind_on_loopback(tcp_, core_->settings.bind_address, *where);
@@ -132,7 +132,7 @@ void connection::close(const std::string& why) {
   if (auto who = who_.lock())
     who->on_lost(why);
   else if (!dialled_)
-    log::debug("agent.link: a connection ended: from={} reason=\"{}\"", peer_,
+    log::debug("agent.link: connection closed: from={} reason=\"{}\"", peer_,
                why);
 }
 
@@ -142,14 +142,14 @@ void connection::on_read(ssize_t size, const uv_buf_t* buffer) {
   if (closed_ || size == 0)
     return;
   if (size < 0) {
-    close(size == UV_EOF ? "the peer closed it"
+    close(size == UV_EOF ? "closed by the peer"
                          : uv_strerror(static_cast<int>(size)));
   } else {
     heard_ = link_clock();
     if (auto ok = on_wire({buffer->base, static_cast<std::size_t>(size)});
         !ok) {
       if (!dialled_)
-        log::warn("agent.link: refused a connection: from={} error=\"{}\"",
+        log::warn("agent.link: rejected a connection: from={} error=\"{}\"",
                   peer_, ok.failure().text);
       close(ok.failure().text);
     }
@@ -163,12 +163,12 @@ status connection::choose_protocol(char first) {
   if (first == tls_first_byte) {
     auto ssl = tls ? tls->accept() : nullptr;
     return ssl ? begin_tls(std::move(ssl))
-               : fail(errc::denied, "the peer speaks TLS, for which no "
-                                    "certificate is configured here");
+               : fail(errc::denied, "the peer uses TLS, but this agent has no "
+                                    "certificate configured");
   }
   if (tls && tls->demands())
-    return fail(errc::denied, "the peer speaks no TLS, which verify_incoming "
-                              "demands");
+    return fail(errc::denied,
+                "the peer does not use TLS, which verify_incoming requires");
   return {};
 }
 
@@ -212,21 +212,21 @@ status connection::check_peer() {
     if (core_->strangers >= core_->settings.limits.strangers_max)
       return fail(errc::unavailable,
                   std::to_string(core_->strangers) +
-                      " peers without a certificate are connected, no more "
-                      "may");
+                      " peers without a certificate are already connected, "
+                      "which is the limit");
     ++core_->strangers;
   }
   kind_ = kind;
   if (kind == peer_kind::service)
-    return fail(errc::denied,
-                "tls: the peer's certificate is that of a service "
-                "of the mesh, not of a node");
+    return fail(errc::denied, "tls: the peer presented a service mesh "
+                              "certificate, not an agent certificate");
   if (dialled_ && kind == peer_kind::client)
-    return fail(errc::denied, "tls: the peer's certificate is that of a client "
-                              "agent, not of a server");
+    return fail(errc::denied, "tls: the peer presented a client agent "
+                              "certificate, not a server certificate");
   if (dialled_ && kind != peer_kind::server && tls.names_servers())
-    return fail(errc::denied, "tls: the peer's certificate is not that of a "
-                              "server, which verify_server_hostname demands");
+    return fail(errc::denied,
+                "tls: the peer did not present a server certificate, which "
+                "verify_server_hostname requires");
   return {};
 }
 
@@ -240,7 +240,7 @@ status connection::on_secure() {
 status connection::on_bytes(std::string_view bytes) {
   if (is_stranger() && (heard_bytes_ += bytes.size()) > stranger_bytes_max)
     return fail(errc::too_large,
-                "the peer has shown no certificate and sent more than " +
+                "the peer presented no certificate and sent more than " +
                     std::to_string(stranger_bytes_max) + " bytes");
   if (!greeted_) {
     auto used = on_hello(bytes);
@@ -283,7 +283,8 @@ result<std::size_t> connection::on_hello(std::string_view bytes) {
                                   "\", not to \"" + core_->settings.cluster +
                                   "\"");
   if (peer.by != by_)
-    return fail(errc::bad_input, "the peer answers for another lane");
+    return fail(errc::bad_input,
+                "protocol error: the peer responded for a different channel");
   greeted_ = true;
   if (auto who = who_.lock())
     who->on_up();
@@ -310,13 +311,17 @@ status connection::on_whole_frame(const frame_header& header,
     return {};
   // Requests come from the side that connected, answers from the other.
   if (is_answer != dialled_)
-    return fail(errc::bad_input, dialled_ ? "a request from who was dialled"
-                                          : "an answer to no request");
+    return fail(
+        errc::bad_input,
+        dialled_
+            ? "protocol error: received a request on an outgoing connection"
+            : "protocol error: received a response on an incoming connection");
   if (has_id && (header.id == 0 || header.id > request_id_max))
-    return fail(errc::bad_input, "a request of the impossible number " +
+    return fail(errc::bad_input, "protocol error: invalid request ID " +
                                      std::to_string(header.id));
   if (!has_id && header.id != 0)
-    return fail(errc::bad_input, "a message with a request's number");
+    return fail(errc::bad_input,
+                "protocol error: a one-way message has a request ID");
   if (is_answer)
     on_answer(header, payload);
   else
@@ -329,26 +334,27 @@ void connection::on_request(const frame_header& header,
   bool is_request = header.kind == frame_kind::request;
   auto unheard = [&](caf::sec code, std::string why) {
     ++core_->counts.unreadable;
-    log::debug("agent.link: a message is left out: from={} error=\"{}\"", peer_,
+    log::debug("agent.link: dropped a message: from={} error=\"{}\"", peer_,
                why);
     if (is_request)
       refuse(header.id, code, std::move(why));
   };
   auto name = static_cast<caf::atom_value>(header.target);
   if (is_stranger() && !core_->is_for_strangers(name))
-    return unheard(caf::sec::remote_lookup_failed,
-                   "the peer has shown no certificate, which verify_incoming "
-                   "demands");
+    return unheard(
+        caf::sec::remote_lookup_failed,
+        "the peer presented no certificate, which verify_incoming requires");
   auto found = core_->offers.find(header.target);
   if (found == core_->offers.end())
     return unheard(caf::sec::remote_lookup_failed,
-                   "no actor \"" + caf::to_string(name) + "\" is offered here");
+                   "the RPC endpoint \"" + caf::to_string(name) +
+                       "\" does not exist on this agent");
   if (kind_ != peer_kind::server &&
       core_->is_for_servers(name, kind_ == peer_kind::client))
-    return unheard(caf::sec::remote_lookup_failed,
-                   "the actor \"" + caf::to_string(name) +
-                       "\" is for servers, and the peer's certificate is not "
-                       "that of one");
+    return unheard(
+        caf::sec::remote_lookup_failed,
+        "the RPC endpoint \"" + caf::to_string(name) +
+            "\" requires a server certificate, which the peer did not present");
   auto what = read_element(core_->system, header.kind, payload);
   if (!what)
     return unheard(caf::sec::unknown_type, what.failure().text);
@@ -393,13 +399,14 @@ void connection::check_time(span now) {
     // The side that connects has its own limit for the whole attempt.
     if (!dialled_ && limits.handshake_max > span{} &&
         now - born_ > limits.handshake_max)
-      close("no hello came");
+      close("timed out waiting for the handshake");
     return;
   }
   if (is_stranger() && now - born_ > limits.stranger_max)
-    return close("the peer has shown no certificate, and its time is over");
+    return close(
+        "the time limit for a connection without a certificate has expired");
   if (now - heard_ > limits.silence_max)
-    close("nothing was heard for " +
+    close("no data received for " +
           std::to_string((now - heard_) / std::chrono::milliseconds(1)) +
           " ms");
   else if (unsent_ == 0 && now - sent_ >= limits.ping_interval)

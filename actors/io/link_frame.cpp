@@ -75,7 +75,8 @@ std::string encode(const link_hello& hello) {
 result<std::optional<decoded_hello>> decode_hello(std::string_view bytes) {
   auto seen = std::min(bytes.size(), magic.size());
   if (bytes.substr(0, seen) != magic.substr(0, seen))
-    return fail(errc::bad_input, "the peer does not speak our protocol");
+    return fail(errc::bad_input,
+                "the peer does not use praetor's RPC protocol");
   if (bytes.size() < magic.size() + 2)
     return std::optional<decoded_hello>{};
   byte_reader in(bytes.substr(magic.size()));
@@ -83,9 +84,9 @@ result<std::optional<decoded_hello>> decode_hello(std::string_view bytes) {
   auto version = static_cast<unsigned>(low | (in.u8() << 8));
   // Checked before the rest, which another version may arrange differently.
   if (version != link_version)
-    return fail(errc::unsupported, "the peer speaks version " +
+    return fail(errc::unsupported, "the peer uses RPC protocol version " +
                                        std::to_string(version) +
-                                       " of the protocol, we speak " +
+                                       ", but this agent uses version " +
                                        std::to_string(link_version));
   if (bytes.size() < hello_fixed_bytes)
     return std::optional<decoded_hello>{};
@@ -93,7 +94,7 @@ result<std::optional<decoded_hello>> decode_hello(std::string_view bytes) {
   auto by = in.u8();
   if (by > static_cast<std::uint8_t>(priority::bulk))
     return fail(errc::bad_input,
-                "the peer names the unknown lane " + std::to_string(by));
+                "protocol error: unknown channel " + std::to_string(by));
   found.hello.by = static_cast<priority>(by);
   found.hello.incarnation = in.u64();
   auto at = hello_fixed_bytes;
@@ -120,7 +121,7 @@ result<frame_header> decode_header(std::string_view frame) {
   auto kind = in.u8();
   if (kind >= frame_kinds)
     return fail(errc::bad_input,
-                "a frame of the unknown kind " + std::to_string(kind));
+                "protocol error: unknown frame type " + std::to_string(kind));
   frame_header found;
   found.kind = static_cast<frame_kind>(kind);
   found.id = in.u64();
@@ -136,15 +137,16 @@ status check_types(std::string_view payload) {
   auto number = in.u8() | in.u8();
   auto names = in.view();
   if (in.failed() || number != 0 || !names.starts_with(begin))
-    return fail(errc::bad_input, "a payload that is no message");
+    return fail(errc::bad_input,
+                "protocol error: the payload is not a valid message");
   names.remove_prefix(begin.size());
   while (!names.empty()) {
     names.remove_prefix(1);
     auto end = std::min(names.find('+'), names.size());
     if (auto type = names.substr(0, end); !is_allowed(type))
-      return fail(errc::denied, "a message with the type \"" +
+      return fail(errc::denied, "protocol error: the message type \"" +
                                     std::string(type.substr(0, 80)) +
-                                    "\", which may not travel");
+                                    "\" is not allowed");
     names.remove_prefix(end);
   }
   return {};
@@ -157,7 +159,8 @@ result<std::size_t> frame_reader::frame_size(std::string_view bytes) {
   auto size = in.u32() + frame_length_bytes;
   if (size < frame_header_bytes || size > frame_bytes_max)
     return fail(errc::too_large,
-                "a frame of " + std::to_string(size) + " bytes, at least " +
+                "protocol error: invalid frame size of " +
+                    std::to_string(size) + " bytes; it must be at least " +
                     std::to_string(frame_header_bytes) + " and at most " +
                     std::to_string(frame_bytes_max));
   return size;

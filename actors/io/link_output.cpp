@@ -41,7 +41,7 @@ bool connection::appended(std::size_t bytes, std::uint64_t id, asked by) {
     *gauge_ -= bytes;
     by.fail(caf::sec::runtime_error,
             std::to_string(pending_.size()) + " requests to " + peer_ +
-                " wait already, no more may",
+                " are already pending, which is the limit",
             &core_->on);
     return false;
   }

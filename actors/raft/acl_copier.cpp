@@ -132,8 +132,8 @@ result<changes> read_token(const storage::acl_table& ours,
     return given.failure();
   auto& token = given->token;
   if (token.secret == model::hidden_secret)
-    return fail(errc::denied, "acl.tokens.replication may not read secrets: it "
-                              "needs acl = \"write\"");
+    return fail(errc::denied, "acl.tokens.replication cannot read token "
+                              "secrets: it needs acl = \"write\"");
   token.type = type_of(*given, field_of(body, "Hash"));
   auto made = parse_rfc3339(field_of(body, "CreateTime"));
   put change;
@@ -306,7 +306,7 @@ void on_list(acl_copier_ptr self, std::size_t which,
   auto value = http::parse_json(given.status == 200 ? given.body : "");
   auto why = fault_of(given);
   if (why.empty() && (!value || !value->is_array()))
-    why = "the answer is no list";
+    why = "the response is not a JSON array";
   if (!why.empty()) {
     note_failure(self, which, why);
     return finish(self, which);

@@ -32,8 +32,9 @@ void propose(acl_housekeeper_ptr self, model::acl_change what) {
           [=](const model::outcome& done) {
             self->state.proposes = false;
             if (done.failure.code != errc::ok)
-              return log::warn("agent.server.acl: a change was refused: {}",
-                               done.failure.text);
+              return log::warn(
+                  "agent.server.acl: failed to apply an ACL change: {}",
+                  done.failure.text);
             look(self);
           },
           [=](caf::error&) { self->state.proposes = false; });

@@ -26,7 +26,7 @@ void fail_backup(backup_keeper_ptr self, const std::string& why) {
   state.is_busy = false;
   if (!state.leads)
     return;
-  log::error("agent.snapshot: no backup was made: {}", why);
+  log::error("agent.snapshot: failed to create a backup: {}", why);
   state.report.failure = why;
   state.report.failed_at = state.wall();
   publish(state);
@@ -61,7 +61,8 @@ void ask(backup_keeper_ptr self, pending_reply<Reply> asked,
 
 void write(backup_keeper_ptr self, const http::rendered_ptr& made) {
   if (made->status != 200)
-    return fail_backup(self, made->body ? *made->body : "no archive");
+    return fail_backup(self,
+                       made->body ? *made->body : "the snapshot is empty");
   ask<backup_outcome>(
       self,
       request(self, self->state.writer, at::save::value,
@@ -76,7 +77,7 @@ void archive(backup_keeper_ptr self, const read_index_reply& fresh) {
     return fail_backup(self, fresh.failure.text);
   auto leads = state.readers->who_leads();
   if (!leads->is_leader)
-    return fail_backup(self, "another server leads now");
+    return fail_backup(self, "this server is no longer the leader");
   auto newest = state.readers->newest();
   ask<http::rendered_ptr>(
       self,

@@ -18,13 +18,13 @@ backup_outcome look(const backup_folder& in) {
 status restore_into_memory(std::string_view bytes, modify_index index) {
   auto opened = open_archive(bytes);
   if (!opened)
-    return fail(errc::corrupt, "the archive that was written cannot be "
-                               "restored: " +
-                                   opened.failure().text);
+    return fail(errc::corrupt,
+                "failed to verify the backup: it cannot be restored: " +
+                    opened.failure().text);
   auto found = storage::newest_index(opened->state);
   if (found != index)
-    return fail(errc::corrupt, "the archive that was written has index " +
-                                   std::to_string(found) + " in place of " +
+    return fail(errc::corrupt, "failed to verify the backup: it has index " +
+                                   std::to_string(found) + " instead of " +
                                    std::to_string(index));
   return {};
 }
@@ -39,11 +39,10 @@ backup_outcome save(const backup_folder& in, const backup_request& asked) {
     return {{}, made.failure()};
   log::info("agent.snapshot: wrote and verified a backup: file={}/{} index={} "
             "bytes={}",
-            in.path, backup_name(made->made), asked.index,
-            made->bytes);
+            in.path, backup_name(made->made), asked.index, made->bytes);
   auto removed = storage::remove_old_backups(*in.disk, in.path, in.retain);
   if (!removed)
-    log::warn("agent.snapshot: old backups could not be removed: {}",
+    log::warn("agent.snapshot: failed to remove old backups: {}",
               removed.failure().text);
   return {*made};
 }

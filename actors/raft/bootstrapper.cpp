@@ -44,13 +44,14 @@ bool is_welcome(const bootstrapper_state& state, const server_record& one) {
   if (state.seen && !state.seen->contains(one.id))
     return false;
   if (one.datacenter != state.own.datacenter) {
-    log::warn("agent.join: server {} is of datacenter {}, not {}: ignored",
+    log::warn("agent.join: ignoring server {}: it is in datacenter {}, not {}",
               one.name, one.datacenter, state.own.datacenter);
     return false;
   }
   if (!state.known.contains(one.id) && state.known.size() >= server_list_max) {
-    log::warn("agent.join: {} servers are known, {} is one too many",
-              server_list_max, one.name);
+    log::warn(
+        "agent.join: the limit of {} servers is reached, ignoring server {}",
+        server_list_max, one.name);
     return false;
   }
   return is_newer(state, one);
@@ -189,7 +190,8 @@ void begin(bootstrapper_ptr self, const std::vector<node_id>& all) {
             if (why.code == errc::ok)
               note_history(self);
             else
-              log::warn("agent.server: no bootstrap: {}", why.text);
+              log::warn("agent.server: failed to bootstrap the cluster: {}",
+                        why.text);
           },
           [](caf::error&) {});
 }

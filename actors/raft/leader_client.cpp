@@ -58,8 +58,8 @@ void on_write_failure(leader_client_ptr self, const write_ptr& job,
   if (why == caf::sec::runtime_error)
     return refuse(job, fail(errc::unavailable, self->system().render(why)));
   refuse(job, fail(errc::in_doubt,
-                   "the connection to the leader was lost while the write was "
-                   "under way"));
+                   "the connection to the leader was lost during the write; it "
+                   "may or may not have been applied"));
 }
 
 // Of a write whose trace another server may add to.
@@ -331,9 +331,8 @@ void send_question(leader_client_ptr self,
           [=](caf::error& why) {
             if (never_left(why))
               return wait(no_leader());
-            refuse(*job, fail(errc::in_doubt,
-                              "the connection to the leader was lost before "
-                              "it answered"));
+            refuse(*job, fail(errc::in_doubt, "the connection to the leader "
+                                              "was lost before it responded"));
           });
 }
 
@@ -461,7 +460,10 @@ leader_client(leader_client_ptr self,
         return forward(self, asked);
       },
       [](at::execute, const remote_query&) {
-        return remote_entries{fail(errc::unsupported, "not for a server"), {}};
+        return remote_entries{
+            fail(errc::unsupported,
+                 "this operation is not available on a server"),
+            {}};
       },
       // A server publishes the whole catalogue: there is nothing to fetch.
       [](at::sync, const std::string&) {

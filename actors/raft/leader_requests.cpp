@@ -34,9 +34,10 @@ void hold(leader_client_ptr self, leader_client_state::waiting what) {
   if (state.time->now() >= what.until)
     return what.give_up(no_leader());
   if (state.held.size() >= leader_waiters_max)
-    return what.give_up(
-        fail(errc::unavailable, std::to_string(leader_waiters_max) +
-                                    " requests wait for a leader already"));
+    return what.give_up(fail(
+        errc::unavailable,
+        std::to_string(leader_waiters_max) +
+            " requests are already waiting for a leader, which is the limit"));
   state.held.push_back(std::move(what));
   tick_soon(self);
 }
@@ -134,8 +135,9 @@ void send_on(leader_client_ptr self, Atom kind,
     if (job->changes_nothing || !was_sent)
       return wait();
     refuse(job->promise,
-           fail(errc::in_doubt, "the connection to the leader was lost "
-                                "while the request was under way"));
+           fail(errc::in_doubt,
+                "the connection to the leader was lost during the "
+                "request; it may or may not have been applied"));
   };
   auto serial = track_request(state, [=] { on_lost(true); });
   request(self, whom, kind, job->what)

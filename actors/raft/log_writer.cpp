@@ -75,7 +75,8 @@ log_writer_actor::behavior_type log_writer(log_writer_ptr self,
         // peer decides when to retry, and logs the full disk.
         if (ok.failure().code == errc::disk_full)
           return to_caf(ok.failure());
-        log::critical("agent.log: {}", ok.failure().text);
+        log::critical("agent.log: failed to write the Raft log: {}",
+                      ok.failure().text);
         self->quit();
         return to_caf(ok.failure());
       },

@@ -137,7 +137,8 @@ void on_saved(raft_peer_ptr self, const saved& done, bool anew) {
     state.readers->set_disk_stalled(false);
   }
   if (std::exchange(state.refused_save, std::nullopt)) {
-    log::info("agent.raft: the disk of the Raft log has room again");
+    log::info("agent.raft: the disk of the Raft log has free space again, "
+              "accepting writes");
     state.readers->set_disk_full(false);
   }
   state.states_durable = std::max(state.states_durable, state.states_saving);
@@ -158,13 +159,13 @@ void on_saved(raft_peer_ptr self, const saved& done, bool anew) {
 void on_disk_full(raft_peer_ptr self, const caf::message& request) {
   auto& state = self->state;
   if (!state.refused_save)
-    log::error("agent.raft: the disk of the Raft log is full: no writes are "
-               "taken until there is room");
+    log::error("agent.raft: the disk of the Raft log is full: writes are "
+               "rejected until space is freed");
   state.refused_save = request;
   state.readers->set_disk_full(true);
   state.refused_due = state.time->now() + disk_full_retry;
-  fail_waiting(self, "the disk of the Raft log is full; the write may still "
-                     "happen when there is room");
+  fail_waiting(self, "the disk of the Raft log is full; the write may still be "
+                     "applied once space is freed");
   if (state.core->is_leader() && state.core->members().voters.size() > 1)
     (void)state.core->transfer_leadership({});
   perform(self);
@@ -381,9 +382,11 @@ void check_disk_stall(raft_peer_ptr self) {
 
 void stop_on(raft_peer_ptr self, const char* who, const caf::error& why) {
   auto& state = self->state;
-  log::critical("agent.raft: {} failed, this server stops: {}", who,
+  log::critical("agent.raft: {} failed, shutting down this server: {}", who,
                 self->system().render(why));
-  fail_waiting(self, "the server is stopping: its log failed");
+  fail_waiting(
+      self,
+      "the server is shutting down: failed to write or apply the Raft log");
   state.leads = false;
   state.readers->set_lease(std::nullopt, {});
   state.readers->set_leadership({});

@@ -113,11 +113,11 @@ void watch_disk(raft_peer_ptr self) {
             if (now && !before)
               log::warn("agent.raft: the disk of the Raft log is nearly full: "
                         "free_mb={} total_mb={}. When it is full, this server "
-                        "takes no writes until there is room",
+                        "rejects writes until space is freed",
                         room.free >> 20, room.total >> 20);
             if (before && !now)
-              log::info("agent.raft: the disk of the Raft log has enough room "
-                        "again: free_mb={}",
+              log::info("agent.raft: the disk of the Raft log has enough free "
+                        "space again: free_mb={}",
                         room.free >> 20);
           },
           [=](caf::error&) { look_again(); });
@@ -139,13 +139,14 @@ void warn_without_leader(raft_peer_ptr self) {
     return;
   state.leaderless_due = now + leaderless_interval;
   auto& voters = core.members().voters;
-  log::warn("agent.raft: no leader for {} s: {} of these servers must run and "
-            "reach one another:{}. If too many of them are lost for good, "
-            "raft/{} in the data directory says how to go on without them",
-            std::chrono::duration_cast<std::chrono::seconds>(
-                now - *state.leaderless_since)
-                .count(),
-            voters.size() / 2 + 1, names_of(state, voters), peers_info_name);
+  log::warn(
+      "agent.raft: no leader for {} s: {} of these servers must be running and "
+      "able to reach one another:{}. If too many are permanently lost, see "
+      "'praetor recover -h' or raft/{} in the data directory",
+      std::chrono::duration_cast<std::chrono::seconds>(now -
+                                                       *state.leaderless_since)
+          .count(),
+      voters.size() / 2 + 1, names_of(state, voters), peers_info_name);
 }
 
 cluster_view view_members(raft_peer_ptr self, bool stale) {

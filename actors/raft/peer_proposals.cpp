@@ -37,8 +37,8 @@ void append(raft_peer_ptr self, const proposal& given,
   auto& state = self->state;
   if (state.refused_save)
     return refuse(promise, fail(errc::unavailable,
-                                "the disk of the Raft log is full: no writes "
-                                "are taken until there is room"));
+                                "the disk of the Raft log is full: writes are "
+                                "rejected until space is freed"));
   bool has_journal = state.wall && !state.readers->has_older_servers();
   auto index =
       state.core->propose(has_journal ? model::stamped(given.data, state.wall())

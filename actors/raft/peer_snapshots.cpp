@@ -85,7 +85,7 @@ void load(raft_peer_ptr self, const raft::snapshot_mark& mark,
             self->state.core->snapshot_installed();
             perform(self);
           },
-          [=](caf::error& why) { stop_on(self, "the store keeper", why); });
+          [=](caf::error& why) { stop_on(self, "the state store", why); });
 }
 
 // -- applying ----------------------------------------------------------------
@@ -110,7 +110,7 @@ void apply_next(raft_peer_ptr self) {
             on_applied(self, done, reached, members);
             apply_next(self);
           },
-          [=](caf::error& why) { stop_on(self, "the store keeper", why); });
+          [=](caf::error& why) { stop_on(self, "the state store", why); });
 }
 
 } // namespace
@@ -157,7 +157,7 @@ void snapshot_if_due(raft_peer_ptr self) {
             // The log has everything still; the next try comes in its time.
             [self](caf::error& why) {
               self->state.snapshot_under_way = false;
-              log::warn("agent.raft: no snapshot was written: {}",
+              log::warn("agent.raft: failed to write a snapshot: {}",
                         self->system().render(why));
             });
 }
@@ -185,8 +185,9 @@ void send_piece(raft_peer_ptr self, const raft::install_snapshot& message) {
             deliver(self, std::move(whole));
           },
           [=](caf::error& why) {
-            log::error("agent.raft: a snapshot for {} cannot be read: {}",
-                       message.to, self->system().render(why));
+            log::error(
+                "agent.raft: failed to read the snapshot to send to {}: {}",
+                message.to, self->system().render(why));
             self->state.core->snapshot_lost(message.to);
             if (message.mark.last.index == self->state.snapshot_index &&
                 !std::exchange(self->state.snapshot_unreadable, true))
@@ -213,13 +214,14 @@ void take_snapshot(raft_peer_ptr self, raft::output& out) {
   request(self, state.snapshots, at::install::value, mark)
       .then(
           [=](const state_ptr& found) {
-            log::info("agent.raft: took the leader's snapshot: index={}",
+            log::info("agent.raft: installed the leader's snapshot: index={}",
                       mark.last.index.value);
             load(self, mark, found);
           },
           [=](caf::error& why) {
-            log::error("agent.raft: the leader's snapshot is refused: {}",
-                       self->system().render(why));
+            log::error(
+                "agent.raft: failed to install the leader's snapshot: {}",
+                self->system().render(why));
             self->state.core->snapshot_refused();
             perform(self);
           });

@@ -11,17 +11,17 @@
 
 namespace praetor::actors {
 
-const std::string_view peers_info = R"(How to go on after most servers are lost
-========================================
+const std::string_view peers_info = R"(Recovering from lost quorum
+===========================
 
-Servers need a majority of their number to elect a leader. When a majority is
-lost for good, those that are left wait for ever, unless you tell them who the
-servers are now. While the others can still come back, start them instead.
+A majority of the servers is needed to elect a leader. If a majority is
+permanently lost, the remaining servers wait forever unless you give them a new
+list of servers. If the lost servers can still be started, start them instead.
 
-1. Stop all servers that are left.
-2. Write the file peers.json into the same directory as this file, on each of
-   them, with the same content: a list of exactly these servers. The id of a
-   server is in the file node-id of its data directory.
+1. Stop all remaining servers.
+2. On each of them, create the file peers.json in the same directory as this
+   file. It must have the same content everywhere and list exactly the remaining
+   servers. The ID of a server is in the file node-id in its data directory.
 
    [
      {"id": "adf4238a-882b-9ddc-4a9d-5b6758e4159e",
@@ -30,14 +30,15 @@ servers are now. While the others can still come back, start them instead.
       "address": "10.1.0.2:8300", "non_voter": false}
    ]
 
-   Addresses alone, as with version 2 of the Raft protocol, do as well:
+   A list of addresses, as in version 2 of the Raft protocol, also works:
 
    ["10.1.0.1:8300", "10.1.0.2:8300"]
 
-3. Start them. Each reads the file, says so in its log and deletes the file.
+3. Start the servers. Each one applies the file, logs that, and deletes it.
 
-What only lost servers had is lost. Never start a lost server again with its old
-data: empty its data directory, and it joins as a new one.
+Writes that only the lost servers had received are lost. Never restart a lost
+server with its old data: empty its data directory, so that it joins as a new
+server.
 )";
 
 namespace {
@@ -52,8 +53,9 @@ result<listed_peer> read_peer_address(const boost::json::string& text,
   std::string address(text.data(), text.size());
   auto found = known.find(address);
   if (found == known.end())
-    return fail(errc::bad_input, "no server is known at \"" + address +
-                                     "\": name it by its id, as " +
+    return fail(errc::bad_input, "no known server has the address \"" +
+                                     address +
+                                     "\": specify the server by its ID, as " +
                                      peers_info_name + " shows");
   return listed_peer{found->second};
 }
@@ -70,13 +72,14 @@ result<listed_peer> read_peer_object(const boost::json::object& from) {
     else if (name == "non_voter" && value.is_bool())
       made.votes = !value.get_bool();
     else if (name != "address" || !value.is_string())
-      return fail(errc::bad_input,
-                  "\"" + field +
-                      "\" is none of these: \"id\" and \"address\" with a "
-                      "text, \"non_voter\" with true or false");
+      return fail(
+          errc::bad_input,
+          "\"" + field +
+              "\" is unknown or has the wrong type: \"id\" and \"address\" "
+              "must be strings, and \"non_voter\" must be a boolean");
   }
   if (made.id.empty())
-    return fail(errc::bad_input, "a server has no \"id\"");
+    return fail(errc::bad_input, "a server entry has no \"id\"");
   return made;
 }
 
@@ -86,7 +89,8 @@ result<listed_peer> read_peer(const boost::json::value& from,
     return read_peer_address(*text, known);
   if (auto* object = from.if_object())
     return read_peer_object(*object);
-  return fail(errc::bad_input, "a server is neither an address nor an object");
+  return fail(errc::bad_input,
+              "each server entry must be an address or an object");
 }
 
 status write_snapshot(const storage::state& state,
@@ -114,19 +118,20 @@ result<raft::configuration> parse_peers(std::string_view text,
   auto* list = value.if_array();
   if (failed || !list)
     return fail(errc::bad_input,
-                failed ? "no JSON: " + failed.message() : "no list of servers");
+                failed ? "invalid JSON: " + failed.message()
+                       : "the file must contain a JSON array of servers");
   raft::configuration made;
   for (auto& one : *list) {
     auto read = read_peer(one, known);
     if (!read)
       return read.failure();
     if (made.has(read->id))
-      return fail(errc::bad_input, "server " + read->id + " is there twice");
+      return fail(errc::bad_input, "server " + read->id + " is listed twice");
     auto& into = read->votes ? made.voters : made.nonvoters;
     into.insert(std::upper_bound(into.begin(), into.end(), read->id), read->id);
   }
   if (made.voters.empty())
-    return fail(errc::bad_input, "no server in it votes");
+    return fail(errc::bad_input, "at least one server must be a voter");
   if (auto ok = raft::check_configuration(made); !ok)
     return ok.failure();
   return made;

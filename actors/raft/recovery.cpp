@@ -92,11 +92,12 @@ status check_log_is_there(const agent_config& config, const from_disk& found) {
   if (!begins_alone(config) || is_blank(found) ||
       found.log.last_index().value > 0)
     return {};
-  return fail(errc::corrupt,
-              "raft log: this server has voted in term " +
-                  std::to_string(found.state.current.value) +
-                  " and has no log in " + config.data_dir +
-                  "/raft/log: put it back, or begin with an empty data_dir");
+  return fail(
+      errc::corrupt,
+      "raft log: this server has voted in term " +
+          std::to_string(found.state.current.value) +
+          ", but its log is missing from " + config.data_dir +
+          "/raft/log: restore the directory, or start with an empty data_dir");
 }
 
 // A log that does not lead up to the snapshot is older than it, and a crash
@@ -127,8 +128,8 @@ status read_state(const std::string& directory, storage::recovered_wal& wal,
   if (!state)
     return named("raft snapshot", state.failure());
   for (auto& why : state->damaged)
-    log::error("agent.raft: a snapshot is damaged, an older one and the log "
-               "take its place: {}",
+    log::error("agent.raft: failed to load a damaged snapshot, using an older "
+               "snapshot and the log instead: {}",
                why);
   auto base = state->meta.index;
   if (!state->meta.servers.empty()) {
@@ -165,7 +166,8 @@ status read_files(const std::string& directory, recovery_means& means,
   if (!wal)
     return named("raft log", wal.failure());
   if (wal->torn_bytes > 0)
-    log::warn("agent.raft: cut a torn write off the log: file={} bytes={}",
+    log::warn("agent.raft: truncated an incomplete write at the end of the "
+              "Raft log: file={} bytes={}",
               wal->torn_file, wal->torn_bytes);
   void_members(wal->entries, saved->files.members_void_upto());
   if (auto ok = read_state(directory + "/snapshots", *wal, means, made, found);
@@ -183,15 +185,16 @@ status take_peers(const agent_config& config, const node_id& self,
                   const std::string& text, recovered_server& made,
                   from_disk& found) {
   if (found.log.last_index().value == 0)
-    return fail(errc::conflict, "this server has no data yet that could be "
-                                "recovered: delete the file");
+    return fail(errc::conflict,
+                "this server has no Raft data to recover: delete the file");
   auto known = find_servers(*made.state, found.log);
   known[host_and_port(config.addresses.advertise, config.ports.server)] = self;
   auto members = parse_peers(text, known);
   if (!members)
     return members.failure();
   if (!members->has(self))
-    return fail(errc::bad_input, "this server is not in it; its id is " + self);
+    return fail(errc::bad_input,
+                "this server is not listed in the file; its ID is " + self);
   if (auto ok =
           replace_members(*members, *made.snapshots, made.state, found.log);
       !ok)
@@ -200,7 +203,7 @@ status take_peers(const agent_config& config, const node_id& self,
   found.state = {{before.value + terms_left_out}, {}};
   if (auto ok = made.files->state->void_members(before, found.state); !ok)
     return ok;
-  log::warn("agent.raft: the servers are now those of raft/peers.json: "
+  log::warn("agent.raft: replaced the Raft configuration with raft/peers.json: "
             "voters={} non_voters={}",
             members->voters.size(), members->nonvoters.size());
   found.members = *std::move(members);
@@ -215,7 +218,7 @@ void explain_peers_file(storage::disk& on, const std::string& directory) {
   if (auto ok =
           storage::replace_file(on, directory, peers_info_name, peers_info);
       !ok)
-    log::warn("agent.raft: {} was not written: {}", peers_info_name,
+    log::warn("agent.raft: failed to write {}: {}", peers_info_name,
               ok.failure().text);
 }
 
@@ -306,7 +309,7 @@ result<recovered_server> recover(const agent_config& config,
     return named(path, ok.failure());
   if (auto ok = disk.sync_directory(directory); !ok)
     return named(directory, ok.failure());
-  log::info("agent.raft: {} was read and deleted", path);
+  log::info("agent.raft: deleted {} after a successful recovery", path);
   return made;
 }
 

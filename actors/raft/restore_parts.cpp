@@ -34,11 +34,12 @@ error fault_of(const model::outcome& done) {
 }
 
 void give_up(const part_job_ptr& job, std::size_t left) {
-  log::error("agent.snapshot: the restore of a part failed: {}",
+  log::error("agent.snapshot: failed to complete a partial restore: {}",
              job->last_failure.text);
   job->promise.deliver(http::error_reply(
-      500, "restored all but " + std::to_string(left) +
-               " changes; one of them failed: " + job->last_failure.text));
+      500, "the restore is incomplete: failed to apply " +
+               std::to_string(left) +
+               " changes; the last error was: " + job->last_failure.text));
 }
 
 void go_on(snapshot_archiver_ptr self, const part_job_ptr& job);
@@ -106,9 +107,10 @@ http::rendered_ptr plan_parts(const part_request& asked, part_job& job) {
     auto plan = storage::plan_restore(archive->state, *asked.now, parts[i],
                                       {asked.secret, asked.time});
     if (plan.is_of_later_release && asked.has_older_servers)
-      return http::error_reply(500, "\"" + asked.only[i] +
-                                        "\" has entries that some servers "
-                                        "cannot read yet: upgrade them first");
+      return http::error_reply(500,
+                               "\"" + asked.only[i] +
+                                   "\" contains entries that some servers "
+                                   "cannot read: upgrade all servers first");
     for (auto& one : plan.commands)
       job.waiting.push_back(
           {std::make_shared<const std::string>(model::encode(one))});

@@ -19,13 +19,14 @@ void propose_quietly(session_expirer_ptr self, const model::command& command,
       .then(
           [what, then](const model::outcome& outcome) {
             if (outcome.failure.code != errc::ok)
-              log::warn("agent.sessions: {} failed: {}", what,
+              log::warn("agent.sessions: failed to {}: {}", what,
                         outcome.failure.text);
             else if (then)
               then();
           },
           [what](caf::error&) {
-            log::warn("agent.sessions: {} was not taken", what);
+            log::warn("agent.sessions: failed to {}: Raft did not respond",
+                      what);
           });
 }
 
@@ -281,8 +282,7 @@ void reap_upto(session_expirer_ptr self, modify_index ripe,
   auto newest = state.readers->newest();
   auto upto = storage::next_reaping(*newest, ripe, most);
   if (state.leads && upto > reaped)
-    propose_quietly(self, model::reap_tombstones{upto},
-                    "the reaping of tombstones",
+    propose_quietly(self, model::reap_tombstones{upto}, "reap tombstones",
                     [=] { reap_upto(self, ripe, upto); });
 }
 

@@ -26,7 +26,7 @@ http::rendered_ptr save(snapshot_archiver_ptr self,
       asked.for_consul ? archive_reader::consul : archive_reader::praetor);
   if (!made)
     return http::error_reply(500, made.failure().text);
-  log::info("agent.snapshot: saved {} ({} bytes)", made->facts.id,
+  log::info("agent.snapshot: saved snapshot {} ({} bytes)", made->facts.id,
             made->bytes.size());
   auto out = std::make_shared<http::rendered>();
   out->content_type = "application/x-gzip";
@@ -50,7 +50,7 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job);
 
 void give_up(snapshot_archiver_ptr self, const restoring_ptr& job,
              const std::string& why) {
-  log::error("agent.snapshot: the restore failed: {}", why);
+  log::error("agent.snapshot: failed to restore the snapshot: {}", why);
   proposal abort{std::make_shared<const std::string>(
       model::encode(model::restore_abort{job->id}))};
   request(self, self->state.parts.cluster, at::propose::value, std::move(abort))
@@ -59,12 +59,13 @@ void give_up(snapshot_archiver_ptr self, const restoring_ptr& job,
 }
 
 void finish(const restoring_ptr& job) {
-  log::info("agent.snapshot: restored, {} compressed bytes", job->bytes.size());
+  log::info("agent.snapshot: restored a snapshot of {} compressed bytes",
+            job->bytes.size());
   // Clients expect an empty body, so a header says what was left out.
   auto answer = std::make_shared<http::rendered>(*http::empty_reply(200));
   if (!job->left_out.empty()) {
-    log::warn("agent.snapshot: left out of the restored state, because "
-              "praetor keeps no such records: {}",
+    log::warn("agent.snapshot: the restore skipped record types that praetor "
+              "does not support: {}",
               job->left_out);
     answer->headers.push_back({left_out_header, job->left_out});
   }
@@ -111,10 +112,11 @@ restore(snapshot_archiver_ptr self, const proposal& given) {
   job->left_out = std::move(stream->left_out);
   job->promise = promise;
   if (job->bytes.size() > storage::restore_bytes_max)
-    promise.deliver(http::error_reply(
-        413, "the state has " + std::to_string(job->bytes.size()) +
-                 " compressed bytes, allowed are " +
-                 std::to_string(storage::restore_bytes_max)));
+    promise.deliver(
+        http::error_reply(413, "the snapshot is too large to restore: " +
+                                   std::to_string(job->bytes.size()) +
+                                   " compressed bytes exceed the limit of " +
+                                   std::to_string(storage::restore_bytes_max)));
   else
     send_next(self, job);
   return promise;

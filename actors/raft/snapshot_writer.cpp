@@ -14,7 +14,7 @@ caf::error snapshot_failure(const error& why) {
 }
 
 void give_up(snapshot_writer_ptr self, const error& why) {
-  log::error("agent.snapshot: {}", why.text);
+  log::error("agent.snapshot: failed to write a snapshot: {}", why.text);
   auto promise = self->state.current->promise;
   self->state.current.reset();
   promise.deliver(snapshot_failure(why));
@@ -60,8 +60,8 @@ caf::typed_response_promise<snapshot_done> begin(snapshot_writer_ptr self,
                                                  const snapshot_request& what) {
   auto promise = self->make_response_promise<snapshot_done>();
   if (self->state.current) {
-    promise.deliver(
-        snapshot_failure(fail(errc::unavailable, "a snapshot is under way")));
+    promise.deliver(snapshot_failure(
+        fail(errc::unavailable, "another snapshot is in progress")));
     return promise;
   }
   auto& files = *self->state.files;
@@ -69,7 +69,8 @@ caf::typed_response_promise<snapshot_done> begin(snapshot_writer_ptr self,
   auto to = storage::snapshot_writer::create(
       *files.disk, files.directory, {index, what.in_term, what.servers});
   if (!to) {
-    log::error("agent.snapshot: {}", to.failure().text);
+    log::error("agent.snapshot: failed to write a snapshot: {}",
+               to.failure().text);
     promise.deliver(snapshot_failure(to.failure()));
     return promise;
   }
@@ -95,7 +96,8 @@ caf::result<snapshot_piece> read(snapshot_writer_ptr self,
 void take(snapshot_writer_ptr self, const raft::snapshot_chunk& chunk) {
   auto ok = self->state.incoming->take(chunk.last, chunk.offset, chunk.bytes);
   if (!ok)
-    log::warn("agent.snapshot: {}", ok.failure().text);
+    log::warn("agent.snapshot: failed to receive a snapshot chunk: {}",
+              ok.failure().text);
 }
 
 caf::result<state_ptr> install(snapshot_writer_ptr self,

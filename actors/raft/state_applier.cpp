@@ -77,7 +77,8 @@ void on_shard_done(state_applier_ptr self, std::size_t shard,
 // Every promise gets the error: a dropped one would keep its sender waiting for
 // ever.
 void stop_on(state_applier_ptr self, const caf::error& why) {
-  log::critical("agent.store: a shard failed, nothing more is applied");
+  log::critical("agent.store: failed to apply the Raft log: a KV shard has "
+                "stopped; no further entries are applied");
   for (auto& one : std::exchange(self->state.jobs, {})) {
     if (one.anew)
       one.adopted.deliver(why);
@@ -164,8 +165,9 @@ bool step(state_applier_ptr self, apply_job& current,
   auto command = model::decode_logged(*entry.data, self->state.last_author);
   if (!command) {
     // All servers have the same committed bytes, so all of them skip it.
-    log::error("agent.store: entry {} is skipped: {}", entry.index.value,
-               command.failure().text);
+    log::error(
+        "agent.store: failed to decode Raft log entry {}, skipping it: {}",
+        entry.index.value, command.failure().text);
     model::outcome refused;
     refused.index = entry.index.value;
     refused.failure = command.failure();

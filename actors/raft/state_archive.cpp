@@ -62,10 +62,10 @@ result<made_archive> make_archive(const storage::state& what,
   }
   out.bytes = http::write_archive(facts, state, now_ms / 1000);
   if (out.bytes.size() > http::archive_bytes_max)
-    return fail(errc::too_large,
-                "the snapshot has " + std::to_string(out.bytes.size()) +
-                    " bytes; what can be restored has at most " +
-                    std::to_string(http::archive_bytes_max));
+    return fail(errc::too_large, "the snapshot is too large: " +
+                                     std::to_string(out.bytes.size()) +
+                                     " bytes exceed the restore limit of " +
+                                     std::to_string(http::archive_bytes_max));
   return out;
 }
 

@@ -81,7 +81,7 @@ void on_refused(session_expirer_ptr self) {
   state.is_ending = false;
   if (!state.leads)
     return;
-  log::warn("agent.sessions: the end of keys or sessions was not taken");
+  log::warn("agent.sessions: failed to commit the expiry of keys or sessions");
   auto newest = state.readers->newest();
   state.next_end = first_end(*newest); // so that nothing brings it forward
   remind_at(self, end_retry);

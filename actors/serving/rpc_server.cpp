@@ -238,7 +238,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto request = request_of(asked);
   bool is_known = asked.ticket != 0 && state.numbers.contains(asked.ticket);
   if (!http::read_target(request) || is_known) {
-    promise.deliver(refusal(400, "not a request"));
+    promise.deliver(refusal(400, "the forwarded request is malformed"));
     return promise;
   }
   limit_body(state, request);
@@ -283,8 +283,8 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   else if (is_for_others(what))
     execute_here(self, to, std::move(what), request.body);
   else
-    to.answer(
-        http::error_reply(400, "no server answers that for another agent"));
+    to.answer(http::error_reply(
+        400, "this endpoint cannot be forwarded to a server"));
   return promise;
 }
 
@@ -307,7 +307,9 @@ void unwatch(rpc_server_ptr self, std::uint64_t ticket) {
     self->send(state.with->datacenters, at::unwatch::value, ticket);
   if (state.calls.at(number).is_led)
     self->send(state.with->cluster, at::unwatch::value, ticket);
-  finish(self, number, http::error_reply(500, "nobody waits any more"),
+  finish(self, number,
+         http::error_reply(500,
+                           "the request was canceled by the forwarding agent"),
          nullptr);
 }
 
@@ -359,9 +361,9 @@ begin_call(rpc_server_ptr self, model::author requester,
            std::function<void(remote_reply)> deliver) {
   auto& state = self->state;
   if (state.calls.size() >= remote_requests_max) {
-    deliver(refusal(429, "too many requests of other agents: " +
+    deliver(refusal(429, "too many forwarded requests: the limit of " +
                              std::to_string(remote_requests_max) +
-                             " are being carried out"));
+                             " is reached"));
     return std::nullopt;
   }
   auto number = state.next_number++;

@@ -29,9 +29,10 @@ void hold(server_client_ptr self, const job_ptr& one, error why) {
   if (state.time->now() >= one->until)
     return one->give_up(std::move(why));
   if (state.held.size() >= leader_waiters_max)
-    return one->give_up(
-        fail(errc::unavailable, std::to_string(leader_waiters_max) +
-                                    " requests wait for a server already"));
+    return one->give_up(fail(
+        errc::unavailable,
+        std::to_string(leader_waiters_max) +
+            " requests are already waiting for a server, which is the limit"));
   state.held.push_back(one);
   tick_soon(self);
 }
@@ -57,11 +58,11 @@ void on_lost_reply(server_client_ptr self, const job_ptr& one,
     one->until = self->state.time->now() + self->state.leader_wait;
   if (never_left || one->changes_nothing)
     return hold(self, one,
-                fail(errc::no_leader, "rpc error making call: no "
-                                      "server can be reached"));
+                fail(errc::no_leader,
+                     "rpc error making call: no server can be reached"));
   one->give_up(fail(errc::in_doubt,
-                    "the connection to the server was lost while the request "
-                    "was under way"));
+                    "the connection to the server was lost during the "
+                    "request; it may or may not have been applied"));
 }
 
 void shuffle(server_client_state& state) {
@@ -355,7 +356,7 @@ server_client(server_client_ptr self,
         return propose(self, at::lock::value, given);
       },
       [](at::renew, const session_id&) {
-        return read_index_reply{fail(errc::unsupported, "not for a client"),
+        return read_index_reply{fail(errc::unsupported, "requires a server"),
                                 {}};
       },
       // DNS asks a server next, whose state has caught up by then.
@@ -370,13 +371,13 @@ server_client(server_client_ptr self,
       },
       // Operators' requests reach a server as requests of HTTP.
       [](at::members, bool) {
-        return cluster_view{fail(errc::unsupported, "not for a client"), {}};
+        return cluster_view{fail(errc::unsupported, "requires a server"), {}};
       },
       [](at::remove, const node_id&) {
-        return fail(errc::unsupported, "not for a client");
+        return fail(errc::unsupported, "requires a server");
       },
       [](at::transfer, const node_id&) {
-        return fail(errc::unsupported, "not for a client");
+        return fail(errc::unsupported, "requires a server");
       },
       [=](at::call, const remote_request& asked) { return call(self, asked); },
       [=](at::unwatch, std::uint64_t ticket) {

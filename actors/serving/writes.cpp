@@ -40,8 +40,9 @@ status check_servers(const model::command& command,
                      const published_state& known) {
   if (model::begins_time(command) && known.has_older_servers())
     return fail(errc::unavailable,
-                "a server runs a release, or did so within a day, that lets "
-                "nothing end exactly: upgrade all servers first");
+                "key TTLs and ExactTTL are not available until 24 hours after "
+                "the last server is upgraded (see 'praetor operator "
+                "features'): upgrade all servers first");
   auto* carried = std::get_if<model::mesh_command>(&command);
   auto* access = std::get_if<model::acl_change>(&command);
   if ((!carried && !access) || !known.has_older_servers())
@@ -53,8 +54,8 @@ status check_servers(const model::command& command,
     is_later = model::is_of_later_release(*change);
   }
   return is_later ? fail(errc::unavailable,
-                         "a server runs a release that cannot keep this entry: "
-                         "upgrade all servers first")
+                         "a server runs an older release that cannot store "
+                         "this entry: upgrade all servers first")
                   : status();
 }
 

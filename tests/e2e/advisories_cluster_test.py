@@ -32,7 +32,7 @@ def hidden_secret(binary, home):
     root = start_primary(binary, home)
     reader = root.with_rules('acl = "read"')
     secondary = start_secondary(root.node, home, "dc2", True, reader.token)
-    secondary.until_log("may not read secrets")
+    secondary.until_log("cannot read token secrets")
     for node in (root.node, secondary):
         hidden = Client(node, "<hidden>")
         hidden.check_denied("GET", "/v1/acl/token/self")

@@ -83,7 +83,7 @@ def joins(binary, home):
     agent.restart()
     until("the key from a new client", lambda: agent.http(
         "GET", "/v1/kv/a?raw").status == 200)
-    check("No connection" not in agent.log().split("upgraded to TLS")[-1],
+    check("failed to connect" not in agent.log().split("upgraded to TLS")[-1],
           "a link broke after the restart")
 
     # Others are kept out, whether they speak TLS or not.

@@ -52,7 +52,7 @@ def missing_folder(binary, home):
     folder = home / "mounted"
     node = Node(binary, config={"snapshot": {"path": str(folder),
                                              "interval": "1s"}}).start()
-    node.until_log(f"no backup was made: list {folder}: No such file")
+    node.until_log(f"failed to create a backup: list {folder}: No such file")
     contains(told(node)["Failure"]["Reason"], "No such file")
     check(not folder.exists(), "the folder was made")
     folder.mkdir()

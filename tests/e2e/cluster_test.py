@@ -295,7 +295,7 @@ def _(binary, home):
     follower.launch()
     until("a leader", follower.is_ready)
     until("all keys", lambda: len(keys(follower, "s/", "&stale")) == 400)
-    contains(follower.log(), "took the leader's snapshot")
+    contains(follower.log(), "installed the leader's snapshot")
     equal(is_value(follower, "s/399", b"x" * 1000), True, "the last key")
 
 

@@ -262,10 +262,10 @@ def torn_garbage(binary, home):
     segment = newest_segment(home)
     for garbage in (b"\0" * 100 + b"x", b"PRBT", bytes(range(256)) * 20):
         overwrite(segment, log_end(segment), garbage)
-        before = node.log().count("cut a torn write off the log")
+        before = node.log().count("truncated an incomplete write")
         node.start()
         until("a warning", lambda: node.log().count(
-            f"cut a torn write off the log: file={segment}") > before)
+            f"at the end of the Raft log: file={segment}") > before)
         check_filled(node)
         node.kill()
     node.start()
@@ -282,7 +282,7 @@ def torn_batch(binary, home):
     segment = newest_segment(home)
     overwrite(segment, log_end(segment) - 10, b"\0" * 10)
     node.start()
-    contains(node.log(), "cut a torn write off the log")
+    contains(node.log(), "truncated an incomplete write")
     check_filled(node)
     equal(node.http("GET", "/v1/kv/last").status, 404, "the torn write")
     node.put("/v1/kv/last", b"again")
@@ -321,7 +321,7 @@ def lost_log(binary, home):
     node.put("/v1/kv/lost", b"with the segment")
     node.kill()
     newest_segment(home).unlink()
-    contains(refused_start(node), "has voted in term 2 and has no log")
+    contains(refused_start(node), "voted in term 2, but its log is missing")
 
 
 @test("damage in the middle of the log stops the start: file and offset")

@@ -49,7 +49,7 @@ def strangers(binary, home):
         until(f"{name} knows the server",
               lambda: is_member(stranger))
         equal(stranger.http("GET", "/v1/kv/a").status, 500, name)
-        stranger.until_log("No connection: ")
+        stranger.until_log("failed to connect: ")
 
 
 if __name__ == "__main__":

@@ -359,8 +359,8 @@ TEST_CASE_FIXTURE(peer_fixture, "a server without a majority says what to do") {
   world.pass(leaderless_patience - std::chrono::seconds(1));
   CHECK(text.str().find("no leader") == std::string::npos);
   world.pass(std::chrono::seconds(2));
-  CHECK(text.str().find("2 of these servers must run and reach one another: "
-                        "a b c.") != std::string::npos);
+  CHECK(text.str().find("2 of these servers must be running and able to reach "
+                        "one another: a b c.") != std::string::npos);
   CHECK(text.str().find("raft/peers.info") != std::string::npos);
   spdlog::set_default_logger(before);
 }

@@ -363,18 +363,18 @@ TEST_CASE("a server does not start with a raft/peers.json that is wrong") {
   auto has = [](const std::string& text, const char* part) {
     CHECK_MESSAGE(text.find(part) != std::string::npos, text);
   };
-  has(refusal(R"([{"id": "n"}])"), "no data yet");
+  has(refusal(R"([{"id": "n"}])"), "no Raft data");
   REQUIRE(disk.remove(here.path() + "/raft/peers.json"));
   { server one(start(config)); }
-  has(refusal("[{"), "/raft/peers.json: no JSON");
-  has(refusal("{}"), "no list of servers");
-  has(refusal("[7]"), "neither an address nor an object");
-  has(refusal("[]"), "no server in it votes");
+  has(refusal("[{"), "/raft/peers.json: invalid JSON");
+  has(refusal("{}"), "a JSON array of servers");
+  has(refusal("[7]"), "must be an address or an object");
+  has(refusal("[]"), "at least one server must be a voter");
   has(refusal(R"([{"id": "n", "non_voter": 1}])"), "\"non_voter\"");
   has(refusal(R"([{"address": "127.0.0.1:8300"}])"), "no \"id\"");
-  has(refusal(R"([{"id": "n"}, {"id": "n"}])"), "n is there twice");
-  has(refusal(R"([{"id": "x"}])"), "this server is not in it");
-  has(refusal(R"(["127.0.0.7:8300"])"), "no server is known at");
+  has(refusal(R"([{"id": "n"}, {"id": "n"}])"), "n is listed twice");
+  has(refusal(R"([{"id": "x"}])"), "this server is not listed");
+  has(refusal(R"(["127.0.0.7:8300"])"), "no known server has the address");
 }
 
 } // namespace recovery_test
