@@ -221,7 +221,7 @@ private:
   status change_service(const std::string& id) const {
     auto* known = service(id);
     if (!known)
-      return fail(errc::not_found, "Unknown service {\"" + id + "\" {}}");
+      return fail(errc::not_found, "Unknown service ID \"" + id + "\"");
     return service_write(known->name);
   }
   status change_check(const std::string& id) const {

@@ -141,7 +141,7 @@ TEST_CASE("an agent's services and checks are their owners'") {
   CHECK(fault(owner, agent::update_check{"c", "passing", ""}) == "");
   CHECK(fault("", agent::deregister_check{"x"}) == "Unknown check \"x\"");
   CHECK(fault("", agent::deregister_service{"x"}) ==
-        "Unknown service {\"x\" {}}");
+        "Unknown service ID \"x\"");
   CHECK(fault("", agent::self{}) == "Permission denied");
   CHECK(fault(R"(agent "n1" { policy = "read" })", agent::self{}) == "");
   CHECK(fault(R"(agent "n1" { policy = "read" })", agent::reload{}) ==
