@@ -45,8 +45,10 @@ rendered_ptr text_reply(std::string body, int status) {
 
 void mark_remote(int status, std::string_view content_type, std::string& body) {
   bool is_report = body.starts_with('{'); // of servers that are not healthy
+  // A denial reads the same at every agent, so clients can test its prefix.
+  bool is_denial = body.starts_with("Permission denied");
   if (status >= 400 && content_type == error_type && !body.empty() &&
-      !is_report)
+      !is_report && !is_denial)
     body.insert(0, "rpc error making call: ");
 }
 

@@ -25,7 +25,7 @@ inline action refuse(int status, std::string text) {
 }
 
 /// Puts the prefix before an error's text by which clients know that another
-/// server has told it; leaves all other answers alone.
+/// server has told it; leaves ACL denials and all other answers alone.
 void mark_remote(int status, std::string_view content_type, std::string& body);
 /// The same for an answer that others may share.
 rendered_ptr remote_error(const rendered_ptr& answer);

@@ -15,25 +15,9 @@ namespace {
 
 using model::access;
 using model::resource;
-
-constexpr std::pair<std::string_view, resource> resources[] = {
-    {"acl", resource::acl},         {"agent", resource::agent},
-    {"event", resource::event},     {"intention", resource::intention},
-    {"key", resource::key},         {"keyring", resource::keyring},
-    {"node", resource::node},       {"operator", resource::operators},
-    {"query", resource::query},     {"service", resource::service},
-    {"session", resource::session}, {"mesh", resource::mesh},
-    {"peering", resource::peering},
-};
+using model::resource_named;
 
 constexpr std::string_view write_prefix = "write-prefix";
-
-std::optional<resource> resource_named(std::string_view name) {
-  for (auto& [known, what] : resources)
-    if (known == name)
-      return what;
-  return std::nullopt;
-}
 
 access access_named(std::string_view name) {
   if (model::equal_folded(name, "read"))

@@ -95,22 +95,26 @@ const body_rule& rule_of(std::string_view path) {
   return *found;
 }
 
-bool may_send(const model::authorizer& who, const body_rule& rule,
-              const request& head, const node_context& node) {
+status may_send(const model::authorizer& who, const body_rule& rule,
+                const request& head, const node_context& node) {
   switch (rule.who) {
   case sender::anybody:
-    return true;
+    return {};
   case sender::writer:
-    return who.allows_any_write();
+    if (who.allows_any_write())
+      return {};
+    break;
   case sender::of_resource:
-    return who.allows(rule.what, rule.wanted);
+    return require(who, rule.what, rule.wanted);
   case sender::of_named:
-    return who.allows(rule.what, head.path.substr(rule.path.size()),
-                      rule.wanted);
+    return require(who, rule.what, head.path.substr(rule.path.size()),
+                   rule.wanted);
   case sender::of_agent:
-    return who.allows(rule.what, node.node_name, rule.wanted);
+    return require_stored(who, rule.what, node.node_name, rule.wanted,
+                          "this agent");
   }
-  return false;
+  return token_lacks(
+      who, "a write permission, which a request body of this size requires");
 }
 
 } // namespace
@@ -135,9 +139,7 @@ status may_send_body(const request& head, const result<model::rights>& who,
     return {};
   if (!who)
     return who.failure();
-  if (!*who || may_send(**who, rule, head, node))
-    return {};
-  return model::permission_denied();
+  return *who ? may_send(**who, rule, head, node) : status();
 }
 
 } // namespace praetor::http

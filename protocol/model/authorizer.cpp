@@ -129,8 +129,10 @@ void merge(acl_rules& into, const acl_rules& from) {
     merge(into.plain[i], from.plain[i]);
 }
 
-authorizer::authorizer(acl_rules rules, bool allows_by_default)
-    : rules_(std::move(rules)), default_(allows_by_default) {
+authorizer::authorizer(acl_rules rules, bool allows_by_default,
+                       std::string accessor)
+    : rules_(std::move(rules)), default_(allows_by_default),
+      accessor_(std::move(accessor)) {
   auto& intentions = rules_.of(resource::intention);
   auto& services = rules_.of(resource::service);
   imply_intentions(intentions.exact, services.exact);
@@ -206,7 +208,7 @@ authorizer agent_master_rights(const std::string& node) {
   acl_rules rules;
   rules.of(resource::agent).exact[node] = access::write;
   rules.of(resource::node).prefixes[""] = access::read;
-  return {std::move(rules), false};
+  return {std::move(rules), false, "agent-recovery:" + node};
 }
 
 } // namespace praetor::model

@@ -68,8 +68,11 @@ void merge(acl_rules& into, const acl_rules& from);
 class authorizer {
 public:
   /// `allows_by_default` decides where there is no rule. ACLs themselves are
-  /// never open by default.
-  authorizer(acl_rules rules, bool allows_by_default);
+  /// never open by default. `accessor` identifies the token in errors.
+  authorizer(acl_rules rules, bool allows_by_default,
+             std::string accessor = {});
+
+  const std::string& accessor() const { return accessor_; }
 
   /// Intentions named "*" concern every service: reading them needs the right
   /// for any service, writing them the right for all.
@@ -97,6 +100,7 @@ private:
   /// The same rules with names in lower case, if any has an upper-case letter.
   std::optional<acl_rules> folded_;
   bool default_;
+  std::string accessor_;
   // Each takes a pass over all rules, and lists ask once for each record.
   bool reads_any_intention_ = false;
   bool writes_all_intentions_ = false;

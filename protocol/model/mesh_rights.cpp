@@ -13,22 +13,24 @@ bool may_read_name(const authorizer& who, resource what,
   return who.allows(what, name, access::read);
 }
 
-bool may_read(const authorizer& who, entry_kind kind, const std::string& name) {
+status may_read(const authorizer& who, entry_kind kind,
+                const std::string& name) {
   switch (kind) {
   case entry_kind::exported_services:
   case entry_kind::file_system_certificate:
   case entry_kind::http_route:
   case entry_kind::inline_certificate: // with its private key
   case entry_kind::tcp_route:
-    return who.allows(resource::mesh, access::read);
+    return require(who, resource::mesh, access::read);
   case entry_kind::jwt_provider: // sidecars verify JWTs with it
-    return who.allows_any_service_write() ||
-           who.allows(resource::mesh, access::read);
+    return who.allows_any_service_write()
+               ? status()
+               : require(who, resource::mesh, access::read);
   case entry_kind::proxy_defaults:
   case entry_kind::mesh:
-    return true;
+    return {};
   default:
-    return may_read_name(who, resource::service, name);
+    return require(who, resource::service, name, access::read);
   }
 }
 
@@ -52,24 +54,27 @@ bool injects_code(const config_entry& entry) {
 }
 
 // "kind/name"
-bool may_read_entry(const authorizer& who, const std::string& key) {
+status may_read_entry(const authorizer& who, const std::string& key) {
   auto slash = std::min(key.find('/'), key.size());
   auto kind = entry_kind_named(key.substr(0, slash));
-  return !kind ||
-         may_read(who, *kind, key.substr(std::min(slash + 1, key.size())));
+  if (!kind)
+    return {};
+  return may_read(who, *kind, key.substr(std::min(slash + 1, key.size())));
 }
 
 // Whether a connection is allowed may be asked with the right to read the
 // service. Which intentions match it needs the right to read intentions.
-bool may_match(const authorizer& who, const read_query& query) {
+status may_match(const authorizer& who, const read_query& query) {
   auto& all = query.options;
   bool decides = std::any_of(all.begin(), all.end(),
                              [](auto& one) { return one.first == "source"; });
   auto what = decides ? resource::service : resource::intention;
-  return std::all_of(all.begin(), all.end(), [&](auto& one) {
-    return one.first != "name" ||
-           may_read_name(who, what, parse_end(one.second).name);
-  });
+  for (auto& [option, value] : all)
+    if (option == "name")
+      if (auto ok = require(who, what, parse_end(value).name, access::read);
+          !ok)
+        return ok;
+  return {};
 }
 
 struct by_mesh_rights {
@@ -104,7 +109,7 @@ struct by_mesh_rights {
 } // namespace
 
 bool may_see(const authorizer& who, const config_entry& entry) {
-  return may_read(who, kind_of(entry), entry.name);
+  return static_cast<bool>(may_read(who, kind_of(entry), entry.name));
 }
 
 bool may_see(const authorizer& who, const intention& record) {
@@ -112,32 +117,35 @@ bool may_see(const authorizer& who, const intention& record) {
          may_read_name(who, resource::intention, record.source.name);
 }
 
-bool may_ask_mesh(const authorizer& who, const read_query& query) {
+status may_ask_mesh(const authorizer& who, const read_query& query) {
   switch (query.kind) {
   case query_kind::config_entry:
     return may_read_entry(who, query.name);
   case query_kind::intentions: {
     auto& destination = query.option("destination");
-    return !wants_entries(query) || destination.empty() ||
-           may_read_name(who, resource::intention, parse_end(destination).name);
+    if (!wants_entries(query) || destination.empty())
+      return {};
+    return require(who, resource::intention, parse_end(destination).name,
+                   access::read);
   }
   case query_kind::intention_match:
     return may_match(who, query);
-  case query_kind::gateway_services:
-    return may_read_name(who, resource::service, query.name);
   case query_kind::gateway_dump:
-    return query.name.empty() ||
-           may_read_name(who, resource::service, query.name);
+    if (query.name.empty())
+      return {};
+    [[fallthrough]];
+  case query_kind::gateway_services:
   case query_kind::discovery_chain:
-    return may_read_name(who, resource::service, query.name);
+    return require(who, resource::service, query.name, access::read);
   case query_kind::mesh_authority:
     // They may contain a private key.
-    return query.name != authority_settings ||
-           who.allows(resource::operators, access::write);
+    return query.name == authority_settings
+               ? require(who, resource::operators, access::write)
+               : status();
   case query_kind::exported_services:
-    return who.allows(resource::mesh, access::read);
+    return require(who, resource::mesh, access::read);
   default:
-    return true; // `permitted_mesh` filters the answer
+    return {}; // `permitted_mesh` filters the answer
   }
 }
 
@@ -151,12 +159,13 @@ result<mesh_answer_ptr> permitted_mesh(const authorizer& who,
   bool is_hidden = query.kind == query_kind::intention && found->empty() &&
                    !std::get<intention_list>(answer->what).empty();
   if (is_hidden)
-    return permission_denied();
+    return lacks_permission(who, resource::intention, access::read,
+                            "the source or the destination of this intention");
   return mesh_answer_ptr(std::move(shown));
 }
 
-bool may_change(const authorizer& who, entry_kind kind,
-                const std::string& name) {
+status may_change(const authorizer& who, entry_kind kind,
+                  const std::string& name) {
   switch (kind) {
   case entry_kind::proxy_defaults:
   case entry_kind::ingress_gateway:
@@ -169,30 +178,31 @@ bool may_change(const authorizer& who, entry_kind kind,
   case entry_kind::jwt_provider:
   case entry_kind::mesh:
   case entry_kind::tcp_route:
-    return who.allows(resource::mesh, access::write);
+    return require(who, resource::mesh, access::write);
   default:
-    return who.allows(resource::service, name, access::write);
+    return require(who, resource::service, name, access::write);
   }
 }
 
-bool may_change(const authorizer& who, const config_entry& entry) {
+status may_change(const authorizer& who, const config_entry& entry) {
   auto kind = kind_of(entry);
-  if (!may_change(who, kind, entry.name))
-    return false;
-  if (kind == entry_kind::service_defaults && injects_code(entry) &&
-      !who.allows(resource::mesh, access::write))
-    return false;
+  if (auto ok = may_change(who, kind, entry.name); !ok)
+    return ok;
+  if (kind == entry_kind::service_defaults && injects_code(entry))
+    if (auto ok = require(who, resource::mesh, access::write); !ok)
+      return ok;
   if (kind == entry_kind::ingress_gateway)
-    return true;
-  auto others = related_services(entry);
-  return std::all_of(others.begin(), others.end(), [&](auto& one) {
-    return equal_folded(one, entry.name) ||
-           may_read_name(who, resource::service, one);
-  });
+    return {};
+  for (auto& service : related_services(entry))
+    if (!equal_folded(service, entry.name))
+      if (auto ok = require(who, resource::service, service, access::read); !ok)
+        return ok;
+  return {};
 }
 
-bool may_change(const authorizer& who, const intention& what) {
-  return who.allows(resource::intention, what.destination.name, access::write);
+status may_change(const authorizer& who, const intention& what) {
+  return require(who, resource::intention, what.destination.name,
+                 access::write);
 }
 
 } // namespace praetor::model

@@ -20,7 +20,7 @@ bool may_see(const authorizer& who, const config_entry& entry);
 bool may_see(const authorizer& who, const intention& record);
 
 /// Whether a query about the mesh may be asked at all.
-bool may_ask_mesh(const authorizer& who, const read_query& query);
+status may_ask_mesh(const authorizer& who, const read_query& query);
 
 /// Removes what the token may not see. Fails if that is the very intention that
 /// the query asked for.
@@ -28,11 +28,11 @@ result<mesh_answer_ptr> permitted_mesh(const authorizer& who,
                                        const mesh_answer_ptr& answer,
                                        const read_query& query);
 
-bool may_change(const authorizer& who, entry_kind kind,
-                const std::string& name);
+status may_change(const authorizer& who, entry_kind kind,
+                  const std::string& name);
 /// An entry that sends traffic to other services also needs the right to read
 /// those. One that makes proxies run code also needs `mesh:write`.
-bool may_change(const authorizer& who, const config_entry& entry);
-bool may_change(const authorizer& who, const intention& what);
+status may_change(const authorizer& who, const config_entry& entry);
+status may_change(const authorizer& who, const intention& what);
 
 } // namespace praetor::model

@@ -75,18 +75,21 @@ void erase_hidden_changes(const authorizer& who, std::vector<change>& changes) {
   changes = std::move(visible);
 }
 
-bool may_list(const authorizer& who, const std::string& prefix,
-              const read_rules& rules) {
-  return !rules.lists_need_rights ||
-         who.allows(resource::key, prefix, access::list);
+status may_list(const authorizer& who, const std::string& prefix,
+                const read_rules& rules) {
+  if (!rules.lists_need_rights)
+    return {};
+  return require(who, resource::key, prefix, access::list);
 }
 
-bool may_list_prefixes(const authorizer& who, const read_query& query,
-                       const read_rules& rules) {
+status may_list_prefixes(const authorizer& who, const read_query& query,
+                         const read_rules& rules) {
   PRAETOR_ASSERT(query.kind == query_kind::changes);
-  return std::ranges::all_of(query.options, [&](auto& option) {
-    return option.first != "prefix" || may_list(who, option.second, rules);
-  });
+  for (auto& [option, prefix] : query.options)
+    if (option == "prefix")
+      if (auto ok = may_list(who, prefix, rules); !ok)
+        return ok;
+  return {};
 }
 
 struct by_rights {
@@ -149,16 +152,7 @@ struct by_rights {
   void operator()(autopilot_ptr&) const {}
 };
 
-status unless(bool is_allowed) {
-  return is_allowed ? status() : permission_denied();
-}
-
 } // namespace
-
-error permission_denied(const std::string& missing) {
-  return fail(errc::denied, missing.empty() ? "Permission denied"
-                                            : "Permission denied: " + missing);
-}
 
 error token_not_found() {
   return fail(errc::denied, "ACL not found");
@@ -202,7 +196,12 @@ prepared_query without_token(const authorizer& who, prepared_query query) {
 }
 
 status may_explain(const authorizer& who, const prepared_query& query) {
-  return unless(may_see(who, query));
+  if (may_see(who, query))
+    return {};
+  if (!has_guard(query))
+    return lacks_permission(who, resource::acl, access::write);
+  return lacks_permission(who, resource::query, access::read,
+                          "this prepared query");
 }
 
 // Lists every kind of query, so that the compiler warns of a new one without a
@@ -212,24 +211,25 @@ status may_ask(const authorizer& who, const read_query& query,
   switch (query.kind) {
   case query_kind::kv_get:
   case query_kind::key_history:
-    return unless(reads(who, resource::key, query.name));
+    return require(who, resource::key, query.name, access::read);
   case query_kind::keys_at:
     if (query.option("recurse").empty())
-      return unless(reads(who, resource::key, query.name));
+      return require(who, resource::key, query.name, access::read);
     [[fallthrough]];
   case query_kind::kv_list:
   case query_kind::kv_keys:
-    return unless(may_list(who, query.name, rules));
+    return may_list(who, query.name, rules);
   case query_kind::changes:
-    return unless(may_list_prefixes(who, query, rules));
+    return may_list_prefixes(who, query, rules);
   case query_kind::usage:
   case query_kind::autopilot:
-    return unless(reads_cluster(who));
+    return require(who, resource::operators, access::read);
   case query_kind::service_dump:
     // Federation states have an option, "for operators". Without it,
     // `permitted` filters the answer.
-    return unless(query.options.empty() ||
-                  who.allows(resource::operators, access::read));
+    return query.options.empty()
+               ? status()
+               : require(who, resource::operators, access::read);
   case query_kind::gateway_services:
   case query_kind::gateway_dump:
   case query_kind::config_entry:
@@ -240,18 +240,18 @@ status may_ask(const authorizer& who, const read_query& query,
   case query_kind::discovery_chain:
   case query_kind::mesh_authority:
   case query_kind::exported_services:
-    return unless(may_ask_mesh(who, query));
+    return may_ask_mesh(who, query);
   case query_kind::coordinate_node:
-    return unless(reads(who, resource::node, query.name));
+    return require(who, resource::node, query.name, access::read);
   case query_kind::acl_record:
     if (query.acl == acl_kind::token_of_secret ||
         query.acl == acl_kind::legacy_token)
       return {}; // the secret itself is the permission
-    return unless(reads_acls(who));
+    return require(who, resource::acl, access::read);
   case query_kind::acl_list:
-    return unless(query.acl == acl_kind::legacy_token
-                      ? who.allows(resource::acl, access::write)
-                      : reads_acls(who));
+    return require(who, resource::acl,
+                   query.acl == acl_kind::legacy_token ? access::write
+                                                       : access::read);
   case query_kind::catalog_nodes:
   case query_kind::catalog_services:
   case query_kind::catalog_service:

@@ -6,12 +6,11 @@
 #include "protocol/base/result.hpp"
 #include "protocol/model/authorizer.hpp"
 #include "protocol/model/command.hpp"
+#include "protocol/model/denial.hpp"
 #include "protocol/model/query.hpp"
 
 namespace praetor::model {
 
-/// The error for a missing right: Consul's text, with `errc::denied`.
-error permission_denied(const std::string& missing = {});
 /// The error for a token that does not exist, or no longer.
 error token_not_found();
 

@@ -1,6 +1,7 @@
 #include "storage/state/acl_access.hpp"
 
 #include "protocol/model/acl_rules.hpp"
+#include "protocol/model/filter_text.hpp"
 #include "protocol/model/mesh_rights.hpp"
 #include "protocol/model/permitted.hpp"
 #include "storage/state/mesh_table.hpp"
@@ -11,7 +12,7 @@ namespace praetor::storage {
 namespace {
 
 using model::access;
-using model::permission_denied;
+using model::require_all;
 using model::resource;
 
 // -- the rules of a token -----------------------------------------------------
@@ -67,10 +68,6 @@ private:
 
 // -- commands ---------------------------------------------------------------
 
-status unless(bool is_allowed) {
-  return is_allowed ? status() : permission_denied();
-}
-
 bool changes(const model::catalog_register& command, const model::node& old) {
   auto& given = command.node;
   return !command.skip_node_update &&
@@ -88,21 +85,26 @@ public:
       : on_(on), who_(who), known_(known) {}
 
   status operator()(const model::kv_operation& x) const {
-    return unless(x.verb == model::kv_verb::remove_tree
-                      ? who_.allows_tree(x.key)
-                      : writes(resource::key, x.key));
+    return x.verb == model::kv_verb::remove_tree ? require_tree(who_, x.key)
+                                                 : writes(resource::key, x.key);
   }
 
-  // Of the whole tree, keys may change that nobody can name yet.
+  // Of the whole tree, keys may change that nobody can name yet. The error
+  // names the prefix, because the token may not be allowed to list the keys.
   status operator()(const model::keys_restore& x) const {
-    for (auto& one : x.there)
-      if (!writes(resource::key, one.key))
-        return permission_denied();
-    for (auto& key : x.gone)
-      if (!writes(resource::key, key))
-        return permission_denied();
-    return unless(!x.is_whole || (x.is_tree ? who_.allows_tree(x.name)
-                                            : writes(resource::key, x.name)));
+    auto is_writable = [&](const std::string& key) {
+      return who_.allows(resource::key, key, access::write);
+    };
+    if (!std::ranges::all_of(x.gone, is_writable) ||
+        !std::ranges::all_of(
+            x.there, [&](auto& entry) { return is_writable(entry.key); }))
+      return lacks_permission(who_, resource::key, access::write,
+                              (x.is_tree ? "a key with the prefix " : "") +
+                                  model::quoted(x.name));
+    if (!x.is_whole)
+      return {};
+    return x.is_tree ? require_tree(who_, x.name)
+                     : writes(resource::key, x.name);
   }
 
   // `refused` checks the operations one by one.
@@ -112,10 +114,12 @@ public:
     auto& name = x.node.name;
     auto node = on_.catalog.node(name);
     bool is_new = !node && !(known_.has_node && x.skip_node_update);
-    if ((is_new || (node && changes(x, *node))) && !may_put(x.node))
-      return permission_denied();
-    if (x.service && !may_put(name, *x.service))
-      return permission_denied();
+    if (is_new || (node && changes(x, *node)))
+      if (auto ok = may_put(x.node); !ok)
+        return ok;
+    if (x.service)
+      if (auto ok = may_put(name, *x.service); !ok)
+        return ok;
     for (auto& one : x.checks)
       if (auto ok = register_check(x, one); !ok)
         return ok;
@@ -124,46 +128,54 @@ public:
 
   // The right to write a node includes everything that is on it.
   status operator()(const model::catalog_deregister& x) const {
-    if (writes_node(x.node))
+    auto of_node = writes_node(x.node);
+    if (of_node)
       return {};
+    PRAETOR_ASSERT(of_node.failure().code == errc::denied);
     if (!x.service_id.empty()) {
       auto service = on_.catalog.service(x.node, x.service_id);
       if (!service)
         return fail(errc::not_found, "Unknown service '" + x.service_id + "'");
-      return unless(writes(resource::service, service->name));
+      return writes_stored(resource::service, service->name,
+                           "the service with this ID");
     }
     if (x.check_id.empty())
-      return permission_denied();
+      return of_node;
     auto check = on_.catalog.check(x.node, x.check_id);
     if (!check)
       return fail(errc::not_found, "Unknown check '" + x.check_id + "'");
-    return unless(writes_owner(*check));
+    return check->service_id.empty() ? of_node : writes_owner(*check);
   }
 
   status operator()(const model::session_create& x) const {
-    return unless(writes(resource::session, x.session.node));
+    return writes_stored(resource::session, x.session.node,
+                         "the node of this session");
   }
   status operator()(const model::session_destroy& x) const {
     auto old = on_.catalog.session(x.id);
-    return unless(!old || writes(resource::session, old->node));
+    return old ? writes_stored(resource::session, old->node,
+                               "the node of this session")
+               : status();
   }
 
   status operator()(const model::query_put& x) const {
     auto old = on_.queries.get(x.query.id);
-    return unless(may_write(x.query) && (!old || may_write(*old)));
+    return require_all(
+        {has_guard(x.query) ? writes(resource::query, x.query.name) : status(),
+         may_replace(old.get())});
   }
   status operator()(const model::query_remove& x) const {
-    auto old = on_.queries.get(x.id);
-    return unless(!old || may_write(*old));
+    return may_replace(on_.queries.get(x.id).get());
   }
 
   status operator()(const model::autopilot_set&) const {
-    return unless(who_.allows(resource::operators, access::write));
+    return require(who_, resource::operators, access::write);
   }
   status operator()(const model::coordinate_update& x) const {
-    return unless(
-        std::all_of(x.updates.begin(), x.updates.end(),
-                    [&](auto& one) { return writes_node(one.node); }));
+    for (auto& update : x.updates)
+      if (auto ok = writes_node(update.node); !ok)
+        return ok;
+    return {};
   }
 
   // Bootstrapping, login and logout need no rights: they are for clients that
@@ -176,7 +188,7 @@ public:
     bool is_open =
         (made && (made->how == put::bootstrap || made->how == put::login)) ||
         (gone && gone->what == remove::login_token);
-    return unless(is_open || who_.allows(resource::acl, access::write));
+    return is_open ? status() : all();
   }
 
   // A change that cannot be decoded is refused when it is applied.
@@ -185,28 +197,26 @@ public:
     return change ? std::visit(*this, *change) : status();
   }
   status operator()(const model::config_put& x) const {
-    return unless(may_change(who_, x.entry));
+    return may_change(who_, x.entry);
   }
   status operator()(const model::config_remove& x) const {
-    return unless(model::may_change(who_, x.kind, x.name));
+    return model::may_change(who_, x.kind, x.name);
   }
   status operator()(const model::config_remove_if& x) const {
-    return unless(model::may_change(who_, x.kind, x.name));
+    return model::may_change(who_, x.kind, x.name);
   }
   status operator()(const model::intention_put& x) const {
-    auto old = mesh_of(on_).intention(x.what.id);
-    return unless(may_change(who_, x.what) && (!old || may_change(who_, *old)));
+    return require_all(
+        {may_change(who_, x.what), may_replace_intention(x.what.id)});
   }
   status operator()(const model::intention_remove& x) const {
-    auto old = mesh_of(on_).intention(x.id);
-    return unless(!old || may_change(who_, *old));
+    return may_replace_intention(x.id);
   }
   status operator()(const model::intentions_set& x) const {
-    return unless(
-        who_.allows(resource::intention, x.destination.name, access::write));
+    return writes(resource::intention, x.destination.name);
   }
   status operator()(const model::authority_set&) const {
-    return unless(who_.allows(resource::operators, access::write));
+    return require(who_, resource::operators, access::write);
   }
   status operator()(const model::roots_remove&) const { return all(); }
 
@@ -228,17 +238,18 @@ public:
       return {};
     case model::kv_verb::check_index:
     case model::kv_verb::check_session:
-      return unless(who_.allows(resource::key, x.key, access::read));
+      return require(who_, resource::key, x.key, access::read);
     default:
       return (*this)(x);
     }
   }
   status operation(const model::node_operation& x) const {
-    return unless(x.verb == model::record_verb::get || may_put(x.node));
+    return x.verb == model::record_verb::get ? status() : may_put(x.node);
   }
   status operation(const model::service_operation& x) const {
-    return unless(x.verb == model::record_verb::get ||
-                  may_put(x.service.node, x.service));
+    return x.verb == model::record_verb::get
+               ? status()
+               : may_put(x.service.node, x.service);
   }
   status operation(const model::check_operation& x) const {
     auto& check = x.check;
@@ -248,64 +259,88 @@ public:
                    x.verb == model::record_verb::remove_cas;
     if (removes && check.service_id.empty() && writes_node(check.node))
       return {};
-    return unless(writes_owner(check) && may_replace(check.node, check.id));
+    return require_all(
+        {writes_owner(check), may_replace(check.node, check.id)});
   }
   status operation(const model::impossible_operation&) const { return {}; }
 
 private:
-  bool writes(resource what, const std::string& name) const {
-    return who_.allows(what, name, access::write);
+  status writes(resource what, const std::string& name) const {
+    return require(who_, what, name, access::write);
+  }
+  status writes_stored(resource what, const std::string& name,
+                       std::string_view description) const {
+    return require_stored(who_, what, name, access::write, description);
   }
   // The catalog ignores the case of node names, and rules do not.
-  bool writes_node(const std::string& name) const {
+  status writes_node(const std::string& name) const {
+    if (auto ok = writes(resource::node, name); !ok)
+      return ok;
     auto stored = on_.catalog.node(name);
-    return writes(resource::node, name) &&
-           (!stored || writes(resource::node, stored->name));
+    return stored ? writes_stored(resource::node, stored->name,
+                                  "this node as the catalog spells it")
+                  : status();
   }
   // A node that is registered with the ID of another one replaces that node.
-  bool may_put(const model::node& node) const {
+  status may_put(const model::node& node) const {
     auto replaced = node.id.empty() ? nullptr : on_.catalog.node_by_id(node.id);
-    return writes_node(node.name) &&
-           (!replaced || writes(resource::node, replaced->name));
+    return require_all({writes_node(node.name),
+                        replaced
+                            ? writes_stored(resource::node, replaced->name,
+                                            "the node that has this ID now")
+                            : status()});
   }
   // A proxy receives the traffic of its destination.
-  bool may_put(const std::string& node, const model::service& service) const {
+  status may_put(const std::string& node, const model::service& service) const {
     auto replaced = on_.catalog.service(node, service.id);
-    return writes(resource::service, service.name) &&
-           writes(resource::service, connect_target(service)) &&
-           (!replaced || writes(resource::service, replaced->name));
+    return require_all({writes(resource::service, service.name),
+                        writes(resource::service, connect_target(service)),
+                        replaced
+                            ? writes_stored(resource::service, replaced->name,
+                                            "the service that has this ID now")
+                            : status()});
   }
   // The owner of a check is its service, or else its node.
-  bool writes_owner(const model::check& check) const {
+  status writes_owner(const model::check& check) const {
     if (check.service_id.empty())
       return writes_node(check.node);
     auto owner = on_.catalog.service(check.node, check.service_id);
-    return writes(resource::service, owner ? owner->name : check.service_name);
+    return writes_stored(resource::service,
+                         owner ? owner->name : check.service_name,
+                         "the service of this check");
   }
-  bool may_replace(const std::string& node, const std::string& check_id) const {
+  status may_replace(const std::string& node,
+                     const std::string& check_id) const {
     auto replaced = on_.catalog.check(node, check_id);
-    return !replaced || writes_owner(*replaced);
+    return replaced ? writes_owner(*replaced) : status();
   }
-  bool may_write(const model::prepared_query& one) const {
-    return !has_guard(one) || writes(resource::query, one.name);
+  status may_replace(const model::prepared_query* old) const {
+    if (!old || !has_guard(*old))
+      return {};
+    return writes_stored(resource::query, old->name, "this prepared query");
   }
-  status all() const {
-    return unless(who_.allows(resource::acl, access::write));
+  status may_replace_intention(const std::string& id) const {
+    auto old = mesh_of(on_).intention(id);
+    return old ? writes_stored(resource::intention, old->destination.name,
+                               "the destination of this intention")
+               : status();
   }
+  status all() const { return require(who_, resource::acl, access::write); }
 
   status register_check(const model::catalog_register& of,
                         const model::check& one) const {
-    if (!may_replace(of.node.name, one.id))
-      return permission_denied();
+    if (auto ok = may_replace(of.node.name, one.id); !ok)
+      return ok;
     if (one.service_id.empty())
-      return unless(writes_node(of.node.name));
+      return writes_node(of.node.name);
     if (of.service && of.service->id == one.service_id)
       return {}; // was checked with the service
     auto other = on_.catalog.service(of.node.name, one.service_id);
     if (!other)
       return fail(errc::not_found, "Unknown service '" + one.service_id +
                                        "' for check '" + one.id + "'");
-    return unless(writes(resource::service, other->name));
+    return writes_stored(resource::service, other->name,
+                         "the service of this check");
   }
 
   const state& on_;

@@ -73,7 +73,9 @@ status acl_changer::operator()(const acl_token_put& asked) {
   bool has_rights = !made.grants.policies.empty() || !made.roles.empty() ||
                     !made.grants.services.empty() || !made.grants.nodes.empty();
   if (asked.how == kind::login && !has_rights)
-    return fail(errc::denied, "Permission denied");
+    return fail(errc::denied,
+                "Permission denied: no binding rule of the auth method grants "
+                "a role, policy or identity to this login");
   set(std::move(made));
   return {};
 }
@@ -233,7 +235,8 @@ status acl_changer::put_legacy(const acl_token_put& asked) {
   if (!asked.source.empty()) {
     auto from = on_.token_of_secret(asked.source);
     if (!from || from->type.empty())
-      return fail(errc::denied, "Permission denied");
+      return fail(errc::denied, "Permission denied: the token to clone does "
+                                "not exist or is not a legacy token");
     made.type = from->type;
     made.rules = from->rules;
     made.description = from->description;
@@ -285,7 +288,8 @@ status acl_changer::log_out(const model::acl_remove& asked) {
   if (!found)
     return fail(errc::denied, "ACL not found");
   if (found->auth_method.empty())
-    return fail(errc::denied, "Permission denied");
+    return fail(errc::denied, "Permission denied: only a token that was "
+                              "created by a login can log out");
   PRAETOR_ASSERT(!asked.id.empty());
   erase(*found);
   return {};

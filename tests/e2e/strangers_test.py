@@ -25,7 +25,8 @@ def refused_upload(node, path, size, *lines):
         if not lines:
             for _ in range(size // MB):
                 client.sendall(b"a" * MB)
-        return Reader(client).answer()
+        status, body = Reader(client).answer()
+        return status, body.partition(b": ")[0]
 
 
 @test("a long body of a client without rights is refused by its head, and "

@@ -22,7 +22,8 @@ std::shared_ptr<const T> kept(T one) {
 TEST_CASE("a key is refused, a list of keys has what may be seen") {
   auto some = who(R"(key_prefix "a/" { policy = "read" })");
   read_query query{.kind = query_kind::kv_get, .name = "b"};
-  CHECK(may_ask(some, query, {}).failure().text == "Permission denied");
+  CHECK(may_ask(some, query, {}).failure().text ==
+        "Permission denied: token lacks permission 'key:read' on \"b\"");
   query.kind = query_kind::kv_list;
   CHECK(may_ask(some, query, {}));
   CHECK_FALSE(may_ask(some, query, {.lists_need_rights = true}));

@@ -35,8 +35,9 @@ struct world {
     auto no = refused(now, who, what);
     if (!no)
       return "";
+    // tests/e2e/permissions_test.py checks the reasons.
     return no->failures.empty()
-               ? no->failure.text
+               ? no->failure.text.substr(0, no->failure.text.find(':'))
                : std::to_string(no->failures.size()) + " operations";
   }
 };

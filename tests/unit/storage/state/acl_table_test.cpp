@@ -200,7 +200,7 @@ TEST_CASE("with an auth method go its rules and its tokens") {
   auto login = w.token('1');
   login.how = kind::login;
   login.token.auth_method = "m";
-  CHECK(w.run(login) == "Permission denied"); // a login without any rights
+  CHECK(w.run(login).starts_with("Permission denied: no binding rule"));
   login.token.grants.services = {{"web", {}}};
   CHECK(w.run(login) == "");
   acl_remove logout{acl_remove::kind::login_token, w.secret('1'), {}, 0};
