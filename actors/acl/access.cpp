@@ -8,6 +8,9 @@
 namespace praetor::actors {
 namespace {
 
+// What Consul calls a token while no server can resolve it.
+constexpr const char* unresolved_accessor = "primary-dc-down";
+
 // Longer than any secret that is its own key, so the two cannot collide.
 std::string hashed_key(const std::string& secret) {
   return std::string(cached_secret_bytes_max, '#') + blake2b_256(secret);
@@ -41,12 +44,12 @@ access_rules make_access_rules(const agent_config& config) {
   return made;
 }
 
-result<model::rights>
-access_control::made_of(result<model::acl_rules> rules) const {
+result<model::rights> access_control::made_of(result<model::acl_rules> rules,
+                                              std::string accessor) const {
   if (!rules)
     return rules.failure();
   return model::rights(std::make_shared<const model::authorizer>(
-      *std::move(rules), rules_.allows_by_default));
+      *std::move(rules), rules_.allows_by_default, std::move(accessor)));
 }
 
 const access_control::known*
@@ -76,7 +79,7 @@ result<model::rights> access_control::rights_of(const std::string& secret,
   if (!is_known_here(secret)) {
     if (found && has_expired(*found))
       return model::token_not_found();
-    return found ? found->who : made_of(model::acl_rules());
+    return found ? found->who : made_of(model::acl_rules(), {});
   }
   auto version = state.acl.changed();
   // Most tokens never expire: then no clock is read.
@@ -90,7 +93,9 @@ result<model::rights> access_control::rights_of(const std::string& secret,
   auto& entry = insert(secret);
   entry.version = version;
   entry.expires = rules->expires;
-  entry.who = made_of(std::move(rules->rules));
+  entry.who = made_of(std::move(rules->rules),
+                      secret.empty() ? model::anonymous_token_id
+                                     : accessor_of(secret, state));
   return entry.who;
 }
 
@@ -171,12 +176,15 @@ void access_control::learn(const std::string& secret,
     made.until = std::min(made.until, *made.valid_until);
   }
   if (rules)
-    made.who = made_of(model::parse_acl_rules(*rules));
+    made.who =
+        made_of(model::parse_acl_rules(*rules),
+                secret.empty() ? model::anonymous_token_id : made.accessor);
   else if (!is_down)
     made.who = rules.failure();
   else
     made.who = model::rights(std::make_shared<const model::authorizer>(
-        model::acl_rules(), rules_.while_down == down_policy::allow));
+        model::acl_rules(), rules_.while_down == down_policy::allow,
+        unresolved_accessor));
 }
 
 } // namespace praetor::actors

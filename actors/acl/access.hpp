@@ -168,7 +168,8 @@ private:
     return entry.valid_until && *entry.valid_until <= time_->now();
   }
 
-  result<model::rights> made_of(result<model::acl_rules> rules) const;
+  result<model::rights> made_of(result<model::acl_rules> rules,
+                                std::string accessor) const;
 
   access_rules rules_;
   std::shared_ptr<token_store> own_;

@@ -26,14 +26,18 @@ public:
       return ok;
     auto& id = wanted.id.empty() ? wanted.name : wanted.id;
     if (auto* old = service(id))
-      if (auto ok = service_write(old->name); !ok)
+      if (auto ok = stored_service_write(old->name,
+                                         "the service that has this ID now");
+          !ok)
         return ok;
     for (std::size_t i = 0; i < x.definition.checks.size(); ++i)
       if (auto ok = replace_check(model::check_id_of(x.definition, i)); !ok)
         return ok;
     if (http::has_escape_hatch(*wanted.proxy) &&
         !who_.allows(resource::mesh, access::write))
-      return permission_denied("Missing mesh:write for an Envoy escape hatch");
+      return token_lacks(
+          who_,
+          "permission 'mesh:write', which an Envoy escape hatch requires");
     // Whoever stands for another is found in its place.
     if (wanted.kind == "connect-proxy")
       return service_write(wanted.proxy->destination_name);
@@ -51,7 +55,10 @@ public:
   status operator()(const http::agent::register_check& x) const {
     auto& id = x.definition.id.empty() ? x.definition.name : x.definition.id;
     auto* owner = service(x.definition.service_id);
-    if (auto ok = owner ? service_write(owner->name) : node_write(); !ok)
+    if (auto ok = owner ? stored_service_write(owner->name,
+                                               "the service of this check")
+                        : node_write();
+        !ok)
       return ok;
     return replace_check(id);
   }
@@ -62,7 +69,7 @@ public:
     return change_check(x.id);
   }
   status operator()(const http::agent::node_maintenance&) const {
-    return unless(may(resource::node, node_, access::write));
+    return node_write();
   }
 
   // What is listed is looked through.
@@ -77,7 +84,7 @@ public:
     return read_service(x.id);
   }
   status operator()(const http::agent::health_by_name& x) const {
-    return unless(may(resource::service, x.name, access::read));
+    return may(resource::service, x.name, access::read);
   }
 
   // -- the agent itself -------------------------------------------------------
@@ -111,14 +118,14 @@ public:
     if (x.whom == to::operators)
       return operators(access::read);
     if (x.whom == to::peering)
-      return unless(who_.allows(resource::peering, access::read));
+      return require(who_, resource::peering, access::read);
     return agent(x.whom == to::writers ? access::write : access::read);
   }
   status operator()(const http::agent::force_leave&) const {
     return operators(access::write);
   }
   status operator()(const http::agent::fire_event& x) const {
-    return unless(may(resource::event, x.event.name, access::write));
+    return may(resource::event, x.event.name, access::write);
   }
   status operator()(const http::agent::keyring& x) const {
     bool reads = x.verb == http::agent::keyring::verb_of::list;
@@ -132,10 +139,10 @@ public:
   // -- the mesh ---------------------------------------------------------------
 
   status operator()(const http::agent::leaf_certificate& x) const {
-    return unless(may(resource::service, x.service, access::write));
+    return may(resource::service, x.service, access::write);
   }
   status operator()(const http::agent::authorize& x) const {
-    return unless(may(resource::service, x.target, access::write));
+    return may(resource::service, x.target, access::write);
   }
   status operator()(const http::agent::list_proxies& x) const {
     return x.of_all ? operators(access::read) : agent(access::read);
@@ -162,7 +169,7 @@ public:
     return operators(access::write);
   }
   status operator()(const http::agent::update_coordinate& x) const {
-    return unless(may(resource::node, x.where.node, access::write));
+    return may(resource::node, x.where.node, access::write);
   }
   status operator()(const http::agent::list_watchers&) const {
     return operators(access::read);
@@ -170,10 +177,11 @@ public:
   // `execute_order` judges it by the catalogue, and passes it on without
   // rights.
   status operator()(const http::agent::order&) const {
-    return permission_denied();
+    return permission_denied("node operations must be sent to a server");
   }
   status operator()(const http::agent::order_step& x) const {
-    return unless(may(resource::node, x.node, access::write));
+    return require_stored(who_, resource::node, x.node, access::write,
+                          "the node of this operation");
   }
   // Looked at where the sessions are.
   status operator()(const http::agent::renew_session&) const { return {}; }
@@ -184,27 +192,26 @@ public:
   }
 
 private:
-  bool may(resource what, const std::string& name, access wanted) const {
-    return who_.allows(what, name, wanted);
-  }
-  static status unless(bool is_allowed) {
-    return is_allowed ? status() : permission_denied();
+  status may(resource what, const std::string& name, access wanted) const {
+    return require(who_, what, name, wanted);
   }
   status agent(access wanted) const {
-    return unless(may(resource::agent, node_, wanted));
+    return require_stored(who_, resource::agent, node_, wanted, "this agent");
   }
   status operators(access wanted) const {
-    return unless(who_.allows(resource::operators, wanted));
+    return require(who_, resource::operators, wanted);
   }
   status service_write(const std::string& name) const {
-    if (may(resource::service, name, access::write))
-      return {};
-    return permission_denied("Missing service:write on " + name);
+    return may(resource::service, name, access::write);
+  }
+  status stored_service_write(const std::string& name,
+                              std::string_view description) const {
+    return require_stored(who_, resource::service, name, access::write,
+                          description);
   }
   status node_write() const {
-    if (may(resource::node, node_, access::write))
-      return {};
-    return permission_denied("Missing node:write on " + node_);
+    return require_stored(who_, resource::node, node_, access::write,
+                          "the node of this agent");
   }
 
   const model::service* service(const std::string& id) const {
@@ -222,14 +229,16 @@ private:
     auto* known = service(id);
     if (!known)
       return fail(errc::not_found, "Unknown service ID \"" + id + "\"");
-    return service_write(known->name);
+    return stored_service_write(known->name, "the service with this ID");
   }
   status change_check(const std::string& id) const {
     auto* known = check(id);
     if (!known)
       return fail(errc::not_found, "Unknown check \"" + id + "\"");
-    return known->service_name.empty() ? node_write()
-                                       : service_write(known->service_name);
+    return known->service_name.empty()
+               ? node_write()
+               : stored_service_write(known->service_name,
+                                      "the service of this check");
   }
   // The IDs of membership and of maintenance mode have an owner even while this
   // agent has no such check.
@@ -243,7 +252,9 @@ private:
   }
   status read_service(const std::string& id) const {
     auto* known = service(id);
-    return unless(!known || may(resource::service, known->name, access::read));
+    return known ? require_stored(who_, resource::service, known->name,
+                                  access::read, "the service with this ID")
+                 : status();
   }
 
   const model::authorizer& who_;

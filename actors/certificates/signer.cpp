@@ -55,10 +55,9 @@ status check(const certificate_signer_state& state,
   auto who = state.rights.access->rights_of(asked.token, *newest);
   if (!who)
     return who.failure();
-  if (*who &&
-      !(*who)->allows(model::resource::node, asked.node, model::access::write))
-    return model::permission_denied();
-  return {};
+  return *who ? require(**who, model::resource::node, asked.node,
+                        model::access::write)
+              : status();
 }
 
 certificate_reply sign(certificate_signer_ptr self,

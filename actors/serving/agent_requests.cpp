@@ -35,10 +35,12 @@ void renew_session(const open_request& to, const serving_parts& with,
               [=, &with, pretty = asked.pretty](const model::rights& who) {
                 auto newest = with.readers->newest();
                 auto old = newest->catalog.session(id);
-                if (who && old &&
-                    !who->allows(model::resource::session, old->node,
-                                 model::access::write))
-                  return refuse(to, model::permission_denied());
+                if (who && old)
+                  if (auto ok = require_stored(*who, model::resource::session,
+                                               old->node, model::access::write,
+                                               "the node of this session");
+                      !ok)
+                    return refuse(to, ok.failure());
                 send_renewal(to, with, id, pretty);
               });
 }

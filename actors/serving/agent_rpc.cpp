@@ -133,7 +133,8 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
   if (!call)
     return promise;
   if (!logged || !is_agent_command(logged->what)) {
-    refuse(*call, model::permission_denied());
+    refuse(*call, model::permission_denied(
+                      "an agent may not send this type of write to a server"));
     return promise;
   }
   auto write = std::make_shared<http::write_action>();

@@ -11,12 +11,13 @@ namespace {
 
 using node_order = http::agent::order;
 
-bool may_order(const model::authorizer& who, const node_order& what,
-               const model::service* instance) {
+status may_order(const model::authorizer& who, const node_order& what,
+                 const model::service* instance) {
   using model::resource;
   if (instance)
-    return who.allows(resource::service, instance->name, model::access::write);
-  return who.allows(resource::node, what.node, model::access::write);
+    return require_stored(who, resource::service, instance->name,
+                          model::access::write, "the service with this ID");
+  return require(who, resource::node, what.node, model::access::write);
 }
 
 http::write_action catalog_change(const node_order& what,
@@ -57,8 +58,8 @@ void pass_order_on(const open_request& to, const serving_parts& with,
   if (node)
     what.node = node->name; // rules know it in this letter case
   auto instance = newest->catalog.service(what.node, what.service_id);
-  if (who && !may_order(*who, what, instance.get()))
-    return refuse(to, model::permission_denied());
+  if (auto ok = who ? may_order(*who, what, instance.get()) : status(); !ok)
+    return refuse(to, ok.failure());
   if (!node || (!instance && !what.service_id.empty()))
     return to.answer(http::error_reply(
         404, node ? "Unknown service ID \"" + what.service_id + "\""
@@ -82,10 +83,11 @@ void pass_order_on(const open_request& to, const serving_parts& with,
   if (!runs) {
     asked.request = http::agent::force_leave{node->name, true};
     asked.who = who;
-  } else if (removes && !instance && who &&
-             !who->allows(model::resource::agent, what.node,
-                          model::access::write)) {
-    return refuse(to, model::permission_denied()); // it is to leave
+  } else if (removes && !instance && who) { // it is to leave
+    if (auto ok = require(*who, model::resource::agent, what.node,
+                          model::access::write);
+        !ok)
+      return refuse(to, ok.failure());
   }
   ask_agent(to, with, std::move(asked));
 }

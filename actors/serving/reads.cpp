@@ -119,7 +119,8 @@ void install_parts(const open_request& to, const serving_parts& with,
 void tell_backups(const open_request& to, const serving_parts& with,
                   const model::rights& who, bool pretty) {
   if (who && !who->allows(model::resource::operators, model::access::read))
-    return refuse(to, model::permission_denied());
+    return refuse(to, lacks_permission(*who, model::resource::operators,
+                                       model::access::read));
   to.answer(render_backups(*with.backups->load(), wall_now(), pretty));
 }
 
@@ -150,7 +151,8 @@ void execute(const open_request& to, const serving_parts& with,
         if (asked.use == http::snapshot_use::tell_backups)
           return tell_backups(to, with, who, asked.pretty);
         if (who && !who->allows(model::resource::acl, model::access::write))
-          return refuse(to, model::permission_denied());
+          return refuse(to, lacks_permission(*who, model::resource::acl,
+                                             model::access::write));
         if (!asked.only.empty())
           return when_fresh(to, with, asked.options, [=, &with] {
             install_parts(to, with, http::snapshot_action(asked), archive);

@@ -152,7 +152,8 @@ struct acl_service {
     if (!who)
       refuse(to, who.failure());
     else if (!(*who)->allows(model::resource::acl, model::access::read))
-      refuse(to, model::permission_denied());
+      refuse(to, lacks_permission(**who, model::resource::acl,
+                                  model::access::read));
     else
       return true;
     return false;

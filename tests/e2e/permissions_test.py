@@ -7,6 +7,7 @@ import concurrent.futures
 import contextlib
 import functools
 import http.client
+import json
 import re
 
 from node import DEADLINE, HTTP_PORT, Answer, Node, check, main, test, until
@@ -36,6 +37,12 @@ ALLOWED, DENIED, UNKNOWN = "allowed", "denied", "unknown"
 # request to another datacenter.
 NOT_VALID = "unknown or anonymous"
 
+DENIAL = re.compile(
+    r"Permission denied: (?:anonymous token|token with AccessorID "
+    r"'(?P<accessor>[-\w]+)') lacks permission '(?P<kind>\w+):(?P<level>\w+)'"
+    r'(?: on (?P<target>[^"]*?(?:"(?P<name>.*)")?))?'
+    r"(?(accessor)|\. The anonymous token is used implicitly .*)")
+
 
 def rules_of(permissions):
     """Translates the notation of the table into the rules of a policy."""
@@ -55,6 +62,16 @@ def rules_of(permissions):
 
 def permissions_of(row):
     return tuple(row.needs.split()) if ":" in row.needs else ()
+
+
+def may_read(permissions, kind, name):
+    """Agents and sessions have node names, and intentions service names."""
+    kinds = kind, {"agent": "node", "session": "node",
+                   "intention": "service"}.get(kind)
+    rules = (re.fullmatch(r"(\w+)(?:=(\w*))?:\w+", permission).groups("guarded")
+             for permission in permissions)
+    return any(ruled in kinds and name.startswith(prefix)
+               for ruled, prefix in rules)
 
 
 def insufficient_sets(row):
@@ -104,6 +121,7 @@ class Walk:
         self.federation = federation
         self.failures = collections.defaultdict(list)
         self.secrets = {}  # by permissions
+        self.tokens = {"": (None, ())}  # accessor and permissions, by secret
         self.deleted = ""
 
     def fail(self, row, what, where):
@@ -115,9 +133,37 @@ class Walk:
         """Returns the secret of a token with exactly these permissions."""
         permissions = tuple(permissions)
         if permissions not in self.secrets:
-            self.secrets[permissions] = self.federation.token(
-                rules_of(permissions))["SecretID"]
+            token = self.federation.token(rules_of(permissions))
+            self.secrets[permissions] = token["SecretID"]
+            self.tokens[token["SecretID"]] = token["AccessorID"], permissions
         return self.secrets[permissions]
+
+    def denial_error(self, row, request, secret, response):
+        """What is wrong with the reason that a denial gives, if anything."""
+        text = response.body.decode()
+        if response.status == 409:
+            text = json.loads(text)["Errors"][0]["What"]
+        if secret and secret in text:
+            return "has the token's secret"
+        if row.needs == NEVER:  # no permission would help
+            return not text.startswith("Permission denied: ") and "is missing"
+        denial = DENIAL.fullmatch(text)
+        if not denial:
+            return "has the wrong form"
+        accessor, granted = self.tokens[secret]
+        if denial["accessor"] != accessor:
+            return "names the wrong token"
+        missing = {re.sub(r"=\w*", "", permission)
+                   for permission in set(permissions_of(row)) - set(granted)}
+        if f"{denial['kind']}:{denial['level']}" not in missing:
+            return "names the wrong permission"
+        if bool(denial["target"]) == (denial["kind"] in UNNAMED):
+            return "has the wrong resource"
+        name = denial["name"]
+        if name and name not in request and not may_read(
+                granted, denial["kind"], name):
+            return "reveals a name that the token may not read"
+        return None
 
     def knows(self, node, secret):
         return send(node, "GET", "/v1/agent/self", None, secret).status == 200
@@ -168,6 +214,11 @@ class Walk:
                     return  # the records may be gone
             elif ROOT.encode() in response.body and row.needs != "acl:write":
                 self.fail(row, "the response has a token's secret", where)
+            elif expected == DENIED and response.status in (403, 409) and (
+                    error := self.denial_error(
+                        row, f"{path} {body}", secret, response)):
+                self.fail(row, f"the reason of the denial {error}",
+                          f"{where} {response.body}")
             elif witness and expected == ALLOWED:
                 until("the request has an effect", lambda: state() != before)
             elif state() != before:

@@ -1,6 +1,6 @@
 """The permission that each route of the HTTP API requires, for
 permissions_test.py. The reference is Consul's API documentation, and
-http/*.md for the routes that only praetor has.
+docs/ for the routes that only praetor has.
 
 A row is a valid request and the permissions that it needs, all of them:
 `key:write` is that permission on the names that begin with `guarded`, and
@@ -286,6 +286,7 @@ rows(("GET /v1/config/proxy-defaults/global", VALID),
      ("GET /v1/config/exported-services/default", "mesh:read"),
      ("GET /v1/exported-services", "mesh:read"),
      ("GET /v1/discovery-chain/guarded", "service:read"),
+     ("GET /v1/discovery-chain/guarded?cached", "service:read"),
      ("POST /v1/discovery-chain/guarded", "service:read",
       {"OverrideProtocol": "http"}),
      ("GET /v1/connect/ca/roots", OPEN),

@@ -134,24 +134,26 @@ TEST_CASE("an agent's services and checks are their owners'") {
   };
   namespace agent = http::agent;
   auto* owner = R"(service "web" { policy = "write" })";
-  std::string missing = "Permission denied: Missing service:write on web";
+  std::string lacks = "Permission denied: token lacks permission ";
   CHECK(fault(owner, agent::deregister_service{"web"}) == "");
-  CHECK(fault("", agent::deregister_service{"web"}) == missing);
-  CHECK(fault("", agent::update_check{"c", "passing", ""}) == missing);
+  CHECK(fault("", agent::deregister_service{"web"}) ==
+        lacks + "'service:write' on the service with this ID");
+  CHECK(fault("", agent::update_check{"c", "passing", ""}) ==
+        lacks + "'service:write' on the service of this check");
   CHECK(fault(owner, agent::update_check{"c", "passing", ""}) == "");
   CHECK(fault("", agent::deregister_check{"x"}) == "Unknown check \"x\"");
   CHECK(fault("", agent::deregister_service{"x"}) ==
         "Unknown service ID \"x\"");
-  CHECK(fault("", agent::self{}) == "Permission denied");
+  CHECK(fault("", agent::self{}) == lacks + "'agent:read' on this agent");
   CHECK(fault(R"(agent "n1" { policy = "read" })", agent::self{}) == "");
   CHECK(fault(R"(agent "n1" { policy = "read" })", agent::reload{}) ==
-        "Permission denied");
+        lacks + "'agent:write' on \"n1\"");
   CHECK(fault("", agent::status{}) == "");
-  CHECK(fault("", agent::profile{}) == "Permission denied");
+  CHECK(fault("", agent::profile{}) == lacks + "'operator:read'");
   CHECK(fault("operator = \"read\"", agent::profile{}) == "");
   agent::told index{nullptr, agent::told::to::operators};
   CHECK(fault(R"(agent "n1" { policy = "read" })", index) ==
-        "Permission denied");
+        lacks + "'operator:read'");
   CHECK(fault("operator = \"read\"", index) == "");
 }
 
