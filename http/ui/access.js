@@ -49,7 +49,7 @@ function draw_list(view, kind) {
     filter_box(view, 'Filter'),
     some.length ? table(view, kind.at, kind.title, kind.columns(kind), some, kind.id)
       : view.data.length ? notice('quiet', 'Nothing matches', 'Clear the filter to see all.')
-        : notice('quiet', none('Nothing here'))];
+        : notice('quiet', none('No records'))];
 }
 
 function draw(view) {

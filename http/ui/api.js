@@ -54,28 +54,29 @@ export const is_unavailable = error => error instanceof Refusal && error.status 
 export function explain(error) {
   if (!(error instanceof Refusal))
     return { title: 'The agent cannot be reached',
-             text: 'It has stopped, or the network is cut. This page keeps trying.' };
+             text: 'The agent or the network is down. This page retries automatically.' };
   const text = error.message.replace(/^(rpc error making call: )+/, '');
   if (/no cluster leader/i.test(text))
     return { title: 'The cluster has no leader',
-             text: 'Too few servers are up to agree on one, or they are electing one now. '
-                 + 'This page keeps trying.' };
+             text: 'The servers have lost quorum, or an election is in progress. '
+                 + 'This page retries automatically.' };
   if (/no path to datacenter/i.test(text))
-    return { title: 'No way to this datacenter',
-             text: `No server of “${place.datacenter}” is known here.` };
+    return { title: 'No path to this datacenter',
+             text: `This agent knows no server in “${place.datacenter}”.` };
   if (/ACL not found/.test(text))
-    return { title: 'The token is not known',
-             text: `No such token is in “${place.datacenter}”, or it has expired. `
-                 + 'Another can be set at the top right.' };
+    return { title: 'ACL token not found',
+             text: `The token does not exist in “${place.datacenter}”, or it has expired. `
+                 + 'Set another token at the top right.' };
   if (error.status === 403)
-    return { title: 'Not allowed',
-             text: `${text || 'Permission denied'}. A token can be set at the top right.` };
+    return { title: 'Access denied',
+             text:
+               `${text.replace(/\.$/, '') || 'Permission denied'}. Set a token at the top right.` };
   if (error.status === 410)
-    return { title: 'Not remembered', text: text.replace(/ Begin anew.*/, '') };
+    return { title: 'History not available', text: text.replace(/ Start again.*/, '') };
   if (error.status === 501) return { title: 'Not available', text };
   if (error.status === 404)
-    return { title: 'Not found', text: text || 'There is nothing of this name.' };
-  return { title: `The agent answered ${error.status}`, text };
+    return { title: 'Not found', text: text || 'The resource does not exist.' };
+  return { title: `The agent responded with status ${error.status}`, text };
 }
 
 // Makes a path from parts with any characters; a '/' in a part stays a '/'.

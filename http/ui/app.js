@@ -186,8 +186,8 @@ function ask_user(make) {
 const close_dialog = () => ask_user(null);
 
 const STATES = {
-  loading: 'loading', live: 'live', once: 'as of now', paused: 'paused while hidden',
-  retrying: 'trying again',
+  loading: 'loading', live: 'live', once: 'not live', paused: 'paused while hidden',
+  retrying: 'retrying',
 };
 
 function header(view) {
@@ -216,7 +216,8 @@ function draw_all() {
     content = view.of.draw(view);
   } catch (error) {
     console.error(error);
-    content = [heading(view, view.of.title), notice('bad', 'This page failed', String(error))];
+    content = [heading(view, view.of.title),
+      notice('bad', 'Failed to display this page', String(error))];
   }
   const title = typeof view.of.title === 'function' ? view.of.title(view) : view.of.title;
   const trouble = view.data && view.of.trouble?.(view);
@@ -256,14 +257,14 @@ function settle(view) {
 // -- dialogs of the frame
 
 const token_dialog = () => dialog('Token', close_dialog,
-  h('p', null, 'Sent with every request, and forgotten with this tab.'),
+  h('p', null, 'The token is sent with every request, and discarded when you close this tab.'),
   form(of => {
     token.set(of.elements.token.value.trim());
     say(token.get() ? 'The token is set.' : 'The token is removed.');
     if (is_editing()) open_again(frame.view);
     else start_again();
   }, field('Secret ID', { name: 'token', type: 'password', initial: token.get() }),
-  submit_row('Use it', close_dialog)));
+  submit_row('Use token', close_dialog)));
 
 const shortcuts_off = () => localStorage.getItem('shortcuts') === 'off';
 
@@ -277,7 +278,7 @@ const help_dialog = () => dialog('Keyboard shortcuts', close_dialog,
     h('dt', null, keys.split(/ +/).map(key => h('kbd', null, key))), h('dd', null, text)))),
   h('label', { class: 'choice' }, h('input', { type: 'checkbox', checked: !shortcuts_off(),
     onchange: event => localStorage.setItem('shortcuts', event.target.checked ? 'on' : 'off') }),
-    'Single keys work (Esc, Enter and Ctrl+Enter always do)'),
+    'Enable single-key shortcuts (Esc, Enter and Ctrl+Enter always work)'),
   row(button('Close', close_dialog)));
 
 // -- keys and clicks

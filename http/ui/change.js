@@ -31,7 +31,7 @@ function key_words(before, after) {
   const value = !before ? `set to ${short_value(after)}`
     : before.Value !== after.Value ? value_change(before, after)
       : before.Flags !== after.Flags ? `flags ${before.Flags} → ${after.Flags}` : '';
-  return [value, lock].filter(Boolean).join(', ') || 'written again';
+  return [value, lock].filter(Boolean).join(', ') || 'rewritten, unchanged';
 }
 
 function differences(before, after) {
@@ -41,12 +41,13 @@ function differences(before, after) {
     .map(name => [before, after].every(one => one[name]?.constructor === Object)
       ? `${name} (${differences(before[name], after[name])})`
       : [before, after].some(one => text(one[name]).length > SHORT_MAX) ? name
-        : `${name} ${text(before[name])} → ${text(after[name])}`).join(', ') || 'written again';
+        : `${name} ${text(before[name])} → ${text(after[name])}`).join(', ')
+          || 'rewritten, unchanged';
 }
 
 function check_words(before, after) {
   if ((after || before).Type === 'maintenance')
-    return after ? `maintenance began: ${after.Notes}` : 'maintenance ended';
+    return after ? `maintenance enabled: ${after.Notes}` : 'maintenance disabled';
   if (!after) return 'removed';
   if (before?.Status === after.Status) return differences(before, after);
   const output = after.Output.trim().split('\n')[0];
@@ -55,15 +56,15 @@ function check_words(before, after) {
 
 const BEGIN_AND_END = {
   service: ['registered', 'deregistered'], node: ['joined', 'left'],
-  session: ['began', 'ended'], server: ['joined Raft', 'left Raft'],
+  session: ['created', 'invalidated'], server: ['joined Raft', 'left Raft'],
 };
 
 export function change_words({ Kind, Before, After }) {
-  if (Kind === 'restore') return 'the whole state was restored from an archive';
+  if (Kind === 'restore') return 'the cluster state was restored from a snapshot';
   if (Kind === 'key') return key_words(Before, After);
   if (Kind === 'check') return check_words(Before, After);
   if (Kind === 'leader')
-    return `leads in term ${After.Term}${Before ? ', after ' + Before.Node : ''}`;
+    return `elected leader in term ${After.Term}${Before ? ', replacing ' + Before.Node : ''}`;
   if (Before && After) return differences(Before, After);
   const word = (BEGIN_AND_END[Kind] || ['created', 'deleted'])[After ? 0 : 1];
   const { Service, Name, Action } = After || Before;

@@ -43,7 +43,7 @@ function follower(into, scope, most) {
 }
 
 const columns = [
-  { title: 'What', class: 'name',
+  { title: 'Name', class: 'name',
     cell: one => one.to ? link(one.to, shown(one.name)) : shown(one.name || one.kind) },
   { title: 'Kind', class: 'kind second', cell: one => one.kind },
   { title: 'Change', class: 'words',
@@ -54,7 +54,7 @@ const columns = [
 ];
 
 const change_table = (view, rows) =>
-  table(view, 'changes', 'Changes, the newest first', columns, rows, one => one.id);
+  table(view, 'changes', 'Changes, newest first', columns, rows, one => one.id);
 
 // -- the strip
 
@@ -71,10 +71,11 @@ export function follow_strip(view, scope) {
 
 export const change_strip = view => {
   const { rows, error, scope } = view.strip;
-  return h('section', { key: 'changes', class: 'strip' }, h('h2', null, 'What changed'),
+  return h('section', { key: 'changes', class: 'strip' }, h('h2', null, 'Change history'),
     error ? quiet(explain(error).text)
       : rows?.length ? [change_table(view, rows),
-        quiet(link(url('changes', '', { ...scope, minutes: '60' }), 'All of the last hour'))]
+        quiet(link(url('changes', '', { ...scope, minutes: '60' }),
+          'All changes of the last hour'))]
         : rows && quiet(none('No changes'), '.'));
 };
 
@@ -100,14 +101,14 @@ function menus(view) {
     Object.entries({ ...Object.fromEntries(view.query), [key]: value })
       .filter(([name, text]) => text || name === 'prefix')));
   return h('div', { class: 'line' },
-    tabs('How far back', MINUTES.map(one =>
+    tabs('Time range', MINUTES.map(one =>
       [leads_to('minutes', one), `${one} minutes`, one === minutes_of(view)])),
     tabs('Kinds', Object.entries(KINDS).map(([kind, text]) =>
       [leads_to('kind', kind), text, kind === (view.query.get('kind') || '')])));
 }
 
 function draw(view) {
-  const head = [heading(view, 'What changed'), menus(view)];
+  const head = [heading(view, 'Change history'), menus(view)];
   const waiting = not_yet(view);
   if (waiting) return [head, waiting];
   const from = Date.now() + place.clock_ahead_ms - minutes_of(view) * 60_000;
@@ -118,11 +119,11 @@ function draw(view) {
     h('p', { class: 'summary' }, is_cut ? 'The newest ' : '', count(rows.length, 'change'),
       SCOPES.filter(key => view.query.get(key)).map(key =>
         [` of the ${key} `, shown(view.query.get(key))]),
-      is_cut ? '; there are more. A single kind reaches further back.' : ''),
+      is_cut ? '; there are more. Select one kind to see older changes.' : ''),
     filter_box(view, 'Filter by name, kind, value or author'),
     some.length ? change_table(view, some)
       : rows.length ? notice('quiet', 'No change matches', 'Clear the filter to see all.')
-        : notice('quiet', none('No changes'), 'The page shows one as soon as it happens.')];
+        : notice('quiet', none('No changes'), 'New changes appear here automatically.')];
 }
 
-export const changes = { title: 'What changed', open, draw };
+export const changes = { title: 'Change history', open, draw };

@@ -13,7 +13,7 @@ const check_item = witness => check => h('li', {
   key: check.CheckID, class: `check ${check.Status}` },
   h('div', { class: 'line' }, status(check.Status),
     h('strong', null, shown(check.Name || check.CheckID)),
-    h('span', { class: 'quiet' }, check.Type || 'untyped', check.ServiceID ? '' : ', of the node'),
+    h('span', { class: 'quiet' }, check.Type || 'untyped', check.ServiceID ? '' : ', node check'),
     h('span', { class: 'quiet' }, witness.since(check), `, index ${check.ModifyIndex}`)),
   check.Notes && h('p', null, shown(check.Notes)),
   check.Output && output(check.Output));

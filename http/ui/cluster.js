@@ -140,10 +140,12 @@ function raft_facts(servers, { self }) {
   const leader = servers.find(one => one.Leader);
   const stats = self.is?.Stats?.raft || {};
   return [
-    leader ? null : notice('bad', 'No leader', 'Consistent reads and all writes wait for one.'),
+    leader ? null : notice('bad', 'No leader',
+      'Consistent reads and all writes wait until a leader is elected.'),
     facts(['Leader', leader ? shown(leader.Node) : 'none'],
       ['Term', leader?.told?.LastTerm || stats.term], ['Commit index', stats.commit_index],
-      ['Applied here', stats.applied_index], ['State here', stats.state])];
+      ['Applied index (this agent)', stats.applied_index],
+        ['Raft state (this agent)', stats.state])];
 }
 
 const leaders_seen = (leaders, servers) => h('ol', { class: 'plain' }, leaders.map((one, i) => {
@@ -161,7 +163,7 @@ function raft_section(view) {
     raft.text ? quiet(raft.text) : [
       raft_facts(servers, view.data),
       table(view, 'raft', 'Raft peers', raft_columns(last), servers, one => one.ID)],
-    h('h3', null, 'Leaders seen'), leaders_seen(view.leaders, servers));
+    h('h3', null, 'Leader changes'), leaders_seen(view.leaders, servers));
 }
 
 function autopilot_section({ health, autopilot }) {
@@ -169,11 +171,11 @@ function autopilot_section({ health, autopilot }) {
   return h('section', { key: 'autopilot' }, h('h2', null, 'Autopilot'),
     health.text ? quiet(health.text) : facts(
       ['State', yes_or_no(health.is.Healthy, 'healthy', 'unhealthy')],
-      ['Servers that may fail', String(health.is.FailureTolerance)],
-      ['Cleans up dead servers', autopilot.is && (set.CleanupDeadServers ? 'yes' : 'no')],
-      ['Contact at most', set.LastContactThreshold],
-      ['Stable after', set.ServerStabilizationTime],
-      ['Lag at most', set.MaxTrailingLogs]));
+      ['Failure tolerance', String(health.is.FailureTolerance)],
+      ['Dead server cleanup', autopilot.is && (set.CleanupDeadServers ? 'yes' : 'no')],
+      ['Last contact threshold', set.LastContactThreshold],
+      ['Server stabilization time', set.ServerStabilizationTime],
+      ['Max trailing logs', set.MaxTrailingLogs]));
 }
 
 function members_section(view) {
@@ -182,11 +184,11 @@ function members_section(view) {
   const title = members.is?.length ? count(members.is.length, is_here ? 'member' : 'server')
     : 'Members';
   return h('section', { key: 'members' }, h('h2', null, title),
-    !is_here && quiet('An agent of another datacenter knows its servers alone. ',
+    !is_here && quiet('For a remote datacenter, only the servers are listed. ',
       link(url('nodes'), 'All nodes')),
     members.is?.length ? members_table(view, members.is, places)
-      : quiet(members.text || 'No member may be read with this token.'),
-    h('h3', null, 'Round trips'), matrix(places));
+      : quiet(members.text || 'This token cannot read any member.'),
+    h('h3', null, 'Round-trip times'), matrix(places));
 }
 
 function backup_section({ backups }) {
@@ -194,10 +196,10 @@ function backup_section({ backups }) {
   const { Enabled, Last, Failure } = backups.is;
   return h('section', { key: 'backups' }, h('h2', null, 'Backups'),
     Failure && notice('bad', `The backup of ${moment(Failure.Time)} failed`, shown(Failure.Reason)),
-    Last ? facts(['Last good backup', `${duration(Math.max(Last.AgeSeconds, 1))} ago`],
+    Last ? facts(['Last successful backup', `${duration(Math.max(Last.AgeSeconds, 1))} ago`],
       ['Size', size(Last.Size)], ['File', shown(Last.File)])
-      : quiet(Enabled ? 'There is no good backup yet.'
-        : 'The leader makes no backups: snapshot.path is not set.'));
+      : quiet(Enabled ? 'No backup has succeeded yet.'
+        : 'Scheduled backups are disabled: snapshot.path is not set on the leader.'));
 }
 
 function draw(view) {
@@ -210,8 +212,8 @@ function draw(view) {
   return [
     heading(view, 'Cluster'),
     row(h('span', { class: 'quiet' },
-      `Members and the leader are live; numbers are of ${clock(view.data.at)}.`),
-      button('Look again', again)),
+      `Members and the leader update live; other values are as of ${clock(view.data.at)}.`),
+      button('Refresh', again)),
     raft_section(view), autopilot_section(view.data), backup_section(view.data),
     members_section(view),
     metrics_section(view, view.data.metrics, view.data.busy)];

@@ -50,7 +50,7 @@ function chooser(view) {
 }
 
 function outcome({ list, total }) {
-  if (!total) return notice('quiet', none('No keys'), 'Neither side has one.');
+  if (!total) return notice('quiet', none('No keys'), 'Both sides are empty.');
   if (!list.length) return notice('quiet', 'No difference', `${count(total, 'key')} compared.`);
   return [h('p', { class: 'summary' }, `Different: ${list.length} of ${count(total, 'key')}`),
     difference_list(list, ['only in the first', 'only in the second', 'differs'])];

@@ -28,9 +28,10 @@ const MATRIX_MAX = 16; // nodes in the table
 
 // Round trips between all nodes; the longer, the darker.
 export function matrix(places) {
-  if (!places) return quiet('This agent offers no network coordinates.');
+  if (!places) return quiet('Network coordinates are not available from this agent.');
   const names = [...places.keys()].sort().slice(0, MATRIX_MAX);
-  if (names.length < 2) return quiet('Round trips need two nodes with coordinates.');
+  if (names.length < 2) return quiet(
+    'Round-trip times require at least two nodes with network coordinates.');
   const between = (a, b) => a === b ? null : round_trip(places.get(a), places.get(b));
   const longest = Math.max(...names.flatMap(a => names.map(b => between(a, b) || 0))) || 1;
   const cell = (a, b) => {
@@ -38,7 +39,8 @@ export function matrix(places) {
     return h('td', { key: b, style: { '--share': String((seconds || 0) / longest) } },
       seconds == null ? '' : duration(seconds));
   };
-  return h('div', { class: 'wide', tabindex: '0', role: 'region', 'aria-label': 'Round trips' },
+  return h('div',
+    { class: 'wide', tabindex: '0', role: 'region', 'aria-label': 'Round-trip times' },
     h('table', { class: 'matrix' },
       h('caption', { class: 'unseen-text' }, 'Round-trip times between nodes'),
       h('thead', null, h('tr', null, h('td', null),

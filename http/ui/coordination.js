@@ -38,7 +38,7 @@ function draw(view) {
     heading(view, 'Coordination'),
     menu(tab),
     h('h2', { class: 'unseen-text' }, tab.title),
-    (missing && notice('quiet', 'Not available', 'This agent does not offer them.'))
+    (missing && notice('quiet', 'Not available', 'This agent does not support this feature.'))
       || not_yet(view) || tab.draw(view)];
 }
 

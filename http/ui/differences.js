@@ -25,7 +25,7 @@ function lines_between(before, after) {
   const texts = bytes.map(one => one && text_of_bytes(one));
   if (texts.every(one => typeof one === 'string')) return difference(...texts);
   return ['out', 'in'].flatMap((kind, i) => !bytes[i] ? []
-    : (texts[i] ?? `${size(bytes[i].length)} that are not text`).split('\n')
+    : (texts[i] ?? `${size(bytes[i].length)} of binary data`).split('\n')
       .map(text => ({ kind, text })));
 }
 

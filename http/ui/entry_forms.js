@@ -14,12 +14,12 @@ const NAME = ['Name', 'Name'];
 export const FORMS = {
   'service-defaults': [NAME, ['Protocol', 'Protocol', PROTOCOLS], GATEWAY,
     ['LocalRequestTimeoutMs', 'Request timeout, ms', 'number'],
-    ['MaxInboundConnections', 'Connections at most', 'number']],
+    ['MaxInboundConnections', 'Max inbound connections', 'number']],
   'proxy-defaults': [NAME, ['Config.protocol', 'Protocol', PROTOCOLS], GATEWAY,
     ['AccessLogs.Enabled', 'Access logs', 'flag']],
   'service-resolver': [NAME, ['DefaultSubset', 'Default subset'],
     ['ConnectTimeout', 'Connect timeout'],
-    ['LoadBalancer.Policy', 'Balancing',
+    ['LoadBalancer.Policy', 'Load balancing',
       ['round_robin', 'least_request', 'random', 'ring_hash', 'maglev']],
     ['Failover.*.Datacenters', 'Failover to datacenters', 'words'],
     ['Redirect.Service', 'Redirect to service'],
@@ -75,7 +75,7 @@ function parts(record, [path, label, { list, map, key }], changed) {
   };
   const rename = (i, { target }) => {
     const is_taken = all.some(([name], k) => k !== i && name === target.value);
-    target.setCustomValidity(is_taken ? 'This name is taken.' : '');
+    target.setCustomValidity(is_taken ? 'This name is already in use.' : '');
     if (!is_taken)
       keep(all.map((one, k) => k === i ? [target.value, one[1]] : one), /^\d+$/.test(target.value));
   };

@@ -11,7 +11,7 @@ async function fire(view, of) {
   try {
     await put(path_of('event', 'fire', name.value), {}, payload.value);
     of.reset();
-    view.say('The event is on its way.');
+    view.say('Event fired.');
   } catch (error) {
     view.say(explain(error).text);
   }
@@ -27,7 +27,7 @@ const meant_for = one => [
 const columns = [
   { title: 'Event', class: 'name', sort: one => one.Name, cell: one => shown(one.Name) },
   { title: 'Payload', cell: one => shown(payload_of(one)) },
-  { title: 'For', class: 'second', cell: one => shown(meant_for(one)) },
+  { title: 'Filters', class: 'second', cell: one => shown(meant_for(one)) },
   { title: 'Lamport time', class: 'number', sort: one => one.LTime, cell: one => one.LTime },
 ];
 
@@ -41,8 +41,8 @@ export const events_tab = view => [
     short_input('name', 'Name', { required: true }), short_input('payload', 'Payload'),
     h('button', { type: 'submit' }, 'Fire'))),
   place.datacenter !== place.own
-    ? quiet(`An agent remembers only the events of its own datacenter, “${place.own}” here.`)
+    ? quiet(`An agent stores only the events of its own datacenter (“${place.own}”).`)
     : view.data.length
       ? table(view, 'events', 'Events', columns, [...view.data].reverse(), one => one.ID)
       : notice('quiet', 'No events yet',
-          'An agent remembers the last 256, and shows those that the token may read.')];
+          'An agent stores the last 256 events, and lists those that the token can read.')];

@@ -79,20 +79,20 @@ function ask_for_key(view) {
         close();
         return view.go(url('kv', key));
       }
-      state.error = 'There is a key of this name already. Nothing was changed.';
+      state.error = 'A key with this name already exists. Nothing was changed.';
     } catch (error) {
       state.error = explain(error).text;
     }
     view.redraw();
   };
   view.ask_user(() => dialog('New key', close, form(create,
-    field(view.name ? `Key, below ${view.name}` : 'Key', { name: 'key', required: true },
-      'A name that ends in / makes a folder.'),
+    field(view.name ? `Key name, under ${view.name}` : 'Key', { name: 'key', required: true },
+      'A name that ends in / creates a folder.'),
     h('label', { class: 'field' }, h('span', null, 'Value'),
       h('textarea', { name: 'value', spellcheck: 'false' })),
     field('Flags', { name: 'flags', inputmode: 'numeric', pattern: '[0-9]*' },
-      'A number for your own use.'),
-    state.error && notice('bad', 'Not created', state.error),
+      'An unsigned integer for your application’s use.'),
+    state.error && notice('bad', 'Failed to create the key', state.error),
     submit_row('Create', close))));
 }
 
@@ -119,16 +119,17 @@ async function ask_to_delete(view) {
       view.redraw();
     }
   };
-  const question = view.name ? `Delete all below “${view.name}”?` : 'Delete all keys?';
+  const question = view.name ? `Delete all keys under “${view.name}”?` : 'Delete all keys?';
   view.ask_user(() => dialog(question, close,
-    state.changed && notice('care', 'The keys have changed', 'Look again before you delete.'),
-    state.error && notice('bad', 'Not deleted', state.error),
+    state.changed && notice('care', 'The keys have changed',
+      'Review the list again before you delete.'),
+    state.error && notice('bad', 'Failed to delete the keys', state.error),
     state.keys ? [h('p', null, count(state.keys.length, 'key'), ' will be deleted:'),
       h('ul', { class: 'preview', tabindex: '0', 'aria-label': 'Keys to delete' },
         state.keys.slice(0, PREVIEW_MAX).map(key => h('li', { key }, shown(key))),
         state.keys.length > PREVIEW_MAX
           && h('li', null, `and ${count(state.keys.length - PREVIEW_MAX, 'more key')}`))]
-      : h('p', null, 'Looking up the keys'),
+      : h('p', null, 'Loading the keys'),
     row(button(state.keys ? `Delete ${count(state.keys.length, 'key')}` : 'Delete', remove,
         { class: 'danger', disabled: !state.keys?.length }), button('Cancel', close))));
   await look().catch(error => { state.error = explain(error).text; view.redraw(); });
@@ -138,7 +139,7 @@ async function ask_to_delete(view) {
 export const search_form = (view, props, ...more) => form(
   of => view.go(url('kv', view.name, { find: of.elements.find.value })),
   row(h('input', { name: 'find', type: 'text', class: 'find', required: true,
-                   autocomplete: 'off', 'aria-label': 'Search in all keys and values here',
+                   autocomplete: 'off', 'aria-label': 'Search all keys and values in this folder',
                    placeholder: 'Search in keys and values', ...props }),
     h('button', { type: 'submit' }, 'Search'), more));
 
@@ -150,7 +151,7 @@ function draw(view) {
   const some = view.data.filter(key => matches(view, key.slice(view.name.length)));
   return [head,
     view.data.length > 0 && h('p', { class: 'summary' },
-      count(view.data.length, 'entry', 'entries'), ' on this level'),
+      count(view.data.length, 'entry', 'entries'), ' in this folder'),
     row(button('New key …', () => ask_for_key(view), { class: 'main' }),
       view.is_key && link(url('kv', view.name, { key: '' }), 'The folder’s own value'),
       history_links(view),
@@ -159,10 +160,10 @@ function draw(view) {
       view.data.length > 0
         && button('Delete all …', () => ask_to_delete(view), { class: 'danger' })),
     search_form(view, {}),
-    view.data.length > 0 && filter_box(view, 'Filter this level'),
+    view.data.length > 0 && filter_box(view, 'Filter this folder'),
     some.length ? table(view, 'keys', 'Keys', columns(view.name), some, key => key)
       : view.data.length ? notice('quiet', 'No key matches', 'Clear the filter to see all.')
-        : notice('quiet', none('No keys here'), 'Create the first one, or import some.')];
+        : notice('quiet', none('No keys here'), 'Create a key, or import keys from a file.')];
 }
 
 export const folder = { title: view => view.name || 'Keys', open, draw };

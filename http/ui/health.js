@@ -31,9 +31,9 @@ export function returned_by({ Service, Checks }, only_passing) {
   const passing = { yes: !failing.length,
                     why: failing.map(reason).join('; ') || 'all its checks are passing' };
   const unsure = only_passing === undefined
-    ? ' (unless dns_config.only_passing is set, which cannot be read here)' : '';
+    ? ' (unless dns_config.only_passing is set, which this page cannot read)' : '';
   const tolerated = failing.length
-    ? 'no check is critical, and warnings do not count' + unsure : passing.why;
+    ? 'no check is critical, and warnings do not exclude an instance' + unsure : passing.why;
   const without = list => ({ yes: !list.length, why: list.map(reason).join('; ') || tolerated });
   return { passing, tolerant: without(critical), dns: has_dns_name(Service.Service)
     ? without(dns) : { yes: false, why: 'its name is not a single DNS label' } };

@@ -32,19 +32,20 @@ async function preview(view, at) {
 // is shown anew.
 async function ask_to_restore(view, at, is_again) {
   const close = () => view.ask_user(null);
-  const failed = error => { close(); view.say(`Not restored: ${explain(error).text}`); };
+  const failed = error => { close(); view.say(`Failed to restore: ${explain(error).text}`); };
   const plan = await preview(view, at).catch(failed);
   if (!plan || view.signal.aborted) return;
   const restore = () => put(path_of('kv-restore', view.name), plan.query).then(done => {
     close();
     view.say(`Restored ${count(done.Changes.length, 'key')}.`);
   }, error => error.status === 409 ? ask_to_restore(view, at, true) : failed(error));
-  view.ask_user(() => dialog(`Restore what was there at index ${at}?`, close,
-    is_again && notice('care', 'Somebody changed it meanwhile',
-      'Nothing was restored. This is what would happen now.'),
-    plan.locked.length > 0 && notice('care', 'Locked keys stay as they are',
+  view.ask_user(() => dialog(`Restore the state at index ${at}?`, close,
+    is_again && notice('care', 'Another client changed these keys',
+      'Nothing was restored. Review the updated changes below.'),
+    plan.locked.length > 0 && notice('care', 'Locked keys are skipped',
       shown(plan.locked.join(', '))),
-    plan.list.length ? difference_list(plan.list, ['is deleted', 'is created', 'changes'])
+    plan.list.length
+      ? difference_list(plan.list, ['will be deleted', 'will be created', 'will change'])
       : h('p', null, 'Nothing would change.'),
     row(plan.list.length > 0
       && button(`Restore ${count(plan.list.length, 'key')}`, restore, { class: 'danger' }),
@@ -64,7 +65,7 @@ export const history_links = view => fits_a_path(view.name) && [
   h('a', { class: 'button', href: about(view, { history: '' }) }, 'History'),
   h('a', { class: 'button', href: about(view, { compare: view.name }) }, 'Compare …')];
 
-const version_table = (view, versions) => table(view, 'versions', 'Versions, the newest first', [
+const version_table = (view, versions) => table(view, 'versions', 'Versions, newest first', [
   { title: 'Index', class: 'kind', cell: one => link(about(view,
     { compare: view.name, at: one.index - 1, 'other-at': one.index }), one.index) },
   is_folder(view) && { title: 'Key', cell: one => shown(one.name.slice(view.name.length)) },
@@ -72,9 +73,9 @@ const version_table = (view, versions) => table(view, 'versions', 'Versions, the
     cell: one => h('span', { title: one.words }, shown(one.words)) },
   { title: 'By', class: 'by second', cell: one => shown(one.by) },
   { title: 'When', class: 'when second', cell: one => moment(one.time) },
-  { title: 'Action', class: 'action', cell: one => button('Go back …',
+  { title: 'Action', class: 'action', cell: one => button('Revert …',
     () => ask_to_restore(view, one.index - 1),
-    { 'aria-label': `Go back to before index ${one.index}` }) },
+    { 'aria-label': `Revert to before index ${one.index}` }) },
 ].filter(Boolean), versions, one => one.id);
 
 // For the page of a key, after each of its changes.
@@ -85,7 +86,7 @@ export async function read_versions(view) {
 }
 
 export const version_strip = view => view.versions?.length > 0
-  && h('section', { key: 'versions', class: 'strip' }, h('h2', null, 'What changed'),
+  && h('section', { key: 'versions', class: 'strip' }, h('h2', null, 'Change history'),
     typeof view.versions === 'string' ? quiet(view.versions) : version_table(view, view.versions));
 
 function open(view) {
@@ -98,9 +99,9 @@ function open(view) {
 
 const draw = view => [
   view.name && key_crumbs(view.name), heading(view, 'History of ', shown(view.name || 'all keys')),
-  quiet('An index leads to its difference. “Go back” restores what was there before that change. ',
-    link(about(view, {}), 'What is there now')),
+  quiet('Select an index to see its differences. “Revert” restores the state before that change. ',
+    link(about(view, {}), 'Current state')),
   not_yet(view) || (view.data.length ? version_table(view, view.data)
-    : notice('quiet', none('No changes'), 'The journal knows none here.'))];
+    : notice('quiet', none('No changes'), 'The change history has no entries for this path.'))];
 
 export const history_view = { title: view => `History of ${view.name}`, open, draw };

@@ -27,7 +27,7 @@ async function set(view, of) {
   const query = { source: source.value.trim(), destination: destination.value.trim() };
   const known = view.data.some(one =>
     one.SourceName === query.source && one.DestinationName === query.destination);
-  if (known && !confirm('There is an intention between them. Replace it?')) return;
+  if (known && !confirm('An intention between these services already exists. Replace it?')) return;
   if (await act(view, put(EXACT, query, JSON.stringify({ Action: action.value })), 'Saved.'))
     settle(of);
 }
@@ -35,10 +35,11 @@ async function set(view, of) {
 const remove = (view, one) => confirm(`Delete the intention from “${one.SourceName}” to “${
   one.DestinationName}”?`) && act(view, send('DELETE', EXACT, pair(one)), 'Deleted.');
 
-const decision = one => one.Permissions?.length ? 'by request' : allowed(one.Action === 'allow');
+const decision = one => one.Permissions?.length ? 'per request (L7)'
+  : allowed(one.Action === 'allow');
 
 const columns = view => [
-  { title: 'From and to', class: 'name two', sort: one => one.SourceName, cell: one => [
+  { title: 'Source and destination', class: 'name two', sort: one => one.SourceName, cell: one => [
     h('div', null, shown(one.SourceName)), h('div', null, '→ ', shown(one.DestinationName))] },
   { title: 'Decision', class: 'number', sort: one => one.Action, cell: decision },
   { title: 'Description', class: 'second', cell: one => shown(one.Description || '') },
@@ -58,9 +59,10 @@ function decides(list, from, to) {
 function matrix(list) {
   const side = name => [...new Set(list.map(one => one[name]))].sort().slice(0, MATRIX_MAX);
   const from = side('SourceName'), to = side('DestinationName');
-  return h('div', { class: 'wide', tabindex: '0', role: 'region', 'aria-label': 'Who may connect' },
+  return h('div',
+    { class: 'wide', tabindex: '0', role: 'region', 'aria-label': 'Intention matrix' },
     h('table', { class: 'matrix' },
-      h('caption', { class: 'unseen-text' }, 'Who may connect'),
+      h('caption', { class: 'unseen-text' }, 'Intention matrix'),
       h('thead', null, h('tr', null, h('td', null),
         to.map(name => h('th', { key: name, scope: 'col' }, shown(name))))),
       h('tbody', null, from.map(one => h('tr', { key: one }, h('th', { scope: 'row' }, shown(one)),
@@ -71,8 +73,8 @@ const input = (name, label) => h('input', { name, class: 'short', required: true
   autocomplete: 'off', 'aria-label': label, placeholder: label });
 
 export const intentions_tab = view => [
-  form(of => set(view, of), row(input('source', 'From service, or *'),
-    input('destination', 'To service, or *'),
+  form(of => set(view, of), row(input('source', 'Source service, or *'),
+    input('destination', 'Destination service, or *'),
     h('select', { name: 'action', 'aria-label': 'Decision' },
       ['allow', 'deny'].map(one => h('option', { key: one, value: one }, one))),
     h('button', { type: 'submit', class: 'main' }, 'Set'))),
@@ -80,6 +82,6 @@ export const intentions_tab = view => [
     (access.intention_policy || access.policy) === 'deny' ? 'denied' : 'allowed', '.'),
   view.data.length
     ? [table(view, 'intentions', 'Intentions', columns(view), view.data, one =>
-        `${one.SourceName}\n${one.DestinationName}`), h('h2', null, 'Who may connect'),
-      quiet('From the service of the row to that of the column.'), matrix(view.data)]
+        `${one.SourceName}\n${one.DestinationName}`), h('h2', null, 'Intention matrix'),
+      quiet('Rows are sources, and columns are destinations.'), matrix(view.data)]
     : notice('quiet', none('No intentions'))];

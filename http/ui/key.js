@@ -3,7 +3,7 @@
 
 import { h } from './view.js';
 import { explain, fits_a_path, get, path_of } from './api.js';
-import { bytes_of_base64, bytes_of_text, size, text_of_bytes } from './format.js';
+import { bytes_of_base64, bytes_of_text, count, size, text_of_bytes } from './format.js';
 import {
   button, dialog, facts, field, form, heading, link_to, none, not_yet, notice, row,
   shown, submit_row, url,
@@ -90,7 +90,7 @@ async function save(view, over = view.edit.base) {
       if (!fits_a_path(view.name)) await on_entry(view, await read_key(view.name));
     } else {
       edit.conflict = { theirs };
-      view.say('Not saved: the key was changed meanwhile.');
+      view.say('Not saved: another client changed the key.');
     }
   } catch (error) {
     edit.error = explain(error).text;
@@ -118,22 +118,23 @@ function conflict_box(view) {
     view.redraw();
   };
   return h('div', { class: 'notice care conflict', role: 'alert', key: 'conflict' },
-    h('strong', null, theirs ? 'Somebody else changed this key while you were editing'
-      : 'Somebody else deleted this key while you were editing'),
-    h('p', null, `You began with index ${edit.base?.ModifyIndex ?? 0}; `,
-      theirs ? `what is stored now has index ${theirs.ModifyIndex}. ` : 'now there is nothing. ',
+    h('strong', null, theirs ? 'Another client changed this key while you were editing'
+      : 'Another client deleted this key while you were editing'),
+    h('p', null, `You started editing at index ${edit.base?.ModifyIndex ?? 0}; `,
+      theirs ? `the stored value now has index ${theirs.ModifyIndex}. `
+        : 'the key no longer exists. ',
       'Your text was not saved.'),
     h('div', { class: 'sides' },
-      theirs && (readable ? text_difference('What they did', base_text, unix(their_text))
-        : h('p', null, `They stored ${size(bytes.length)} that are not text.`)),
-      text_difference('What you did', base_text, edit.text)),
+      theirs && (readable ? text_difference('Their changes', base_text, unix(their_text))
+        : h('p', null, `They stored ${size(bytes.length)} of binary data.`)),
+      text_difference('Your changes', base_text, edit.text)),
     theirs && String(theirs.Flags) !== String(edit.base?.Flags)
       && h('p', null, `They also set the flags to ${theirs.Flags}.`),
-    row(both !== null && button('Take both changes', take_both, { class: 'main' }),
-      button(theirs ? 'Overwrite theirs with mine' : 'Create it again with mine',
+    row(both !== null && button('Merge both changes', take_both, { class: 'main' }),
+      button(theirs ? 'Overwrite theirs with mine' : 'Recreate the key with my value',
         () => save(view, theirs), { class: 'danger' }),
-      button('Go on editing mine', go_on),
-      button('Drop mine', () => leave(view))));
+      button('Continue editing', go_on),
+      button('Discard my changes', () => leave(view))));
 }
 
 function editor(view) {
@@ -142,7 +143,7 @@ function editor(view) {
     && (view.data?.ModifyIndex || 0) !== (edit.base?.ModifyIndex || 0);
   return form(() => save(view),
     edit.conflict && conflict_box(view),
-    newer && notice('care', 'The key has changed since you began',
+    newer && notice('care', 'The key has changed since you started editing',
       'Saving will show both changes and overwrite nothing.'),
     h('label', { class: 'field' }, h('span', null, 'Value'), h('textarea', {
       name: 'value', value: edit.text, spellcheck: 'false', dir: 'auto', ref: el => el.focus(),
@@ -152,8 +153,10 @@ function editor(view) {
         event.preventDefault();
         save(view);
       } })),
-    edit.crlf && h('small', null, 'Lines end in CR LF, and saving keeps that.'),
-    edit.mixed && notice('care', 'Lines end in several ways', 'Saved here, all will end in LF.'),
+    edit.crlf && h('small', null,
+      'The value has CRLF line endings, which are preserved when you save.'),
+    edit.mixed && notice('care', 'The value has mixed line endings',
+      'Saving converts all line endings to LF.'),
     field('Flags', { name: 'flags', value: edit.flags, inputmode: 'numeric', pattern: '[0-9]+',
                      oninput: event => { edit.flags = event.target.value; } }),
     edit.error && notice('bad', 'Not saved', edit.error),
@@ -170,7 +173,7 @@ function ask_to_delete(view) {
       close();
       try {
         if (!await delete_key(view.name, entry.ModifyIndex))
-          return view.say('Not deleted: the key was changed meanwhile. Look again.');
+          return view.say('Not deleted: another client changed the key. Review the current value.');
         view.say('Deleted.');
         view.go(url('kv', view.name.replace(/[^/]*\/?$/, '')));
       } catch (error) {
@@ -190,14 +193,15 @@ function download(view) {
 function replace_by_file(view) {
   const entry = view.data;
   const close = () => view.ask_user(null);
-  view.ask_user(() => dialog('Replace the value by a file', close, form(async of => {
+  view.ask_user(() => dialog('Replace the value with a file', close, form(async of => {
     const file = of.elements.file.files[0];
     close();
     try {
       const bytes = new Uint8Array(await file.arrayBuffer());
       if (!may_save(text_of_bytes(view.bytes), text_of_bytes(bytes) ?? '')) return;
       const saved = await write_key(view.name, bytes, String(entry.Flags), entry.ModifyIndex);
-      view.say(saved ? 'Saved.' : 'Not saved: the key was changed meanwhile. Look again.');
+      view.say(saved ? 'Saved.'
+        : 'Not saved: another client changed the key. Review the current value.');
     } catch (error) {
       view.say(explain(error).text);
     }
@@ -214,15 +218,16 @@ function reader(view) {
   const kind = kind_of_value(view.bytes);
   return [
     facts(['Kind', kind], ['Size', size(view.bytes.length)], ['Flags', String(entry.Flags)],
-      ['Lock held by', holder_of(view) || 'nobody'], ['Locked so far', `${entry.LockIndex} times`],
-      ['Created at index', entry.CreateIndex], ['Changed at index', entry.ModifyIndex]),
+      ['Lock held by', holder_of(view) || 'none'],
+      ['Lock acquired', count(entry.LockIndex, 'time')],
+      ['Created at index', entry.CreateIndex], ['Modified at index', entry.ModifyIndex]),
     row(kind !== 'binary' && button('Edit', () => begin(view), { class: 'main', 'data-key': 'e' }),
       kind === 'JSON' && button(view.raw ? 'Formatted' : 'As stored',
         () => { view.raw = !view.raw; view.redraw(); }),
       history_links(view),
       view.holder && button('Release the lock …', () => ask_to_end(view, view.holder, entry)),
       button('Download', () => download(view)),
-      button('Replace by file …', () => replace_by_file(view)),
+      button('Replace with file …', () => replace_by_file(view)),
       button('Delete …', () => ask_to_delete(view), { class: 'danger' })),
     value_box(view, view.bytes)];
 }
@@ -230,7 +235,8 @@ function reader(view) {
 function draw(view) {
   const head = [key_crumbs(view.name), heading(view, shown(view.name.replace(/.*\/(?=.)/, '')))];
   if (view.edit) return [head, editor(view)];
-  const missing = notice('quiet', none('No such key'), 'The page shows it as soon as it exists.');
+  const missing = notice('quiet', none('No such key'),
+    'The key appears here automatically once it is created.');
   return [head, not_yet(view, missing) || reader(view), version_strip(view),
     view.data !== undefined && watcher_section(view)];
 }

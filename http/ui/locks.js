@@ -42,7 +42,7 @@ function columns(view) {
     { title: 'Held by', cell: one => shown(holder(one)?.Name || one.Session) },
     { title: 'On node', class: 'second',
       cell: one => holder(one) ? link_to('nodes', holder(one).Node) : '–' },
-    { title: 'Locked', class: 'number second', cell: one => count(one.LockIndex, 'time') },
+    { title: 'Acquired', class: 'number second', cell: one => count(one.LockIndex, 'time') },
     { title: 'Action', class: 'action', cell: one => button('Release …',
       () => ask_to_end(view, holder(one) || { ID: one.Session }, one),
       { 'aria-label': `Release ${one.Key}` }) },
@@ -52,7 +52,7 @@ function columns(view) {
 export function locks_tab(view) {
   const { locks } = view;
   const waits = locks.total > FEW_KEYS_MAX && !locks.asked;
-  const again = waits ? `Read ${count(locks.total, 'key')} to find locks` : 'Look again';
+  const again = waits ? `Read ${count(locks.total, 'key')} to find locks` : 'Refresh';
   return [
     row(locks.running ? button('Stop', () => locks.running.abort())
       : button(again, () => find_locks(view, true)),
@@ -60,8 +60,8 @@ export function locks_tab(view) {
       h('progress', { 'aria-label': 'Keys read', max: String(locks.total), value: locks.done }),
       h('span', { class: 'quiet' }, `${locks.done} of ${count(locks.total, 'key')} read at ${
         clock(locks.at)}`)]),
-    locks.problem && notice('bad', 'Not complete', locks.problem),
+    locks.problem && notice('bad', 'Incomplete result', locks.problem),
     locks.held?.length
       ? table(view, 'locks', 'Locks held', columns(view), locks.held, one => one.Key)
-      : !locks.running && !waits && quiet(none('No lock'), ' is held.')];
+      : !locks.running && !waits && quiet(none('No locks'), '.')];
 }

@@ -22,7 +22,8 @@ function parse(text) {
   const dns = at > 0 && at + 1 + domain.length === name.length && name.slice(0, at).split('.');
   if (!dns) return { name, kind: '' };
   const kind = dns.findLastIndex(part => /^(service|query|connect|ingress|virtual)$/i.test(part));
-  if (kind < 1) return { name, kind: '', problem: 'DNS knows it as no service and no query.' };
+  if (kind < 1) return { name, kind: '',
+    problem: 'This DNS name is neither a service lookup nor a prepared query lookup.' };
   const datacenter = dns[kind + 1];
   const left = dns.slice(0, kind);
   if (/^query$/i.test(dns[kind])) return { name: left.join('.'), kind: 'query', datacenter };
@@ -110,7 +111,7 @@ function decided(one, { Tags, OnlyPassing, IgnoreCheckIDs }, asked) {
   return { dns: by_query, http: by_query };
 }
 
-const yes_or_no = yes => status(yes ? 'passing' : 'critical', yes ? 'in' : 'out');
+const yes_or_no = yes => status(yes ? 'passing' : 'critical', yes ? 'yes' : 'no');
 
 const columns = is_query => [
   { title: 'Instance', class: 'name', sort: one => one.Service.ID,
@@ -119,8 +120,8 @@ const columns = is_query => [
     cell: one => yes_or_no(one.is_in) },
   !is_query && { title: 'DNS', class: 'number', sort: one => one.dns.yes ? 1 : 0,
                  cell: one => yes_or_no(one.dns.yes) },
-  { title: 'What decides', cell: one => shown(one.is_in === one.http.yes ? one.http.why
-    : 'another condition of the query, such as its limit or the node’s meta') },
+  { title: 'Reason', cell: one => shown(one.is_in === one.http.yes ? one.http.why
+    : 'another condition of the query, such as its limit or the node metadata') },
   { title: 'Node', class: 'second address', sort: one => one.Node.Node,
     cell: one => link_to('nodes', one.Node.Node) },
 ].filter(Boolean);
@@ -129,7 +130,7 @@ function intention({ may_connect, wanted }, from) {
   if (may_connect === null) return null;
   if (may_connect.title) return notice('bad', may_connect.title, may_connect.text);
   return h('p', null, yes_or_no(may_connect), ' Intentions ', may_connect ? 'allow' : 'deny',
-    ' that “', shown(from), '” connects to “', shown(wanted.Service), '”.');
+    ' connections from “', shown(from), '” to “', shown(wanted.Service), '”.');
 }
 
 function result(view) {
@@ -138,18 +139,19 @@ function result(view) {
   const limit = setting('DNSUDPAnswerLimit');
   const by_dns = instances.filter(one => one.dns.yes).length;
   if (!instances.length && !answer.Nodes.length)
-    return notice('quiet', none('Nothing of this name is registered'), view.asked.problem
-      || 'No service and no prepared query is called so. Applications ask with their own tokens, '
-       + 'and DNS with that of its agent.');
+    return notice('quiet', none('No such service or prepared query'), view.asked.problem
+      || 'Check the name. Results also depend on the ACL token: applications use their own, '
+       + 'and DNS uses the agent’s.');
   return [
     facts(['Kind', is_query ? 'prepared query' : 'service'],
       ['Service', link_to('services', wanted.Service)],
       ['Tag', (wanted.Tags || []).join(', ')],
-      ['Answer now', `${answer.Nodes.length} of ${count(instances.length, 'instance')}`],
+      ['Currently returned', `${answer.Nodes.length} of ${count(instances.length, 'instance')}`],
       ['Answered by', answer.Failovers ? `${answer.Datacenter}, after a failover` : null]),
     intention(view.data, view.query.get('from')),
-    limit > 0 && by_dns > limit && notice('care', `One answer of DNS over UDP has ${limit} of them`,
-      `The agent’s dns_config.udp_answer_limit is ${limit}; which ones, changes each time.`),
+    limit > 0 && by_dns > limit && notice('care',
+      `A DNS response over UDP contains only ${limit} of these instances`,
+      `dns_config.udp_answer_limit is ${limit}; the selection changes with each query.`),
     table(view, 'instances', 'Instances', columns(is_query), instances, id_of)];
 }
 
@@ -161,10 +163,10 @@ function draw(view) {
   const ask = of => view.go(url('lookup', '', Object.fromEntries(['ask', 'from']
     .map(name => [name, of.elements[name].value.trim()]).filter(pair => pair[1]))));
   return [
-    heading(view, 'Why don’t I get it?'),
+    heading(view, 'Troubleshoot a lookup'),
     form(ask, row(
       input(view, 'ask', 'Service, DNS name or prepared query', { required: true, type: 'search' }),
-      input(view, 'from', 'From which service (optional)'),
+      input(view, 'from', 'Source service (optional)'),
       h('button', { type: 'submit', class: 'main' }, 'Look up'))),
     view.query.get('ask') && (not_yet(view) || result(view))];
 }

@@ -13,7 +13,8 @@ import { table } from './table.js';
 
 // The worst first.
 const STATES = {
-  refused: ['critical', 'refused'], behind: ['warning', 'behind'], unknown: ['warning', 'unknown'],
+  refused: ['critical', 'rejected'], behind: ['warning', 'out of date'],
+    unknown: ['warning', 'unknown'],
   disconnected: ['none', 'no Envoy'], 'up-to-date': ['passing', 'up to date'],
 };
 
@@ -38,7 +39,8 @@ const call_columns = [
   { title: 'To', sort: one => one.Destination, cell: one => one.Datacenter
     ? shown(`${one.Destination} in ${one.Datacenter}`) : link_to('services', one.Destination) },
   { title: 'Decision', sort: one => one.Decision,
-    cell: one => one.Decision === 'by-request' ? 'by request' : allowed(one.Decision === 'allow') },
+    cell: one => one.Decision === 'by-request' ? 'per request (L7)'
+      : allowed(one.Decision === 'allow') },
   { title: 'Decided by', class: 'second', cell: one => one.Intention
     ? link(url('access', 'intentions'), shown(one.Intention)) : 'the default policy' },
   { title: 'Proxies', class: 'number second', cell: one => one.Proxies },
@@ -54,7 +56,7 @@ const proxy_columns = [
 
 function proxy_section(view) {
   const { list, error, at } = view.proxies || {};
-  if (!list) return quiet(error ? explain(error).text : 'Asking the agents');
+  if (!list) return quiet(error ? explain(error).text : 'Querying the agents');
   const some = list.filter(one => matches(view, one.ID, one.Service, one.Node, one.Status));
   return [
     some.filter(one => one.Error).slice(0, 10).map(one =>
@@ -63,7 +65,7 @@ function proxy_section(view) {
     some.length
       ? table(view, 'proxies', 'Proxies', proxy_columns, some, one => `${one.Node}\n${one.ID}`)
       : quiet(list.length ? 'No proxy matches.' : 'No proxy is registered.'),
-    row(button('Look again', () => read_proxies(view)),
+    row(button('Refresh', () => read_proxies(view)),
       h('span', { class: 'quiet' }, `as of ${clock(at)}`))];
 }
 
@@ -72,16 +74,16 @@ function draw(view) {
   if (waiting) return [heading(view, 'Mesh'), waiting];
   const some = view.data.filter(one => matches(view, one.Source, one.Destination, one.Decision));
   return [heading(view, 'Mesh'), filter_box(view, 'Filter by service, node or state'),
-    h('h2', null, 'Who calls whom'),
-    some.length ? table(view, 'calls', 'Calls between services', call_columns, some,
+    h('h2', null, 'Upstreams'),
+    some.length ? table(view, 'calls', 'Upstreams of services', call_columns, some,
       one => [one.Source, one.Destination, one.Datacenter].join('\n'))
-      : quiet(view.data.length ? 'No call matches' : none('No proxy has an upstream'), '.'),
+      : quiet(view.data.length ? 'No upstream matches' : none('No proxy has an upstream'), '.'),
     h('h2', null, 'Proxies'), proxy_section(view)];
 }
 
 const trouble = view => {
   const bad = view.proxies?.list?.filter(one => one.Status === 'refused').length;
-  return bad && `${bad} refused`;
+  return bad && `${bad} rejected`;
 };
 
 export const mesh = { title: 'Mesh', open, draw, trouble };

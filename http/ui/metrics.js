@@ -16,7 +16,7 @@ const name_of = one => one.Name
 
 function value_of({ Name, Value, Count, Mean, Max }) {
   if (Value === undefined)
-    return `${number(Count)} times, mean ${Mean.toFixed(3)}, at most ${Max.toFixed(3)}`;
+    return `${number(Count)} samples, mean ${Mean.toFixed(3)}, max ${Max.toFixed(3)}`;
   return Name.endsWith('_bytes') ? size(Value) : number(Value);
 }
 
@@ -49,11 +49,12 @@ export function busy_shares(before, now) {
 export const has_loops = ({ is }) => Boolean(is) && spent(is).size > 0;
 
 const busy_columns = [
-  { title: 'Loop or actor', class: 'name', sort: one => one.name, cell: one => shown(one.name) },
+  { title: 'Event loop or actor', class: 'name', sort: one => one.name,
+    cell: one => shown(one.name) },
   { title: 'Busy', sort: one => -one.share, cell: one => [`${(100 * one.share).toFixed(1)} % `,
     h('span', { class: 'share', 'aria-hidden': 'true',
                 style: { width: `${Math.round(80 * one.share)}%` } })] },
-  { title: 'Messages waiting', sort: one => -(one.waiting ?? -1),
+  { title: 'Queued messages', sort: one => -(one.waiting ?? -1),
     cell: one => one.waiting === undefined ? '' : number(one.waiting) },
 ];
 
@@ -61,9 +62,9 @@ export function metrics_section(view, metrics, busy) {
   const others = (metrics.is ? all_of(metrics.is) : [])
     .filter(one => !BUSY.test(one.Name) && !MAILBOX.test(one.Name));
   return h('section', { key: 'metrics' },
-    h('h2', null, 'Loops and actors of this agent'),
-    busy?.length ? table(view, 'busy', 'Busy shares', busy_columns, busy, one => one.name)
-      : quiet(has_loops(metrics) ? 'Measuring' : 'This agent reports no busy shares.'),
+    h('h2', null, 'Event loops and actors of this agent'),
+    busy?.length ? table(view, 'busy', 'Utilization', busy_columns, busy, one => one.name)
+      : quiet(has_loops(metrics) ? 'Measuring' : 'This agent reports no utilization metrics.'),
     h('h2', null, 'Metrics of this agent'),
     metrics.text ? quiet(metrics.text)
       : table(view, 'metrics', 'Metrics', columns, others, name_of));

@@ -53,9 +53,9 @@ function draw_all(view) {
   return [
     heading(view, 'Nodes'),
     view.data.length > 0 && h('p', { class: 'summary' }, count(view.data.length, 'node'), ', ',
-      own_node() && view.places ? ['round trips from ', shown(own_node())]
-        : 'round trips from this agent are not known'),
-    filter_box(view, 'Filter by name, address, service, meta or health'),
+      own_node() && view.places ? ['round-trip times from ', shown(own_node())]
+        : 'round-trip times from this agent are not available'),
+    filter_box(view, 'Filter by name, address, service, metadata or health'),
     some.length ? table(view, 'nodes', 'Nodes', columns(view), some, one => one.Node)
       : view.data.length ? notice('quiet', 'No node matches', 'Clear the filter to see all.')
         : notice('quiet', none('No nodes'))];
@@ -93,12 +93,13 @@ const service_columns = node => [
 // Bars show which nodes are near.
 function round_trips(view) {
   if (!view.places) return quiet(view.places === null
-    ? 'This agent offers no network coordinates.' : '');
+    ? 'Network coordinates are not available from this agent.' : '');
   const here = view.places.get(view.name);
   const list = [...view.places].filter(([node]) => node !== view.name)
     .map(([node, there]) => [node, round_trip(here, there)])
     .filter(([, seconds]) => seconds != null).sort(by(one => one[1]));
-  if (!list.length) return quiet('No coordinates of two nodes yet.');
+  if (!list.length) return quiet(
+    'Round-trip times require at least two nodes with network coordinates.');
   const longest = list[list.length - 1][1] || 1;
   return h('ul', { class: 'distances' }, list.slice(0, 50).map(([node, seconds]) =>
     h('li', { key: node }, link_to('nodes', node),
@@ -112,7 +113,8 @@ function draw_one(view) {
                 heading(view, shown(view.name), ' ',
                         view.data ? status(worst(view.data.Checks)) : null)];
   const waiting = not_yet(view,
-    notice('quiet', none('No such node'), 'It has left, or never was here.'));
+    notice('quiet', none('No such node'),
+      'The node has left the cluster, or was never registered.'));
   if (waiting) return [head, waiting, view.data === null && change_strip(view)];
   const node = view.data;
   return [head,
@@ -121,7 +123,7 @@ function draw_one(view) {
         [`Address (${name})`, shown(value)]),
       ...Object.entries(node.Meta || {}).map(([name, value]) => [name, value && shown(value)])),
     row(order_buttons(view, node.Node, node.Checks)),
-    h('h2', null, 'Checks of the node'),
+    h('h2', null, 'Node checks'),
     check_list(node.Checks.filter(check => !check.ServiceID), view.witness),
     h('h2', null, count(node.Services.length, 'service')),
     node.Services.length
@@ -131,7 +133,7 @@ function draw_one(view) {
     h('h2', null, 'Sessions'),
     session_table(view, view.sessions || []),
     change_strip(view),
-    h('h2', null, 'Round trips'), round_trips(view)];
+    h('h2', null, 'Round-trip times'), round_trips(view)];
 }
 
 export const node = { title: view => view.name, open: open_one, draw: draw_one };

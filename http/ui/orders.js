@@ -25,12 +25,13 @@ export function order_buttons(view, node, checks, service) {
     };
     view.ask_user(() => dialog(title, close, h('p', null, text), form(send, fields?.(),
       state === 'sent' ? notice('quiet', 'Waiting for the node')
-        : state && notice('bad', 'Not done', explain(state).text),
+        : state && notice('bad', 'The operation failed', explain(state).text),
       submit_row(submit, close))));
   };
 
   const end = () => give('maintenance', { enable: false }).then(
-    () => view.say(`Maintenance of ${what} is off.`), error => view.say(explain(error).text));
+    () => view.say(`Maintenance mode is disabled for ${what}.`),
+      error => view.say(explain(error).text));
   const weight = (label, name, min, initial = 1) =>
     field(label, { name, type: 'number', min, max: '65535', required: true, initial });
   const runs = checks.some(one => one.CheckID === 'serfHealth' && one.Status === 'passing');
@@ -38,19 +39,19 @@ export function order_buttons(view, node, checks, service) {
     in_maintenance(checks, service?.ID) ? button('End maintenance', end)
       : button('Start maintenance …', ask({
         verb: 'maintenance', query: { enable: true }, title: `Maintenance of ${what}`,
-        text: 'Adds a critical check: DNS and ?passing leave it out until maintenance ends.',
+        text: 'Adds a critical check: DNS and ?passing queries exclude it until maintenance ends.',
         fields: () => field('Reason', { name: 'reason' }), submit: 'Start maintenance',
-        done: `Maintenance of ${what} is on.` })),
+        done: `Maintenance mode is enabled for ${what}.` })),
     service && button('Weights …', ask({
       verb: 'weights', title: `Weights of ${what}`,
-      text: 'They hold until the instance is registered again, or its file is read again.',
+      text: 'The weights apply until the instance is registered again or its file is reloaded.',
       fields: () => [weight('While passing', 'if-passing', '1', service.Weights?.Passing),
         weight('While warning', 'if-warning', '0', service.Weights?.Warning)],
       submit: 'Set weights', done: `The weights of ${what} are set.` })),
     button('Deregister …', ask({
       verb: 'deregister', title: `Deregister ${what}?`,
-      text: service ? 'It goes with its checks. One that a file defines returns with a reload.'
-        : `${runs ? 'Its agent leaves the cluster and ends. ' : ''}All its services, checks and `
-          + 'sessions go.',
+      text: service ? 'Its checks are also removed. An instance from a file returns on reload.'
+        : `${runs ? 'Its agent leaves the cluster and shuts down. ' : ''}All its services, `
+          + 'checks and sessions are removed.',
       submit: 'Deregister', done: `The ${what} is deregistered.` }), { class: 'danger' })];
 }

@@ -100,11 +100,11 @@ export function not_yet(view, missing) {
 
 // Says of what is not there whether it may only be hidden.
 export const none = text => !is_partial() ? text
-  : `${text} that may be read ${token.get() ? 'with this token' : 'without a token'}`;
+  : `${text} visible ${token.get() ? 'to this token' : 'without a token'}`;
 
 const partial = () => h('p', { class: 'quiet partial', key: 'partial' }, token.get()
-  ? 'Not all that is here may be read with this token.'
-  : 'No token is set, so this page shows only what everybody may read.');
+  ? 'Some results are hidden by ACLs, because this token cannot read them.'
+  : 'No token is set, so this page shows only what the anonymous token can read.');
 
 export const heading = (view, ...content) => [
   h('h1', { tabindex: '-1', key: 'h1' }, content),
@@ -155,7 +155,7 @@ export const settle = element => {
 
 // Calls `close`, after a question if that loses a text.
 function leave(element, close) {
-  if (has_typed(element) && !confirm('Drop what you typed?')) return;
+  if (has_typed(element) && !confirm('Discard your input?')) return;
   settle(element);
   close();
 }

@@ -40,7 +40,7 @@ function result_box({ title, answer, problem }) {
   return h('section', { class: 'card', 'aria-label': title },
     h('h3', null, shown(title)),
     facts(['Service', shown(answer.Service)], ['Datacenter', answer.Datacenter],
-      ['Failovers', String(answer.Failovers)], ['TTL in DNS', answer.DNS?.TTL || 'as configured']),
+      ['Failovers', String(answer.Failovers)], ['DNS TTL', answer.DNS?.TTL || 'as configured']),
     answer.Nodes?.length ? h('ul', null, answer.Nodes.map(instance))
       : quiet(none('No instances'), '.'));
 }
@@ -60,5 +60,6 @@ const columns = view => [
 export const queries_tab = view => [
   view.data.length
     ? table(view, 'queries', 'Prepared queries', columns(view), view.data, one => one.ID)
-    : notice('quiet', none('No prepared queries'), 'They are created over the HTTP API.'),
+    : notice('quiet', none('No prepared queries'),
+      'Create them with the HTTP API (POST /v1/query).'),
   view.result && result_box(view.result)];

@@ -67,12 +67,13 @@ async function save(view, kind, id, of) {
     const record = view.draft || changed(kind, view.base, of.elements);
     const now = id ? await get(path_to(kind, id)) : null;
     if (now && now.ModifyIndex !== view.base.ModifyIndex
-        && !confirm('Somebody else changed this record meanwhile. Overwrite that change?')) return;
+        && !confirm('Another client changed this record. Overwrite that change?')) return;
     const is_entry = kind.at === 'configuration';
     const cas = now ? now.ModifyIndex : 0;
     const saved = await put(is_entry || !id ? kind.path : path_to(kind, id),
       is_entry ? { cas } : {}, write_json(record));
-    if (saved === false) throw new Error('There is another entry of this name, or it was changed.');
+    if (saved === false) throw new Error(
+      'An entry with this name already exists, or another client changed it.');
     view.say('Saved.');
     settle(of);
     view.is_dirty = null;
@@ -120,11 +121,12 @@ async function judge(view, { Resource, Access, Segment }) {
 const choice = (name, label, list) => h('select', { name, 'aria-label': label },
   list.map(one => h('option', { key: one, value: one }, one)));
 
-const question = view => h('section', { key: 'question' }, h('h2', null, 'May this token …?'),
+const question = view => h('section', { key: 'question' },
+  h('h2', null, 'Test this token’s permissions'),
   form(of => judge(view, of.elements), row(choice('Access', 'Access', ['read', 'write', 'list']),
     choice('Resource', 'Resource', ASKED),
     h('input', { name: 'Segment', class: 'find', 'aria-label': 'Name', placeholder: 'Name' }),
-    h('button', { type: 'submit' }, 'Ask'),
+    h('button', { type: 'submit' }, 'Test'),
     h('span', { role: 'status' }, view.judged))));
 
 // -- the form
@@ -137,7 +139,7 @@ const text_field = (view, base, { name, label = name, is_long, fault, read, requ
     h('textarea', { name, initial, spellcheck: 'false',
                     oninput: event => { view.typed = event.target.value; view.redraw(); } }),
     h('small', { role: 'status', class: wrong ? 'status critical' : '' },
-      wrong || 'No fault seen.'));
+      wrong || 'No syntax errors found.'));
 };
 
 function json_fault(text) {
@@ -185,14 +187,14 @@ export function draw_record(view, kind, id) {
     id && kind.at === 'tokens' && facts(['Accessor ID', h('code', null, base.AccessorID)],
       ['Secret ID', base.SecretID === HIDDEN || view.shows_secret ? h('code', null, base.SecretID)
         : button('Show', () => { view.shows_secret = true; view.redraw(); })],
-      ['Expires', base.ExpirationTime], ['Of this datacenter only', base.Local ? 'yes' : 'no']),
+      ['Expires', base.ExpirationTime], ['Local to this datacenter', base.Local ? 'yes' : 'no']),
     !id && kind.at === 'configuration' && entry_kinds(view),
     form(of => save(view, kind, id, of),
       kind.at === 'configuration' ? entry_editor(view, base)
         : (kind.fields || [as_text]).map(one => text_field(view, source, one)),
       view.problem && notice('bad', 'Not saved', view.problem),
       submit_row(id ? 'Save' : 'Create', () => view.go(url('access', kind.at)))),
-    id && row(link(url('access', kind.at, { new: '', copy: id }), 'Make a copy'),
+    id && row(link(url('access', kind.at, { new: '', copy: id }), 'Clone'),
       button('Delete …', () => ask_to_delete(view, kind, id), { class: 'danger' })),
     id && kind.at === 'tokens' && base.SecretID !== HIDDEN && question(view)];
 }

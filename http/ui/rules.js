@@ -16,11 +16,11 @@ export function rules_fault(text) {
     const at = what => `Line ${text.slice(0, index).split('\n').length}: ${what}`;
     if (/^(#|\/\/|\/\*)/.test(token)) continue;
     if (token === '{') depth++;
-    else if (token === '}' && --depth < 0) return at('this bracket closes nothing');
-    else if (token === '"') return at('this text does not end');
+    else if (token === '}' && --depth < 0) return at('unmatched closing bracket');
+    else if (token === '"') return at('unterminated string');
     else if (/^\w/.test(token)) {
       name = token;
-      if (!depth && !RESOURCES.has(name)) return at(`“${name}” is no resource`);
+      if (!depth && !RESOURCES.has(name)) return at(`“${name}” is not a valid resource`);
     } else if (token[0] === '"') {
       const value = token.slice(1, -1);
       const is_policy = name === 'policy' || name === 'intentions'

@@ -41,7 +41,7 @@ async function run(view) {
       data.done = done;
       data.found.push(...entries.map(entry => look(entry, wanted)).filter(Boolean));
       if (data.found.length > FOUND_MAX) {
-        data.problem = `More than ${FOUND_MAX} were found; the search ended there.`;
+        data.problem = `The search stopped at the limit of ${FOUND_MAX} matches.`;
         break;
       }
       view.redraw();
@@ -75,10 +75,10 @@ function draw(view) {
                         value: data.done }),
       h('span', { class: 'quiet' }, count(data.found.length, 'key'),
         ` found in ${data.done} of ${data.total}`, stopped ? ', stopped' : '')),
-    data.problem && notice('care', 'Not complete', data.problem),
+    data.problem && notice('care', 'Incomplete result', data.problem),
     data.found.length ? table(view, 'found', 'Keys found', columns, data.found, one => one.key)
       : !data.running
-        && notice('quiet', none('Nothing found'), 'Upper and lower case do not matter.')];
+        && notice('quiet', none('Nothing found'), 'The search is case-insensitive.')];
 }
 
 export const search = { title: 'Search', open: run, draw };

@@ -82,15 +82,15 @@ function draw(view) {
   const waiting = not_yet(view);
   if (waiting) return [head, waiting];
   if (!view.data.length)
-    return [head, notice('quiet', none('No instances'), 'Nothing is registered under this name. '
-      + 'The page shows an instance as soon as there is one.'), change_strip(view),
+    return [head, notice('quiet', none('No instances'), 'No instance is registered with this name. '
+      + 'New instances appear here automatically.'), change_strip(view),
     watcher_section(view)];
   const some = view.data.filter(one => matches(view, one.Service.ID, one.Node.Node, address(one),
     one.Service.Tags || [], troubles(counts_of(one.Checks)), one.Checks.map(check => check.Name)));
   return [head,
     h('p', { class: 'summary' }, count(view.data.length, 'instance'), ' ',
       tally(of_all(view.data)), ' ',
-      link(url('lookup', '', { ask: view.name }), 'Why don’t I get it?')),
+      link(url('lookup', '', { ask: view.name }), 'Troubleshoot a lookup')),
     filter_box(view, 'Filter by instance, node, address, tag or health'),
     some.slice(0, view.many).map(one => card(view, one)),
     some.length > view.many && button(`Show ${count(some.length - view.many, 'more instance')}`,

@@ -36,7 +36,7 @@ const columns = view => [
     cell: one => tally(counts(one)) },
   { title: 'Instances', class: 'number', sort: one => -one.InstanceCount,
     cell: one => one.InstanceCount },
-  { title: 'Checks by', class: 'second', cell: one => chips(kinds_of(view, one)) },
+  { title: 'Check types', class: 'second', cell: one => chips(kinds_of(view, one)) },
   { title: 'Tags', class: 'second', cell: one => chips(one.Tags) },
 ];
 
@@ -60,7 +60,7 @@ function draw(view) {
     heading(view, 'Services'),
     all.length > 0 && h('p', { class: 'summary' }, `${count(all.length, 'service')}, `,
       bad ? `${bad} with a critical check` : 'none with a critical check'),
-    filter_box(view, 'Filter by name, tag, kind of check or health'),
+    filter_box(view, 'Filter by name, tag, check type or health'),
     some.length ? table(view, 'services', 'Services', columns(view), some, one => one.Name)
       : all.length ? notice('quiet', 'No service matches', 'Clear the filter to see all.')
         : notice('quiet', none('No services')),

@@ -21,10 +21,12 @@ async function find_held(view, session, found, signal) {
   view.redraw();
 }
 
-const held_keys = ({ keys, is_done, error }) => !is_done ? quiet('Looking for its locks')
-  : error ? quiet(`Its locks are not known: ${explain(error).text}`)
-    : [h('p', null, none(`It holds ${count(keys.length, 'key')}`), keys.length ? ':' : '.'),
-      keys.length > 0 && h('ul', { class: 'preview', tabindex: '0', 'aria-label': 'Its keys' },
+const held_keys = ({ keys, is_done, error }) => !is_done
+  ? quiet('Searching for the session’s locks')
+  : error ? quiet(`Failed to read the session’s locks: ${explain(error).text}`)
+    : [h('p', null, none(`The session holds ${count(keys.length, 'key')}`), keys.length ? ':'
+      : '.'),
+      keys.length > 0 && h('ul', { class: 'preview', tabindex: '0', 'aria-label': 'Locked keys' },
         keys.map(key => h('li', { key }, shown(key))))];
 
 // With an entry, that lock alone may be released instead.
@@ -35,23 +37,24 @@ export function ask_to_end(view, session, entry) {
   const act = what => () =>
     what().then(view.say, error => view.say(explain(error).text)).then(close);
   const end = act(() =>
-    put(path_of('session', 'destroy', session.ID)).then(() => 'The session has ended.'));
+    put(path_of('session', 'destroy', session.ID)).then(() => 'The session is destroyed.'));
   const release = act(async () => {
     const is_done = await release_key(entry);
     view.after_release?.();
-    return is_done ? 'The lock is released.' : 'Not released: the key was changed meanwhile.';
+    return is_done ? 'The lock is released.' : 'Not released: another client changed the key.';
   });
   find_held(view, session, found, search.signal);
-  view.ask_user(() => dialog(entry ? 'Release this lock?' : 'End this session?', close,
+  view.ask_user(() => dialog(entry ? 'Release this lock?' : 'Destroy this session?', close,
     h('p', null, 'Session ', h('code', null, session.ID), ' ', shown(session.Name || '')),
     h('div', { key: 'held' }, held_keys(found)),
-    session.Behavior && h('p', null, 'If the session ends, all keys that it holds are ',
+    session.Behavior && h('p', null, 'If the session is destroyed, all keys that it holds are ',
       session.Behavior === 'delete' ? 'deleted' : 'released', session.LockDelay
-        ? `, and nobody can lock them during its lock delay of ${seconds(session.LockDelay)}.`
+        ? `, and no client can lock them during its lock delay of ${seconds(session.LockDelay)}.`
         : '. It has no lock delay.'),
-    entry && h('p', null, 'A key that is released alone can be locked at once, even while its '
-      + 'holder is still at work.'),
-    row(button('End the session', end, { class: 'danger' }),
+    entry && h('p', null,
+      'If you release only this key, another client can lock it immediately, even while the '
+      + 'previous holder is still running.'),
+    row(button('Destroy the session', end, { class: 'danger' }),
       entry && button('Release only this key', release, { class: 'danger' }),
       button('Cancel', close))));
 }
@@ -62,10 +65,10 @@ const columns = view => [
   { title: 'Node', sort: one => one.Node, cell: one => link_to('nodes', one.Node) },
   { title: 'TTL', class: 'number second', cell: one => one.TTL || '–' },
   { title: 'Lock delay', class: 'number second', cell: one => seconds(one.LockDelay) },
-  { title: 'At its end', class: 'number second', cell: one => one.Behavior },
+  { title: 'Behavior', class: 'number second', cell: one => one.Behavior },
   { title: 'Checks', class: 'second', cell: one => chips(one.NodeChecks || one.Checks) },
-  { title: 'Action', class: 'action', cell: one => button('End …', () => ask_to_end(view, one),
-    { 'aria-label': `End session ${one.Name || ''} ${one.ID}` }) },
+  { title: 'Action', class: 'action', cell: one => button('Destroy …', () => ask_to_end(view, one),
+    { 'aria-label': `Destroy session ${one.Name || ''} ${one.ID}` }) },
 ];
 
 export const session_table = (view, sessions) => sessions.length

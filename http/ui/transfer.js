@@ -17,7 +17,7 @@ function job(view, title, state, content) {
   const close = () => { stop.abort(); view.ask_user(null); };
   view.ask_user(() => dialog(title, close, content(close),
     state.total > 0 && progress(title, state),
-    state.problem && notice('bad', 'Not complete', state.problem),
+    state.problem && notice('bad', 'Incomplete result', state.problem),
     state.end && notice('quiet', state.end)));
   return stop.signal;
 }
@@ -51,10 +51,10 @@ export function ask_to_export(view) {
   };
   const name = (view.name.replace(/\/$/, '').replaceAll('/', '-') || 'keys') + '.json';
   const signal = job(view, 'Export', state, close => [
-    h('p', null, view.name ? `All keys below ${view.name}` : 'All keys',
-      ', as “praetor kv export” writes them.'),
+    h('p', null, view.name ? `All keys under ${view.name}` : 'All keys',
+      ', in the format of “praetor kv export”.'),
     row(state.file ? h('a', { class: 'button', href: state.file, download: name }, 'Save the file')
-        : button('Collect', run, { class: 'main', disabled: state.total > 0 }),
+        : button('Prepare export', run, { class: 'main', disabled: state.total > 0 }),
       button('Close', close))]);
 }
 
@@ -102,12 +102,13 @@ export function ask_to_import(view) {
       }
       state.end = `${count(state.done, 'key')} imported.`;
     } catch (error) {
-      state.problem = `${count(state.done, 'key')} were imported before: ${explain(error).text}`;
+      state.problem =
+        `${count(state.done, 'key')} were imported before this error: ${explain(error).text}`;
     }
     view.redraw();
   };
   const signal = job(view, 'Import', state, close => form(run,
-    field('File of “praetor kv export”', {
+    field('File from “praetor kv export”', {
       type: 'file', name: 'file', accept: '.json,application/json',
       onchange: ({ target }) => target.files[0] && compare(view, state, target.files[0], signal) }),
     state.entries && h('p', null, `${count(state.entries.length, 'key')}: `

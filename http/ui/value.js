@@ -27,7 +27,7 @@ export function may_save(before, text = '') {
   const is_meant = is_json(before || '') ? /^\s*[[{]|[\]}]\s*$/.test(text)
     : !before && /^\s*(\{\s*["}]|\[\s*["{[\d\]])[^]*[\]}]\s*$/.test(text);
   const wrong = is_meant && fault(text);
-  return !wrong || confirm(`This is not valid JSON: ${wrong}. Save it all the same?`);
+  return !wrong || confirm(`This is not valid JSON: ${wrong}. Save it anyway?`);
 }
 
 // Formats JSON, as pairs of [class, text]. Literals stay as they were written,

@@ -1,4 +1,4 @@
-// Who uses this: the clients that wait for a key or a service, at all servers.
+// Watchers: the clients that wait for a key or a service, at all servers.
 
 import { h } from './view.js';
 import { CLIENT, explain, get } from './api.js';
@@ -33,23 +33,23 @@ const columns = [
   { title: 'Client', class: 'name',
     cell: one => shown(`${one.Client} ${one.Address || 'local socket'}`) },
   { title: 'State', cell: one => [
-    one.UpToDate ? status('passing', 'up to date') : status('warning', 'behind'), ', ',
-    one.Waiting ? count(one.Waiting, 'query waits', 'queries wait')
-      : `away for ${duration(Math.max(one.AwaySeconds, 1))}`] },
+    one.UpToDate ? status('passing', 'up to date') : status('warning', 'out of date'), ', ',
+    one.Waiting ? count(one.Waiting, 'open query', 'open queries')
+      : `no query for ${duration(Math.max(one.AwaySeconds, 1))}`] },
   { title: 'Index seen', class: 'number', cell: one => one.Index },
-  { title: 'Asks for', class: 'second', cell: one => shown(one.Path) },
-  { title: 'At the agent', class: 'second address', cell: one => link_to('nodes', one.Node) },
+  { title: 'Request', class: 'second', cell: one => shown(one.Path) },
+  { title: 'Agent', class: 'second address', cell: one => link_to('nodes', one.Node) },
 ];
 
 export function watcher_section(view) {
   const { list, failed, error, subject, at } = view.watchers || {};
   if (!at || error?.status === 403) return null; // for operators alone
-  return h('section', { key: 'watchers', class: 'watchers' }, h('h2', null, 'Who uses this'),
+  return h('section', { key: 'watchers', class: 'watchers' }, h('h2', null, 'Watchers'),
     error ? quiet(explain(error).text) : [
-      failed.map(one => notice('care', `Clients of the server ${one.Address} are not known`,
+      failed.map(one => notice('care', `Failed to list the watchers on server ${one.Address}`,
         one.Error)),
-      list.length ? table(view, 'watchers', 'Clients that wait', columns, list, id_of)
-        : quiet('No blocking query waits for it. Plain reads and DNS leave no trace.')],
-    row(button('Look again', () => read_watchers(view, subject)),
+      list.length ? table(view, 'watchers', 'Clients with blocking queries', columns, list, id_of)
+        : quiet('No blocking queries. Non-blocking reads and DNS queries are not tracked.')],
+    row(button('Refresh', () => read_watchers(view, subject)),
       h('span', { class: 'quiet' }, `as of ${clock(at)}`)));
 }

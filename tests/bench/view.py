@@ -20,15 +20,16 @@ JOBS = {
     "see which check keeps an instance out":
         ("services", ["service-0500"], "is critical"),
     "see what a name returns, and why":
-        ("services/service-0500", ["Why don’t I get it?"], "9 of 10 instances"),
+        ("services/service-0500", ["Troubleshoot a lookup"],
+         "9 of 10 instances"),
     "see what changed, and who did it":
         ("services", ["Changes"], "“25” → “0”"),
     "bring an overwritten value back":
-        ("kv/app/other", ["Go back …", "Restore 1 key"], "Restored"),
+        ("kv/app/other", ["Revert …", "Restore 1 key"], "Restored"),
     "take a node out of service":
         ("nodes/own", ["Start maintenance …", "Start maintenance"], "is on"),
     "see who waits for a key":
-        ("kv/app/", ["limit"], "No blocking query waits"),
+        ("kv/app/", ["limit"], "No blocking queries"),
     "change a key": ("kv/app/", ["limit", "Edit"], "Save"),
     "begin a token for a team":
         ("access", ["Tokens", "New token …"], "Description"),

@@ -37,14 +37,14 @@ def changes(binary):
     node = Node(binary, "-node=one").start()
     tab = see(node, "dc1/services", "consul")
     tab.press("g", "h")
-    tab.until_text("leads in term")
+    tab.until_text("elected leader in term")
     for value in "25", "<b>0</b>":
         node.put("/v1/kv/app/limit", value)
     register(node, "host", "web", "passing")
     register(node, "host", "web", "critical")
     node.put("/v1/session/create", {"Name": "nightly"})
     for words in ("“25” → “<b>0</b>”", "passing → critical: it is critical",
-                  "registered: web", "began: nightly", "127.0.0.1 at one"):
+                  "registered: web", "created: nightly", "127.0.0.1 at one"):
         tab.until_text(words)
     look_at(tab, "changes")
     type_in(tab, ".filter", "limit")
@@ -53,7 +53,7 @@ def changes(binary):
     until("the same two", lambda: tab.count("tbody tr") == 2)
     for place, words in (("services/web", "passing → critical"),
                          ("nodes/host", "joined"), ("kv/app/limit", "“25” →")):
-        see(node, f"dc1/{place}", "What changed").until_text(words, ".strip")
+        see(node, f"dc1/{place}", "Change history").until_text(words, ".strip")
     off = Node(binary, config={"journal": {"enabled": False}}).start()
     see(off, "dc1/changes", "journal.enabled")
 
@@ -64,7 +64,7 @@ def history(binary):
     node.put("/v1/kv/app/a", "pool = 5\nname = x")
     node.put("/v1/kv/app/b", "kept")
     node.put("/v1/kv/app/a", "pool = 0\nname = x")
-    tab = see(node, "dc1/kv/app/a", "Go back")
+    tab = see(node, "dc1/kv/app/a", "Revert")
     contains(tab.text(".strip"), "one line: “pool = 5” → “pool = 0”")
     look_at(tab, "key")
     tab.click(".strip button")
@@ -72,7 +72,7 @@ def history(binary):
     node.put("/v1/kv/app/a", "pool = 7\nname = x")
     tab.click_text("Restore 1 key")
     tab.until_text("− pool = 7", "dialog")
-    contains(tab.text("dialog"), "Somebody changed it meanwhile")
+    contains(tab.text("dialog"), "Another client changed these keys")
     look_at(tab, "restore")
     tab.click_text("Restore 1 key")
     until("it is back", lambda: stored(node, "app/a").startswith("pool = 5"))
@@ -123,7 +123,7 @@ def orders(binary, home):
                        "HTTP/1.1\r\nHost: a\r\n\r\n".encode())
         until("it waits", lambda: node.get(
             "/v1/operator/watchers?service=web")[0]["Report"])
-        tab = see(node, "dc1/services/web", "up to date, 1 query waits")
+        tab = see(node, "dc1/services/web", "up to date, 1 open query")
         tab.click_text("Weights …")
         tab.fill("input[name=if-passing]", "9")
         tab.click_text("Set weights")
@@ -132,10 +132,10 @@ def orders(binary, home):
         tab.click_text("Start maintenance …")
         tab.fill("input[name=reason]", "new disk")
         tab.click_text("Start maintenance")
-        tab.until_text("maintenance began: new disk")
+        tab.until_text("maintenance enabled: new disk")
         tab.until_gone("dialog")
-        tab.click_text("Look again")
-        tab.until_text("behind", ".watchers")
+        tab.click_text("Refresh")
+        tab.until_text("out of date", ".watchers")
         equal(tab.count(".watchers tbody tr"), 1, "clients but the view")
     look_at(tab, "service")
     tab.click_text("Deregister …")
@@ -157,7 +157,7 @@ def locks(binary):
     contains(tab.text("dialog"), "lock delay of 15 s")
     look_at(tab, "release")
     tab.click_text("Release only this key")
-    tab.until_text("nobody")
+    tab.until_text("Lock held by\nnone")
     equal([(one.get("Session"), one["Flags"], one["Value"])
            for one in node.get("/v1/kv/?recurse")],
           [(None, 7, text64("mine")), (session, 7, text64("mine"))])
@@ -198,20 +198,20 @@ def mesh(binary, home):
         {"Config": {"envoy_local_cluster_json": '{"colour": 1}'}})
     with Sidecar(node, "web", 0):
         node.until_log("colour")
-        tab = see(node, "dc1/mesh", "colour: praetor knows no such field")
+        tab = see(node, "dc1/mesh", "colour: unknown or unsupported field")
         intend(node, "*", "db", "deny")
         tab.until_text("* => db")
         contains(tab.text("tbody tr"), "deny")
-        contains(tab.js("return document.title"), "1 refused")
+        contains(tab.js("return document.title"), "1 rejected")
         look_at(tab, "mesh")
     until("a backup", lambda: node.get("/v1/snapshot/backups")["Last"], 60)
-    see(node, "dc1/cluster", "Last good backup")
+    see(node, "dc1/cluster", "Last successful backup")
 
 
 @test("the page of changes does not grow on a busy cluster")
 def stays_small(binary):
     node = Node(binary).start()
-    tab = see(node, "dc1/changes", "leads in term")
+    tab = see(node, "dc1/changes", "elected leader in term")
 
     def heap_after(seconds):
         end, rounds = time.monotonic() + seconds, 0

@@ -221,7 +221,7 @@ def keys(binary):
     tab.click_text("New key …")
     tab.fill("dialog input[name=key]", "config")
     tab.click_text("Create")
-    tab.until_text("a key of this name already", "dialog")
+    tab.until_text("A key with this name already", "dialog")
     tab.click_text("Cancel")
     until("a question", tab.question)
     tab.call("POST", "/alert/accept")
@@ -249,9 +249,9 @@ def conflict(node, tab, mine):
     tab.press("e")
     tab.fill("textarea", mine)
     node.put("/v1/kv/shared", b"ONE\ntwo\nthree\nfour\n")
-    tab.until_text("The key has changed since you began")
+    tab.until_text("The key has changed since you started editing")
     tab.click_text("Save")
-    tab.until_text("Somebody else changed this key")
+    tab.until_text("Another client changed this key")
     equal(node.http("GET", "/v1/kv/shared?raw").text,
           "ONE\ntwo\nthree\nfour\n", "what is stored")
 
@@ -265,26 +265,26 @@ def conflicts(binary):
         return node.http("GET", "/v1/kv/shared?raw").text
 
     conflict(node, tab, "one\ntwo\nthree\nFOUR\n")
-    contains(tab.text("[aria-label='What they did']"), "+ ONE")
-    contains(tab.text("[aria-label='What you did']"), "+ FOUR")
-    tab.click_text("Take both changes")
+    contains(tab.text("[aria-label='Their changes']"), "+ ONE")
+    contains(tab.text("[aria-label='Your changes']"), "+ FOUR")
+    tab.click_text("Merge both changes")
     tab.until_gone(".conflict")
     tab.click_text("Save")
     until("both are stored", lambda: stored() == "ONE\ntwo\nthree\nFOUR\n")
     conflict(node, tab, "uno\ntwo\nthree\nfour\n")
-    check("Take both" not in tab.text(), "changes of one line are merged")
+    check("Merge both" not in tab.text(), "changes of one line are merged")
     tab.click_text("Overwrite theirs with mine")
     until("mine is stored", lambda: stored() == "uno\ntwo\nthree\nfour\n")
     conflict(node, tab, "mine")
-    tab.click_text("Drop mine")
+    tab.click_text("Discard my changes")
     tab.until_text("ONE", "pre.value")
     # Deleting the key while it is edited is a conflict, too.
     tab.press("e")
     tab.fill("textarea", "again")
     node.http("DELETE", "/v1/kv/shared")
     tab.click_text("Save")
-    tab.until_text("Somebody else deleted this key")
-    tab.click_text("Create it again with mine")
+    tab.until_text("Another client deleted this key")
+    tab.click_text("Recreate the key with my value")
     until("it is stored again", lambda: stored() == "again")
     check_console(tab)
 
@@ -334,7 +334,7 @@ def many_keys(binary):
     contains(tab.text("tbody mark"), "number 4242")
     tab.fill("input[name=find]", "value")
     tab.press(ENTER)
-    tab.until_text("the search ended there")
+    tab.until_text("The search stopped")
     # Stops a search by hand, long before its end: answers are held back.
     tab.js("""const fetch_now = window.fetch;
       window.fetch = async (...of) => {
@@ -369,7 +369,7 @@ def transfer(binary, home):
     tab.click_text("Close")
     equal(node.http("GET", "/v1/kv/in/a?raw").text, "new", "a value")
     tab.click_text("Export …")
-    tab.click_text("Collect")
+    tab.click_text("Prepare export")
     tab.until_text("2 keys ready", "dialog")
     tab.click_text("Save the file")
     file = tab.downloads / "keys.json"
@@ -410,7 +410,7 @@ def coordination(binary):
     else:
         tab.until_text("Not available")
     tab.click_text("Sessions")
-    tab.click_text("End …")
+    tab.click_text("Destroy …")
     tab.click("dialog button.danger")
     tab.until_text("No sessions.")
     equal(node.get("/v1/session/list"), [], "sessions")
@@ -423,7 +423,7 @@ def cluster(binary):
     tab = see(node, "dc1/cluster", "Raft")
     for part in ("leader", "healthy", "1 member", "alive",
                  f"{node.address}:8300", "consul.raft.applied_index",
-                 "loop 0", "raft_peer", "Messages waiting"):
+                 "loop 0", "raft_peer", "Queued messages"):
         tab.until_text(part)
     # Fakes two nodes with coordinates, as this agent may have none.
     tab.js("""const fetch_now = window.fetch;
@@ -432,9 +432,9 @@ def cluster(binary):
       window.fetch = (path, how) => path.startsWith('/v1/coordinate/nodes')
         ? Promise.resolve(new Response(JSON.stringify(
           [at('one', 0), at('two', 0.04)]))) : fetch_now(path, how);""")
-    tab.click_text("Look again")
+    tab.click_text("Refresh")
     tab.until_text("42 ms", "table.matrix")
-    tab = see(node, "nowhere/services", "No way to this datacenter")
+    tab = see(node, "nowhere/services", "No path to this datacenter")
     tab.js("const s = document.querySelector('.datacenter select');"
            "s.value = 'dc1'; s.dispatchEvent(new Event('change'));")
     tab.until_text("1 service")
@@ -662,10 +662,10 @@ def accessible(binary):
     node.put(f"/v1/kv/lock?acquire={session}", b'{"a": [1, "b", null]}')
     node.put("/v1/kv/dir/key", bytes(range(256)))
     places = {"dc1/services": "web", "dc1/services/web": "Returned by DNS",
-              "dc1/nodes": "n-passing", "dc1/nodes/one": "Round trips",
+              "dc1/nodes": "n-passing", "dc1/nodes/one": "Round-trip times",
               "dc1/kv/": "dir/", "dc1/kv/lock": "holder",
               "dc1/kv/dir/key": "00000000", "dc1/kv/?find=1": "found in",
-              "dc1/lookup?ask=web": "What decides",
+              "dc1/lookup?ask=web": "Reason",
               "dc1/coordination": "holder", "dc1/coordination/locks": "lock",
               "dc1/coordination/queries": "No prepared",
               "dc1/cluster": "Metrics of this agent"}

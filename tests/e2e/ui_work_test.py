@@ -115,13 +115,13 @@ def conflicts(binary):
     node.put("/v1/kv/shared?flags=7", b"zero\none\ntwo\nthree")
     tab.click_text("Save")
     for _ in range(2):
-        tab.click_text("Go on editing mine")
+        tab.click_text("Continue editing")
         tab.until_gone(".conflict")
         tab.click_text("Save")
-        tab.until_text("+ zero", "[aria-label='What they did']")
+        tab.until_text("+ zero", "[aria-label='Their changes']")
     equal(stored(node, "shared"), "zero\none\ntwo\nthree", "what is stored")
     # With their line taken over by hand there is nothing left to ask.
-    tab.click_text("Go on editing mine")
+    tab.click_text("Continue editing")
     tab.fill("textarea", "zero\none\ntwo\nTHREE")
     tab.click_text("Save")
     until("both are stored",
@@ -148,19 +148,19 @@ def rights(binary):
               "services/consul": "No instances", "nodes/one": "No such node",
               "kv/other/": "No keys here", "coordination": "No sessions",
               "coordination/queries": "No prepared queries",
-              "coordination/locks": "No lock"}
+              "coordination/locks": "No locks"}
     for place, nothing in places.items():
         see_with(None, node, f"dc1/{place}",
-                 f"{nothing} that may be read without a token")
+                 f"{nothing} visible without a token")
     for place in ("services", "nodes", "services/consul", "nodes/one",
                   "kv/other/"):
         see_with(narrow, node, f"dc1/{place}",
-                 f"{places[place]} that may be read with this token")
+                 f"{places[place]} visible to this token")
     tab = see_with(narrow, node, "dc1/kv/", "app/")
-    contains(tab.text(), "Not all that is here may be read")
-    see_with("no-such", node, "dc1/services", "The token is not known")
+    contains(tab.text(), "Some results are hidden by ACLs")
+    see_with("no-such", node, "dc1/services", "ACL token not found")
     tab = see_with("root", node, "dc1/services", "consul")
-    check("may be read" not in tab.text(), "something is hidden from root")
+    check("hidden by ACLs" not in tab.text(), "something is hidden from root")
     tab.js("sessionStorage.clear()")
     check_console(tab)
 
@@ -175,7 +175,7 @@ def elections(binary, home):
     west = Node(binary, "-server", "-bootstrap-expect=1", "-datacenter=west",
                 "-node=w1", f"-retry-join-wan={watched.address}",
                 data_dir=home / "west").start()
-    tab = see(watched, "dc1/cluster", "State here")
+    tab = see(watched, "dc1/cluster", "Raft state")
     watched.http("POST", "/v1/operator/raft/transfer-leader").ok()
 
     def is_seen():
@@ -191,7 +191,7 @@ def elections(binary, home):
     tab = see(watched, "west/cluster", "w1")
     tab.until_text("1 server")
     text = tab.text()
-    check(not any(part in text for part in ("State here", "s0", "s1", "s2")),
+    check(not any(part in text for part in ("Raft state", "s0", "s1", "s2")),
           f"something of dc1 is shown as of west: {text}")
     contains(text, f"{west.address}:8300")
     see(watched, "west/coordination/events", "only the events of its own")
@@ -211,7 +211,7 @@ def moved(binary):
             ("services/odd/instances", "services/odd/instances", "1 instance"),
             ("nodes/c1/health-checks", "nodes/c1", "Serf Health Status"),
             ("kv/app/a/edit", "kv/app/a", "of a"),
-            ("kv/app/create", "kv/app/", "Key, below app/"),
+            ("kv/app/create", "kv/app/", "Key name, under app/"),
             ("overview/server-status", "overview/server-status",
              "Autopilot")):
         tab = see(node, f"dc1/{old}")
@@ -233,28 +233,28 @@ def why_not(binary):
     node.put("/v1/connect/intentions/exact?source=shop&destination=web",
              {"Action": "deny"})
 
-    def decisions(asked, wait="What decides"):
+    def decisions(asked, wait="Reason"):
         see(node, f"dc1/lookup?ask={asked}", wait)
         return {row[0]: row[1:] for row in tab.js(
             "return [...document.querySelectorAll('tbody tr')].map(row =>"
             "[...row.children].map(cell => cell.innerText))")}
 
     tab = see(node, "dc1/services/web", "4 instances")
-    tab.click_text("Why don’t I get it?")
+    tab.click_text("Troubleshoot a lookup")
     tab.until_text("2 of 4 instances")
     rows = decisions("v1.web.service.consul")
     equal([rows[f"web-{name}"][:2] for name in "abcd"],
-          [["✓ in", "✓ in"], ["✕ out", "✕ out"], ["✕ out", "✓ in"],
-           ["✕ out", "✕ out"]], "who is in")
+          [["✓ yes", "✓ yes"], ["✕ no", "✕ no"], ["✕ no", "✓ yes"],
+           ["✕ no", "✕ no"]], "who is in")
     contains(rows["web-b"][2], "check “probe” is critical")
     contains(rows["web-d"][2], "it lacks the tag “v1”")
     equal(len(node.dns("v1.web.service.consul").data("A")), 1, "addresses")
     for asked in ("near-web", "near-web.query.consul"):
         rows = decisions(asked)
-        equal([rows[f"web-{name}"][0] for name in "ad"], ["✕ out", "✓ in"],
+        equal([rows[f"web-{name}"][0] for name in "ad"], ["✕ no", "✓ yes"],
               "who is in the query")
-    decisions("web&from=shop", "Intentions deny that “shop” connects to “web”")
-    decisions("no-such", "Nothing of this name is registered")
+    decisions("web&from=shop", "Intentions deny connections from “shop”")
+    decisions("no-such", "No such service or prepared query")
     check_console(tab)
 
 
@@ -269,25 +269,25 @@ def access(binary):
     tab.click_text("New policy …")
     tab.fill("input[name=Name]", "web")
     tab.fill("textarea", 'key_prefx "app/" {')
-    tab.until_text("Line 1: “key_prefx” is no resource")
+    tab.until_text("Line 1: “key_prefx” is not a valid resource")
     tab.click_text("Policies")
     answer(tab, yes=False)
     tab.fill("textarea", 'key_prefix "app/" { policy = "read" }')
-    tab.until_text("No fault seen")
+    tab.until_text("No syntax errors")
     tab.click_text("Token set")
     tab.click("dialog button[type=submit]")
     tab.until_gone("dialog")
     contains(typed(tab), "app/", "the rules")
     tab.click_text("Create")
-    tab.until_text("Make a copy")
+    tab.until_text("Clone")
     tab.open(f"http://{node.address}:8500/ui/dc1/acls/tokens/create")
     tab.fill("input[name=Description]", "for the shop")
     tab.fill("input[name=Policies]", "web")
     tab.click_text("Create")
-    tab.until_text("May this token")
+    tab.until_text("Test this token")
     for key, word in ("app/a", "allow"), ("other", "deny"):
         tab.fill("input[name=Segment]", key)
-        tab.click_text("Ask")
+        tab.click_text("Test")
         tab.until_text(f"{word} read key {key}")
     tab.fill("input[name=Description]", "for the shops")
     tab.click_text("Save")
@@ -307,9 +307,9 @@ def access(binary):
     until("it begins as one of its kind",
           lambda: '"Name": "mesh"' in (typed(tab) or ""))
     tab.click_text("Create")
-    tab.until_text("Make a copy")
+    tab.until_text("Clone")
     equal(get("/v1/config/mesh/mesh")["Kind"], "mesh", "the entry")
-    tab = see_with(None, node, "dc1/access", "No intentions that may be read")
+    tab = see_with(None, node, "dc1/access", "No intentions visible")
     check("Tokens" not in tab.text(), "tokens are shown to everybody")
     check_console(tab)
 
