@@ -7,50 +7,50 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The agent {{ $labels.instance }} does not answer."
-          action: "Look at its service: systemctl status praetor"
+          summary: "The agent {{ $labels.instance }} is not responding."
+          action: "Check the service on that host: systemctl status praetor"
       - alert: PraetorNoLeader
         expr: max(consul_raft_leader_known) < 1
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "The cluster has no leader and takes no writes."
+          summary: "The cluster has no leader and cannot accept writes."
           action: >-
-            Bring back a majority of the servers. If they are lost for good,
-            raft/peers.info in a data directory says how to go on.
+            Start enough servers to form a quorum. If they are permanently lost,
+            run praetor recover (see recovery.md in the manual).
       - alert: PraetorServerUnhealthy
         expr: min(consul_autopilot_healthy) < 1
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "A server is unhealthy."
-          action: "praetor operator autopilot state names it."
+          action: "To find the server, run: praetor operator autopilot state"
       - alert: PraetorNoServerMayFail
         expr: max(consul_autopilot_failure_tolerance) < 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The next server that fails ends the quorum."
-          action: "Bring back the missing servers, or add others."
+          summary: "If one more server fails, the cluster loses quorum."
+          action: "Restart the failed servers, or add new ones."
       - alert: PraetorDiskNearlyFull
         expr: consul_raft_disk_free_bytes / consul_raft_disk_total_bytes < 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full."
-          action: "Make room: a server with a full disk takes no writes."
+          action: "Free up disk space: a full server cannot accept writes."
       - alert: PraetorAuditLinesLost
         expr: increase(consul_audit_lost[10m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "The audit log of {{ $labels.instance }} lacks lines."
-          action: "Make room on its disk; the agent's log says what failed."
+          summary: "{{ $labels.instance }} failed to write audit log entries."
+          action: "Check the agent's log for the cause, and free up disk space."
       - alert: PraetorSlowCommits
         expr: max(consul_raft_commitTime{quantile="0.99"}) > 500
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Writes take more than half a second."
+          summary: "The 99th percentile of Raft commit time exceeds 500 ms."
           action: >-
             Compare consul_raft_leader_dispatchLog (the disk) with
             consul_raft_leader_lastContact (the network).
@@ -58,19 +58,19 @@ groups:
         expr: sum(increase(consul_raft_state_candidate[10m])) > 3
         labels: {severity: warning}
         annotations:
-          summary: "Leadership changes again and again."
-          action: "Look for servers that stand still or are cut off."
+          summary: "There were more than three Raft elections in 10 minutes."
+          action: "Check for overloaded servers and network partitions."
       - alert: PraetorFewFilesLeft
         expr: process_open_fds{job="praetor"} / process_max_fds > 0.9
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} can open few more files."
+          summary: "{{ $labels.instance }} is near its open file limit."
           action: >-
             Raise LimitNOFILE, or look for clients that leave connections open.
       - alert: PraetorBackupOld
         expr: max(consul_snapshot_backup_age_seconds) > 172800
         labels: {severity: warning}
         annotations:
-          summary: "The last good backup is two days old."
-          action: "/v1/snapshot/backups says why the latest attempt failed."
+          summary: "The last successful backup is more than two days old."
+          action: "See GET /v1/snapshot/backups for the latest error."

@@ -36,34 +36,34 @@ def lately(metric: str) -> str:
 
 
 NUMBERS = [
-    Panel("servers that know a leader", "none",
+    Panel("servers with a known leader", "none",
           {"": "sum(consul_raft_leader_known)"}),
-    Panel("healthy", "none", {"": "min(consul_autopilot_healthy)"}),
-    Panel("servers that may fail", "none",
+    Panel("Autopilot healthy", "none", {"": "min(consul_autopilot_healthy)"}),
+    Panel("failure tolerance", "none",
           {"": "max(consul_autopilot_failure_tolerance)"}),
     newest("state_service_instances"),
     newest("state_kv_entries"),
     newest("state_sessions"),
 ]
 CURVES = [
-    Panel("log entries of the leader", "ops",
+    Panel("Raft log entries applied", "ops",
           {"": "sum(rate(consul_raft_apply[1m]))"}),
-    quantiles("time until a write is committed", "raft_commitTime"),
-    quantiles("time that the leader's disk takes", "raft_leader_dispatchLog"),
-    quantiles("silence of the followers", "raft_leader_lastContact"),
+    quantiles("Raft commit time", "raft_commitTime"),
+    quantiles("leader disk write time", "raft_leader_dispatchLog"),
+    quantiles("last contact with followers", "raft_leader_lastContact"),
     Panel("elections in 5 minutes", "none",
           {"candidates": lately("raft_state_candidate")}),
-    each("room on the disk of the log", "bytes", "consul_raft_disk_free_bytes"),
-    Panel("checks", "none", {
+    each("free disk space", "bytes", "consul_raft_disk_free_bytes"),
+    Panel("health checks", "none", {
         state: f"sum(consul_agent_checks_{state})"
         for state in ("passing", "warning", "critical")}),
-    Panel("members in 5 minutes", "none", {
+    Panel("member events in 5 minutes", "none", {
         event: lately(f"serf_member_{event}")
         for event in ("join", "failed", "left")}),
-    each("processor", "percentunit", "rate(process_cpu_seconds_total[1m])"),
-    each("memory", "bytes", "process_resident_memory_bytes"),
+    each("CPU usage", "percentunit", "rate(process_cpu_seconds_total[1m])"),
+    each("resident memory", "bytes", "process_resident_memory_bytes"),
     each("open files", "none", "process_open_fds"),
-    each("longest turn of the first loop", "µs",
+    each("longest iteration of event loop 0", "µs",
          "consul_runtime_loop_0_longest_turn_us"),
 ]
 

@@ -1,5 +1,5 @@
-# Prometheus asks each agent. With access control on, it needs a token that may
-# read the agents: add "authorization: {credentials: TOKEN}".
+# Prometheus scrapes each agent. With ACLs enabled, it needs a token with
+# agent:read: add "authorization: {credentials: TOKEN}".
 scrape_configs:
   - job_name: praetor
     metrics_path: /v1/agent/metrics
