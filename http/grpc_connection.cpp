@@ -195,10 +195,10 @@ void grpc_connection::take_messages(call_id id, call& it) {
       size = size << 8 | static_cast<unsigned char>(rest[i]);
     if (rest[0] != 0)
       return finish(id, grpc_code::unimplemented,
-                    "compressed messages are not read");
+                    "compressed gRPC messages are not supported");
     if (size > grpc_message_bytes_max)
       return finish(id, grpc_code::resource_exhausted,
-                    "a message may have at most " +
+                    "the gRPC message exceeds the limit of " +
                         std::to_string(grpc_message_bytes_max) + " bytes");
     if (rest.size() - prefix_bytes < size)
       break;

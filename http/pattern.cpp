@@ -156,7 +156,7 @@ result<model::text_pattern_ptr> compile_pattern(std::string_view pattern) {
   if (pattern.size() > pattern_bytes_max)
     return fail(errc::too_large, "error parsing regexp: expression has " +
                                      std::to_string(pattern.size()) +
-                                     " bytes, allowed are " +
+                                     " bytes; the limit is " +
                                      std::to_string(pattern_bytes_max));
   if (auto wrong = model::invalid_utf8(pattern); !wrong.empty())
     return refusal(RE2::ErrorBadUTF8, wrong);

@@ -88,7 +88,7 @@ std::string_view scope_parameter_fault(const request& from,
   if (std::ranges::none_of(peer_prefixes, [&](auto prefix) {
         return from.path.starts_with(prefix);
       }))
-    return "This endpoint has no data of peers";
+    return "This endpoint does not support cluster peering";
   return from.has_query("delta") ? "Cannot be combined with \"delta\"" : "";
 }
 

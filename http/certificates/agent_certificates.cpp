@@ -55,7 +55,7 @@ result<private_key_ptr> requested_key(const std::string& pem) {
   bool good = key && X509_REQ_verify(request.get(), key.get()) == 1;
   ERR_clear_error();
   if (!good)
-    return bad_input("the signing request has no key that signed it");
+    return bad_input("the certificate signing request has no valid signature");
   return key;
 }
 
@@ -69,7 +69,7 @@ result<signing_request> make_signing_request() {
   auto text = good ? to_pem(made.get()) : "";
   if (text.empty()) {
     ERR_clear_error();
-    return fail(errc::io, "cannot make a signing request");
+    return fail(errc::io, "failed to create a certificate signing request");
   }
   return signing_request{std::move(text), to_pem(key.get())};
 }
@@ -79,14 +79,15 @@ issue_agent_certificate(const agent_certificate_request& wanted) {
   PRAETOR_ASSERT(wanted.authority.active());
   if (wanted.dns_names.size() > agent_names_max ||
       wanted.addresses.size() > agent_names_max)
-    return bad_input(
-        "dns_san and ip_san have " + std::to_string(wanted.dns_names.size()) +
-        " and " + std::to_string(wanted.addresses.size()) + " names, at most " +
-        std::to_string(agent_names_max) + " each are allowed");
+    return bad_input("dns_san and ip_san have " +
+                     std::to_string(wanted.dns_names.size()) + " and " +
+                     std::to_string(wanted.addresses.size()) +
+                     " names; the limit is " + std::to_string(agent_names_max) +
+                     " for each setting");
   for (auto& one : wanted.dns_names)
     if (!is_dns_name(one))
       return bad_input("dns_san: \"" + one.substr(0, dns_name_max) +
-                       "\" is no DNS name");
+                       "\" is not a valid DNS name");
   auto key = requested_key(wanted.request);
   if (!key)
     return key.failure();

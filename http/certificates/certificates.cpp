@@ -143,7 +143,8 @@ status list_files(const std::string& folder, int depth,
   }
   if (depth > folder_depth_max)
     return bad_input("open " + folder + ": more than " +
-                     std::to_string(folder_depth_max) + " folders deep");
+                     std::to_string(folder_depth_max) +
+                     " levels of subdirectories");
   std::unique_ptr<DIR, int (*)(DIR*)> open(::opendir(folder.c_str()),
                                            &::closedir);
   if (!open)

@@ -13,8 +13,8 @@ namespace praetor::http {
 
 /// The error of a secondary datacenter that has none yet.
 inline constexpr const char* no_intermediate_text =
-    "the primary datacenter has not signed the intermediate certificate of "
-    "this one yet; the log of the server that leads here tells why";
+    "the primary datacenter has not signed this datacenter's intermediate "
+    "certificate yet; see the log of this datacenter's leader for the cause";
 
 /// Answers a signing request (PEM). Returns the intermediate certificate and
 /// behind it those that vouch for the root, all in PEM. Times are in seconds

@@ -199,8 +199,8 @@ struct parsed_token {
 
 result<parsed_token> parse_token(std::string_view text) {
   if (text.size() > jwt_bytes_max)
-    return fail(errc::too_large, "it has " + std::to_string(text.size()) +
-                                     " bytes, allowed are " +
+    return fail(errc::too_large, "the JWT has " + std::to_string(text.size()) +
+                                     " bytes; the limit is " +
                                      std::to_string(jwt_bytes_max));
   auto first = text.find('.');
   auto second = first == text.npos ? text.npos : text.find('.', first + 1);
@@ -215,9 +215,9 @@ result<parsed_token> parse_token(std::string_view text) {
   auto header = parse_json(*head);
   auto claims = parse_json(*body);
   if (!header || !header->is_object())
-    return refuse("its header is no JSON object");
+    return refuse("the JWT header is not a JSON object");
   if (!claims || !claims->is_object())
-    return refuse("its claims are no JSON object");
+    return refuse("the JWT claims are not a JSON object");
   parsed_token out;
   out.signed_text = text.substr(0, second);
   out.signature = *std::move(signature);

@@ -69,7 +69,7 @@ public:
     }
     auto about = parse_json(got.body);
     if (!about || !about->is_object())
-      return key_fault("the description of the provider is no JSON object");
+      return key_fault("the OIDC discovery document is not a JSON object");
     auto issuer = text_at(about->get_object(), "issuer");
     if (issuer != by_.url)
       return key_fault("oidc: issuer did not match the issuer returned by "
@@ -168,7 +168,7 @@ result<std::vector<named_key>> read_key_set(std::string_view json) {
   auto* object = set ? set->if_object() : nullptr;
   auto* keys = object ? object->if_contains("keys") : nullptr;
   if (!keys || !keys->is_array())
-    return key_fault("the answer is no JSON Web Key Set");
+    return key_fault("the response is not a JSON Web Key Set");
   std::vector<named_key> out;
   for (auto& one : keys->get_array())
     if (auto* key = one.if_object())

@@ -15,8 +15,8 @@ constexpr int serial_bits = 127;
 error failed() {
   auto* text = ERR_reason_error_string(ERR_peek_last_error());
   ERR_clear_error();
-  return fail(errc::io, std::string("cannot make a certificate: ") +
-                            (text ? text : "no memory"));
+  return fail(errc::io, std::string("failed to create a certificate: ") +
+                            (text ? text : "out of memory"));
 }
 
 template <class Write>
@@ -127,7 +127,7 @@ status certificate_maker::names(const subject_names& all) {
     auto* bytes = a2i_IPADDRESS(one.c_str());
     if (!bytes) {
       ERR_clear_error();
-      return bad_input("\"" + one + "\" is no IP address");
+      return bad_input("\"" + one + "\" is not a valid IP address");
     }
     add(GEN_IPADD, bytes);
   }

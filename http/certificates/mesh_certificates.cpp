@@ -171,7 +171,7 @@ result<std::string> cross_sign(const root_request& wanted, X509* root) {
       X509_set_issuer_name(copy.get(), X509_get_subject_name(issuer)) == 1 &&
       X509_sign(copy.get(), by->key.get(), EVP_sha256()) > 0;
   if (!good)
-    return fail(errc::io, "cannot cross-sign the new root certificate");
+    return fail(errc::io, "failed to cross-sign the new root certificate");
   return to_pem(copy.get());
 }
 
@@ -239,7 +239,8 @@ result<model::mesh_root> issue_root(const root_request& wanted) {
     return key.failure();
   certificate_maker made(*std::move(key));
   if (!made.key())
-    return fail(errc::io, "cannot make a key for the mesh");
+    return fail(errc::io,
+                "failed to generate a private key for the service mesh");
   auto id = key_id(made.key());
   model::mesh_root root;
   certificate_ptr given;

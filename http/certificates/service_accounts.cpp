@@ -66,7 +66,7 @@ result<bj::value> read_answer(const api_call& asked, const api_answer& got) {
   if (!message.empty())
     return fail(errc::bad_input, std::move(message));
   return failed(got.status / 100 == 2
-                    ? "the answer is no JSON object"
+                    ? "the response of the Kubernetes API is not a JSON object"
                     : "unexpected status " + std::to_string(got.status));
 }
 

@@ -34,8 +34,9 @@ detected detect(std::string_view bytes) {
 
 error broken_utf16(const std::string& before) {
   auto line = 1 + std::count(before.begin(), before.end(), '\n');
-  return bad_input("line " + std::to_string(line) +
-                   ": the file begins as UTF-16 and is broken here");
+  return bad_input(
+      "line " + std::to_string(line) +
+      ": the file is encoded as UTF-16, but this line is not valid UTF-16");
 }
 
 result<std::string> from_utf16(std::string_view bytes, bool is_little) {

@@ -9,12 +9,10 @@ namespace {
 
 namespace bj = boost::json;
 
-// Some of Consul's structs decode themselves, and their types have no name.
-constexpr const char* token_type =
-    "struct { ExpirationTTL interface {}; Hash string; *structs.Alias }";
-constexpr const char* hashed_type = "struct { Hash string; *structs.Alias }";
-constexpr const char* method_type =
-    "struct { MaxTokenTTL interface {}; *structs.Alias }";
+// The types that an error names if the body is not an object.
+constexpr const char* token_type = "structs.ACLToken";
+constexpr const char* hashed_type = "object";
+constexpr const char* method_type = "structs.ACLAuthMethod";
 
 template <class Match>
 status read_strict(std::string_view body, std::string_view go_type,

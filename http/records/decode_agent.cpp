@@ -172,12 +172,7 @@ void parts::read_service(const bj::value& value, const json_place& place,
   service.enable_tag_override = service.enable_tag_override || override_other;
 }
 
-// Go names the anonymous struct that stands before such a struct.
-constexpr const char* service_type =
-    "struct { EnableTagOverrideSnake bool "
-    "\"json:\\\"enable_tag_override\\\"\"; TaggedAddressesSnake "
-    "map[string]structs.ServiceAddress \"json:\\\"tagged_addresses\\\"\"; "
-    "*structs.Alias }";
+constexpr const char* service_type = "structs.ServiceDefinition";
 
 result<model::service_definition> read_agent_service(std::string_view body) {
   model::service_definition out;

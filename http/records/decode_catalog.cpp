@@ -237,7 +237,7 @@ read_catalog_deregistration(std::string_view body) {
   catalog_deregistration out;
   std::string address; // accepted, and of no use
   auto ok = parts::read_body(
-      body, "struct { Address string; *structs.Alias }",
+      body, "structs.DeregisterRequest",
       [&](const bj::value& value, decode_errors& errors) {
         read_object(value, {}, errors, unknown::refused, [&](json_field& f) {
           return f.string("Datacenter", out.datacenter) ||

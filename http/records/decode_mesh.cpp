@@ -28,9 +28,9 @@ namespace bj = boost::json;
 // would promise something.
 std::string hint_about(std::string_view kind) {
   if (kind == "control-plane-request-limit")
-    return " (it belongs to Consul Enterprise)";
+    return " (a Consul Enterprise feature)";
   if (kind == "bound-api-gateway" || kind == "rate-limit")
-    return " (praetor does not act on this kind)";
+    return " (praetor does not support this kind)";
   return {};
 }
 
@@ -72,13 +72,8 @@ void tell_editions(lenient_faults& faults) {
         one += words;
 }
 
-// Go names the anonymous structs that stand before such a struct.
-constexpr const char* intention_type =
-    "struct { Hash string; CreatedAt string; UpdatedAt string; *structs.Alias "
-    "}";
-constexpr const char* authority_type =
-    "struct { ForceWithoutCrossSigningSnake bool "
-    "\"json:\\\"force_without_cross_signing\\\"\"; *structs.Alias }";
+constexpr const char* intention_type = "structs.Intention";
+constexpr const char* authority_type = "structs.CAConfiguration";
 
 } // namespace
 

@@ -72,7 +72,7 @@ result<session_request> read_session(std::string_view body) {
   const bj::value* lock_delay = nullptr;
   bool checks_given = false;
   auto ok = parts::read_body(
-      body, "struct { LockDelay interface {}; *structs.Alias }",
+      body, "structs.Session",
       [&](const bj::value& value, decode_errors& errors) {
         read_object(value, {}, errors, unknown::ignored, [&](json_field& f) {
           if (f.is("PeerName") && !f.empty("PeerName"))

@@ -231,12 +231,12 @@ std::string error_event(std::string_view why) {
 
 std::string journal_fault(const model::change_answer& found) {
   if (!found.is_kept)
-    return "no changes are remembered: journal.enabled is false, or a server "
-           "runs an older release";
+    return "the change history is not available: journal.enabled is false, or "
+           "a server runs an older release";
   if (found.is_cut)
-    return "the changes after that index or time are no longer known: the "
+    return "the change history does not reach back to that index or time: the "
            "journal begins after index " +
-           std::to_string(found.begins_after) + ". Begin anew with ?snapshot";
+           std::to_string(found.begins_after) + ". Start again with ?snapshot";
   return {};
 }
 

@@ -302,7 +302,7 @@ std::string fault_of_texts(const kept::certificate& x) {
 
 std::string fault_of_paths(const kept::certificate& x) {
   return x.chain.empty() || x.key.empty()
-             ? "file-system-certificate needs the paths Certificate and "
+             ? "file-system-certificate requires file paths in Certificate and "
                "PrivateKey"
              : "";
 }

@@ -18,7 +18,7 @@ std::string fault_of(const kept::later_service& x) {
     if (one.name.empty())
       return "Ports.Name cannot be empty";
     if (one.number <= 0 || one.number > 65535)
-      return "Ports.Port must be from 1 to 65535, and is " +
+      return "Ports.Port must be from 1 to 65535, got " +
              std::to_string(one.number);
     if (!names.insert(one.name).second)
       return "Ports.Name " + model::quoted(one.name) + " has to be unique";

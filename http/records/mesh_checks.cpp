@@ -116,7 +116,7 @@ status check_match(const value& http, pattern_checker& patterns) {
 }
 
 error jwt_unsupported() {
-  return bad_input("JWT: not supported, proxies do not verify tokens");
+  return bad_input("JWT: not supported, because proxies do not verify JWTs");
 }
 
 // -- TLS ----------------------------------------------------------------------
@@ -126,8 +126,8 @@ status check_tls(const settings& tls) {
   if (!rules)
     return rules.failure();
   if (rules->min == xds::tls_version::v1_3 && !rules->ciphers.empty())
-    return bad_input("CipherSuites: cannot be chosen for TLS 1.3, which "
-                     "TLSMinVersion demands");
+    return bad_input(
+        "CipherSuites: cannot be set when TLSMinVersion requires TLS 1.3");
   return {};
 }
 
@@ -155,7 +155,8 @@ status check_access_logs(const settings& logs) {
   if (type != "stdout" && type != "stderr" && type != "file")
     return bad_input("Type: must be stdout, stderr or file");
   if ((type == "file") == logs.text("Path").empty())
-    return bad_input("Path: must be set for the Type file, and only for it");
+    return bad_input(
+        "Path: is required when Type is \"file\", and not allowed otherwise");
   auto format = logs.text("JSONFormat");
   if (!format.empty() && !logs.text("TextFormat").empty())
     return bad_input("JSONFormat: cannot be combined with TextFormat");

@@ -20,7 +20,8 @@ result<exec_place> read_exec_place(std::string_view payload) {
   if (!ok)
     return ok.failure();
   if (out.prefix.empty() || out.session.empty())
-    return fail(errc::bad_input, "no prefix or no session is named");
+    return fail(errc::bad_input,
+                "the remote exec event has no prefix or no session");
   return out;
 }
 
@@ -50,7 +51,8 @@ result<exec_job> read_exec_job(std::string_view body) {
     return decoded.failure();
   out.script = *std::move(decoded);
   if (out.command.empty() && out.args.empty() && out.script.empty())
-    return fail(errc::bad_input, "neither a command nor a script is given");
+    return fail(errc::bad_input,
+                "the remote exec job has neither a command nor a script");
   return out;
 }
 

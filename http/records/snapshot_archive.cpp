@@ -108,8 +108,8 @@ public:
       out.append(piece, 0, piece.size() - stream_.avail_out);
       if (out.size() > archive_plain_bytes_max)
         return fail(errc::too_large,
-                    "failed to decompress snapshot: it has more than the "
-                    "allowed " +
+                    "failed to decompress snapshot: the uncompressed size "
+                    "exceeds the limit of " +
                         std::to_string(archive_plain_bytes_max) + " bytes");
     }
     return out;

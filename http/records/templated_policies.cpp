@@ -83,7 +83,7 @@ result<std::string> fill_in(const policy_template& one,
     return rules;
   if (name.empty())
     return fail(errc::bad_input, "templated policy \"" + std::string(one.name) +
-                                     "\" needs the variable \"name\"");
+                                     "\" requires the variable \"name\"");
   if (!model::is_identity_name(name))
     return fail(errc::bad_input,
                 "templated policy \"" + std::string(one.name) +
@@ -114,7 +114,7 @@ status grant(const std::vector<template_link>& links,
     auto* known = find_policy_template(one.name);
     if (!known)
       return fail(errc::bad_input,
-                  "there is no templated policy \"" + one.name + "\"");
+                  "unknown templated policy \"" + one.name + "\"");
     if (auto ok = fill_in(*known, one.variable); !ok)
       return ok.failure();
     if (known->name == service_template) {
@@ -127,10 +127,10 @@ status grant(const std::vector<template_link>& links,
         to.nodes.push_back({one.variable, place});
     } else {
       return fail(errc::unsupported,
-                  "praetor cannot link to the templated policy \"" + one.name +
-                      "\": link to a policy with the rules that POST "
-                      "/v1/acl/templated-policy/preview/" +
-                      one.name + " shows");
+                  "linking to the templated policy \"" + one.name +
+                      "\" is not supported: create a policy with the rules "
+                      "from POST /v1/acl/templated-policy/preview/" +
+                      one.name + " and link to that instead");
     }
   }
   return {};

@@ -34,8 +34,8 @@ rendered_ptr read_since(const call& c, const std::string& text,
     time = c.node.wall_time() - ago->count();
   if (!time)
     return bad_selector("since", text,
-                        "neither an index nor a time such as "
-                        "2026-01-31T15:04:05Z or 15m");
+                        "must be an index, a time such as "
+                        "2026-01-31T15:04:05Z, or a duration such as 15m");
   to.query.options.push_back(
       {"since-time", std::to_string(std::max<wall_ns>(*time, 1))});
   return nullptr;
@@ -50,19 +50,20 @@ rendered_ptr read_selector(const call& c, const std::string& name,
     auto many = parse_uint(value);
     if (!many || *many == 0 || *many > model::answer_changes_max)
       return bad_selector(name, value,
-                          "a number from 1 to " +
+                          "must be an integer from 1 to " +
                               std::to_string(model::answer_changes_max));
     to.query.options.push_back({name, value});
   }
   if (name == "snapshot") {
     auto is_on = value.empty() ? std::optional(true) : parse_bool(value);
     if (!is_on)
-      return bad_selector(name, value, "neither true nor false");
+      return bad_selector(name, value, "must be true or false");
     if (*is_on)
       to.query.options.push_back({name, "1"});
   }
   if (name == "kind" && !model::change_kind_named(value))
-    return bad_selector("kind", value, "known are " + model::change_kinds());
+    return bad_selector("kind", value,
+                        "must be one of " + model::change_kinds());
   if (name == "kind" || name == "prefix" || name == "service" || name == "node")
     to.query.options.push_back({name, value});
   return nullptr;

@@ -20,14 +20,14 @@ struct missing {
   std::string_view why;
 };
 constexpr missing missing_profiles[] = {
-    {"allocs", "nobody records who allocates memory; see heap for how much is "
-               "in use"},
-    {"block", "actors wait for messages, and nobody records for how long; see "
-              "goroutine for how many messages wait"},
-    {"mutex", "nobody records who waits for locks; see threadcreate for where "
-              "threads are"},
-    {"trace", "it tells what the scheduler of Go does; see profile for the "
-              "functions that take time"},
+    {"allocs",
+     "allocations are not recorded; use the heap profile for memory in use"},
+    {"block", "blocking times are not recorded; use the goroutine profile for "
+              "the queue length of each actor"},
+    {"mutex", "lock contention is not recorded; use the threadcreate profile "
+              "for the stack of each thread"},
+    {"trace", "execution traces are specific to Go; use /debug/pprof/profile "
+              "for CPU usage"},
 };
 
 // By the header, pprof knows that the text is for its user.
@@ -76,7 +76,7 @@ action ask_work(const call& c) {
     seconds = seconds_default;
   if (seconds > seconds_max)
     return tell(c, refusal(400, "seconds is " + std::to_string(seconds) +
-                                    ", and at most " +
+                                    "; the limit is " +
                                     std::to_string(seconds_max) + "\n"));
   return ask(c, {.kind = kind::work, .length = std::chrono::seconds(seconds)});
 }
@@ -92,11 +92,11 @@ action ask_now(const call& c, kind what) {
 std::string index_page() {
   constexpr std::pair<std::string_view, std::string_view> offered[] = {
       {"cmdline", "the command line of this process"},
-      {"goroutine?debug=1", "the actors of this node, how long they have "
-                            "worked and what waits for them"},
-      {"heap?debug=1", "the memory that is in use"},
-      {"profile?seconds=30&amp;debug=1", "the functions that take time"},
-      {"threadcreate?debug=1", "where each thread is"},
+      {"goroutine?debug=1",
+       "the actors of this agent, with their busy time and queue length"},
+      {"heap?debug=1", "memory in use"},
+      {"profile?seconds=30&amp;debug=1", "CPU profile"},
+      {"threadcreate?debug=1", "the stack of each thread"},
   };
   std::string out = "<html>\n<head>\n<title>/debug/pprof/</title>\n</head>\n"
                     "<body>\n<p>Without <code>debug=1</code>, profiles are for "
@@ -132,9 +132,9 @@ action debug_profile(const call& c) {
     return ask_now(c, kind::actors);
   for (auto& one : missing_profiles)
     if (one.name == c.rest)
-      return tell(
-          c, refusal(501, "There is no profile " + std::string(one.name) +
-                              " of praetor: " + std::string(one.why) + "\n"));
+      return tell(c, refusal(501, "The " + std::string(one.name) +
+                                      " profile is not supported: " +
+                                      std::string(one.why) + "\n"));
   return tell(c, refusal(404, "Unknown profile\n"));
 }
 
@@ -162,7 +162,8 @@ action debug_symbols(const call& c) {
     if (address != 0)
       wanted.addresses.push_back(address);
     if (wanted.addresses.size() > addresses_max)
-      return tell(c, refusal(400, "more than " + std::to_string(addresses_max) +
+      return tell(c, refusal(400, "the request exceeds the limit of " +
+                                      std::to_string(addresses_max) +
                                       " addresses\n"));
   }
   return ask(c, std::move(wanted));

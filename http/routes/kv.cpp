@@ -43,7 +43,8 @@ describe_read(const call& c, const parsed_options& options, read_action& read) {
   read.cache_key = cache_key(c.from, read.pretty);
   read_delta(c, read);
   if (read.query.delta_after && read.query.kind != model::query_kind::kv_list)
-    return refuse(400, "delta needs recurse, without keys, history and at");
+    return refuse(400, "?delta requires ?recurse, and cannot be combined with "
+                       "?keys, ?history or ?at");
   return std::nullopt;
 }
 
@@ -132,8 +133,9 @@ rendered_ptr read_ttl(const call& c, span& to) {
 action renew(const call& c, const parsed_options& options,
              model::kv_operation operation) {
   if (!c.from.body.empty())
-    return refuse(400, "renew takes no value: the body has " +
-                           std::to_string(c.from.body.size()) + " bytes");
+    return refuse(400,
+                  "?renew requires an empty request body, but the body has " +
+                      std::to_string(c.from.body.size()) + " bytes");
   if (auto other = other_datacenter(options.datacenter, c.node))
     return *other;
   operation.verb = model::kv_verb::renew;

@@ -12,7 +12,7 @@ result<modify_index> index_at(const call& c, const char* name) {
   if (index && *index > 0)
     return *index;
   return fail(errc::bad_input, std::string("Invalid ") + name +
-                                   ": it must be the index of a change");
+                                   ": must be the index of a change");
 }
 
 } // namespace

@@ -23,7 +23,7 @@ constexpr auto connect_off =
 constexpr read_rules quiet_reads = {.tells_consistency = false};
 
 action missing(const char* feature) {
-  return refuse(501, std::string("praetor has no ") + feature + " yet");
+  return refuse(501, std::string("praetor does not support ") + feature);
 }
 
 // The read, unless there is no mesh here to ask about.
@@ -233,7 +233,7 @@ action peerings(const call& c) {
 
 action peering(const call& c) {
   if (c.from.verb == method::delete_)
-    return missing("peerings");
+    return missing("cluster peering");
   if (auto early = answered_early(c))
     return *early;
   return for_peering_readers(error_reply(404, "Peering not found for \"" +
@@ -241,7 +241,7 @@ action peering(const call& c) {
 }
 
 action peering_establish(const call&) {
-  return missing("peerings");
+  return missing("cluster peering");
 }
 
 } // namespace praetor::http::routes

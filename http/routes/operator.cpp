@@ -169,7 +169,7 @@ action operator_watchers(const call& c) {
   agent::list_watchers asked;
   asked.is_service = c.from.has_query("service");
   if (asked.is_service == c.from.has_query("key"))
-    return refuse(400, "One of key and service is required");
+    return refuse(400, "Must specify either ?key or ?service");
   asked.name = c.from.query_value(asked.is_service ? "service" : "key");
   asked.local_only =
       parse_bool(c.from.query_value("local-only")).value_or(false);

@@ -61,7 +61,7 @@ action order_weights(const call& c) {
     auto number = parse_uint(c.from.query_value(name));
     if (!number)
       return refuse(400, "Invalid value for " + std::string(name) +
-                             ": must be a whole number");
+                             ": must be an integer");
     *to = static_cast<int>(std::min<std::uint64_t>(*number, INT_MAX));
   }
   if (auto fault = model::weights_fault(what.weights); !fault.empty())

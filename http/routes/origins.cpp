@@ -87,10 +87,10 @@ rendered_ptr refuse_other_site(const request& from, const node_context& node) {
   if (is_allowed_origin(node, origin))
     return nullptr;
   return error_reply(
-      403, "A browser sent this request for another site" +
+      403, "Cross-origin browser request rejected" +
                (origin.empty() ? "" : " (" + std::string(origin) + ")") +
-               ". To allow that site, name it in Access-Control-Allow-Origin "
-               "of http_config.response_headers");
+               ". To allow this origin, set Access-Control-Allow-Origin in "
+               "http_config.response_headers");
 }
 
 rendered_ptr refuse_host(const request& from, const node_context& node) {

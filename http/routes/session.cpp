@@ -40,7 +40,7 @@ result<span> exact_ttl(const session_request& given) {
     return span{};
   auto ttl = parse_duration(given.session.ttl);
   if (!ttl || *ttl <= span{})
-    return fail(errc::bad_input, "ExactTTL needs a TTL");
+    return fail(errc::bad_input, "ExactTTL requires a TTL");
   return ttl;
 }
 

@@ -17,7 +17,7 @@ action snapshot(const call& c) {
   auto format = c.from.query_value("format");
   if (!restores && !format.empty() && format != "consul" && format != "praetor")
     return refuse(400, "Invalid format \"" + std::string(format) +
-                           "\": it is consul or praetor");
+                           "\": must be consul or praetor");
   auto use = restores             ? snapshot_use::restore
              : format == "consul" ? snapshot_use::save_for_consul
                                   : snapshot_use::save;

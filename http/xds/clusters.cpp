@@ -66,7 +66,8 @@ void add_balancer(plan& to, message& cluster, const settings& how) {
   } else if (policy == "random" || policy == "maglev") {
     cluster.number(6, policy == "random" ? 3 : 5);
   } else if (policy != "round_robin") {
-    to.complain("LoadBalancer.Policy: \"" + policy + "\" is not known");
+    to.complain("LoadBalancer.Policy: \"" + policy +
+                "\" is not a supported policy");
   }
 }
 

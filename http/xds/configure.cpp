@@ -37,7 +37,8 @@ std::optional<escape_hatch> plan::hatch(const settings& in, const char* key,
 }
 
 result<configuration> configure_proxy(mesh& all, const std::string& id) {
-  auto waits = fail(errc::unavailable, "not known yet");
+  auto waits =
+      fail(errc::unavailable, "the proxy's configuration is not available yet");
   auto& given = all.registration(id);
   auto* trust = all.trust();
   if (given.is_null())
@@ -50,9 +51,9 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
                                                   : nullptr;
   if (!planner)
     return bad_input("the service " + id + " is " +
-                     (kind.empty() ? "no proxy" : "of the kind " + kind) +
-                     "; sidecars and ingress, terminating and mesh gateways "
-                     "are configured");
+                     (kind.empty() ? "not a proxy" : "of kind " + kind) +
+                     "; only sidecar proxies and ingress, terminating and mesh "
+                     "gateways are supported");
   auto& proxy = member_of(given, "Proxy");
   auto service = planner == plan_sidecar
                      ? text_of(proxy, "DestinationServiceName")
@@ -69,7 +70,8 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
   add_roots(made, *trust);
   add_certificate(made, own_certificate, *own);
   if (made.own.text("Mode") == "transparent")
-    made.complain("Mode: transparent is not supported; name the upstreams");
+    made.complain(
+        "Mode: transparent is not supported; list the upstreams explicitly");
   for (auto* key : {"EnvoyExtensions", "RateLimits"})
     if (!made.own.value(key).is_null())
       made.complain(std::string(key) + ": not supported");

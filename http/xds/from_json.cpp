@@ -76,7 +76,7 @@ status put_named_type(message& to, int number, const std::string& type,
   auto* found =
       given.is_string() ? field_named(fields, given.get_string()) : nullptr;
   if (!found)
-    return bad_input("wanted is a name such as " + fields.front().name);
+    return bad_input("must be an enum name such as " + fields.front().name);
   to.choice(number, static_cast<std::uint64_t>(found->number));
   return {};
 }
@@ -127,14 +127,14 @@ message struct_of(const json::object& given) {
 
 result<message> from_json(const std::string& type, const json::value& given) {
   if (!given.is_object())
-    return bad_input("wanted is an object");
+    return bad_input("must be a JSON object");
   message out;
   for (auto& [key, value] : given.get_object()) {
     if (key == "@type" || value.is_null())
       continue;
     auto* field = field_named(schema_of(type), key);
     if (!field)
-      return bad_input(std::string(key) + ": praetor knows no such field of " +
+      return bad_input(std::string(key) + ": unknown or unsupported field of " +
                        type);
     for (auto& one :
          value.is_array() ? elements_of(value) : std::span(&value, 1))

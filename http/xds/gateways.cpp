@@ -155,8 +155,7 @@ message terminate(plan& to, const boost::json::value& link) {
   auto* own = to.mesh.identity_of(service, mesh::need::optional);
   auto* permissions = to.mesh.permissions_of(service, mesh::need::optional);
   if (!own || !permissions) {
-    to.complain("the gateway's token has to allow writing the service " +
-                service);
+    to.complain("the gateway's ACL token needs service:write on " + service);
     return {};
   }
   auto certificate = "leaf:" + service;
@@ -197,7 +196,7 @@ message terminate(plan& to, const boost::json::value& link) {
 // Whether the fault keeps the gateway from listening.
 bool closes(plan& to, const std::string& fault) {
   if (!fault.empty())
-    to.fail_closed(fault, "the gateway does not listen");
+    to.fail_closed(fault, "the gateway's listener is disabled");
   return !fault.empty();
 }
 

@@ -36,12 +36,12 @@ std::optional<message> access_log(plan& to) {
              line && line->is_object()) {
     format.put(2, struct_of(line->get_object()));
   } else {
-    to.complain("AccessLogs.JSONFormat: wanted is an object of JSON");
+    to.complain("AccessLogs.JSONFormat: must be a JSON object");
     return {};
   }
   auto type = how.text("Type");
   if (type == "file" && how.text("Path").empty()) {
-    to.complain("AccessLogs.Path: is needed for the Type \"file\"");
+    to.complain("AccessLogs.Path: is required when Type is \"file\"");
     return {};
   }
   if (type == "file")
@@ -160,8 +160,8 @@ enforceable(plan& to, const std::string& service,
   for (auto& intention : permissions)
     if (intention.requires_jwt)
       to.fail_closed("JWT: not supported",
-                     "what the intention " + intention.source + " => " +
-                         service + " allows with one is denied");
+                     "requests for which the intention " + intention.source +
+                         " => " + service + " requires a JWT are denied");
   return permissions;
 }
 

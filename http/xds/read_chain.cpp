@@ -173,7 +173,7 @@ result<chain> read_chain(std::string_view body) {
       std::all_of(out.nodes.begin(), out.nodes.end(),
                   [&](auto& one) { return leads_on(out, one.second); });
   if (!is_whole)
-    return fail(errc::corrupt, "a discovery chain that leads nowhere");
+    return fail(errc::corrupt, "the discovery chain has no target");
   return out;
 }
 

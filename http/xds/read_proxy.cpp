@@ -82,7 +82,7 @@ result<authority> read_authority(std::string_view body) {
   for (auto& one : elements_of(member_of(*given, "Roots")))
     out.certificates += text_of(one, "RootCert");
   if (out.certificates.empty())
-    return fail(errc::unavailable, "the mesh has no authority yet");
+    return fail(errc::unavailable, "the Connect CA is not initialized yet");
   return out;
 }
 
@@ -93,7 +93,7 @@ result<identity> read_identity(std::string_view body) {
   identity out{text_of(*given, "CertPEM"), text_of(*given, "PrivateKeyPEM"),
                text_of(*given, "ServiceURI")};
   if (out.certificate.empty() || out.key.empty())
-    return fail(errc::corrupt, "a certificate without its key");
+    return fail(errc::corrupt, "the leaf certificate has no private key");
   return out;
 }
 

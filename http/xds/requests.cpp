@@ -32,8 +32,9 @@ status read_node(std::string_view bytes, request& out) {
     else if (one->is_text && one->number == 2)
       out.cluster = one->text;
   }
-  return in.failed() ? status(fail(errc::corrupt, "node: no such message"))
-                     : status();
+  return in.failed()
+             ? status(fail(errc::corrupt, "node: malformed protobuf message"))
+             : status();
 }
 
 // google.rpc.Status: a code and a text.
@@ -79,8 +80,9 @@ status read_field(const numbers& at, const field& one, request& out) {
   auto most =
       std::max({out.names.size(), out.dropped.size(), out.known.size()});
   if (most > names_max)
-    return fail(errc::too_large, "a request may name at most " +
-                                     std::to_string(names_max) + " resources");
+    return fail(errc::too_large, "the discovery request exceeds the limit of " +
+                                     std::to_string(names_max) +
+                                     " resource names");
   return {};
 }
 
@@ -133,7 +135,7 @@ result<request> read_request(dialect spoken, std::string_view bytes) {
     if (auto ok = read_field(at, *one, out); !ok)
       return ok.failure();
   if (in.failed())
-    return fail(errc::corrupt, "the bytes are no discovery request");
+    return fail(errc::corrupt, "malformed discovery request");
   return out;
 }
 

@@ -160,8 +160,8 @@ status check_public_listener(const settings& proxy) {
 
 status check_linked_service(const settings& link) {
   if (!link.text("SNI").empty() && link.text("CAFile").empty())
-    return bad_input("SNI: needs CAFile, without which the gateway does not "
-                     "use TLS");
+    return bad_input(
+        "SNI: requires CAFile, without which the gateway does not use TLS");
   return {};
 }
 

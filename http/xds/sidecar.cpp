@@ -140,7 +140,7 @@ void add_outbound(plan& to, const upstream& one) {
   auto port = one.how.port("LocalBindPort");
   auto mode = read_socket_mode(one.how);
   if (!mode && port == 0)
-    return to.fail_closed(mode.failure().text, one.name + " is not served");
+    return to.fail_closed(mode.failure().text, one.name + " is disabled");
   if (port != 0 || !socket.empty())
     add_listener(to, one.name,
                  port == 0 ? socket
@@ -159,7 +159,7 @@ void plan_sidecar(plan& to) {
   to.listener_guard.clear();
   add_exposed_paths(to);
   if (auto& fault = to.safeguards.outbound_fault; !fault.empty())
-    return to.fail_closed(fault, "no upstream is served");
+    return to.fail_closed(fault, "all upstreams are disabled");
   auto& proxy = member_of(to.registration, "Proxy");
   for (auto& given : elements_of(member_of(proxy, "Upstreams")))
     if (auto one = to.mesh.upstream_of(given, to.own); one.chain)

@@ -73,14 +73,15 @@ bool tunnel_plan::admits(std::string_view uri) const {
 
 result<tunnel_plan> plan_tunnels(mesh& all,
                                  const boost::json::value& registration) {
-  auto waits = fail(errc::unavailable, "not known yet");
+  auto waits =
+      fail(errc::unavailable, "the proxy's configuration is not available yet");
   if (registration.is_null())
     return waits;
   auto& proxy = member_of(registration, "Proxy");
   auto service = text_of(proxy, "DestinationServiceName");
   if (service.empty())
     return bad_input("the service " + text_of(registration, "ID") +
-                     " is no sidecar; gateways need Envoy");
+                     " is not a sidecar proxy; gateways require Envoy");
   auto* trust = all.trust();
   auto* identity = all.identity_of(service, mesh::need::vital);
   auto* permissions = all.permissions_of(service, mesh::need::vital);

@@ -100,7 +100,7 @@ std::string core::restore_service(const model::service_definition& definition,
                                   const kept_rules& rules,
                                   model::probe_changes& changes) {
   if (local_.services.contains(definition.service.id))
-    return "the configuration files define it";
+    return "a configuration file now defines the same ID";
   if (auto fault = model::fault_of(definition); !fault.empty())
     return fault;
   if (auto fault = rules.proxy_fault(definition.service); !fault.empty())
@@ -119,9 +119,9 @@ std::string core::restore_check(const model::kept_check& kept,
                                 model::probe_changes& changes) {
   auto& id = kept.definition.id;
   if (local_.checks.contains(id))
-    return "the configuration files define it";
+    return "a configuration file now defines the same ID";
   if (id.empty())
-    return "it has no id";
+    return "the definition has no ID";
   bool is_maintenance =
       kept.type == model::check_status::maintenance &&
       std::string_view(model::kind_of(kept.definition)).empty();
@@ -154,7 +154,7 @@ void core::restore(const model::kept_local& kept, const kept_rules& rules,
     auto why = restore_service(one, rules, changes);
     if (why.empty())
       continue;
-    out_.warnings.push_back("a kept service is dropped: service=" + id +
+    out_.warnings.push_back("discarding persisted service: service=" + id +
                             " error=\"" + why + "\"");
     keep_service(id);
   }
@@ -163,7 +163,7 @@ void core::restore(const model::kept_local& kept, const kept_rules& rules,
     auto why = restore_check(one, rules, wall_ms, changes);
     if (why.empty())
       continue;
-    out_.warnings.push_back("a kept check is dropped: check=" + id +
+    out_.warnings.push_back("discarding persisted check: check=" + id +
                             " error=\"" + why + "\"");
     if (!id.empty())
       keep_check(id);

@@ -228,8 +228,8 @@ void core::send_removal(task one, told& so_far) {
   else
     so_far.checks.erase(one.id);
   propose({0, std::move(command), std::move(one.token),
-           is_service ? "the removal of service: service=" + one.id
-                      : "the removal of check: check=" + one.id,
+           is_service ? "service deregistration: service=" + one.id
+                      : "check deregistration: check=" + one.id,
            one.by},
           {std::move(one.waiters), {}});
 }

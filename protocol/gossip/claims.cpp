@@ -70,10 +70,10 @@ void core::meet(const alive& heard) {
   if (!is_let_in(heard))
     return;
   if (members_.size() >= members_max) {
-    report(note::level::warning, "memberlist: Rejected node " + heard.name +
-                                     ": the pool already has " +
-                                     std::to_string(members_max) +
-                                     " members, the limit");
+    report(note::level::warning,
+           "memberlist: Rejected node " + heard.name +
+               ": the gossip pool has reached its limit of " +
+               std::to_string(members_max) + " members");
     return;
   }
   member met{heard.name, heard.at, heard.tags, heard.incarnation, {}, now_};

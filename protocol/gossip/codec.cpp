@@ -333,8 +333,9 @@ std::string encode(const message& what) {
 result<std::vector<message>> decode_packet(std::string_view packet) {
   auto size = packet.size();
   if (size > datagram_bytes_max)
-    return fail(errc::too_large, "a packet of " + std::to_string(size) +
-                                     " bytes, at most " +
+    return fail(errc::too_large, "the gossip packet has " +
+                                     std::to_string(size) +
+                                     " bytes; the limit is " +
                                      std::to_string(datagram_bytes_max));
   byte_reader in(packet);
   if (in.u8() != wire_version)
@@ -374,9 +375,9 @@ bool is_key_request(std::string_view bytes) {
 
 result<stream_message> decode_stream(std::string_view bytes) {
   if (bytes.size() > stream_bytes_max)
-    return fail(errc::too_large, "a state of " + std::to_string(bytes.size()) +
-                                     " bytes, at most " +
-                                     std::to_string(stream_bytes_max));
+    return fail(errc::too_large,
+                "the push/pull message has " + std::to_string(bytes.size()) +
+                    " bytes; the limit is " + std::to_string(stream_bytes_max));
   reader in(bytes);
   stream_message read;
   if (in.u8() != wire_version || !read_kind(in, in.u8(), read) ||

@@ -82,8 +82,9 @@ status coordinate_client::update(const std::string& name,
                 "the coordinate of " + name + " contains an infinity or a NaN");
   if (round_trip < span{} || round_trip > round_trip_max)
     return fail(errc::bad_input,
-                "a round trip of " + std::to_string(in_seconds(round_trip)) +
-                    " s to " + name + " is not between 0 and " +
+                "a round-trip time of " +
+                    std::to_string(in_seconds(round_trip)) + " s to " + name +
+                    " is not between 0 and " +
                     std::to_string(in_seconds(round_trip_max)) + " s");
   auto seconds = filtered(name, in_seconds(round_trip));
   pull(where, seconds, chance);

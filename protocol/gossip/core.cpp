@@ -44,7 +44,7 @@ const char* to_text(member_status status) {
 status check_settings(const settings& chosen) {
   auto refuse = [](const char* what, const std::string& given) {
     return fail(errc::bad_input, std::string(what) + " is " + given +
-                                     ", but must be more than 0");
+                                     ", but must be greater than 0");
   };
   for (auto [what, value] : {std::pair{"probe_interval", chosen.probe_interval},
                              {"probe_timeout", chosen.probe_timeout},
@@ -66,28 +66,28 @@ status check_settings(const settings& chosen) {
   if (chosen.event_bytes_max > event_bytes_limit)
     return fail(errc::bad_input,
                 "events of " + std::to_string(chosen.event_bytes_max) +
-                    " bytes do not fit a packet; allowed are " +
+                    " bytes do not fit in a gossip packet; the limit is " +
                     std::to_string(event_bytes_limit));
   return {};
 }
 
 status check_identity(const identity& self) {
   if (self.name.empty() || self.name.size() > name_bytes_max)
-    return fail(errc::bad_input, "a member's name has " +
+    return fail(errc::bad_input, "the node name has " +
                                      std::to_string(self.name.size()) +
-                                     " bytes; allowed are 1 to " +
+                                     " bytes; the allowed length is 1 to " +
                                      std::to_string(name_bytes_max));
   if (self.at.host.empty() || self.at.host.size() > host_bytes_max)
     return fail(errc::bad_input, "the address of member " + self.name +
                                      " has " +
                                      std::to_string(self.at.host.size()) +
-                                     " bytes; allowed are 1 to " +
+                                     " bytes; the allowed length is 1 to " +
                                      std::to_string(host_bytes_max));
   auto bytes = pack_tags(self.tags).size();
   if (bytes > tags_bytes_max)
-    return fail(errc::too_large, "the tags of member " + self.name + " take " +
+    return fail(errc::too_large, "the tags of member " + self.name + " have " +
                                      std::to_string(bytes) +
-                                     " bytes, at most " +
+                                     " bytes; the limit is " +
                                      std::to_string(tags_bytes_max));
   return {};
 }
@@ -121,7 +121,7 @@ void core::enter(instant now) {
     ++counters_.stalls;
     be_aware(1);
     report(note::level::warning,
-           "memberlist: this agent was not scheduled for " +
+           "memberlist: the agent process was stalled for " +
                std::to_string(
                    std::chrono::duration_cast<std::chrono::milliseconds>(late)
                        .count()) +

@@ -22,9 +22,9 @@ struct feature {
 /// New formats on the disk and between nodes go here.
 inline constexpr std::array features = {
     feature{"later-records", "ft_ce",
-            "configuration entries and fields that came after Consul 1.8, "
+            "configuration entries and fields of Consul 1.9 and later, "
             "intermediate certificates of secondary datacenters, and the "
-            "journal of changes"},
+            "change history"},
 };
 
 /// The value of a server that never ran an earlier release.

@@ -11,9 +11,9 @@ status keyring::install(const std::string& key) {
   if (std::find(keys_.begin(), keys_.end(), key) != keys_.end())
     return {};
   if (keys_.size() >= keys_max)
-    return fail(errc::too_large, "the keyring already has " +
+    return fail(errc::too_large, "the keyring has reached its limit of " +
                                      std::to_string(keys_max) +
-                                     " keys, the limit");
+                                     " keys; remove a key first");
   keys_.push_back(key);
   PRAETOR_ASSERT(keys_.size() <= keys_max);
   return {};

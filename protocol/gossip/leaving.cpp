@@ -9,7 +9,7 @@ namespace praetor::gossip {
 status core::leave(instant now) {
   enter(now);
   if (farewell_ != farewell::none)
-    return fail(errc::conflict, "this member is leaving already");
+    return fail(errc::conflict, "this agent is already leaving the cluster");
   farewell_ = farewell::announced;
   farewell_until_ = now_ + settings_.broadcast_timeout;
   probe_.reset();
@@ -61,7 +61,7 @@ status core::set_tags(const tag_map& tags, instant now) {
   if (packed.size() > tags_bytes_max)
     return fail(errc::too_large, "Encoded length of tags exceeds limit of " +
                                      std::to_string(tags_bytes_max) +
-                                     " bytes: they take " +
+                                     " bytes: got " +
                                      std::to_string(packed.size()));
   auto& self = own();
   if (packed == self.tags)

@@ -68,9 +68,10 @@ result<ticket> core::join(const endpoint& whom, instant now) {
   if (farewell_ != farewell::none)
     return fail(errc::unavailable, "Serf can't Join after Leave or Shutdown");
   if (open_.size() >= exchanges_max)
-    return fail(errc::unavailable,
-                std::to_string(exchanges_max) +
-                    " exchanges are in progress already, the limit");
+    return fail(
+        errc::unavailable,
+        std::to_string(exchanges_max) +
+            " push/pull exchanges are already in progress, which is the limit");
   auto which = open(open_exchange::purpose::join, whom,
                     encode_stream(own_state(true)), settings_.stream_timeout);
   promise();
@@ -143,7 +144,7 @@ void core::on_answer(ticket which, const exchange_answer& answer, instant now) {
 std::string core::take_state(const open_exchange& asked,
                              const exchange_answer& answer) {
   if (auto* failure = std::get_if<exchange_failure>(&answer))
-    return failure->text.empty() ? "no answer" : failure->text;
+    return failure->text.empty() ? "no response" : failure->text;
   if (farewell_ != farewell::none)
     return "leaving";
   auto read = decode_stream(std::get<std::string>(answer));
@@ -153,7 +154,7 @@ std::string core::take_state(const open_exchange& asked,
     return refused->why;
   auto* theirs = std::get_if<push_pull>(&*read);
   if (!theirs)
-    return "the answer is not a state";
+    return "the response is not a push/pull message";
   if (asked.why == open_exchange::purpose::join) {
     if (auto fits = admit(*theirs); !fits)
       return fits.failure().text;
@@ -177,7 +178,7 @@ std::string core::serve(std::string_view request, const endpoint& from,
                         instant now) {
   enter(now);
   if (has_left())
-    return encode_stream(refusal{"this member has left"});
+    return encode_stream(refusal{"the agent has left the cluster"});
   auto read = decode_stream(request);
   if (!read) {
     ++counters_.packets_malformed;
@@ -186,15 +187,17 @@ std::string core::serve(std::string_view request, const endpoint& from,
   if (auto* asked = std::get_if<ping>(&*read)) {
     if (asked->target == name_)
       return encode_stream(ack{asked->number, std::nullopt});
-    return encode_stream(refusal{"this is not " + asked->target});
+    return encode_stream(
+        refusal{"the ping reached a node other than " + asked->target});
   }
   auto* theirs = std::get_if<push_pull>(&*read);
   if (!theirs)
-    return encode_stream(refusal{"the request is neither a state nor a ping"});
+    return encode_stream(
+        refusal{"the request is neither a push/pull message nor a ping"});
   if (farewell_ >= farewell::said)
-    return encode_stream(refusal{"this member is leaving"});
+    return encode_stream(refusal{"the agent is leaving the cluster"});
   if (auto fits = admit(*theirs); theirs->join && !fits) {
-    report(note::level::warning, "memberlist: refused the join of " +
+    report(note::level::warning, "memberlist: rejected a join from " +
                                      to_text(from) + ": " +
                                      fits.failure().text);
     return encode_stream(refusal{fits.failure().text});

@@ -244,8 +244,9 @@ bool check::is_flapping(instant now) const {
 
 std::string check::flap_text() const {
   return "Flapping: more than " + std::to_string(settings_.flaps.limit) +
-         " changes of state within " + format_duration(settings_.flaps.window) +
-         "; held in its worse state until there are fewer. Found last, " +
+         " status changes within " + format_duration(settings_.flaps.window) +
+         "; the check keeps its worse status until it is stable. Last "
+         "result, " +
          found_.status + ": " + found_.output;
 }
 

@@ -50,19 +50,19 @@ std::string listed(const std::vector<std::string>& names) {
 
 std::string time_until(std::int64_t seconds) {
   if (seconds <= 0)
-    return "has ended";
+    return "has expired";
   auto days = static_cast<std::uint64_t>(seconds / day);
   auto hours = static_cast<std::uint64_t>(seconds / 3600);
-  return "ends in " +
+  return "expires in " +
          (days > 0 ? counted(days, "day") : counted(hours, "hour"));
 }
 
 void judge_quorum(const cluster_facts& facts, findings& out) {
   if (!facts.has_leader) {
     out.push_back({severity::error, "quorum",
-                   "The cluster has no leader and takes no writes.",
-                   "Start servers until a majority runs. If they are lost for "
-                   "good: praetor recover DATA_DIR..."});
+                   "The cluster has no leader and cannot accept writes.",
+                   "Start enough servers to form a quorum. If they are "
+                   "permanently lost, run: praetor recover DATA_DIR..."});
     return;
   }
   std::vector<std::string> ill;
@@ -72,18 +72,19 @@ void judge_quorum(const cluster_facts& facts, findings& out) {
   auto healthy = facts.voters.size() - ill.size();
   bool may_lose_one = healthy > facts.voters.size() / 2 + 1;
   if (!ill.empty())
-    out.push_back({may_lose_one ? severity::warning : severity::error, "quorum",
-                   "Unhealthy servers: " + listed(ill) +
-                       (may_lose_one ? "."
-                                     : ". The next one that fails ends all "
-                                       "writes."),
-                   "Start them, or look at their logs: praetor operator "
-                   "autopilot state"});
+    out.push_back(
+        {may_lose_one ? severity::warning : severity::error, "quorum",
+         "Unhealthy servers: " + listed(ill) +
+             (may_lose_one
+                  ? "."
+                  : ". If one more server fails, the cluster loses quorum."),
+         "Start them or check their logs. For details, run: praetor operator "
+         "autopilot state"});
   else if (!facts.voters.empty() && !may_lose_one)
     out.push_back({severity::warning, "quorum",
                    "The cluster has " + counted(healthy, "voting server") +
-                       ": none may fail.",
-                   "Run three servers, or five."});
+                       " and cannot tolerate a server failure.",
+                   "Run three or five servers."});
 }
 
 void judge_usage(const std::string& check, const std::string& subject,
@@ -93,7 +94,7 @@ void judge_usage(const std::string& check, const std::string& subject,
   out.push_back({percent_of(x) < reached ? severity::warning : severity::error,
                  check,
                  subject + ": " + std::to_string(percent_of(x)) +
-                     " % of the limit are in use.",
+                     "% of the limit is in use.",
                  advice});
 }
 
@@ -102,12 +103,14 @@ void judge_disk(const agent_facts& one, findings& out) {
     out.push_back(
         {one.save_ms < very_slow_save_ms ? severity::warning : severity::error,
          "disk-latency",
-         "Disk of " + one.name + ": a write takes " +
+         "Disk writes on " + one.name + " take " +
              std::to_string(static_cast<std::uint64_t>(one.save_ms)) +
              " ms on average.",
-         "Give data_dir a disk of its own, or a faster one."});
-  judge_usage("disk-space", "Disk of " + one.name, one.disk,
-              "Make room: a server with a full disk takes no writes.", out);
+         "Move data_dir to a dedicated or faster disk."});
+  judge_usage(
+      "disk-space", "Disk space on " + one.name, one.disk,
+      "Free up disk space: a server with a full disk cannot accept writes.",
+      out);
 }
 
 void judge_certificate(const std::string& whose,
@@ -123,29 +126,28 @@ void judge_agent(const agent_facts& one, findings& out) {
   PRAETOR_ASSERT(!one.name.empty());
   if (!one.silence.empty()) {
     out.push_back({severity::error, "servers",
-                   "Server " + one.name + " does not answer: " + one.silence,
-                   "Look at its service there: systemctl status praetor"});
+                   "Server " + one.name + " does not respond: " + one.silence,
+                   "Check the service on that host: systemctl status praetor"});
     return;
   }
   judge_disk(one, out);
-  judge_usage("descriptors", "Open files of " + one.name, one.descriptors,
+  judge_usage("descriptors", "Open files on " + one.name, one.descriptors,
               "Raise LimitNOFILE, or look for clients that leave connections "
               "open.",
               out);
-  judge_usage("memory", "Memory of " + one.name, one.memory,
-              "Raise the memory limit of its container or unit.", out);
-  judge_certificate("The certificate of " + one.name, one.certificate_seconds,
-                    "Replace the file that cert_file names, then: praetor "
-                    "reload",
-                    out);
+  judge_usage("memory", "Memory on " + one.name, one.memory,
+              "Raise the memory limit of its container or systemd unit.", out);
+  judge_certificate(
+      "The TLS certificate of " + one.name, one.certificate_seconds,
+      "Replace the certificate in cert_file, then run: praetor reload", out);
   if (one.blocked_records > 0)
-    out.push_back({severity::warning, "acl",
-                   "ACLs keep " + counted(one.blocked_records, "record") +
-                       " of " + one.name + " out of the catalogue.",
-                   "Its log names them (Sync blocked by ACLs). Give each "
-                   "service and check a token that may write it, and the agent "
-                   "one for its node: praetor acl set-agent-token agent "
-                   "TOKEN"});
+    out.push_back(
+        {severity::warning, "acl",
+         "ACLs block " + counted(one.blocked_records, "registration") + " on " +
+             one.name + " from syncing to the catalog.",
+         "Search the agent's log for \"blocked by ACLs\". Register each "
+         "service with a token that has service:write, and give the agent a "
+         "token with node:write: praetor acl set-agent-token agent TOKEN"});
 }
 
 // The clock in the middle is right: most servers are near it.
@@ -171,7 +173,7 @@ void judge_clocks(const std::vector<agent_facts>& agents, findings& out) {
            "The clock of " + one.name + " is " +
                counted(static_cast<std::uint64_t>(apart / 1000), "second") +
                (ahead > 0 ? " ahead." : " behind."),
-           "Have it set by NTP: timedatectl set-ntp true"});
+           "Enable NTP on that host: timedatectl set-ntp true"});
   }
 }
 
@@ -188,14 +190,14 @@ void judge_members(const cluster_facts& facts, findings& out) {
   }
   if (!failed.empty())
     out.push_back({severity::warning, "members",
-                   "Members that failed: " + listed(failed) + ".",
-                   "Start them again, or remove them: praetor force-leave "
-                   "NODE"});
+                   "Failed members: " + listed(failed) + ".",
+                   "Restart them, or remove them: praetor force-leave NODE"});
   if (with_acls > 0 && !without_acls.empty())
-    out.push_back({severity::error, "acl",
-                   "Access control is off on " + listed(without_acls) +
-                       ", and on elsewhere.",
-                   "Set acl { enabled = true } there as well, and restart."});
+    out.push_back(
+        {severity::error, "acl",
+         "ACLs are disabled on " + listed(without_acls) +
+             ", but enabled on other members.",
+         "Set acl { enabled = true } on these agents and restart them."});
   std::map<std::string, std::uint64_t> failures;
   for (auto& agent : facts.agents)
     for (auto& [name, count] : agent.failures)
@@ -203,10 +205,10 @@ void judge_members(const cluster_facts& facts, findings& out) {
   for (auto& [name, count] : failures)
     if (count >= flapping_failures)
       out.push_back({severity::warning, "flapping",
-                     "Member " + name + " failed and came back " +
+                     "Member " + name + " failed and rejoined " +
                          counted(count, "time") + " within an hour.",
-                     "Look there for lost packets, a busy processor or an "
-                     "agent that restarts."});
+                     "Check that host for packet loss, CPU saturation or agent "
+                     "restarts."});
 }
 
 void judge_agent_tokens(const std::vector<member_facts>& members,
@@ -229,8 +231,8 @@ void judge_agent_tokens(const std::vector<member_facts>& members,
                        "through " +
                            listed(trusting) + ".";
   auto advice = tokenless.empty()
-                    ? "Wait: the servers require tokens once all members that "
-                      "they knew have returned, or after five minutes."
+                    ? "No action is needed: the servers require tokens once "
+                      "all known members have rejoined, or after five minutes."
                     : "Upgrade or remove (praetor force-leave) " +
                           listed(tokenless) + ".";
   out.push_back({severity::warning, "acl", problem, advice});
@@ -244,20 +246,24 @@ void judge_releases(const cluster_facts& facts, findings& out) {
   if (!older.empty())
     out.push_back({severity::warning, "versions",
                    "Servers with an older release: " + listed(older) + ".",
-                   "Upgrade them: what is new stays off until all have it."});
+                   "Upgrade them: new features stay disabled until all servers "
+                   "support them."});
   else if (facts.upgrade_seconds)
-    out.push_back({severity::note, "versions",
-                   "The servers can go back to their earlier release. That " +
-                       time_until(*facts.upgrade_seconds) + ".",
-                   "To use at once what is new: praetor operator autopilot "
-                   "set-config -disable-upgrade-migration=true"});
+    out.push_back(
+        {severity::note, "versions",
+         "The servers can still be rolled back to the previous release. The "
+         "rollback window " +
+             time_until(*facts.upgrade_seconds) + ".",
+         "To enable the new features now and give up rollback, run: praetor "
+         "operator autopilot set-config -disable-upgrade-migration=true"});
 }
 
 void judge_backups(const backup_facts& made, findings& out) {
-  constexpr auto advice = "Look at its folder: snapshot { path } in the "
-                          "configuration of the leader";
+  constexpr auto advice =
+      "Check the backup directory on the leader (the setting snapshot.path).";
   if (!made.are_made)
-    out.push_back({severity::warning, "backups", "No backups are made.",
+    out.push_back({severity::warning, "backups",
+                   "Scheduled backups are not configured.",
                    "Configure them on all servers: snapshot { path = "
                    "\"/backups\" }"});
   else if (!made.failure.empty())
@@ -265,12 +271,11 @@ void judge_backups(const backup_facts& made, findings& out) {
                    "The latest backup failed: " + made.failure, advice});
   else if (made.age_seconds && *made.age_seconds > old_backup_seconds)
     out.push_back({severity::warning, "backups",
-                   "The last good backup is " +
+                   "The last successful backup is " +
                        counted(*made.age_seconds / day, "day") + " old.",
                    advice});
-  judge_usage("backups", "Size of the backups", made.size,
-              "Remove keys that nobody needs: larger backups cannot be "
-              "restored.",
+  judge_usage("backups", "Backup size", made.size,
+              "Delete unused keys: a backup over the limit cannot be restored.",
               out);
 }
 
@@ -281,9 +286,9 @@ void judge_proxies(const std::vector<proxy_facts>& failing, findings& out) {
     by_reason[proxy.reason].push_back(proxy.id + " on " + proxy.node);
   for (auto& [reason, names] : by_reason)
     out.push_back({severity::error, "proxies",
-                   "The configuration of " + listed(names) +
-                       " is not in force as written: " + reason,
-                   "Correct or remove the setting that is named."});
+                   "The proxy configuration of " + listed(names) +
+                       " could not be fully applied: " + reason,
+                   "Correct or remove that setting."});
 }
 
 } // namespace
@@ -312,11 +317,11 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   judge_proxies(facts.failing_proxies, out);
   if (facts.has_leader)
     judge_backups(facts.backups, out);
-  judge_certificate("The root certificate of the service mesh",
+  judge_certificate("The root certificate of the Connect CA",
                     facts.mesh_root_seconds,
-                    "Make a new one: praetor connect ca set-config", out);
+                    "Rotate it: praetor connect ca set-config", out);
   for (auto& one : facts.unknown)
-    out.push_back({severity::warning, "access", "Not known: " + one,
+    out.push_back({severity::warning, "access", "Failed to read " + one,
                    "Use a token with operator = \"read\", agent_prefix \"\" "
                    "and node_prefix \"\" { policy = \"read\" }."});
   std::stable_sort(out.begin(), out.end(),

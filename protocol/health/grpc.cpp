@@ -63,15 +63,16 @@ std::string grpc_request(std::string_view service) {
 
 result<bool> grpc_serves(std::string_view body) {
   if (body.size() < message_head_bytes || body[0] != '\0')
-    return fail(errc::corrupt, "gRPC: " + std::to_string(body.size()) +
-                                   " bytes are not an uncompressed message");
+    return fail(errc::corrupt,
+                "gRPC: the response (" + std::to_string(body.size()) +
+                    " bytes) is not an uncompressed gRPC message");
   auto size = big_endian(body.substr(1, 4));
   if (size > grpc_frame_bytes_max || size > body.size() - message_head_bytes)
     return fail(errc::corrupt,
-                "gRPC: a message of " + std::to_string(size) +
-                    " bytes; there are " +
+                "gRPC: the response declares " + std::to_string(size) +
+                    " bytes and contains " +
                     std::to_string(body.size() - message_head_bytes) +
-                    ", allowed are " + std::to_string(grpc_frame_bytes_max));
+                    "; the limit is " + std::to_string(grpc_frame_bytes_max));
   byte_reader in(body.substr(message_head_bytes, size));
   std::uint64_t status = 0; // a missing field means 0: unknown
   while (!in.failed() && !in.at_end()) {
@@ -79,10 +80,11 @@ result<bool> grpc_serves(std::string_view body) {
     if (key == status_field)
       status = in.varint();
     else if (!skip(in, static_cast<wire>(key & 7)))
-      return fail(errc::corrupt, "gRPC: a field of unknown type");
+      return fail(errc::corrupt,
+                  "gRPC: the response has a field of unknown type");
   }
   if (in.failed())
-    return fail(errc::corrupt, "gRPC: a field is cut off");
+    return fail(errc::corrupt, "gRPC: the response is truncated");
   return status == serving;
 }
 

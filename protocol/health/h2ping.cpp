@@ -64,7 +64,7 @@ void h2_ping::on_bytes(std::string_view bytes) {
   received_ += bytes.size();
   if (received_ > h2_bytes_max)
     return fail("http2: " + std::to_string(received_) +
-                " bytes before an answer, allowed are " +
+                " bytes received without a PING response; the limit is " +
                 std::to_string(h2_bytes_max));
   incoming_.append(bytes);
   frame one;
@@ -99,7 +99,7 @@ bool h2_ping::take_frame(frame& into) {
 void h2_ping::on_frame(const frame& one) {
   bool is_answer = one.flags & acknowledges;
   if (!has_settings_ && (one.type != settings_type || is_answer))
-    return fail("http2: the server does not begin with its settings");
+    return fail("http2: the server's first frame is not a SETTINGS frame");
   if (one.type == settings_type && !is_answer) {
     has_settings_ = true;
     outgoing_ += make_frame(settings_type, acknowledges, "");

@@ -39,12 +39,13 @@ bool is_unit_letter(char c) {
 
 status check_unit_name(std::string_view unit) {
   if (unit.size() > unit_name_bytes_max)
-    return fail(errc::bad_input, "the name of a unit has " +
+    return fail(errc::bad_input, "the systemd unit name has " +
                                      std::to_string(unit.size()) +
-                                     " bytes, allowed are " +
+                                     " bytes; the limit is " +
                                      std::to_string(unit_name_bytes_max));
   if (unit.empty() || !std::all_of(unit.begin(), unit.end(), is_unit_letter))
-    return fail(errc::bad_input, quote(unit) + " is no name of a unit");
+    return fail(errc::bad_input,
+                quote(unit) + " is not a valid systemd unit name");
   return {};
 }
 
@@ -76,7 +77,7 @@ probe_result systemd_answer(std::string_view unit, std::string_view output) {
 std::string systemd_failure(std::string_view unit, std::string_view output) {
   while (output.ends_with('\n'))
     output.remove_suffix(1);
-  return service(unit) + " cannot be looked at: systemd gives no answer: " +
+  return service(unit) + " could not be checked: failed to query systemd: " +
          std::string(output);
 }
 

@@ -63,7 +63,7 @@ result<selector> parse_selector(std::string_view text, const acl_identity* who,
   if (text.size() > filter_bytes_max)
     return fail(errc::too_large,
                 "the expression has " + std::to_string(text.size()) +
-                    " bytes, allowed are " + std::to_string(filter_bytes_max));
+                    " bytes; the limit is " + std::to_string(filter_bytes_max));
   auto syntax = parse_filter_syntax(text);
   if (!syntax)
     return syntax.failure();

@@ -15,20 +15,14 @@ using hcl_kind = hcl_value::kind_type;
 struct resource_words {
   resource what;
   const char* name;
-  const char* type;
-  const char* key;
-  bool has_more = false; // has an EnterpriseRule in those texts
 };
 
 // In the order in which Consul checks them, which decides the error to report.
 constexpr resource_words words[] = {
-    {resource::agent, "agent", "AgentRule", "Node"},
-    {resource::key, "key", "KeyRule", "Prefix", true},
-    {resource::node, "node", "NodeRule", "Name", true},
-    {resource::service, "service", "ServiceRule", "Name", true},
-    {resource::session, "session", "SessionRule", "Node"},
-    {resource::event, "event", "EventRule", "Event"},
-    {resource::query, "query", "PreparedQueryRule", "Prefix"},
+    {resource::agent, "agent"},     {resource::key, "key"},
+    {resource::node, "node"},       {resource::service, "service"},
+    {resource::session, "session"}, {resource::event, "event"},
+    {resource::query, "query"},
 };
 
 constexpr std::pair<const char*, resource> mesh_words[] = {
@@ -57,7 +51,7 @@ access access_named(std::string_view text) {
 }
 
 const char* type_of(const hcl_value& value) {
-  return value.kind == hcl_kind::list ? "*ast.ListType" : "*ast.ObjectList";
+  return value.kind == hcl_kind::list ? "a list" : "a block";
 }
 
 // The position of a value in the text; for an object, that of its first field.
@@ -82,7 +76,7 @@ result<std::string> text_of(const std::vector<hcl_item>& items,
       continue;
     if (item.value.kind != hcl_kind::scalar || item.keys.size() > 1)
       return unreadable("At " + place_of(item.value) + ": " + place +
-                        ": unknown type for string " + type_of(item.value));
+                        ": expected a string, got " + type_of(item.value));
     found = item.value.first.value;
   }
   return found;
@@ -166,7 +160,7 @@ private:
     };
     if (value.kind == hcl_kind::scalar)
       return unreadable("At " + value.first.place +
-                        ": unknown slice type: *ast.LiteralType");
+                        ": expected a block, got a single value");
     if (item.keys.size() > 1)
       return add(item.keys[1].value,
                  item.keys.size() == 2 ? value.items : std::vector<hcl_item>());
@@ -202,12 +196,12 @@ private:
     bool is_service = about.what == resource::service;
     if (given == access::unset ||
         (given == access::list && about.what != resource::key))
-      return refusal(about, name + " policy", one);
+      return refusal(about, name + " policy", one, one.policy);
     auto intentions = access::unset;
     if (is_service && !one.intentions.empty()) {
       intentions = access_named(one.intentions);
       if (intentions == access::unset || intentions == access::list)
-        return refusal(about, name + " intentions policy", one);
+        return refusal(about, name + " intentions policy", one, one.intentions);
     }
     auto place = [&](resource what) -> access& {
       auto& rules = out_.of(what);
@@ -222,14 +216,13 @@ private:
   }
 
   static error refusal(const resource_words& about, const std::string& what,
-                       const written_rule& one) {
-    auto shown = std::string("&acl.") + about.type + "{" + about.key + ":" +
-                 quoted_name(one.name) + ", Policy:" + quoted_name(one.policy);
-    if (about.what == resource::service)
-      shown += ", Intentions:" + quoted_name(one.intentions);
-    if (about.has_more)
-      shown += ", EnterpriseRule:acl.EnterpriseRule{}";
-    return fail(errc::bad_input, "Invalid " + what + ": " + shown + "}");
+                       const written_rule& one, const std::string& level) {
+    auto allowed = about.what == resource::key ? "read, list, write or deny"
+                                               : "read, write or deny";
+    return fail(errc::bad_input, "Invalid " + what + ": " + quoted_name(level) +
+                                     " in the rule for " +
+                                     quoted_name(one.name) + "; must be " +
+                                     allowed);
   }
 
   const std::vector<hcl_item>& items_;
@@ -304,8 +297,8 @@ const char* const management_rules = "\n"
 
 result<acl_rules> parse_acl_rules(std::string_view text, rule_syntax syntax) {
   if (text.size() > acl_rules_bytes_max)
-    return unreadable("they have " + std::to_string(text.size()) +
-                      " bytes, allowed are " +
+    return unreadable("the rules have " + std::to_string(text.size()) +
+                      " bytes; the limit is " +
                       std::to_string(acl_rules_bytes_max));
   auto parsed = parse_hcl(text);
   if (!parsed)

@@ -54,9 +54,9 @@ void add_labels(item_list& items) {
 
 result<std::string> translate_acl_rules(std::string_view text) {
   if (text.size() > acl_rules_bytes_max)
-    return fail(errc::too_large, "Failed to parse rules: they have " +
+    return fail(errc::too_large, "Failed to parse rules: the rules have " +
                                      std::to_string(text.size()) +
-                                     " bytes, allowed are " +
+                                     " bytes; the limit is " +
                                      std::to_string(acl_rules_bytes_max));
   auto parsed = parse_hcl(text);
   if (!parsed)

@@ -325,10 +325,10 @@ status decode_by(byte_reader in, command& into, Read read) {
   reader r{in};
   read(r, into.emplace<T>());
   if (r.failed())
-    return fail(errc::corrupt, "command: a field is cut off or out of range");
+    return fail(errc::corrupt, "command: a field is truncated or out of range");
   if (!r.in.at_end())
     return fail(errc::corrupt, "command: " + std::to_string(r.in.left()) +
-                                   " bytes after its end");
+                                   " unexpected trailing bytes");
   return {};
 }
 
@@ -442,7 +442,7 @@ status decode_command(std::string_view bytes, command& into) {
     return decode_as<autopilot_set>(in, into);
   }
   return fail(errc::corrupt, "command: unknown tag " + std::to_string(kind) +
-                                 ", at most " +
+                                 "; the highest known tag is " +
                                  std::to_string(static_cast<int>(tag_last)));
 }
 

@@ -234,9 +234,9 @@ std::string fault_of_export(const exported_service& x) {
     auto at = ".Consumers[" + std::to_string(i) + "]: ";
     if (!to.partition.empty() || !to.sameness_group.empty())
       return at + "partitions and sameness groups are Consul Enterprise "
-                  "features, name a Peer";
+                  "features; specify a Peer";
     if (to.peer.empty())
-      return at + "must name a Peer";
+      return at + "must specify a Peer";
     if (to.peer == any_service)
       return at + "exporting to all peers (wildcard) is not supported";
   }

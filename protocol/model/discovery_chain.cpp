@@ -397,7 +397,7 @@ private:
     if (way.size() > chain_depth_max)
       return bad_input("discovery chain " + quoted(asked_.service) +
                        " has more than " + std::to_string(chain_depth_max) +
-                       " steps in a row");
+                       " consecutive steps");
     for (auto& one : next_of(out_.nodes.at(key)))
       if (auto ok = check_circles(one, way); !ok)
         return ok;
@@ -440,7 +440,7 @@ private:
         if (splits->size() > chain_splits_max)
           return bad_input("discovery chain " + quoted(asked_.service) +
                            " splits its traffic into more than " +
-                           std::to_string(chain_splits_max) + " parts");
+                           std::to_string(chain_splits_max) + " splits");
       }
     return {};
   }

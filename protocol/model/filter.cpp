@@ -173,7 +173,7 @@ result<filter> parse_filter(std::string_view text, record_kind kind,
   if (text.size() > filter_bytes_max)
     return refusal(errc::too_large, "the expression has " +
                                         std::to_string(text.size()) +
-                                        " bytes, allowed are " +
+                                        " bytes; the limit is " +
                                         std::to_string(filter_bytes_max));
   auto syntax = parse_filter_syntax(text);
   if (!syntax)

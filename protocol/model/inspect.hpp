@@ -57,9 +57,9 @@ inspect(Inspector& f, outcome& x) {
   if (read)
     results = *std::move(read);
   else
-    failure = fail(errc::corrupt, "the results of a transaction, " +
-                                      std::to_string(bytes.size()) +
-                                      " bytes, cannot be read");
+    failure =
+        fail(errc::corrupt, "failed to decode the results of a transaction (" +
+                                std::to_string(bytes.size()) + " bytes)");
   return failed;
 }
 

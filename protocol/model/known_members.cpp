@@ -33,25 +33,30 @@ result<known_members> decode_known_members(std::string_view bytes) {
   auto version = in.u8();
   if (version != members_version)
     return fail(errc::unsupported,
-                "known members of version " + std::to_string(version));
+                "the saved member list has the unsupported format version " +
+                    std::to_string(version));
   known_members found;
   found.left = in.boolean();
   auto count = in.count();
   if (count > known_members_max)
-    return fail(errc::corrupt, std::to_string(count) +
-                                   " known members; allowed are " +
-                                   std::to_string(known_members_max));
+    return fail(errc::corrupt,
+                std::to_string(count) +
+                    " members in the saved member list; the limit is " +
+                    std::to_string(known_members_max));
   for (; count > 0; --count) {
     auto& one = found.others.emplace_back();
     one.name = in.bytes();
     one.host = in.bytes();
     auto port = in.varint();
     if (in.failed() || port == 0 || port > UINT16_MAX)
-      return fail(errc::corrupt, "a known member is cut off, or has no port");
+      return fail(
+          errc::corrupt,
+          "an entry of the saved member list is truncated or has no port");
     one.port = static_cast<std::uint16_t>(port);
   }
   if (in.failed() || !in.at_end())
-    return fail(errc::corrupt, "known members are cut off or too long");
+    return fail(errc::corrupt,
+                "the saved member list is truncated or has trailing bytes");
   return found;
 }
 

@@ -96,20 +96,20 @@ result<T> decode_as(local_tag what, std::string_view bytes) {
   auto found_version = r.in.u8();
   if (!r.failed() && found_version != version)
     return fail(errc::unsupported,
-                "format version " + std::to_string(found_version) +
-                    "; this build reads " + std::to_string(version));
+                "unsupported format version " + std::to_string(found_version) +
+                    "; this release reads version " + std::to_string(version));
   auto found_tag = r.in.u8();
   if (r.failed() || found_tag != static_cast<std::uint8_t>(what))
-    return fail(errc::corrupt, "the tag is " + std::to_string(found_tag) +
-                                   " and not " +
+    return fail(errc::corrupt, "unexpected record tag " +
+                                   std::to_string(found_tag) + "; expected " +
                                    std::to_string(static_cast<int>(what)));
   T x;
   fields(r, x);
   if (r.failed())
-    return fail(errc::corrupt, "a field is cut off or out of range");
+    return fail(errc::corrupt, "a field is truncated or out of range");
   if (!r.in.at_end())
     return fail(errc::corrupt,
-                std::to_string(r.in.left()) + " bytes after the end");
+                std::to_string(r.in.left()) + " unexpected trailing bytes");
   PRAETOR_ASSERT(bytes.size() > 2);
   return x;
 }

@@ -83,9 +83,9 @@ const char* family_of(std::string_view address) {
 }
 
 error limit_error(const char* what, std::size_t most) {
-  return fail(errc::unavailable, std::string("this agent has ") +
+  return fail(errc::unavailable, std::string("this agent already has ") +
                                      std::to_string(most) + " " + what +
-                                     " already, which is the limit");
+                                     ", which is the limit");
 }
 
 // Fills in what the definitions of a service's checks leave out.

@@ -202,7 +202,7 @@ result<T> decode_by(std::string_view bytes, Read read) {
   T made;
   read(r, made);
   if (r.failed() || !r.in.at_end())
-    return fail(errc::corrupt, "mesh: a record that cannot be read");
+    return fail(errc::corrupt, "failed to decode a service mesh record");
   return made;
 }
 

@@ -109,7 +109,7 @@ result<logged_command> decode_logged(std::string_view entry,
                                      const author_ptr& likely) {
   result<logged_command> out(std::in_place);
   if (!take_stamp(entry, likely, out->when))
-    out = fail(errc::corrupt, "command: its stamp cannot be read");
+    out = fail(errc::corrupt, "command: failed to decode its time and author");
   else if (auto ok = decode_command(entry, out->what); !ok)
     out = ok.failure();
   return out;

@@ -109,8 +109,9 @@ result<user_event> decode_event(std::uint64_t time, std::string name,
   byte_reader in(content);
   auto version = in.u8();
   if (version != content_version)
-    return fail(errc::unsupported, "event \"" + name + "\" has version " +
-                                       std::to_string(version));
+    return fail(errc::unsupported,
+                "event \"" + name + "\" has the unsupported format version " +
+                    std::to_string(version));
   user_event event;
   event.time = time;
   event.name = std::move(name);
@@ -118,8 +119,8 @@ result<user_event> decode_event(std::uint64_t time, std::string name,
                     &event.service_filter, &event.tag_filter})
     *one = in.bytes();
   if (in.failed() || !in.at_end())
-    return fail(errc::corrupt,
-                "event \"" + event.name + "\" is cut off or too long");
+    return fail(errc::corrupt, "event \"" + event.name +
+                                   "\" is truncated or has trailing bytes");
   return event;
 }
 

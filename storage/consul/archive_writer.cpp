@@ -118,7 +118,7 @@ private:
     for (auto& shard : from_.shards) {
       // Consul would keep them for ever.
       if (!shard.limits().empty())
-        out_.left_out["keys with a time to live"] += shard.limits().size();
+        out_.left_out["keys with a TTL"] += shard.limits().size();
       shard.each("", [&](auto& one) {
         if (shard.limits().find(one->key))
           return true;

@@ -101,7 +101,7 @@ result<bolt_file> bolt_file::open(byte_source from) {
       newest = found;
   }
   if (!newest)
-    return corrupt("no BoltDB file: neither meta page is intact");
+    return corrupt("not a valid BoltDB file: neither meta page is intact");
   PRAETOR_ASSERT(newest->page_bytes >= page_bytes_min);
   PRAETOR_ASSERT(newest->page_bytes <= page_bytes_max);
   bolt_file made;
@@ -122,7 +122,7 @@ result<bolt_file::page> bolt_file::read_page(std::uint64_t number) const {
   if (!bytes)
     return bytes.failure();
   if (bytes->size() != page_bytes_)
-    return named("is cut off");
+    return named("is truncated");
   byte_reader in(*bytes);
   page out;
   auto own_number = in.u64();
@@ -131,16 +131,16 @@ result<bolt_file::page> bolt_file::read_page(std::uint64_t number) const {
   out.count = kind_and_count >> 16;
   std::uint64_t more = in.u32();
   if (own_number != number)
-    return named("has the number " + std::to_string(own_number));
+    return named("has the wrong page number " + std::to_string(own_number));
   auto size = (more + 1) * page_bytes_;
   if (more > from_.size / page_bytes_ || size > bolt_page_bytes_max)
-    return named("claims " + std::to_string(more) + " more pages");
+    return named("claims " + std::to_string(more) + " overflow pages");
   if (more > 0) {
     bytes = from_.read(number * page_bytes_, size);
     if (!bytes)
       return bytes.failure();
     if (bytes->size() != size)
-      return named("is cut off");
+      return named("is truncated");
   }
   out.bytes = *std::move(bytes);
   PRAETOR_ASSERT(out.bytes.size() >= page_head_bytes);
@@ -150,8 +150,7 @@ result<bolt_file::page> bolt_file::read_page(std::uint64_t number) const {
 
 status bolt_file::walk_page(std::uint64_t number, walk& on) const {
   if (on.depth >= depth_max || on.pages_left == 0)
-    return corrupt("page " + std::to_string(number) +
-                   " is reached in a circle");
+    return corrupt("page " + std::to_string(number) + " is part of a cycle");
   PRAETOR_ASSERT(on.depth >= 0 && on.pages_left > 0);
   auto one = read_page(number);
   if (!one)
@@ -159,8 +158,7 @@ status bolt_file::walk_page(std::uint64_t number, walk& on) const {
   // A page may go on over others, and none belongs to two.
   auto pages = one->bytes.size() / page_bytes_;
   if (pages > on.pages_left)
-    return corrupt("page " + std::to_string(number) +
-                   " is reached in a circle");
+    return corrupt("page " + std::to_string(number) + " is part of a cycle");
   on.pages_left -= pages;
   ++on.depth;
   auto ok = walk_elements(*one, on);
@@ -173,11 +171,13 @@ status bolt_file::walk_page(std::uint64_t number, walk& on) const {
 // follows the key.
 status bolt_file::walk_elements(const page& one, walk& on) const {
   if (one.kind != branch_page && one.kind != leaf_page)
-    return corrupt("a page of the tree is of kind " + std::to_string(one.kind));
+    return corrupt("a B-tree page has the unexpected type " +
+                   std::to_string(one.kind));
   std::string_view bytes = one.bytes;
   PRAETOR_ASSERT(bytes.size() >= page_head_bytes);
   if ((bytes.size() - page_head_bytes) / element_bytes < one.count)
-    return corrupt("a page claims " + std::to_string(one.count) + " elements");
+    return corrupt("a page has an invalid element count of " +
+                   std::to_string(one.count));
   for (unsigned i = 0; i < one.count; ++i) {
     auto at = page_head_bytes + i * element_bytes;
     PRAETOR_ASSERT(at + element_bytes <= bytes.size());
@@ -194,7 +194,7 @@ status bolt_file::walk_elements(const page& one, walk& on) const {
     std::uint64_t value_bytes = in.u32();
     PRAETOR_ASSERT(!in.failed());
     if (key_at + key_bytes + value_bytes > bytes.size())
-      return corrupt("an element is not within its page");
+      return corrupt("an element lies outside its page");
     if ((flags == bucket_element) != on.buckets)
       continue;
     if (auto ok = on.visit(bytes.substr(key_at, key_bytes),
@@ -220,9 +220,9 @@ status bolt_file::each(std::string_view bucket, const visitor& visit) const {
     return ok;
   if (!head)
     return fail(errc::not_found,
-                "no bucket \"" + std::string(bucket) + "\" in it");
+                "the bucket \"" + std::string(bucket) + "\" does not exist");
   if (head->size() < bucket_head_bytes)
-    return corrupt("a bucket is cut off");
+    return corrupt("a bucket is truncated");
   walk within{visit, false, 0, pages};
   if (auto root = byte_reader(*head).u64(); root != 0)
     return walk_page(root, within);
@@ -230,14 +230,14 @@ status bolt_file::each(std::string_view bucket, const visitor& visit) const {
   page inner;
   inner.bytes = head->substr(bucket_head_bytes);
   if (inner.bytes.size() < page_head_bytes)
-    return corrupt("a bucket is cut off");
+    return corrupt("a bucket is truncated");
   byte_reader in(inner.bytes);
   in.u64();
   auto kind_and_count = in.u32();
   inner.kind = kind_and_count & 0xffff;
   inner.count = kind_and_count >> 16;
   if (inner.kind != leaf_page)
-    return corrupt("a small bucket has no leaf page");
+    return corrupt("an inline bucket has no leaf page");
   return walk_elements(inner, within);
 }
 

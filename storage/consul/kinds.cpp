@@ -20,8 +20,8 @@ std::string name_of_consul_kind(unsigned kind) {
       {33, "free virtual IPs"},
       {34, "service names by kind"},
       {35, "peerings"},
-      {38, "trust bundles of peerings"},
-      {40, "secrets of peerings"},
+      {38, "peering trust bundles"},
+      {40, "peering secrets"},
       {42, "resources"},
   };
   auto found = names.find(kind);

@@ -49,7 +49,7 @@ inline constexpr const char* lone_rules =
 
 /// Those with conditions on single requests, on peers, or on JSON Web Tokens.
 inline constexpr const char* intricate_intentions =
-    "intentions that more than names decide";
+    "intentions that depend on more than service names";
 
 /// Records that one of both programs has no place for, by what operators know
 /// them as.

@@ -73,7 +73,7 @@ private:
 
   std::optional<std::uint64_t> number(std::size_t size) {
     if (rest_.size() < size) {
-      why_ = "a value is cut off";
+      why_ = "a value is truncated";
       return std::nullopt;
     }
     PRAETOR_ASSERT(size <= sizeof(std::uint64_t));
@@ -128,7 +128,7 @@ private:
     case 0xd8:
       return extension(1u << (t - 0xd4), depth);
     default:
-      return refuse("a type that no record has");
+      return refuse("unsupported value type");
     }
   }
 
@@ -177,7 +177,7 @@ private:
   }
   std::optional<msgpack_value> text(std::uint64_t size) {
     if (rest_.size() < size)
-      return refuse("a text is cut off");
+      return refuse("a string is truncated");
     msgpack_value out{std::string(rest_.substr(0, size))};
     rest_.remove_prefix(size);
     return out;

@@ -69,12 +69,12 @@ public:
     if (!entry)
       return named(entry.failure().text);
     if (key.size() != sizeof at || at == 0 || entry->number("Index") != at)
-      return named("its key is another than its index");
+      return named("its key does not match its index");
     // Of the entries that a snapshot covers, any may have gone.
     auto next = std::max(facts.last, base_).next();
     if (at <= facts.last.value || (at > base_.value && at != next.value))
-      return named("entry " + std::to_string(next.value) +
-                   " should be in its place");
+      return named("expected entry " + std::to_string(next.value) +
+                   " at this position");
     if (facts.first.value == 0)
       facts.first.value = at;
     facts.last.value = at;
@@ -105,7 +105,7 @@ private:
   status take_part(const std::optional<part_of>& part, std::string data) {
     if (!part)
       return fail(errc::corrupt, "entry " + std::to_string(facts.last.value) +
-                                     " has a part of an unknown command");
+                                     " is a chunk of an unknown command");
     // The rest of a command never comes from another leader.
     if (parts_term_ != facts.last_term)
       parts_.clear();

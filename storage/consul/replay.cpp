@@ -29,10 +29,10 @@ status consul_replay::apply(log_index at, std::string_view command) {
   };
   auto& state = made_.made;
   if (at.value <= state.applied)
-    return named("the state has changes up to index " +
+    return named("out of order: the state already includes index " +
                  std::to_string(state.applied));
   if (command.empty())
-    return named("an empty command");
+    return named("the command is empty");
   auto number = static_cast<unsigned char>(command[0]) & ~may_be_ignored;
   auto kind = static_cast<consul_kind>(number);
   command.remove_prefix(1);
@@ -40,12 +40,11 @@ status consul_replay::apply(log_index at, std::string_view command) {
   if (!request)
     return named(request.failure().text);
   if (kind == consul_kind::intention && request->find("Mutation"))
-    return fail(
-        errc::unsupported,
-        "entry " + std::to_string(at.value) +
-            " changes intentions as only later releases than Consul "
-            "1.8 do; start Consul again, and take its state along by "
-            "\"consul snapshot save\" and \"praetor snapshot restore\"");
+    return fail(errc::unsupported,
+                "entry " + std::to_string(at.value) +
+                    " changes intentions in a format newer than Consul 1.8; "
+                    "start Consul again, and migrate its state with \"consul "
+                    "snapshot save\" and \"praetor snapshot restore\"");
   PRAETOR_ASSERT(at.value > state.applied);
   auto ours = consul_command(kind, *request, made_.left_out);
   if (kind == consul_kind::authority_root) {

@@ -12,7 +12,7 @@ namespace praetor::storage {
 namespace {
 
 error corrupt_archive(const std::string& why) {
-  return fail(errc::corrupt, "Consul's state: " + why);
+  return fail(errc::corrupt, "failed to read Consul's state: " + why);
 }
 
 // Records are collected first: a state is filled in another order, and needs

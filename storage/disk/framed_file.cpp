@@ -16,13 +16,13 @@ std::string frame(std::uint32_t magic, std::string_view content) {
 
 result<std::string_view> unframe(std::uint32_t magic, std::string_view bytes) {
   if (bytes.size() < frame_size)
-    return fail(errc::corrupt,
-                "it has only " + std::to_string(bytes.size()) + " bytes");
+    return fail(errc::corrupt, "the file is truncated to " +
+                                   std::to_string(bytes.size()) + " bytes");
   if (byte_reader(bytes).u32() != magic)
-    return fail(errc::corrupt, "it is not a file of this kind");
+    return fail(errc::corrupt, "unexpected file type");
   auto covered = bytes.substr(0, bytes.size() - 4);
   if (byte_reader(bytes.substr(covered.size())).u32() != crc32c(covered))
-    return fail(errc::corrupt, "its checksum is wrong");
+    return fail(errc::corrupt, "checksum mismatch");
   PRAETOR_ASSERT(covered.size() >= 4);
   return covered.substr(4);
 }

@@ -56,9 +56,10 @@ decode_hard_state(std::string_view bytes) {
   if (in.failed() || found_magic != magic)
     return nothing;
   if (found_version != hard_state_version)
-    return fail(errc::unsupported,
-                "format version " + std::to_string(found_version) +
-                    "; this build reads " + std::to_string(hard_state_version));
+    return fail(errc::unsupported, "unsupported format version " +
+                                       std::to_string(found_version) +
+                                       "; this release reads version " +
+                                       std::to_string(hard_state_version));
   numbered_state one;
   one.sequence = in.u64();
   one.state.current.value = in.u64();
@@ -128,8 +129,9 @@ result<recovered_hard_state> hard_state_files::open(disk& on,
   // The second file is created only after the first is durable. So a single
   // damaged file is left by a first start that was interrupted.
   if (zero.is_there && one.is_there && !zero.content && !one.content)
-    return fail(errc::corrupt, files.path_of(0) + " and " + files.path_of(1) +
-                                   ": both are damaged");
+    return fail(errc::corrupt,
+                files.path_of(0) + " and " + files.path_of(1) +
+                    ": both copies of the Raft term and vote are corrupt");
   std::size_t good =
       !zero.content ||
       (one.content && one.content->sequence > zero.content->sequence);
@@ -156,13 +158,15 @@ result<recovered_hard_state> hard_state_files::open(disk& on,
 
 status hard_state_files::save(const raft::hard_state& state) {
   if (poison_)
-    return fail(poison_->code,
-                "term and vote are out of use since: " + poison_->text);
+    return fail(
+        poison_->code,
+        "the Raft term and vote cannot be saved after an earlier failure: " +
+            poison_->text);
   if (state.voted_for.size() > vote_bytes_max)
-    return fail(errc::bad_input, "a vote for an id of " +
-                                     std::to_string(state.voted_for.size()) +
-                                     " bytes; allowed are " +
-                                     std::to_string(vote_bytes_max));
+    return fail(errc::bad_input,
+                "failed to save the Raft vote: the server ID has " +
+                    std::to_string(state.voted_for.size()) +
+                    " bytes; the limit is " + std::to_string(vote_bytes_max));
   ++sequence_;
   PRAETOR_ASSERT(sequence_ > 1);
   for (std::size_t which : {first_to_write_, 1 - first_to_write_})

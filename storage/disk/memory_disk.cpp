@@ -58,7 +58,7 @@ result<std::unique_ptr<file>> memory_disk::open(const std::string& path,
   if (found == files_.end() && mode == open_mode::existing)
     return missing(path);
   if (found != files_.end() && mode == open_mode::create_new)
-    return fail(errc::conflict, path + ": is in memory already");
+    return fail(errc::conflict, path + ": the file already exists in memory");
   if (found == files_.end())
     found = files_.emplace(path, std::make_shared<std::string>()).first;
   return std::unique_ptr<file>(std::make_unique<memory_file>(found->second));
@@ -72,7 +72,7 @@ result<std::string> memory_disk::read_all(const std::string& path,
   if (found->second->size() > size_max)
     return fail(errc::too_large,
                 path + ": " + std::to_string(found->second->size()) +
-                    " bytes, more than " + std::to_string(size_max));
+                    " bytes; the limit is " + std::to_string(size_max));
   return *found->second;
 }
 

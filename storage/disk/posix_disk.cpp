@@ -235,7 +235,7 @@ private:
         return failed("write", path_);
       PRAETOR_ASSERT(static_cast<std::size_t>(written) <= bytes.size());
       if (written == 0)
-        return fail(errc::io, "write " + path_ + ": no progress");
+        return fail(errc::io, "write " + path_ + ": no bytes were written");
       bytes.remove_prefix(static_cast<std::size_t>(written));
     }
     return {};
@@ -291,9 +291,9 @@ result<std::string> posix_disk::read_all(const std::string& path,
   if (!size)
     return size.failure();
   if (*size > size_max)
-    return fail(errc::too_large, "read " + path + ": " + std::to_string(*size) +
-                                     " bytes; allowed are " +
-                                     std::to_string(size_max));
+    return fail(errc::too_large,
+                "read " + path + ": the file has " + std::to_string(*size) +
+                    " bytes; the limit is " + std::to_string(size_max));
   return from.read_at(0, static_cast<std::size_t>(*size));
 }
 
@@ -348,7 +348,7 @@ status posix_disk::create_directory(const std::string& directory) {
     return failed("create directory", directory);
   if (!S_ISDIR(facts.st_mode))
     return fail(errc::io, "create directory " + directory +
-                              ": a file of that name is in the way");
+                              ": a file with that name already exists");
   return {};
 }
 
@@ -364,7 +364,7 @@ status posix_disk::sync_directory(const std::string& directory) {
 result<disk_space> posix_disk::space(const std::string& directory) {
   struct statvfs facts {};
   if (retry([&] { return ::statvfs(directory.c_str(), &facts); }) != 0)
-    return failed("look for room in", directory);
+    return failed("statvfs", directory);
   return disk_space{std::uint64_t{facts.f_bavail} * facts.f_frsize,
                     std::uint64_t{facts.f_blocks} * facts.f_frsize};
 }

@@ -30,8 +30,10 @@ result<recovered_state> read_snapshot(disk& on, const std::string& directory,
   if (!found)
     return context(found.failure());
   if (found->applied != name.index.value)
-    return context(fail(errc::corrupt, "the state in it is that of index " +
-                                           std::to_string(found->applied)));
+    return context(fail(
+        errc::corrupt,
+        "the snapshot's name does not match its state, which is at index " +
+            std::to_string(found->applied)));
   return recovered_state{*std::move(found), opened->meta(), {}};
 }
 
@@ -39,15 +41,15 @@ result<recovered_state> read_snapshot(disk& on, const std::string& directory,
 // `upto`.
 status check_reach(const log_reach& log, log_index base, log_index upto) {
   if (log.first > base.next())
-    return fail(errc::corrupt, "the log begins at index " +
-                                   std::to_string(log.first.value) + " where " +
-                                   std::to_string(base.next().value) +
-                                   " should follow");
+    return fail(errc::corrupt,
+                "the Raft log has a gap: it begins at index " +
+                    std::to_string(log.first.value) + ", but index " +
+                    std::to_string(base.next().value) + " is required");
   if (std::max(log.last, base) < upto)
-    return fail(errc::corrupt, "the log ends at index " +
-                                   std::to_string(log.last.value) +
-                                   " and cannot replace the snapshot of " +
-                                   std::to_string(upto.value));
+    return fail(errc::corrupt,
+                "the Raft log ends at index " + std::to_string(log.last.value) +
+                    " and cannot replace the snapshot at index " +
+                    std::to_string(upto.value));
   return {};
 }
 
@@ -93,7 +95,8 @@ result<recovered_state> recover_state(disk& on, const std::string& directory,
     auto text = ok.failure().text;
     for (auto& one : found.damaged)
       text += "; " + one;
-    return fail(errc::corrupt, "snapshots in " + directory + ": " + text);
+    return fail(errc::corrupt, "failed to recover from the snapshots in " +
+                                   directory + ": " + text);
   }
   if (auto ok = set_aside(on, directory, damaged); !ok)
     return ok.failure();

@@ -121,8 +121,9 @@ result<snapshot_writer> snapshot_writer::create(disk& on, std::string directory,
                                                 snapshot_meta what) {
   if (what.servers.size() > snapshot_servers_bytes_max)
     return fail(errc::too_large,
-                "snapshot: " + std::to_string(what.servers.size()) +
-                    " bytes of servers; allowed are " +
+                "failed to write the snapshot: the server list has " +
+                    std::to_string(what.servers.size()) +
+                    " bytes; the limit is " +
                     std::to_string(snapshot_servers_bytes_max));
   snapshot_writer made(on, std::move(directory), std::move(what));
   auto aside = made.directory_ + aside_name;
@@ -164,7 +165,7 @@ status snapshot_writer::append(std::string_view chunk) {
   PRAETOR_ASSERT(!chunk.empty());
   PRAETOR_ASSERT(chunk.size() <= snapshot_chunk_bytes_max);
   if (!to_)
-    return fail(errc::io, "the snapshot was given up after a failure");
+    return fail(errc::io, "the snapshot was aborted after an earlier failure");
   auto bytes = encode_chunk_head(chunks_, chunk,
                                  static_cast<std::uint32_t>(chunk.size()));
   bytes += chunk;
@@ -191,7 +192,7 @@ status snapshot_writer::close() {
 
 result<std::uint64_t> snapshot_writer::commit() {
   if (!to_)
-    return fail(errc::io, "the snapshot was given up after a failure");
+    return fail(errc::io, "the snapshot was aborted after an earlier failure");
   if (auto ok = close(); !ok)
     return ok.failure();
   snapshot_name name{what_.index, what_.in_term};
@@ -246,7 +247,7 @@ result<std::string> snapshot_reader::read(std::size_t size) {
   if (!bytes)
     return bytes.failure();
   if (bytes->size() < size)
-    return corrupt("the file ends within a record");
+    return corrupt("the file is truncated");
   offset_ += size;
   return bytes;
 }
@@ -265,17 +266,19 @@ status snapshot_reader::read_header(const snapshot_name& name) {
   PRAETOR_ASSERT(in.at_end());
   auto covered = std::string_view(*bytes).substr(0, bytes->size() - crc_size);
   if (magic != file_magic || crc != crc32c(covered))
-    return corrupt("the header is damaged");
+    return corrupt("the header is corrupt");
   if (version != file_version)
-    return fail(errc::unsupported,
-                path_ + ": version " + std::to_string(version) +
-                    "; this build reads " + std::to_string(file_version));
+    return fail(errc::unsupported, path_ + ": unsupported format version " +
+                                       std::to_string(version) +
+                                       "; this release reads version " +
+                                       std::to_string(file_version));
   if (name != snapshot_name{meta_.index, meta_.in_term})
-    return corrupt("the header is that of index " +
+    return corrupt("the file name does not match the header, which has index " +
                    std::to_string(meta_.index.value) + " and term " +
                    std::to_string(meta_.in_term.value));
   if (size > snapshot_servers_bytes_max)
-    return corrupt(std::to_string(size) + " bytes of servers");
+    return corrupt(std::to_string(size) +
+                   " bytes is too large for the server list");
   if (size == 0)
     return {};
   auto servers = read(size + crc_size);
@@ -284,7 +287,7 @@ status snapshot_reader::read_header(const snapshot_name& name) {
   meta_.servers = servers->substr(0, size);
   if (byte_reader(std::string_view(*servers).substr(size)).u32() !=
       crc32c(meta_.servers))
-    return corrupt("the list of servers is damaged");
+    return corrupt("the server list is corrupt");
   return {};
 }
 
@@ -293,16 +296,16 @@ status snapshot_reader::check_end(std::uint32_t expected) {
   if (!bytes)
     return bytes.failure();
   if (crc_of(chunks_, 0, *bytes) != expected)
-    return corrupt("the closing record is damaged");
+    return corrupt("the trailer is corrupt");
   byte_reader in(*bytes);
   if (in.u64() != chunks_ || in.u64() != bytes_)
-    return corrupt("the closing record does not match the chunks");
+    return corrupt("the trailer does not match the chunks");
   PRAETOR_ASSERT(in.at_end());
   auto size = from_->size();
   if (!size)
     return size.failure();
   if (*size != offset_)
-    return corrupt("bytes after the closing record");
+    return corrupt("unexpected data after the trailer");
   ended_ = true;
   return {};
 }
@@ -323,12 +326,13 @@ result<std::string> snapshot_reader::next() {
     return std::string();
   }
   if (size > snapshot_chunk_bytes_max)
-    return corrupt("a chunk of " + std::to_string(size) + " bytes");
+    return corrupt("a chunk of " + std::to_string(size) +
+                   " bytes exceeds the size limit");
   auto body = read(size);
   if (!body)
     return body.failure();
   if (crc_of(chunks_, size, *body) != crc)
-    return corrupt("chunk " + std::to_string(chunks_) + " is damaged");
+    return corrupt("chunk " + std::to_string(chunks_) + " is corrupt");
   ++chunks_;
   bytes_ += size;
   return body;

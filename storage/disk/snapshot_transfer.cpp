@@ -41,7 +41,8 @@ result<snapshot_bytes> read_piece(disk& on, const std::string& directory,
     return size.failure();
   if (offset >= *size)
     return fail(errc::bad_input, path + ": offset " + std::to_string(offset) +
-                                     " of " + std::to_string(*size));
+                                     " is beyond the file size of " +
+                                     std::to_string(*size));
   auto bytes = (*from)->read_at(offset, snapshot_piece_bytes_max);
   if (!bytes)
     return bytes.failure();
@@ -72,11 +73,12 @@ status snapshot_receiver::take(log_index last, std::uint64_t offset,
     last_ = last;
   }
   if (!to_ || last != last_ || offset != size_)
-    return fail(errc::conflict, "snapshot: a piece at offset " +
-                                    std::to_string(offset) + " of index " +
-                                    std::to_string(last.value) + ", but " +
-                                    std::to_string(size_) + " bytes of index " +
-                                    std::to_string(last_.value) + " are there");
+    return fail(errc::conflict,
+                "snapshot chunk out of order: got offset " +
+                    std::to_string(offset) + " of the snapshot at index " +
+                    std::to_string(last.value) + ", after " +
+                    std::to_string(size_) + " bytes of the snapshot at index " +
+                    std::to_string(last_.value));
   if (auto ok = to_->append(bytes); !ok) {
     drop();
     return ok;
@@ -93,8 +95,8 @@ result<state> snapshot_receiver::read(const snapshot_name& name,
     return from.failure();
   if (from->meta().servers != servers)
     return fail(errc::corrupt,
-                "snapshot of index " + std::to_string(name.index.value) +
-                    ": its list of servers is not the expected one");
+                "snapshot at index " + std::to_string(name.index.value) +
+                    ": its server list does not match the leader's");
   state_decoder decoder(shards);
   for (;;) {
     auto chunk = from->next();
@@ -111,9 +113,9 @@ result<state> snapshot_receiver::install(const snapshot_name& name,
                                          std::string_view servers_expected,
                                          std::size_t shards) {
   if (!to_ || last_ != name.index)
-    return fail(errc::not_found, "snapshot of index " +
+    return fail(errc::not_found, "snapshot at index " +
                                      std::to_string(name.index.value) +
-                                     ": it was not received");
+                                     ": the transfer is incomplete");
   auto give_up = [this](const error& why) {
     drop();
     return why;
@@ -126,7 +128,9 @@ result<state> snapshot_receiver::install(const snapshot_name& name,
     return give_up(ok.failure());
   auto found = read(name, servers_expected, shards);
   if (found && found->applied != name.index.value)
-    found = fail(errc::corrupt, arrived + ": its state is of index " +
+    found = fail(errc::corrupt, arrived +
+                                    ": the snapshot's name does not match its "
+                                    "state, which is at index " +
                                     std::to_string(found->applied));
   if (!found) {
     (void)disk_->remove(arrived);

@@ -32,7 +32,9 @@ log_index wal::last_index() const {
 
 status wal::check_usable() const {
   if (poison_)
-    return fail(poison_->code, "the log is out of use since: " + poison_->text);
+    return fail(poison_->code,
+                "the Raft log cannot be written after an earlier failure: " +
+                    poison_->text);
   return {};
 }
 
@@ -60,18 +62,18 @@ status wal::append(std::span<const raft::entry> entries) {
     auto size = one.bytes().size();
     if (size > entry_bytes_max)
       return fail(errc::too_large,
-                  "log entry " + std::to_string(one.index.value) + " of " +
-                      std::to_string(size) + " bytes; allowed are " +
+                  "Raft log entry " + std::to_string(one.index.value) +
+                      " has " + std::to_string(size) + " bytes; the limit is " +
                       std::to_string(entry_bytes_max));
     bytes += entry_size(one);
   }
   // The batch headers. All batches but the last are full.
   bytes += (bytes / settings_.batch_bytes_max + 1) * batch_header_size;
   if (bytes > append_bytes_max)
-    return fail(errc::too_large, std::to_string(bytes) +
-                                     " bytes of log entries at once; allowed "
-                                     "are " +
-                                     std::to_string(append_bytes_max));
+    return fail(errc::too_large,
+                std::to_string(bytes) +
+                    " bytes of Raft log entries in one batch; the limit is " +
+                    std::to_string(append_bytes_max));
   if (auto cut = cut_abandoned_batch(); !cut)
     return cut;
   if (auto room = make_room(entries.front().index, bytes); !room)

@@ -78,11 +78,13 @@ result<header_state> read_segment_header(std::string_view bytes,
     return header_state::damaged;
   if (found_version != version)
     return fail(errc::unsupported,
-                "format version " + std::to_string(found_version) +
-                    "; this build reads " + std::to_string(version));
+                "unsupported format version " + std::to_string(found_version) +
+                    "; this release reads version " + std::to_string(version));
   if (found_first != first.value)
-    return fail(errc::corrupt, "its header says that it begins at index " +
-                                   std::to_string(found_first));
+    return fail(
+        errc::corrupt,
+        "the file name does not match the header, which has the first index " +
+            std::to_string(found_first));
   return header_state::good;
 }
 

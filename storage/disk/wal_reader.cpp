@@ -91,8 +91,8 @@ status wal_reader::read_segment(log_index first, bool is_last) {
   if (next.value > 0 && first != next)
     return corrupt(first, 0,
                    "the segment begins at index " +
-                       std::to_string(first.value) + " where " +
-                       std::to_string(next.value) + " should follow");
+                       std::to_string(first.value) + ", but index " +
+                       std::to_string(next.value) + " was expected");
   auto bytes = disk_.read_all(log().path_of(first), segment_file_bytes_max);
   if (!bytes)
     return bytes.failure();
@@ -107,7 +107,7 @@ status wal_reader::read_segment(log_index first, bool is_last) {
   // The header is durable before the first batch is written, and each segment
   // before the next one is created. So only the last one can be torn.
   if (!is_last || has_batch_after(*bytes, {first, 0}))
-    return corrupt(first, 0, "the segment's header is damaged");
+    return corrupt(first, 0, "the segment header is corrupt");
   last_is_stillborn_ = true;
   found_.torn_bytes = used_size(*bytes);
   found_.torn_file = log().path_of(first);
@@ -131,7 +131,8 @@ status wal_reader::read_batches(log_index first, bool is_last,
           whole &&
           !is_unused(bytes, place.offset + batch_header_size + body.size());
       if (!is_last || followed || has_batch_after(bytes, place))
-        return corrupt(first, place.offset, "a damaged batch of entries");
+        return corrupt(first, place.offset,
+                       "a batch of log entries is corrupt");
       return cut(first, place.offset, used_size(bytes));
     }
     if (auto taken = take_batch(place, *header, body); !taken)
@@ -152,7 +153,7 @@ status wal_reader::take_batch(const batch_place& place,
       return corrupt(place.segment, place.offset,
                      "a truncation to index " +
                          std::to_string(header.first.value) +
-                         " is out of place");
+                         " is out of range");
     auto dropped = next.value - header.first.value;
     PRAETOR_ASSERT(dropped <= entries.size());
     entries.resize(entries.size() - static_cast<std::size_t>(dropped));
@@ -162,12 +163,12 @@ status wal_reader::take_batch(const batch_place& place,
   if (header.first != next)
     return corrupt(place.segment, place.offset,
                    "a batch begins at index " +
-                       std::to_string(header.first.value) + " where " +
-                       std::to_string(next.value) + " should follow");
+                       std::to_string(header.first.value) + ", but index " +
+                       std::to_string(next.value) + " was expected");
   auto before = entries.size();
   if (!decode_entries(header, body, entries))
     return corrupt(place.segment, place.offset,
-                   "a batch whose entries cannot be read");
+                   "failed to decode a batch of log entries");
   PRAETOR_ASSERT(entries.size() == before + header.count);
   PRAETOR_ASSERT(entries[before].index == next);
   next = entries.back().index.next();

@@ -37,7 +37,7 @@ std::string pack_as(acl_part kind, const Record& record) {
 }
 
 error corrupt(const std::string& what, const std::string& why) {
-  return fail(errc::corrupt, "access control: " + what + " " + why);
+  return fail(errc::corrupt, "invalid ACL state: " + what + " " + why);
 }
 
 // Whether the record's indexes fit the last change of its kind.
@@ -51,7 +51,7 @@ status take(acl_table& into, archive::reader& in) {
   Record record;
   fields(in, record);
   if (in.failed() || !in.in.at_end())
-    return corrupt("a record", "cannot be read");
+    return corrupt("a record", "cannot be decoded");
   return into.restore(std::move(record));
 }
 
@@ -84,7 +84,7 @@ status acl_table::restore(std::string_view bytes, modify_index newest) {
     fields(in, read);
     restore(read);
     if (in.failed() || !in.in.at_end() || changed() > newest)
-      return corrupt("its indexes", "are beyond the last change");
+      return corrupt("the table indexes", "are greater than the last index");
     return {};
   }
   case acl_part::token:
@@ -104,9 +104,9 @@ status acl_table::restore(std::string_view bytes, modify_index newest) {
 status acl_table::restore(model::acl_token record) {
   auto what = "token \"" + record.accessor + "\"";
   if (record.accessor.empty() || record.secret.empty() || record.expires < 0)
-    return corrupt(what, "lacks an id");
+    return corrupt(what, "has no ID");
   if (!is_in_time(record, indexes_.tokens))
-    return corrupt(what, "changed after the last token");
+    return corrupt(what, "has an index greater than that of the token table");
   if (token(record.accessor) || token_of_secret(record.secret))
     return corrupt(what, "occurs twice");
   put(std::make_shared<const model::acl_token>(std::move(record)));
@@ -116,9 +116,9 @@ status acl_table::restore(model::acl_token record) {
 status acl_table::restore(model::acl_policy record) {
   auto what = "policy \"" + record.id + "\"";
   if (record.id.empty() || record.name.empty())
-    return corrupt(what, "lacks an id or a name");
+    return corrupt(what, "has no ID or no name");
   if (!is_in_time(record, indexes_.policies))
-    return corrupt(what, "changed after the last policy");
+    return corrupt(what, "has an index greater than that of the policy table");
   if (policy(record.id) || policy_named(record.name))
     return corrupt(what, "occurs twice");
   put(std::make_shared<const model::acl_policy>(std::move(record)));
@@ -128,9 +128,9 @@ status acl_table::restore(model::acl_policy record) {
 status acl_table::restore(model::acl_role record) {
   auto what = "role \"" + record.id + "\"";
   if (record.id.empty() || record.name.empty())
-    return corrupt(what, "lacks an id or a name");
+    return corrupt(what, "has no ID or no name");
   if (!is_in_time(record, indexes_.roles))
-    return corrupt(what, "changed after the last role");
+    return corrupt(what, "has an index greater than that of the role table");
   if (role(record.id) || role_named(record.name))
     return corrupt(what, "occurs twice");
   put(std::make_shared<const model::acl_role>(std::move(record)));
@@ -140,11 +140,12 @@ status acl_table::restore(model::acl_role record) {
 status acl_table::restore(model::acl_binding_rule record) {
   auto what = "binding rule \"" + record.id + "\"";
   if (record.id.empty() || binding_rule(record.id))
-    return corrupt(what, "has no id, or occurs twice");
+    return corrupt(what, "has no ID, or occurs twice");
   if (!auth_method(record.auth_method))
     return corrupt(what, "belongs to no auth method");
   if (!is_in_time(record, indexes_.binding_rules))
-    return corrupt(what, "changed after the last binding rule");
+    return corrupt(what,
+                   "has an index greater than that of the binding rule table");
   put(std::make_shared<const model::acl_binding_rule>(std::move(record)));
   return {};
 }
@@ -154,7 +155,8 @@ status acl_table::restore(model::acl_auth_method record) {
   if (record.name.empty() || auth_method(record.name))
     return corrupt(what, "has no name, or occurs twice");
   if (!is_in_time(record, indexes_.auth_methods))
-    return corrupt(what, "changed after the last auth method");
+    return corrupt(what,
+                   "has an index greater than that of the auth method table");
   put(std::make_shared<const model::acl_auth_method>(std::move(record)));
   return {};
 }

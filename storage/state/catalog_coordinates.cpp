@@ -65,12 +65,12 @@ bool catalog_table::remove_coordinates(const std::string& folded_node) {
 status catalog_table::restore(model::node_coordinate record) {
   PRAETOR_ASSERT(model::is_valid(record.place));
   if (indexes_.coordinates == 0)
-    return fail(errc::corrupt, "coordinate of \"" + record.node +
-                                   "\" occurs, but there is no index for it");
+    return fail(errc::corrupt,
+                "coordinate of \"" + record.node +
+                    "\" exists, but the coordinate table has no index");
   if (!nodes_.find(fold(record.node)))
     return fail(errc::corrupt, "coordinate of \"" + record.node +
-                                   "\" occurs without its "
-                                   "node");
+                                   "\" refers to a missing node");
   auto key = key_of(record);
   auto shared =
       std::make_shared<const model::node_coordinate>(std::move(record));

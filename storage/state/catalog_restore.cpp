@@ -18,7 +18,7 @@ status check_indexes(const char* kind, const Record& record,
   return fail(errc::corrupt, std::string(kind) + ": indexes " +
                                  std::to_string(record.created) + " and " +
                                  std::to_string(record.modified) +
-                                 " do not fit the last change, " +
+                                 " are inconsistent with the last index, " +
                                  std::to_string(newest));
 }
 
@@ -29,7 +29,7 @@ error twice(const char* kind, const std::string& name) {
 
 error without(const char* kind, const std::string& name, const char* what) {
   return fail(errc::corrupt, std::string(kind) + " \"" + name +
-                                 "\" occurs without its " + what);
+                                 "\" refers to a missing " + what);
 }
 
 } // namespace

@@ -127,10 +127,11 @@ status catalog_table::transition::claim_node_id(const model::node& given,
     return {};
   auto* alive = table.checks_.find(record_key({folded, "serfHealth"}));
   if (alive && (*alive)->status == model::check_status::passing)
-    return fail(errc::conflict, "node name \"" + given.name +
-                                    "\" is in use by node " + (*named)->id +
-                                    ", which is alive; it cannot be taken by " +
-                                    given.id);
+    return fail(errc::conflict,
+                "node name \"" + given.name + "\" is in use by node " +
+                    (*named)->id +
+                    ", which is alive; it cannot be registered with node ID " +
+                    given.id);
   table.node_ids_.erase(fold((*named)->id));
   return {};
 }

@@ -37,7 +37,7 @@ result<T> decode(std::string_view body) {
   T made;
   fields(in, made);
   if (in.failed() || !in.in.at_end())
-    return fail(errc::corrupt, "state: a record that cannot be read");
+    return fail(errc::corrupt, "state: failed to decode a record");
   return made;
 }
 
@@ -275,8 +275,8 @@ status state_decoder::feed(std::string_view bytes) {
     auto size = size_at(left);
     if (size > state_record_bytes_max)
       failure_ =
-          fail(errc::corrupt, "state: a record of " + std::to_string(size) +
-                                  " bytes; allowed are " +
+          fail(errc::corrupt, "state: a record has " + std::to_string(size) +
+                                  " bytes; the limit is " +
                                   std::to_string(state_record_bytes_max));
     else if (left.size() - size_bytes < size)
       break;
@@ -296,12 +296,12 @@ status state_decoder::take(std::string_view record) {
   auto rank = rank_of(kind);
   if (rank == state_record_order.size())
     return fail(errc::corrupt,
-                "state: a record of unknown kind " + std::to_string(tag));
+                "state: unknown record kind " + std::to_string(tag));
   auto body = record.substr(1);
   if (ended_ || (kind != stage_ && rank < rank_of(stage_)) ||
       begun_ == (kind == state_record::begin))
     return fail(errc::corrupt, "state: a record of kind " +
-                                   std::to_string(tag) + " out of its order");
+                                   std::to_string(tag) + " is out of order");
   stage_ = kind;
   ++records_;
   switch (kind) {
@@ -341,7 +341,7 @@ status state_decoder::take(std::string_view record) {
     auto bytes = in.view();
     return in.at_end() && !in.failed()
                ? restore_mesh_record(made_, bytes)
-               : fail(errc::corrupt, "state: a record that cannot be read");
+               : fail(errc::corrupt, "state: failed to decode a record");
   }
   case state_record::end:
     return take_end(body);
@@ -355,8 +355,9 @@ status state_decoder::take_begin(std::string_view body) {
   // The version comes first, because another version may have other fields.
   auto version = byte_reader(body).varint();
   if (version < 1 || version > stream_version)
-    return fail(errc::unsupported, "state: version " + std::to_string(version) +
-                                       "; this build reads 1 to " +
+    return fail(errc::unsupported, "state: unsupported format version " +
+                                       std::to_string(version) +
+                                       "; this release reads versions 1 to " +
                                        std::to_string(stream_version));
   auto begin = decode<begin_fields>(body);
   if (!begin)
@@ -371,9 +372,9 @@ status state_decoder::take_begin(std::string_view body) {
                   (begin->ahead <= ahead_max && begin->applied <= ahead_max);
   auto last = begin->applied + begin->ahead;
   if (newest > last || !in_range)
-    return fail(errc::corrupt, "state: a change at index " +
-                                   std::to_string(newest) +
-                                   " after the last, " + std::to_string(last));
+    return fail(errc::corrupt,
+                "state: a change at index " + std::to_string(newest) +
+                    " is beyond the last index, " + std::to_string(last));
   made_.applied = begin->applied;
   made_.ahead = begin->ahead;
   made_.restored = begin->restored;
@@ -394,7 +395,7 @@ status state_decoder::take_index(state_record kind, std::string_view body) {
   auto& [name, at] = *read;
   if (at > newest_index(made_))
     return fail(errc::corrupt, "state: index " + std::to_string(at) +
-                                   " after the last, " +
+                                   " is beyond the last index, " +
                                    std::to_string(newest_index(made_)));
   if (kind == state_record::service_index)
     return made_.catalog.restore_service_index(name, at);
@@ -415,7 +416,8 @@ status state_decoder::take_limit(state_record kind, std::string_view body) {
     return made_.shards[shard_of(name, made_.shards.size())].restore_limit(
         name, limit, newest);
   if (!made_.catalog.session(name))
-    return fail(errc::corrupt, "state: the end of an unknown session");
+    return fail(errc::corrupt,
+                "state: an expiry time refers to an unknown session");
   return made_.session_limits.restore(name, limit, newest);
 }
 
@@ -441,9 +443,9 @@ status state_decoder::take_part(std::string_view body) {
   auto& now = made_.restoring;
   bool fits = now.parts.empty() || now.id == read->id;
   if (!fits || now.bytes + read->bytes.size() > restore_bytes_max)
-    return fail(errc::corrupt, "state: a part of a restore does not fit the " +
+    return fail(errc::corrupt, "state: a restore chunk does not match the " +
                                    std::to_string(now.parts.size()) +
-                                   " before it");
+                                   " chunks before it");
   now.id = read->id;
   now.bytes += read->bytes.size();
   now.parts.push_back(
@@ -457,10 +459,10 @@ status state_decoder::take_autopilot(std::string_view body) {
     return read.failure();
   if (made_.autopilot || read->modified > newest_index(made_) ||
       read->created > read->modified)
-    return fail(errc::corrupt,
-                "state: a second autopilot configuration, or one that was "
-                "changed at " +
-                    std::to_string(read->modified) + ", after the last index");
+    return fail(
+        errc::corrupt,
+        "state: the Autopilot configuration occurs twice, or its index " +
+            std::to_string(read->modified) + " is beyond the last index");
   made_.autopilot =
       std::make_shared<const model::autopilot_config>(*std::move(read));
   return {};
@@ -470,9 +472,9 @@ status state_decoder::take_end(std::string_view body) {
   byte_reader in(body);
   auto expected = in.varint();
   if (in.failed() || !in.at_end() || expected != records_ - 1)
-    return fail(errc::corrupt, "state: " + std::to_string(records_ - 1) +
-                                   " records where " +
-                                   std::to_string(expected) + " should be");
+    return fail(errc::corrupt, "state: found " + std::to_string(records_ - 1) +
+                                   " records, but " + std::to_string(expected) +
+                                   " were expected");
   ended_ = true;
   return {};
 }
@@ -481,9 +483,8 @@ result<state> state_decoder::finish() && {
   if (failure_)
     return *failure_;
   if (!ended_ || !pending_.empty())
-    return fail(errc::corrupt, "state: the stream ends after " +
-                                   std::to_string(records_) +
-                                   " records, before its end");
+    return fail(errc::corrupt, "state: the data is truncated after " +
+                                   std::to_string(records_) + " records");
   PRAETOR_ASSERT(begun_);
   return std::move(made_);
 }

@@ -144,7 +144,7 @@ std::shared_ptr<const void> find(const state& in, change_kind kind,
 }
 
 error corrupt_journal(const std::string& why) {
-  return fail(errc::corrupt, "state: the journal: " + why);
+  return fail(errc::corrupt, "state: invalid change history: " + why);
 }
 
 } // namespace
@@ -233,13 +233,13 @@ status journal_decoder::take(state& into, std::string_view body) {
   auto& journal = into.journal;
   if ((which == record_part::begin) == journal.is_kept() ||
       which > record_part::change)
-    return corrupt_journal("a record out of its order");
+    return corrupt_journal("a record is out of order");
   if (which == record_part::begin) {
     auto after = in.in.varint();
     model::roster servers;
     fields(in, servers);
     if (in.failed() || !in.in.at_end() || after > newest_index(into))
-      return corrupt_journal("its beginning cannot be read");
+      return corrupt_journal("failed to decode the header");
     // Whoever takes the state over has bounds of his own.
     journal.set_bounds({UINT64_MAX, span::max(), UINT64_MAX});
     journal.begin(after);
@@ -259,7 +259,7 @@ status journal_decoder::take(state& into, std::string_view body) {
     authors_.push_back(std::make_shared<const model::author>(std::move(next)));
   }
   if (in.failed() || by > authors_.size())
-    return corrupt_journal("a change that cannot be read");
+    return corrupt_journal("failed to decode a change");
   one.by = by > 0 ? authors_[by - 1] : nullptr;
   return take_records(into, in, std::move(one), which == record_part::older);
 }
@@ -300,15 +300,16 @@ status journal_decoder::take_records(state& into, archive::reader& in,
   }
   bool has_record = one.before || one.after || one.kind == change_kind::restore;
   if (in.failed() || !in.in.at_end() || !has_record)
-    return corrupt_journal("a change that cannot be read");
+    return corrupt_journal("failed to decode a change");
   auto last = journal.size() > 0 ? journal.at(journal.size() - 1).index
                                  : journal.begins_after();
   bool fits = is_older ? journal.size() == 0 && one.kind == change_kind::key &&
                              one.index <= journal.begins_after()
                        : one.index >= last && one.index <= newest_index(into);
   if (!fits)
-    return corrupt_journal("a change at index " + std::to_string(one.index) +
-                           ", after one at " + std::to_string(last));
+    return corrupt_journal("the change at index " + std::to_string(one.index) +
+                           " is out of order after index " +
+                           std::to_string(last));
   if (is_older)
     journal.restore_older(std::move(one));
   else

@@ -31,7 +31,8 @@ model::outcome try_out(const state& now, const model::keys_restore& what) {
 
 std::string key_restorer::subject() const {
   auto& what = asked_.what;
-  return (what.is_tree ? "the keys below \"" : "the key \"") + what.name + "\"";
+  return (what.is_tree ? "the keys with the prefix \"" : "the key \"") +
+         what.name + "\"";
 }
 
 status key_restorer::look_back(const state& now) {
@@ -39,21 +40,22 @@ status key_restorer::look_back(const state& now) {
   auto& journal = now.journal;
   if (!when_)
     return fail(errc::unavailable,
-                "nothing can be restored while a server runs an older release");
+                "keys cannot be restored while a server runs an older release; "
+                "see praetor operator features");
   if (!journal.is_kept())
     return fail(errc::not_found,
-                "no changes are remembered: journal.enabled is false");
+                "the change history is disabled: journal.enabled is false");
   if (asked_.at > newest)
     return fail(errc::bad_input, "index " + std::to_string(asked_.at) +
-                                     " is still to come: the newest is " +
+                                     " is greater than the current index " +
                                      std::to_string(newest));
   auto then = keys_then(now, asked_.what, asked_.at);
   if (!then)
-    return fail(errc::not_found, "what was there at index " +
-                                     std::to_string(asked_.at) +
-                                     " is no longer known: the journal begins "
-                                     "after index " +
-                                     std::to_string(journal.begins_after()));
+    return fail(errc::not_found,
+                "the change history does not reach back to index " +
+                    std::to_string(asked_.at) +
+                    ": the journal begins after index " +
+                    std::to_string(journal.begins_after()));
   then_ = *std::move(then);
   return {};
 }
@@ -98,8 +100,10 @@ std::variant<std::string, model::outcome> key_restorer::next(const state& now) {
     return refusal(fail(errc::conflict, subject() + " changed at index " +
                                             std::to_string(newest)));
   auto differing = differing_keys(now, asked_.what, then_);
-  if (!is_allowed(now, differing))
-    return refusal(model::permission_denied());
+  if (auto denied = who_ ? refused(now, *who_, differing) : std::nullopt) {
+    PRAETOR_ASSERT(denied->failure.code == errc::denied);
+    return *std::move(denied);
+  }
   auto tried = try_out(now, differing);
   if (asked_.is_dry_run || tried.results.empty())
     return tried;
@@ -107,10 +111,10 @@ std::variant<std::string, model::outcome> key_restorer::next(const state& now) {
   if (!bytes.empty())
     return bytes;
   return refusal(fail(errc::too_large,
-                      "what differs in " + subject() + " needs more than the " +
+                      "restoring " + subject() + " exceeds the limit of " +
                           std::to_string(model::command_bytes_max) +
-                          " bytes of one entry of the log: restore smaller "
-                          "parts one after the other"));
+                          " bytes for one Raft log entry: restore smaller "
+                          "prefixes one at a time"));
 }
 
 std::optional<model::outcome>
@@ -119,8 +123,8 @@ key_restorer::answer_to(const model::outcome& done) const {
     return done;
   if (!asked_.unchanged_since && attempts_ < attempts_max)
     return std::nullopt;
-  return refusal(
-      fail(errc::conflict, "somebody wrote " + subject() + " meanwhile"));
+  return refusal(fail(errc::conflict, "another client changed " + subject() +
+                                          " during the restore; try again"));
 }
 
 } // namespace praetor::storage

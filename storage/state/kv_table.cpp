@@ -251,7 +251,7 @@ status kv_table::restore(model::kv_entry entry) {
     return fail(errc::corrupt, "key \"" + entry.key + "\": its indexes " +
                                    std::to_string(entry.created) + " and " +
                                    std::to_string(entry.modified) +
-                                   " do not fit the last change, " +
+                                   " are inconsistent with the last index, " +
                                    std::to_string(last_changed_));
   if (entries_.find(entry.key))
     return fail(errc::corrupt, "key \"" + entry.key + "\" occurs twice");
@@ -265,7 +265,8 @@ status kv_table::restore(model::kv_entry entry) {
 status kv_table::restore_tombstone(const std::string& key, modify_index at) {
   if (at == 0 || at > last_changed_)
     return fail(errc::corrupt, "tombstone of \"" + key + "\": index " +
-                                   std::to_string(at) + " of " +
+                                   std::to_string(at) +
+                                   " is inconsistent with the last index, " +
                                    std::to_string(last_changed_));
   if (tombstones_.find(key))
     return fail(errc::corrupt, "tombstone of \"" + key + "\" occurs twice");
@@ -277,7 +278,8 @@ status kv_table::restore_limit(const std::string& key,
                                const model::time_limit& limit,
                                modify_index newest) {
   if (!entries_.find(key))
-    return fail(errc::corrupt, "an end of \"" + key + "\", which is no key");
+    return fail(errc::corrupt,
+                "an expiry time refers to the missing key \"" + key + "\"");
   return limits_.restore(key, limit, newest);
 }
 

@@ -61,12 +61,13 @@ status limit_table::restore(const std::string& name,
                             modify_index newest) {
   if (limit.ttl <= span{} || limit.ttl > model::time_to_live_max ||
       limit.end < 0 || limit.renewed > newest)
-    return fail(errc::corrupt,
-                "the end of \"" + name + "\": " + std::to_string(limit.end) +
-                    ", from index " + std::to_string(limit.renewed) + " of " +
-                    std::to_string(newest));
+    return fail(errc::corrupt, "invalid expiry of \"" + name + "\": time " +
+                                   std::to_string(limit.end) +
+                                   ", renewed at index " +
+                                   std::to_string(limit.renewed) +
+                                   ", last index " + std::to_string(newest));
   if (find(name))
-    return fail(errc::corrupt, "the end of \"" + name + "\" occurs twice");
+    return fail(errc::corrupt, "the expiry of \"" + name + "\" occurs twice");
   by_name_.put(name, limit);
   by_end_.put(end_key(limit.end, name), true);
   renewed_ = std::max(renewed_, limit.renewed);

@@ -30,7 +30,7 @@ std::string indexes_of(const mesh_table& mesh) {
 }
 
 error corrupt_mesh(const std::string& why) {
-  return fail(errc::corrupt, "state: the mesh: " + why);
+  return fail(errc::corrupt, "state: invalid service mesh data: " + why);
 }
 
 status restore_indexes(mesh_table& into, std::string_view bytes,
@@ -42,7 +42,8 @@ status restore_indexes(mesh_table& into, std::string_view bytes,
     *one = in.varint();
   if (in.failed() || !in.at_end() ||
       std::max({entries, links, intentions}) > newest)
-    return corrupt_mesh("its indexes cannot be read, or come after the last");
+    return corrupt_mesh(
+        "the table indexes cannot be decoded, or are beyond the last index");
   into.restore(indexes);
   return {};
 }
@@ -67,7 +68,7 @@ status restore_part_of(mesh_table& into, std::string_view bytes,
   case mesh_part::authority:
     return restore_one(into, model::decode_authority(body), newest);
   }
-  return corrupt_mesh("a record of an unknown part");
+  return corrupt_mesh("unknown record kind");
 }
 
 } // namespace
@@ -109,7 +110,7 @@ void each_mesh_record_from(const state& of, std::string_view from,
 status restore_mesh_record(state& into, std::string_view bytes) {
   bool begins = bytes.starts_with(static_cast<char>(mesh_part::indexes));
   if (bytes.empty() || begins == bool(into.mesh))
-    return corrupt_mesh("it begins twice, or not at all");
+    return corrupt_mesh("the header is missing or occurs twice");
   auto next = std::make_shared<mesh_table>(mesh_of(into));
   auto ok = restore_part_of(*next, bytes, newest_index(into));
   into.mesh = std::move(next);

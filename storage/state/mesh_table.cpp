@@ -203,7 +203,7 @@ struct mesh_table::step {
         made->created = old->second->created;
         made->created_at = old->second->created_at;
       } else if (made->id.empty() || on.intention(made->id)) {
-        return fail(errc::bad_input, "an intention has no id of its own");
+        return fail(errc::bad_input, "an intention has no unique ID");
       }
       if (auto fault = fault_in_set(command, *made); !fault.empty())
         return fail(errc::bad_input, fault);
@@ -241,7 +241,7 @@ struct mesh_table::step {
       return fault;
     if (made.destination != command.destination ||
         (command.source && made.source != *command.source))
-      return "an intention is for other services than it was put for";
+      return "an intention's source or destination does not match the request";
     return {};
   }
 
@@ -422,8 +422,8 @@ status mesh_table::restore(model::intention record) {
 status mesh_table::restore(model::mesh_authority record, modify_index newest) {
   if (authority_ || record.created > record.modified ||
       std::max(record.modified, record.roots_changed) > newest)
-    return fail(errc::corrupt, "the mesh's authority occurs twice, or has an "
-                               "index after the last change");
+    return fail(errc::corrupt, "the Connect CA configuration occurs twice, or "
+                               "has an index after the last change");
   authority_ = std::make_shared<const model::mesh_authority>(std::move(record));
   return {};
 }

@@ -403,13 +403,13 @@ result<state_part> parse_state_part(std::string_view text) {
     if (takes_name ? text.starts_with(name) : text == name) {
       auto rest = std::string(text.substr(name.size()));
       if (kind == kind_of::service && rest.empty())
-        return bad_input("\"service/\" needs the name of a service behind it");
+        return bad_input("\"service/\" must be followed by a service name");
       return state_part{kind, std::move(rest)};
     }
   }
   return bad_input("\"" + std::string(text) +
-                   "\" is no part of a snapshot; there are kv/PREFIX, "
-                   "service/NAME, queries, config, intentions and acl");
+                   "\" is not a valid part of a snapshot; use kv/PREFIX, "
+                   "service/NAME, queries, config, intentions or acl");
 }
 
 restore_plan plan_restore(const state& archived, const state& now,

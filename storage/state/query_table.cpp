@@ -181,11 +181,12 @@ status query_table::restore(prepared_query record) {
     return fail(errc::corrupt, "prepared query \"" + record.id + "\": " + why);
   };
   if (record.id.empty())
-    return corrupt("has no id");
+    return corrupt("has no ID");
   if (record.created > record.modified || record.modified > changed_)
     return corrupt("its indexes " + std::to_string(record.created) + " and " +
                    std::to_string(record.modified) +
-                   " do not fit the last change, " + std::to_string(changed_));
+                   " are inconsistent with the last index, " +
+                   std::to_string(changed_));
   if (get(record.id))
     return corrupt("occurs twice");
   if (auto ok = check_name(record); !ok)

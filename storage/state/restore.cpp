@@ -29,17 +29,18 @@ public:
 
   status feed(std::string_view bytes, state_decoder& to) {
     if (!ready_)
-      return fail(errc::unavailable, "restore: no memory to decompress");
+      return fail(errc::unavailable,
+                  "restore: failed to decompress the state: out of memory");
     stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(bytes.data()));
     stream_.avail_in = static_cast<uInt>(bytes.size());
     do {
       if (ended_)
-        return corrupt_restore("bytes after the end of the compressed state");
+        return corrupt_restore("unexpected data after the compressed state");
       stream_.next_out = reinterpret_cast<Bytef*>(out_.data());
       stream_.avail_out = static_cast<uInt>(out_.size());
       auto code = inflate(&stream_, Z_NO_FLUSH);
       if (code != Z_OK && code != Z_STREAM_END && code != Z_BUF_ERROR)
-        return corrupt_restore("the compressed state cannot be read");
+        return corrupt_restore("the compressed state is corrupt");
       ended_ = code == Z_STREAM_END;
       auto ok = to.feed({out_.data(), out_.size() - stream_.avail_out});
       if (!ok)
@@ -63,7 +64,7 @@ result<state> read_parts(const state::restore& from, std::size_t shards) {
     if (auto ok = compressed.feed(*part, decoder); !ok)
       return ok.failure();
   if (!compressed.ended())
-    return corrupt_restore("the compressed state is cut off");
+    return corrupt_restore("the compressed state is truncated");
   return std::move(decoder).finish();
 }
 
@@ -94,16 +95,15 @@ status apply_restore(state& on, modify_index at,
   if (part.number == 0)
     now = {part.id, {}, 0};
   if (now.id != part.id || now.parts.size() != part.number)
-    return fail(errc::conflict, "restore: another restore began before part " +
+    return fail(errc::conflict, "restore: another restore began before chunk " +
                                     std::to_string(part.number) +
-                                    " of this one");
+                                    " of this one was applied; try again");
   now.bytes += part.bytes.size();
   if (now.bytes > restore_bytes_max) {
     now = {};
-    return fail(errc::too_large, "restore: the compressed state has more than "
-                                 "the allowed " +
-                                     std::to_string(restore_bytes_max) +
-                                     " bytes");
+    return fail(errc::too_large,
+                "restore: the compressed state exceeds the limit of " +
+                    std::to_string(restore_bytes_max) + " bytes");
   }
   PRAETOR_ASSERT(now.bytes <= restore_bytes_max);
   now.parts.push_back(std::make_shared<const std::string>(part.bytes));
@@ -115,7 +115,7 @@ status apply_restore(state& on, modify_index at,
   constexpr auto index_max = UINT64_MAX / 2;
   if (newest_index(*made) > index_max || at > index_max)
     return corrupt_restore("index " + std::to_string(newest_index(*made)) +
-                           " is beyond any that a log has");
+                           " exceeds the largest possible Raft index");
   take_over(on, at, *std::move(made));
   changes.everything = true;
   return {};

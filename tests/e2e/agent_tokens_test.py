@@ -75,7 +75,7 @@ def _(binary, home):
     def doctor():
         return root.node.cli("doctor", f"-token={ROOT}").out
 
-    contains(doctor(), "Access control is off on guest")
+    contains(doctor(), "ACLs are disabled on guest")
     guest.stop()
     until("doctor ignores a member that has left",
           lambda: "guest" not in doctor())
@@ -91,7 +91,7 @@ def _(binary, home):
                              + grant("service_prefix", "", "read"))
     guest = join(binary, home, root, "guest",
                  {"acl": {"tokens": {"default": reader.token}}})
-    guest.until_log("Sync blocked by ACLs: the removal of service")
+    guest.until_log("Sync blocked by ACLs: service deregistration")
     equal(instances(root, "ledger"), ["guest"], "the instances of ledger")
 
 

@@ -154,7 +154,7 @@ def parts(binary, home):
 
     refused = node.cli("snapshot", "restore", "-only=keys", archive)
     equal(refused.code, 1, "exit code")
-    contains(refused.err, "\"keys\" is no part of a snapshot; there are kv/")
+    contains(refused.err, "\"keys\" is not a valid part of a snapshot")
 
 
 @test("access control is restored alone, without shutting out who does it")

@@ -135,7 +135,7 @@ def restore_choices(binary):
     node.put("/v1/kv/a/y", "3")
     refused = node.cli(*back, *options, "a/")
     equal(refused.code, 1, "exit code")
-    contains(refused.err, 'the keys below "a/" changed at index')
+    contains(refused.err, 'the prefix "a/" changed at index')
     session = node.put("/v1/session/create", {}).json()["ID"]
     node.put(f"/v1/kv/a/lock?acquire={session}", "held")
     refused = node.cli(*back, "a/")
@@ -164,7 +164,7 @@ def too_large(binary):
     equal(node.http("GET", "/v1/kv/big/?recurse").status, 404)
     refused = node.http("PUT", f"/v1/kv-restore/big/?at={full}&recurse")
     equal(refused.status, 413, refused.text)
-    contains(refused.text, "8388608 bytes of one entry of the log")
+    contains(refused.text, "8388608 bytes for one Raft log entry")
     node.cli("kv", "restore", f"-at={full}", "-recurse", "big/1").ok()
     equal(len(node.get("/v1/kv/big/?keys")), 11, "keys")
 
@@ -296,7 +296,7 @@ def missed(binary, home):
         node.put("/v1/kv/app", "y" * 4000 + str(number))
     refused = node.cli("changes", "-since=5")
     equal(refused.code, 1, "exit code")
-    contains(refused.err, "no longer known")
+    contains(refused.err, "does not reach back")
     with following(node, home, "-since=5") as said:
         until("the gap", lambda: "Some changes were missed" in said()[1])
         until("the rest", lambda: said()[0].count("  app  ") > 10)

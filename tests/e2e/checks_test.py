@@ -460,9 +460,9 @@ def os_service(binary):
               ("none", {"os_service": "no-such-unit"}),
               ("odd", {"os_service": "*"})]
     node = agent(binary, *checks)
-    contains(until_probed(node, "odd"), '"*" is no name of a unit')
+    contains(until_probed(node, "odd"), '"*" is not a valid systemd unit')
     if not pathlib.Path("/run/systemd/system").is_dir():
-        contains(until_probed(node, "unit"), "systemd gives no answer: ")
+        contains(until_probed(node, "unit"), "failed to query systemd: ")
         equal(states(node)["unit"], "critical", "the state without systemd")
         raise Skipped("systemd does not run here; that is told rightly")
     until_states(node, unit="passing")
@@ -530,10 +530,10 @@ def flapping(binary):
     equal(say("pass", "3"), ("passing", "3"), "the third change")
     status, text = say("fail", "4")
     equal(status, "critical", "the state that is held")
-    contains(text, "Flapping: more than 3 changes of state within 3s")
+    contains(text, "Flapping: more than 3 status changes within 3s")
     status, text = say("pass", "5")
     equal(status, "critical", "the state that is held")
-    contains(text, "Found last, passing: 5")
+    contains(text, "Last result, passing: 5")
     node.until_check("c", "critical")
     node.until_check("c", "passing")
     equal(output(node, "c"), "5", "the output once it has settled")

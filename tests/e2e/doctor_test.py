@@ -44,11 +44,11 @@ def lost_server(binary, home):
     lost.kill()
     name = f"s{all.nodes.index(lost)}"
     code, said = until_found(
-        client, f"warning members: Members that failed: {name}.")
+        client, f"warning members: Failed members: {name}.")
     equal(code, 2, "exit code")
-    contains(said, f"error quorum: Unhealthy servers: {name}. The next one "
-                   "that fails ends all writes.")
-    check(any(f"{lost.address}:8300 does not answer" in one for one in said),
+    contains(said, f"error quorum: Unhealthy servers: {name}. If one more "
+                   "server fails, the cluster loses quorum.")
+    check(any(f"{lost.address}:8300 does not respond" in one for one in said),
           f"{said}")
     last, other = all.others(lost)
     other.kill()
@@ -68,10 +68,10 @@ def limits(binary, home):
                     "ca_file": str(home / "consul-agent-ca.pem"),
                     "cert_file": f"{stem}.pem",
                     "key_file": f"{stem}-key.pem"}).start()
-    _, said = until_found(node, "The certificate of one ends in 2 days.")
-    contains(said, "warning backups: No backups are made.")
+    _, said = until_found(node, "The TLS certificate of one expires in 2 days.")
+    contains(said, "warning backups: Scheduled backups are not configured.")
     held = [node.connect() for _ in range(128 - node.open_files() - 8)]
-    until_found(node, "descriptors: Open files of one: ")
+    until_found(node, "descriptors: Open files on one: ")
     for one in held:
         one.close()
 
@@ -81,10 +81,10 @@ def access(binary, home):
     node = Node(binary, "-server", "-bootstrap-expect=1", "-node=one",
                 config=RULES, data_dir=home).start()
     _, said = findings(node)
-    check(any(one.startswith("warning access: Not known: ") for one in said),
+    check(any(one.startswith("warning access: Failed to read") for one in said),
           f"{said}")
     # Its agent has no token, so its record stays out of the catalogue.
-    until_found(node, "warning acl: ACLs keep ", "-token=root")
+    until_found(node, "warning acl: ACLs block ", "-token=root")
 
 
 main()

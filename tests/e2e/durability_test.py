@@ -340,7 +340,7 @@ def damaged_middle(binary, home):
     offset = int(said.split(" at offset ")[1].split(":")[0])
     check(SEGMENT_HEADER <= offset < place and place - offset < 200,
           f"the offset is {offset} for damage at {place}")
-    contains(said, "a damaged batch of entries")
+    contains(said, "a batch of log entries is corrupt")
     equal(segment.read_bytes(), bytes(whole), "the file was touched")
     # Once the damaged byte is put right, all data is there.
     whole[place] ^= 1
@@ -393,7 +393,7 @@ def damaged_hard_state(binary, home):
         one.write_bytes(b"\xff" + good[1:])
     said = refused_start(node)
     contains(said, f"{files[0]} and {files[1]}")
-    contains(said, "both are damaged")
+    contains(said, "both copies of the Raft term and vote are corrupt")
 
 
 @test("a second agent on the same ports is told which address is in use")

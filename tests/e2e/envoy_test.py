@@ -361,7 +361,7 @@ def escape_hatches(binary):
         until("it is denied", lambda: not answers(node, 9191))
         until("all is taken", lambda: {one["Status"] for one in node.get(
             "/v1/connect/proxies")} == {"up-to-date"})
-        for text, why in (('{"colour": 1}', "colour: praetor knows no such"),
+        for text, why in (('{"colour": 1}', "colour: unknown or unsupported"),
                           ('{"connect_timeout": "0s"}', "ConnectTimeout")):
             register(node, "db", 8080, 21000, proxy={
                 "Config": {"envoy_local_cluster_json": text}})

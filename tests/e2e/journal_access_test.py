@@ -171,7 +171,7 @@ def _(binary, home):
     equal(statuses(), [410] * 3)
     node.restart()
     equal(statuses(), [410] * 3)
-    contains(node.cli("changes", "-since=1h").err, "no longer known")
+    contains(node.cli("changes", "-since=1h").err, "does not reach back")
     for flags in [], ["-since=0"]:
         contains(node.cli("changes", *flags).ok().out, "bulk")
 

@@ -80,7 +80,7 @@ TEST_CASE_FIXTURE(pair_of_ends, "a message beyond the limit ends its call") {
   answers();
   CHECK(client.told["grpc-status"] == "8");
   CHECK(client.told["grpc-message"] ==
-        "a message may have at most 4194304 bytes");
+        "the gRPC message exceeds the limit of 4194304 bytes");
 }
 
 TEST_CASE_FIXTURE(pair_of_ends, "too much metadata ends its call alone") {

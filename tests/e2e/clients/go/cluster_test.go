@@ -68,7 +68,7 @@ func TestDebug(t *testing.T) {
 		}
 	}
 	_, err := debug.Trace(1)
-	if err == nil || !strings.Contains(err.Error(), "scheduler of Go") {
+	if err == nil || !strings.Contains(err.Error(), "specific to Go") {
 		t.Fatalf("a trace of what is no Go program: %v", err)
 	}
 }

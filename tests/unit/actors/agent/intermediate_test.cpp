@@ -182,7 +182,8 @@ TEST_CASE_FIXTURE(datacenter_pair, "only the primary signs for others") {
   CHECK(ask(secondary)->status == 503);
   auto refused = ask(primary);
   CHECK(refused->status == 500);
-  CHECK(*refused->body == "the signing request has no key that signed it");
+  CHECK(*refused->body ==
+        "the certificate signing request has no valid signature");
 }
 
 } // namespace intermediate_test

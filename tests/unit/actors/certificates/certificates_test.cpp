@@ -232,7 +232,7 @@ TEST_CASE_FIXTURE(signing_fixture, "the token must allow to write the node") {
   asked.token = "secret";
   CHECK(refusal(asked) == "ACL not found");
   asked.token = "";
-  CHECK(refusal(asked) == "Permission denied");
+  CHECK(refusal(asked).starts_with("Permission denied: "));
   tokens->set({"", "root", "", ""});
   world.pass(certificate_retry_max);
   CHECK(used.size() == 1);
@@ -254,7 +254,8 @@ TEST_CASE_FIXTURE(signing_fixture, "no certificate is signed for a server's "
         "auto_encrypt.dns_san: \"server.dc1.consul\" is reserved for servers");
   asked.dns_names = {};
   for (int i = 0; i < signatures_per_second; ++i)
-    CHECK(refusal(asked) == "the signing request has no key that signed it");
+    CHECK(refusal(asked) ==
+          "the certificate signing request has no valid signature");
   CHECK(refusal(asked) ==
         "the rate limit of 50 certificate requests per second is exceeded");
 }

@@ -78,18 +78,18 @@ TEST_CASE("a request that nobody signed, or with names that are none, is "
   auto good = request_for(mesh, asked->request);
   CHECK(fault(good) == "");
   CHECK(fault(request_for(mesh, "")) ==
-        "the signing request has no key that signed it");
+        "the certificate signing request has no valid signature");
   CHECK(fault(request_for(mesh, asked->key)) ==
-        "the signing request has no key that signed it");
+        "the certificate signing request has no valid signature");
   auto bad = request_for(mesh, asked->request);
   bad.dns_names = {"a b"};
-  CHECK(fault(bad) == "dns_san: \"a b\" is no DNS name");
+  CHECK(fault(bad) == "dns_san: \"a b\" is not a valid DNS name");
   bad.dns_names = {};
   bad.addresses = {"10.0.0"};
-  CHECK(fault(bad) == "\"10.0.0\" is no IP address");
+  CHECK(fault(bad) == "\"10.0.0\" is not a valid IP address");
   bad.addresses.assign(agent_names_max + 1, "10.0.0.1");
-  CHECK(fault(bad) == "dns_san and ip_san have 0 and 65 names, at most 64 "
-                      "each are allowed");
+  CHECK(fault(bad) == "dns_san and ip_san have 0 and 65 names; the limit is 64 "
+                      "for each setting");
 }
 
 TEST_CASE("a name is a server's also in capitals or as a pattern") {

@@ -70,7 +70,8 @@ TEST_CASE("whatever goes wrong has words of its own") {
   const std::string place = "Post \"https://kube:6443/apis/"
                             "authentication.k8s.io/v1/tokenreviews\": ";
   CHECK(fault({500, "oops"}) == place + "unexpected status 500");
-  CHECK(fault({200, "{"}) == place + "the answer is no JSON object");
+  CHECK(fault({200, "{"}) ==
+        place + "the response of the Kubernetes API is not a JSON object");
   CHECK(fault({0, "", "Post \"x\": no answer"}) == "Post \"x\": no answer");
   auto other = make_account_check({"https://kube:6443", "CA", "own"}, "abc");
   auto step = other->begin();

@@ -36,7 +36,8 @@ TEST_CASE("what is neither is refused with line and byte") {
         "error: line 2: the byte 0xE9 is not UTF-8. Save the file as UTF-8; "
         "it may be in Windows-1252 or Latin-1");
   CHECK(decode("\xFF\xFE{\0\n\0}"s) ==
-        "error: line 2: the file begins as UTF-16 and is broken here");
+        "error: line 2: the file is encoded as UTF-16, but this line is not "
+        "valid UTF-16");
   CHECK(decode("\xFF\xFE\x00\xDE"s).starts_with("error: line 1: "));
 }
 

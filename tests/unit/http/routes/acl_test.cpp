@@ -227,8 +227,8 @@ TEST_CASE("templates of policies are listed, shown and filled in") {
   CHECK(filled.find(R"(node \"db-1\" { policy = \"write\" })") !=
         std::string::npos);
   CHECK(at.refusal("POST", path + "preview/builtin/node", "{}") ==
-        "400 Bad request: templated policy \"builtin/node\" needs the variable "
-        "\"name\"");
+        "400 Bad request: templated policy \"builtin/node\" requires the "
+        "variable \"name\"");
   CHECK(at.refusal("GET", path + "name/x") ==
         "400 Bad request: Invalid templated policy Name: x");
 }
@@ -249,8 +249,8 @@ TEST_CASE("a token that is linked to a template gets its identity") {
   CHECK(grants(linked("node")).nodes ==
         std::vector<model::node_identity>{{"web", "dc1"}});
   CHECK(at.refusal("PUT", "/v1/acl/token", linked("dns"))
-            .starts_with("400 Bad request: Invalid TemplatedPolicies: praetor "
-                         "cannot link to the templated policy"));
+            .starts_with("400 Bad request: Invalid TemplatedPolicies: linking "
+                         "to the templated policy"));
 }
 
 } // namespace routes_acl_test

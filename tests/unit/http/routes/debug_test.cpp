@@ -52,7 +52,8 @@ TEST_CASE("what cannot be told here is refused with the reason") {
     auto answer = answer_of(at.ask("GET", "/debug/pprof/" + name));
     CHECK(answer->status == 501);
     CHECK(header_of(*answer, "X-Go-Pprof") == "1");
-    CHECK(answer->body->find("There is no profile") == 0);
+    CHECK(answer->body->find("profile is not supported: ") !=
+          std::string::npos);
   }
   CHECK(at.reply("GET", "/debug/pprof/nothing") == "404 Unknown profile\n");
 }
@@ -63,7 +64,7 @@ TEST_CASE("work is watched for half a minute unless the client says") {
   CHECK(at.profile("profile?seconds=x").length == std::chrono::seconds(30));
   CHECK(at.profile("profile?seconds=600").length == std::chrono::seconds(600));
   CHECK(at.reply("GET", "/debug/pprof/profile?seconds=601") ==
-        "400 seconds is 601, and at most 600\n");
+        "400 seconds is 601; the limit is 600\n");
   CHECK(at.reply("GET", "/debug/pprof/heap?seconds=5") ==
         "400 \"seconds\" parameter is not supported for this profile type\n");
 }
@@ -79,7 +80,7 @@ TEST_CASE("functions are asked for by their addresses") {
   for (int i = 0; i < 10'001; ++i)
     many += "0x1+";
   CHECK(at.reply("POST", "/debug/pprof/symbol", many) ==
-        "400 more than 10000 addresses\n");
+        "400 the request exceeds the limit of 10000 addresses\n");
 }
 
 } // namespace debug_test

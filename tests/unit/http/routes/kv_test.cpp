@@ -133,7 +133,7 @@ TEST_CASE("a renewal has no value and no condition") {
   CHECK(written(at, "PUT", "/v1/kv/a?renew&ttl=1m").ttl ==
         std::chrono::minutes(1));
   CHECK(at.reply("PUT", "/v1/kv/a?renew", "abc") ==
-        "400 renew takes no value: the body has 3 bytes");
+        "400 ?renew requires an empty request body, but the body has 3 bytes");
   CHECK(at.reply("PUT", "/v1/kv/a?renew&cas=3") ==
         "400 Conflicting flags: cas=3&renew=");
   CHECK(at.reply("PUT", "/v1/kv/a?renew&dc=dc9") ==
@@ -239,9 +239,9 @@ TEST_CASE("keys are restored to an index") {
   CHECK(at.reply("PUT", "/v1/kv-restore/?at=7") == "400 Missing key name");
   for (auto* bad : {"", "?at=0", "?at=x", "?at=-1"})
     CHECK(at.reply("PUT", "/v1/kv-restore/a" + std::string(bad)) ==
-          "400 Invalid at: it must be the index of a change");
+          "400 Invalid at: must be the index of a change");
   CHECK(at.reply("PUT", "/v1/kv-restore/a?at=7&cas=0") ==
-        "400 Invalid cas: it must be the index of a change");
+        "400 Invalid cas: must be the index of a change");
 }
 
 } // namespace kv_test

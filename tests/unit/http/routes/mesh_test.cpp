@@ -355,9 +355,10 @@ TEST_CASE("there are no peerings, and none can be made yet") {
   CHECK(at.reply("GET", "/v1/peerings") == "200 []");
   CHECK(at.reply("GET", "/v1/peering/x") == "404 Peering not found for \"x\"");
   for (auto* path : {"/v1/peering/token", "/v1/peering/establish"})
-    CHECK(at.reply("POST", path, "{}") == "501 praetor has no peerings yet");
+    CHECK(at.reply("POST", path, "{}") ==
+          "501 praetor does not support cluster peering");
   CHECK(at.reply("DELETE", "/v1/peering/x") ==
-        "501 praetor has no peerings yet");
+        "501 praetor does not support cluster peering");
 }
 
 TEST_CASE("exported services are an entry of their own kind") {
@@ -408,10 +409,9 @@ TEST_CASE("kinds that nothing here can act on are refused with the cause") {
   const std::string refused =
       "400 Bad request: Request decoding failed: invalid config entry kind: ";
   CHECK(put("control-plane-request-limit") ==
-        refused +
-            "control-plane-request-limit (it belongs to Consul Enterprise)");
+        refused + "control-plane-request-limit (a Consul Enterprise feature)");
   CHECK(put("rate-limit") ==
-        refused + "rate-limit (praetor does not act on this kind)");
+        refused + "rate-limit (praetor does not support this kind)");
 }
 
 TEST_CASE("another datacenter's request for a signature goes to the agent") {

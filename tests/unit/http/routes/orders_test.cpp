@@ -25,7 +25,7 @@ TEST_CASE("an order that lacks a part is refused by its name") {
   CHECK(reply("weights?node=a&if-passing=1&if-warning=1") ==
         "400 Missing service-id");
   CHECK(reply("weights?node=a&service-id=b&if-passing=x") ==
-        "400 Invalid value for if-passing: must be a whole number");
+        "400 Invalid value for if-passing: must be an integer");
   CHECK(reply("maintenance?node=a") ==
         "400 Invalid value for enable: must be true or false");
 }

@@ -10,7 +10,7 @@ std::string put(const site& at, std::vector<header> headers) {
 }
 
 bool is_refused(const std::string& reply) {
-  return reply.starts_with("403 A browser sent this request for another site");
+  return reply.starts_with("403 Cross-origin browser request rejected");
 }
 
 TEST_CASE("a change that a browser sends for another site is refused") {

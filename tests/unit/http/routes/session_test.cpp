@@ -62,7 +62,7 @@ TEST_CASE("a session may ask for an exact end") {
   CHECK(ttl_of(R"({"TTL":"30s","ExactTTL":false})") == seconds(0));
   CHECK(ttl_of(R"({"TTL":"30s"})") == seconds(0));
   for (auto* body : {R"({"ExactTTL":true})", R"({"TTL":"0s","ExactTTL":true})"})
-    CHECK(refused(body) == "400 ExactTTL needs a TTL");
+    CHECK(refused(body) == "400 ExactTTL requires a TTL");
 }
 
 TEST_CASE("checks of the old kind are kept") {

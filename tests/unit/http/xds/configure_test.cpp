@@ -142,8 +142,9 @@ TEST_CASE_FIXTURE(proxy, "a public listener that cannot be read is named") {
   bodies[self] =
       sidecar(R"("Config":{"envoy_public_listener_json":"{\"colour\":1}"},)");
   CHECK(all_of(kind::listener).contains(public_listener));
-  CHECK(made.fault == "envoy_public_listener_json: colour: praetor knows no "
-                      "such field of Listener; all clients of web are denied");
+  CHECK(made.fault ==
+        "envoy_public_listener_json: colour: unknown or unsupported field of "
+        "Listener; all clients of web are denied");
 }
 
 TEST_CASE_FIXTURE(proxy, "no listener of the user's opens the service") {
@@ -167,8 +168,7 @@ TEST_CASE_FIXTURE(proxy, "a terminating gateway stands only for services "
   auto listener = resource(kind::listener, "default:0.0.0.0:8443");
   CHECK(inside(listener, {3, 1, 11}) == "old.default.dc1.internal.td.consul");
   CHECK(listener.find("bank") == listener.npos);
-  CHECK(made.fault ==
-        "the gateway's token has to allow writing the service bank");
+  CHECK(made.fault == "the gateway's ACL token needs service:write on bank");
 }
 
 TEST_CASE_FIXTURE(proxy, "a new service changes no listener of a mesh "

@@ -343,7 +343,8 @@ TEST_CASE("broken requests, and those that name too much, are refused") {
     much.put(3, std::to_string(i));
   auto got = read_request(dialect::delta, much.bytes());
   REQUIRE(!got);
-  CHECK(got.failure().text == "a request may name at most 10000 resources");
+  CHECK(got.failure().text ==
+        "the discovery request exceeds the limit of 10000 resource names");
 }
 
 } // namespace xds_conversation_test

@@ -31,7 +31,7 @@ TEST_CASE("an error in an escape hatch names the way to its field") {
   CHECK(cluster_of(R"({"load_assignment":{"cluster_name":1}})") ==
         "load_assignment: cluster_name: the value has the wrong type");
   CHECK(cluster_of(R"({"type":"ODD"})") ==
-        "type: wanted is a name such as STATIC");
+        "type: must be an enum name such as STATIC");
   CHECK(cluster_of(R"({"transport_socket":{"typed_config":[1]}})") ==
         "transport_socket: typed_config: @type is missing");
 }

@@ -101,7 +101,7 @@ TEST_CASE_FIXTURE(core_fixture, "what goes and comes again is told in this "
   told();
   CHECK(own.remove_service("web"));
   REQUIRE(own.add_service(web("blue"), false));
-  CHECK(told() == names{"red the removal of service: service=web",
+  CHECK(told() == names{"red service deregistration: service=web",
                         "blue service: service=web"});
 }
 
@@ -121,7 +121,7 @@ TEST_CASE_FIXTURE(core_fixture, "changes that wait for the node are told in "
   own.on_outcome(node);
   auto out = own.take_output();
   CHECK(texts(out) == names{"red service: service=web",
-                            "red the removal of check: check=a",
+                            "red check deregistration: check=a",
                             "red check: check=a"});
   auto& last = std::get<model::catalog_register>(out.proposals[2].command);
   CHECK(last.checks[0].status == "passing");
@@ -159,8 +159,8 @@ TEST_CASE_FIXTURE(core_fixture, "a comparison repairs each difference once") {
   own.on_catalog(wrong, instant{});
   CHECK(told() == names{"agent node info", "red service: service=web",
                         "user check: check=b",
-                        "user the removal of service: service=old",
-                        "user the removal of check: check=lost"});
+                        "user service deregistration: service=old",
+                        "user check deregistration: check=lost"});
 }
 
 TEST_CASE_FIXTURE(core_fixture, "an output alone waits for the update "
@@ -193,7 +193,7 @@ TEST_CASE_FIXTURE(core_fixture, "a service that is told twice takes one "
   REQUIRE(own.add_service(asked, false, 7));
   auto out = own.take_output();
   REQUIRE(texts(out) == names{"red service: service=web",
-                              "red the removal of check: check=c",
+                              "red check deregistration: check=c",
                               "red service: service=web"});
   auto& last = std::get<model::catalog_register>(out.proposals[2].command);
   CHECK(last.checks.size() == 1);
@@ -325,7 +325,7 @@ TEST_CASE_FIXTURE(kept_fixture, "what cannot be taken up loses its file") {
   CHECK(out.files[1].what == decltype(file_change::what)(no_check{"defined"}));
   CHECK(out.files[2].what == decltype(file_change::what)(no_check{"orphan"}));
   CHECK(out.warnings[0] ==
-        "a kept check is dropped: check=bad error=\"it is bad\"");
+        "discarding persisted check: check=bad error=\"it is bad\"");
   CHECK(status_of("defined") == "critical");
 }
 

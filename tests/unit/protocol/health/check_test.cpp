@@ -343,8 +343,8 @@ TEST_CASE("a check that changes too often is held in its worse state") {
   REQUIRE(held);
   CHECK(held->status == "warning");
   CHECK(held->output ==
-        "Flapping: more than 2 changes of state within 1m0s; held in its worse "
-        "state until there are fewer. Found last, warning: c");
+        "Flapping: more than 2 status changes within 1m0s; the check keeps its "
+        "worse status until it is stable. Last result, warning: c");
   CHECK(one.on_result({"passing", "d"}, start + 4s)->status == "warning");
   CHECK(one.on_result({"critical", "e"}, start + 5s)->status == "critical");
   CHECK(one.on_result({"passing", "f"}, start + 6s)->status == "critical");

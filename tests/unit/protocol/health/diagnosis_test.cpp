@@ -40,14 +40,16 @@ TEST_CASE("a lost server is an error if the next one ends the quorum") {
   auto facts = healthy_cluster();
   facts.voters[1].is_healthy = false;
   CHECK(found_in(facts) ==
-        lines{"error quorum: Unhealthy servers: b. The next one that fails "
-              "ends all writes."});
+        lines{"error quorum: Unhealthy servers: b. If one more server fails, "
+              "the cluster loses quorum."});
   facts.voters.push_back({"d", true});
   facts.voters.push_back({"e", true});
   CHECK(found_in(facts) == lines{"warning quorum: Unhealthy servers: b."});
   facts.has_leader = false;
-  CHECK(found_in(facts) == lines{"error quorum: The cluster has no leader and "
-                                 "takes no writes."});
+  CHECK(
+      found_in(facts) ==
+      lines{
+          "error quorum: The cluster has no leader and cannot accept writes."});
 }
 
 TEST_CASE("a server that does not answer is not judged any further") {
@@ -55,8 +57,8 @@ TEST_CASE("a server that does not answer is not judged any further") {
   facts.agents[2].silence = "connection refused";
   facts.agents[2].clock_ms.reset();
   facts.agents[2].save_ms = 1000;
-  CHECK(found_in(facts) == lines{"error servers: Server c does not answer: "
-                                 "connection refused"});
+  CHECK(found_in(facts) ==
+        lines{"error servers: Server c does not respond: connection refused"});
 }
 
 TEST_CASE("slow disks and limits nearly reached are named") {
@@ -66,14 +68,13 @@ TEST_CASE("slow disks and limits nearly reached are named") {
   facts.agents[1].descriptors = {950, 1000};
   facts.agents[1].memory = {899, 1000};
   facts.backups.size.used = 1u << 20;
-  CHECK(found_in(facts) ==
-        lines{"error disk-space: Disk of b: 99 % of the limit are in use.",
-              "error backups: Size of the backups: 100 % of the limit are in "
-              "use.",
-              "warning disk-latency: Disk of a: a write takes 80 ms on "
-              "average.",
-              "warning descriptors: Open files of b: 95 % of the limit are in "
-              "use."});
+  CHECK(
+      found_in(facts) ==
+      lines{
+          "error disk-space: Disk space on b: 99% of the limit is in use.",
+          "error backups: Backup size: 100% of the limit is in use.",
+          "warning disk-latency: Disk writes on a take 80 ms on average.",
+          "warning descriptors: Open files on b: 95% of the limit is in use."});
 }
 
 TEST_CASE(
@@ -96,8 +97,8 @@ TEST_CASE("members that failed or flap are named") {
   facts.agents[0].failures = {{"x", 2}, {"y", 3}};
   facts.agents[1].failures = {{"x", 1}, {"y", 4}};
   CHECK(found_in(facts) ==
-        lines{"warning members: Members that failed: d, e, f, g, h and 2 more.",
-              "warning flapping: Member y failed and came back 4 times within "
+        lines{"warning members: Failed members: d, e, f, g, h and 2 more.",
+              "warning flapping: Member y failed and rejoined 4 times within "
               "an hour."});
 }
 
@@ -106,10 +107,12 @@ TEST_CASE("trouble with access control is named") {
   facts.members[0].has_acls = facts.members[1].has_acls = true;
   facts.agents[0].blocked_records = 1;
   facts.unknown = {"backups: Permission denied"};
-  CHECK(found_in(facts) ==
-        lines{"error acl: Access control is off on c, and on elsewhere.",
-              "warning acl: ACLs keep 1 record of a out of the catalogue.",
-              "warning access: Not known: backups: Permission denied"});
+  CHECK(
+      found_in(facts) ==
+      lines{"error acl: ACLs are disabled on c, but enabled on other members.",
+            "warning acl: ACLs block 1 registration on a from syncing to the "
+            "catalog.",
+            "warning access: Failed to read backups: Permission denied"});
 }
 
 TEST_CASE("certificates about to end are named") {
@@ -118,23 +121,26 @@ TEST_CASE("certificates about to end are named") {
   facts.agents[1].certificate_seconds = 30 * day;
   facts.agents[2].certificate_seconds = -1;
   facts.mesh_root_seconds = 7200;
-  CHECK(found_in(facts) ==
-        lines{"error certificates: The certificate of c has ended.",
-              "error certificates: The root certificate of the service mesh "
-              "ends in 2 hours.",
-              "warning certificates: The certificate of a ends in 3 days."});
+  CHECK(
+      found_in(facts) ==
+      lines{
+          "error certificates: The TLS certificate of c has expired.",
+          "error certificates: The root certificate of the Connect CA expires "
+          "in 2 hours.",
+          "warning certificates: The TLS certificate of a expires in 3 days."});
 }
 
 TEST_CASE("backups that are missing, old or fail are named") {
   auto facts = healthy_cluster();
   facts.backups.age_seconds = 3 * day;
   CHECK(found_in(facts) ==
-        lines{"warning backups: The last good backup is 3 days old."});
+        lines{"warning backups: The last successful backup is 3 days old."});
   facts.backups.failure = "disk full";
   CHECK(found_in(facts) ==
         lines{"error backups: The latest backup failed: disk full"});
   facts.backups.are_made = false;
-  CHECK(found_in(facts) == lines{"warning backups: No backups are made."});
+  CHECK(found_in(facts) ==
+        lines{"warning backups: Scheduled backups are not configured."});
 }
 
 TEST_CASE("servers with an older release are named") {
@@ -145,8 +151,8 @@ TEST_CASE("servers with an older release are named") {
   facts.agents[2].is_older = false;
   facts.upgrade_seconds = 7300;
   CHECK(found_in(facts) ==
-        lines{"note versions: The servers can go back to their earlier "
-              "release. That ends in 2 hours."});
+        lines{"note versions: The servers can still be rolled back to the "
+              "previous release. The rollback window expires in 2 hours."});
 }
 
 TEST_CASE("members that send no tokens are a warning if ACLs are enabled") {
@@ -167,8 +173,9 @@ TEST_CASE("proxies that lack their configuration are listed by the reason") {
   auto facts = healthy_cluster();
   facts.failing_proxies = {{"p", "a", "bad log"}, {"q", "b", "bad log"}};
   CHECK(found_in(facts) ==
-        std::vector<std::string>{"error proxies: The configuration of p on a, "
-                                 "q on b is not in force as written: bad log"});
+        std::vector<std::string>{
+            "error proxies: The proxy configuration of p on a, q on b could "
+            "not be fully applied: bad log"});
 }
 
 } // namespace diagnosis_test

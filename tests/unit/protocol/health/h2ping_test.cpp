@@ -61,7 +61,7 @@ TEST_CASE("whoever speaks something else fails the ping") {
   auto unsettled = asked();
   unsettled.on_bytes(answer);
   CHECK(unsettled.failure() ==
-        "http2: the server does not begin with its settings");
+        "http2: the server's first frame is not a SETTINGS frame");
   auto ended = asked();
   ended.on_bytes(server_settings);
   ended.on_end();
@@ -84,7 +84,7 @@ TEST_CASE("a server that talks without end fails the ping") {
   one.on_bytes(server_settings);
   for (int i = 0; i < 70 && !one.is_over(); ++i)
     one.on_bytes(frame(0, 0, std::string(1000, 'x')));
-  CHECK(one.failure().find("allowed are 65536") != std::string::npos);
+  CHECK(one.failure().find("the limit is 65536") != std::string::npos);
 }
 
 } // namespace h2ping_test

@@ -36,8 +36,8 @@ TEST_CASE("a unit that is down, broken or unknown is critical") {
 TEST_CASE("without systemd its own words are told") {
   CHECK(systemd_answer("web", "System has not been booted with systemd.\n") ==
         probe_result{"critical",
-                     "Service \"web\" cannot be looked at: systemd gives no "
-                     "answer: System has not been booted with systemd."});
+                     "Service \"web\" could not be checked: failed to query "
+                     "systemd: System has not been booted with systemd."});
   CHECK(systemd_answer("web", "").status == "critical");
 }
 

@@ -98,13 +98,13 @@ TEST_CASE("JSON says the same as HCL") {
   CHECK(*hcl == *json);
 }
 
-TEST_CASE("what is wrong with rules is told as Consul tells it") {
+TEST_CASE("an error in rules names the rule and the allowed values") {
   CHECK(fault_of(R"(key_prefix "a" { policy = "zap" })") ==
-        "Invalid key_prefix policy: &acl.KeyRule{Prefix:\"a\", Policy:\"zap\", "
-        "EnterpriseRule:acl.EnterpriseRule{}}");
+        "Invalid key_prefix policy: \"zap\" in the rule for \"a\"; must be "
+        "read, list, write or deny");
   CHECK(fault_of(R"(session "a" { policy = "list" })") ==
-        "Invalid session policy: &acl.SessionRule{Node:\"a\", "
-        "Policy:\"list\"}");
+        "Invalid session policy: \"list\" in the rule for \"a\"; must be read, "
+        "write or deny");
   CHECK(fault_of(R"(operator = "zap")") == "Invalid operator policy: \"zap\"");
   CHECK(fault_of("junk") ==
         "Failed to parse ACL rules: At 1:6: key 'junk' expected start of "

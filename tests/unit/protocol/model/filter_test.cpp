@@ -398,7 +398,7 @@ TEST_CASE("an expression has limits in length and depth") {
     many += " or Node == a";
   CHECK_FALSE(of_node(many));
   many.resize(filter_bytes_max + 1, ' ');
-  CHECK(refusal(many) == "the expression has 8193 bytes, allowed are 8192");
+  CHECK(refusal(many) == "the expression has 8193 bytes; the limit is 8192");
 }
 
 } // namespace filter_test

@@ -30,7 +30,8 @@ TEST_SUITE("known members") {
     bytes[2] = static_cast<char>(known_members_max + 1);
     auto refused = decode_known_members(bytes + std::string("\1n\1h\1", 5));
     REQUIRE(!refused);
-    CHECK(refused.failure().text == "65 known members; allowed are 64");
+    CHECK(refused.failure().text ==
+          "65 members in the saved member list; the limit is 64");
   }
 }
 

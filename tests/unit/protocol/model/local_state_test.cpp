@@ -407,8 +407,8 @@ TEST_CASE("an agent has at most so many services and checks") {
   auto one_more = state.add_service(service, false, false);
   REQUIRE_FALSE(one_more);
   CHECK(one_more.failure().code == errc::unavailable);
-  CHECK(one_more.failure().text == "this agent has 65536 services already, "
-                                   "which is the limit");
+  CHECK(one_more.failure().text ==
+        "this agent already has 65536 services, which is the limit");
   // An existing service may still be changed.
   service.service.id = "s7";
   CHECK(state.add_service(service, false, false));

@@ -174,10 +174,10 @@ TEST_CASE("a missing entry is an error that names it") {
   commands found;
   auto gap = read(file_of({{6, "a"}, {8, "b"}}), 5, found);
   REQUIRE(!gap);
-  CHECK(gap.failure().text.find("entry 7 should be") != std::string::npos);
+  CHECK(gap.failure().text.find("expected entry 7") != std::string::npos);
   auto late = read(file_of({{9, "a"}}), 5, found);
   REQUIRE(!late);
-  CHECK(late.failure().text.find("entry 6 should be") != std::string::npos);
+  CHECK(late.failure().text.find("expected entry 6") != std::string::npos);
 }
 
 TEST_CASE("entries that a snapshot covers may be missing, and not go back") {
@@ -233,7 +233,7 @@ TEST_CASE("branch pages lead to leaves, and a circle of them is an error") {
   branch[16 + 8] = 4; // the first child is the page itself
   auto circle = read(begin + branch, 0, found);
   REQUIRE(!circle);
-  CHECK(circle.failure().text.find("circle") != std::string::npos);
+  CHECK(circle.failure().text.find("cycle") != std::string::npos);
 }
 
 } // namespace raft_log_test

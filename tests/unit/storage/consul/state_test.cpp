@@ -549,7 +549,8 @@ TEST_CASE("intentions that a later release keeps as entries come over") {
                                                       {"HTTP", nil}})})}})})},
                     {"ModifyIndex", number(70)}}));
   REQUIRE(found);
-  CHECK(found->left_out.at("intentions that more than names decide") == 1);
+  CHECK(found->left_out.at(
+            "intentions that depend on more than service names") == 1);
   REQUIRE(found->made.mesh);
   auto all = found->made.mesh->intentions();
   REQUIRE(all.size() == 3);

@@ -118,8 +118,8 @@ TEST_CASE("a failed save ends the use of the files") {
   disk.fail_syncs(false);
   auto again = found.files.save(first);
   REQUIRE(!again);
-  CHECK(
-      again.failure().text.starts_with("term and vote are out of use since: "));
+  CHECK(again.failure().text.starts_with(
+      "the Raft term and vote cannot be saved after an earlier failure: "));
 }
 
 TEST_CASE("whichever call fails first, a crash leaves the old state or the "

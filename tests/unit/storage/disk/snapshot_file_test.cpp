@@ -304,8 +304,9 @@ TEST_CASE("the newest snapshot is taken, and the log must continue it") {
   }
   auto gap = recover(disk, 22, 30);
   REQUIRE_FALSE(gap);
-  CHECK(gap.failure().text == "snapshots in raft/snapshots: the log begins at "
-                              "index 22 where 21 should follow");
+  CHECK(gap.failure().text ==
+        "failed to recover from the snapshots in raft/snapshots: the Raft log "
+        "has a gap: it begins at index 22, but index 21 is required");
 }
 
 TEST_CASE("a damaged snapshot is told of, and an older one is taken when the "

@@ -292,7 +292,7 @@ TEST_CASE("a missing segment is corruption") {
   REQUIRE(files(disk).size() > 2);
   REQUIRE(disk.remove(directory + "/" + files(disk)[1]));
   auto why = corruption(disk);
-  CHECK(why.text.find("should follow") != std::string::npos);
+  CHECK(why.text.find("was expected") != std::string::npos);
 }
 
 TEST_CASE("a segment under another's name is corruption") {
@@ -410,7 +410,7 @@ TEST_CASE("a failed sync ends the use of the log") {
                         found.log.truncate_prefix({1}), found.log.reset({9})}) {
     REQUIRE(!outcome);
     CHECK(outcome.failure().text.starts_with(
-        "the log is out of use since: fdatasync "));
+        "the Raft log cannot be written after an earlier failure: fdatasync "));
   }
 }
 

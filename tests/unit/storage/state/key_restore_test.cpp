@@ -267,7 +267,8 @@ TEST_CASE_FIXTURE(site, "whoever names an index restores only what has not "
   auto late = restorer(then, {}, then);
   auto done = attempt(*this, late, [] {});
   REQUIRE(done);
-  CHECK(done->failure.text == "the keys below \"a/\" changed at index 2");
+  CHECK(done->failure.text ==
+        "the keys with the prefix \"a/\" changed at index 2");
   auto beaten = restorer(then, {}, seen);
   done = attempt(*this, beaten, [&] { put("a/y", "1"); });
   REQUIRE(done);

@@ -336,12 +336,12 @@ TEST_CASE("the intentions for a destination are put as a whole") {
         std::string::npos);
   wrong = both;
   wrong.all[0].id = id_b;
-  CHECK(fault(wrong) == "an intention has no id of its own");
+  CHECK(fault(wrong) == "an intention has no unique ID");
   wrong = both;
   wrong.destination = parse_end("api");
   wrong.conditional = false;
   CHECK(fault(wrong) ==
-        "an intention is for other services than it was put for");
+        "an intention's source or destination does not match the request");
   CHECK(mesh_of(on).intentions_for(to_db).size() == 1);
   CHECK(change(on, both).accepted);
   mesh_of(on).check_invariants();
