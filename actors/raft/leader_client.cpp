@@ -186,7 +186,7 @@ void grant(leader_client_ptr self, leader_client_state::reader one,
   if (one.is_probe) {
     one.promise.deliver(
         state.readers->is_disk_stalled()
-            ? read_index_reply{fail(errc::unavailable, "the disk hangs"), {}}
+            ? read_index_reply{fail(errc::unavailable, "stalled disk"), {}}
             : given);
     return;
   }

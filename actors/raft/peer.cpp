@@ -133,7 +133,7 @@ void on_saved(raft_peer_ptr self, const saved& done, bool anew) {
   state.saving = false;
   measure_save(self, done);
   if (std::exchange(state.is_disk_stalled, false)) {
-    log::info("agent.raft: the write to the Raft log has completed");
+    log::info("agent.raft: the stalled write to the Raft log completed");
     state.readers->set_disk_stalled(false);
   }
   if (std::exchange(state.refused_save, std::nullopt)) {
@@ -371,9 +371,8 @@ void check_disk_stall(raft_peer_ptr self) {
       state.time->now() - state.save_began < raft::disk_stall_max)
     return;
   if (!std::exchange(state.is_disk_stalled, true)) {
-    log::warn("agent.raft: a write to the Raft log hangs; another server leads "
-              "until it completes, if one can. Check the disk of the data "
-              "directory");
+    log::warn("agent.raft: a write to the Raft log is stalled; check the disk "
+              "of the data directory");
     state.readers->set_disk_stalled(true);
   }
   if (!state.core->is_leader())

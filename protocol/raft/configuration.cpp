@@ -49,19 +49,20 @@ bool configuration::is_nonvoter(const node_id& id) const {
 status check_configuration(const configuration& one) {
   if (one.voters.size() > voters_max)
     return fail(errc::bad_input, "Raft: " + std::to_string(one.voters.size()) +
-                                     " voters; allowed are " +
+                                     " voters; the limit is " +
                                      std::to_string(voters_max));
   if (one.nonvoters.size() > nonvoters_max)
     return fail(errc::bad_input,
                 "Raft: " + std::to_string(one.nonvoters.size()) +
-                    " non-voters; allowed are " +
+                    " non-voters; the limit is " +
                     std::to_string(nonvoters_max));
   if (!is_set(one.voters) || !is_set(one.nonvoters))
     return fail(errc::bad_input,
-                "Raft: voters must be sorted, named and without doubles");
+                "Raft: server IDs must be sorted, non-empty and unique");
   for (auto& id : one.nonvoters)
     if (one.is_voter(id))
-      return fail(errc::bad_input, "Raft: " + id + " votes and does not vote");
+      return fail(errc::bad_input,
+                  "Raft: " + id + " is both a voter and a non-voter");
   return {};
 }
 
@@ -73,29 +74,30 @@ result<configuration> changed(const configuration& from,
   switch (change.kind) {
   case change_kind::add_nonvoter:
     if (from.has(who))
-      return fail(errc::bad_input, "Raft: " + who + " is a member already");
+      return fail(errc::bad_input, "Raft: " + who + " is already a member");
     insert(to.nonvoters, who);
     break;
   case change_kind::promote:
     if (!from.is_nonvoter(who))
-      return fail(errc::not_found, "Raft: " + who + " is no non-voter");
+      return fail(errc::not_found, "Raft: " + who + " is not a non-voter");
     erase(to.nonvoters, who);
     insert(to.voters, who);
     break;
   case change_kind::demote:
     if (!from.is_voter(who))
-      return fail(errc::not_found, "Raft: " + who + " is no voter");
+      return fail(errc::not_found, "Raft: " + who + " is not a voter");
     erase(to.voters, who);
     insert(to.nonvoters, who);
     break;
   case change_kind::remove:
     if (!from.has(who))
-      return fail(errc::not_found, "Raft: " + who + " is no member");
+      return fail(errc::not_found, "Raft: " + who + " is not a member");
     erase(from.is_voter(who) ? to.voters : to.nonvoters, who);
     break;
   }
   if (to.voters.empty())
-    return fail(errc::bad_input, "Raft: the last voter cannot go");
+    return fail(errc::bad_input,
+                "Raft: the last voter cannot be removed or demoted");
   if (auto ok = check_configuration(to); !ok)
     return ok.failure();
   PRAETOR_ASSERT(voters_apart(from, to) <= 1);
@@ -135,7 +137,7 @@ result<configuration> decode_configuration(std::string_view bytes) {
   if (!known || in.failed() || !in.at_end() || one.voters.empty())
     return fail(errc::corrupt, "Raft: a configuration of " +
                                    std::to_string(bytes.size()) +
-                                   " bytes cannot be read");
+                                   " bytes cannot be decoded");
   if (auto ok = check_configuration(one); !ok)
     return fail(errc::corrupt, ok.failure().text);
   return one;

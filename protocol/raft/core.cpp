@@ -22,7 +22,7 @@ status check_recovered(const hard_state& state, const log& entries,
                     std::to_string(entries.base_index().value) + " to " +
                     std::to_string(entries.last_index().value));
   if (state.current.value == 0 && !state.voted_for.empty())
-    return fail(errc::corrupt, "Raft: a vote in term 0");
+    return fail(errc::corrupt, "Raft: the saved state has a vote in term 0");
   auto first = entries.base_index().next();
   for (auto i = first; i <= entries.last_index(); i = i.next())
     if (auto& one = entries.at(i); one.kind == entry_kind::configuration)

@@ -122,7 +122,9 @@ status core::transfer_leadership(const node_id& to) {
   auto next = to.empty() ? best_successor() : to;
   if (next == settings_.self || !members().is_voter(next))
     return fail(errc::bad_input,
-                "Raft: \"" + next + "\" is no other voter to lead next");
+                "failed to transfer leadership: " +
+                    (next.empty() ? "the cluster has no other voter"
+                                  : "\"" + next + "\" is not another voter"));
   if (!lead_.successor.empty())
     return fail(errc::conflict,
                 "Raft: leadership is being transferred to " + lead_.successor);

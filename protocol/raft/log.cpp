@@ -27,7 +27,7 @@ result<log> log::recover(log_index base, term base_term,
     if (one.index != wanted)
       return fail(errc::corrupt,
                   "Raft log: entry " + std::to_string(one.index.value) +
-                      " where " + std::to_string(wanted.value) + " should be");
+                      " found, expected " + std::to_string(wanted.value));
     if (one.in_term < made.last_term() || one.in_term.value == 0)
       return fail(errc::corrupt,
                   "Raft log: entry " + std::to_string(one.index.value) +

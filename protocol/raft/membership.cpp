@@ -62,10 +62,10 @@ core::change_obstacle(const membership_change& change) const {
   // 2015).
   if (!has_committed_in_term())
     return fail(errc::unavailable,
-                "Raft: nothing is committed in this term yet");
+                "Raft: the leader has not committed an entry in its term yet");
   if (configurations_.rbegin()->first > commit_)
     return fail(errc::unavailable,
-                "Raft: the last change of members is still under way");
+                "Raft: the previous membership change is not committed yet");
   if (change.kind != change_kind::promote)
     return {};
   auto found = lead_.followers.find(change.who);
@@ -75,8 +75,9 @@ core::change_obstacle(const membership_change& change) const {
   if (found->second.how != sending::replicate ||
       lacks > settings_.promotion_lag_max)
     return fail(errc::unavailable,
-                "Raft: " + change.who + " lacks " + std::to_string(lacks) +
-                    " entries; a voter may lack " +
+                "Raft: " + change.who + " lags behind by " +
+                    std::to_string(lacks) +
+                    " entries; the limit for a promotion is " +
                     std::to_string(settings_.promotion_lag_max));
   return {};
 }
@@ -87,14 +88,14 @@ status core::bootstrap(const configuration& first) {
   if (auto ok = check_configuration(first); !ok)
     return ok;
   if (!first.is_voter(settings_.self))
-    return fail(errc::bad_input,
-                "Raft: " + settings_.self + " is no voter of the new cluster");
+    return fail(errc::bad_input, "Raft: " + settings_.self +
+                                     " is not a voter of the new cluster");
   // A crash between saving term 1 and the entry leaves only the term; then the
   // server may begin again.
   if (log_.last_index().value > 0 || state_.current.value > 1 ||
       !state_.voted_for.empty())
     return fail(errc::conflict,
-                "Raft: there is a history already, up to term " +
+                "Raft: this server already has Raft state, up to term " +
                     std::to_string(state_.current.value) + ", index " +
                     std::to_string(log_.last_index().value));
   PRAETOR_ASSERT(role_ == role::follower);

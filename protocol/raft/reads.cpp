@@ -16,7 +16,7 @@ status core::read(std::uint64_t ticket, instant now) {
   if (reads_waiting() >= settings_.reads_max)
     return fail(errc::unavailable,
                 "Raft: " + std::to_string(settings_.reads_max) +
-                    " reads are waiting already");
+                    " reads are already pending, which is the limit");
   lead_.next_reads.push_back(ticket);
   begin_round();
   return {};

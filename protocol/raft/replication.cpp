@@ -20,13 +20,13 @@ result<log_index> core::propose(std::shared_ptr<const std::string> data) {
   if (size > settings_.proposal_bytes_max)
     return fail(errc::too_large,
                 "Raft: proposal of " + std::to_string(size) +
-                    " bytes; allowed are " +
+                    " bytes; the limit is " +
                     std::to_string(settings_.proposal_bytes_max));
   auto waiting = uncommitted_bytes_ + size + entry_overhead;
   if (waiting > settings_.uncommitted_bytes_max)
     return fail(errc::unavailable,
                 "Raft: " + std::to_string(waiting) +
-                    " bytes would wait to be committed; allowed are " +
+                    " bytes would be uncommitted; the limit is " +
                     std::to_string(settings_.uncommitted_bytes_max));
   return append(entry_kind::command, std::move(data));
 }

@@ -23,7 +23,7 @@ status check_limits(const settings& chosen) {
                     std::to_string(chosen.proposal_bytes_max));
   if (chosen.append_bytes_max == 0 || chosen.append_entries_max == 0 ||
       chosen.in_flight_max == 0 || chosen.reads_max == 0)
-    return fail(errc::bad_input, "Raft: a limit of 0 would let nothing pass");
+    return fail(errc::bad_input, "Raft: every limit must be greater than 0");
   return {};
 }
 
@@ -31,9 +31,9 @@ status check_limits(const settings& chosen) {
 
 status check_settings(const settings& chosen) {
   if (chosen.self.empty())
-    return fail(errc::bad_input, "Raft: this server has no id");
+    return fail(errc::bad_input, "Raft: this server has no ID");
   if (chosen.voters.empty() && !waits_to_be_added(chosen))
-    return fail(errc::bad_input, "Raft: 0 voters; allowed are 1 to " +
+    return fail(errc::bad_input, "Raft: 0 voters; the valid range is 1 to " +
                                      std::to_string(voters_max));
   if (auto ok = check_configuration({chosen.voters, chosen.nonvoters}); !ok)
     return ok;

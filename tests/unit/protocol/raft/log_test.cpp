@@ -121,7 +121,7 @@ TEST_CASE("recovery refuses a gap and a term that goes back") {
   auto gap = raft::log::recover({2}, {1}, {command(4, 2)});
   REQUIRE(!gap);
   CHECK(gap.failure().code == errc::corrupt);
-  CHECK(gap.failure().text == "Raft log: entry 4 where 3 should be");
+  CHECK(gap.failure().text == "Raft log: entry 4 found, expected 3");
   auto back = raft::log::recover({0}, {0}, {command(1, 2), command(2, 1)});
   REQUIRE(!back);
   CHECK(back.failure().text == "Raft log: entry 2 has term 1 after term 2");
