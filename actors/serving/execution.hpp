@@ -38,7 +38,8 @@ void when_fresh(const open_request& to, const serving_parts& with,
 /// null where access control is off. Refuses a token that nobody knows.
 void with_rights(const open_request& to, const serving_parts& with,
                  const std::string& token,
-                 std::function<void(const model::rights&)> act);
+                 std::function<void(const model::rights&)> act,
+                 bool allows_stale = false);
 
 /// Whether an agent's own request is executed without an ACL check. An upgraded
 /// cluster does so for those without a token, until all members send one.

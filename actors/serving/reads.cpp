@@ -146,8 +146,13 @@ void execute(const open_request& to, const serving_parts& with,
 void execute(const open_request& to, const serving_parts& with,
              http::snapshot_action&& asked, std::string body) {
   auto archive = std::make_shared<std::string>(std::move(body));
+  // A stale snapshot must be possible without a leader, to prepare a recovery.
+  bool allows_stale = asked.use != http::snapshot_use::restore &&
+                      asked.only.empty() &&
+                      asked.options.level == http::consistency::stale;
   with_rights(
-      to, with, asked.options.token, [=, &with](const model::rights& who) {
+      to, with, asked.options.token,
+      [=, &with](const model::rights& who) {
         if (asked.use == http::snapshot_use::tell_backups)
           return tell_backups(to, with, who, asked.pretty);
         if (who && !who->allows(model::resource::acl, model::access::write))
@@ -163,7 +168,8 @@ void execute(const open_request& to, const serving_parts& with,
         when_fresh(to, with, asked.options, [=, &with] {
           send_archive(to, with, asked.options, for_consul);
         });
-      });
+      },
+      allows_stale);
 }
 
 } // namespace praetor::actors

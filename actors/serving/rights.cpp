@@ -101,11 +101,15 @@ model::author author_of(const open_request& to, const serving_parts& with,
 
 void with_rights(const open_request& to, const serving_parts& with,
                  const std::string& token,
-                 std::function<void(const model::rights&)> act) {
+                 std::function<void(const model::rights&)> act,
+                 bool allows_stale) {
   if (!with.access)
     return act(model::rights());
+  http::read_options freshness;
+  if (allows_stale)
+    freshness.level = http::consistency::stale;
   when_known(to, with, token, [=, &with] {
-    when_fresh(to, with, {}, [=, &with] {
+    when_fresh(to, with, freshness, [=, &with] {
       auto who = rights_of(with, token);
       if (who)
         act(*who);

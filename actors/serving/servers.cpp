@@ -122,13 +122,15 @@ bool is_for_servers(const http::agent::request& asked) {
 void execute_on_servers(const open_request& to, const serving_parts& with,
                         http::agent_action&& asked) {
   auto kept = std::make_shared<http::agent_action>(std::move(asked));
-  with_rights(to, with, kept->token, [=, &with](const model::rights& who) {
+  auto* peers = std::get_if<http::agent::raft_configuration>(&kept->request);
+  auto authorize = [=, &with](const model::rights& who) {
     auto& node = with.node_context->node_name;
     auto ok = who ? may_command(*who, kept->request, node, nullptr) : status();
     if (!ok)
       return to.answer(refuse_command(ok.failure()));
     std::visit(operator_service{to, with, kept->pretty}, kept->request);
-  });
+  };
+  with_rights(to, with, kept->token, authorize, peers && peers->stale);
 }
 
 } // namespace praetor::actors
