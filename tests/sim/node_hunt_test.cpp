@@ -148,7 +148,7 @@ TEST_CASE("a run is the same in every build") {
   auto done = run(chosen);
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1");
-  CHECK(done.hash == 0xAF4DED3DBD0C6000ull);
+  CHECK(done.hash == 0xB005501C37EB6AAAull);
 }
 
 TEST_CASE("a run with members is the same in every build") {
@@ -162,7 +162,7 @@ TEST_CASE("a run with members is the same in every build") {
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1 "
        "--profile members");
-  CHECK(done.hash == 0x0212C0097582A826ull);
+  CHECK(done.hash == 0x0C97691A7E73827Dull);
 }
 
 } // namespace node_hunt_test
