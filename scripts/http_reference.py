@@ -6,16 +6,18 @@ against a running cluster.
 """
 
 import collections
+import importlib
 import json
 import pathlib
 import re
 import sys
+from collections.abc import Iterable
+from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests"
                        / "e2e"))
-
-from permissions_test import route_of
-from route_permissions import NEVER, OPEN, ROWS, TOKEN, VALID
+route_of = importlib.import_module("permissions_test").route_of
+permissions = importlib.import_module("route_permissions")
 
 INTRODUCTION = """\
 # HTTP API reference
@@ -77,20 +79,20 @@ TOPICS = {
 VERBS = {"GET": "Read", "PUT": "Update", "DELETE": "Delete"}
 READ_PARAMETERS = ["dc", "stale", "consistent", "cached", "index", "wait",
                    "client"]
-WITHOUT_PERMISSION = {OPEN: "none", VALID: "none", NEVER: "none",
-                      TOKEN: "any token"}
+WITHOUT_PERMISSION = {permissions.OPEN: "none", permissions.VALID: "none",
+                      permissions.NEVER: "none", permissions.TOKEN: "any token"}
 
 
-def table(header, rows):
+def table(header: list[str], rows: list[list[str]]) -> str:
     lines = [header, ["---"] * len(header), *rows]
     return "".join("| " + " | ".join(cells) + " |\n" for cells in lines)
 
 
-def code(names):
+def code(names: Iterable[str]) -> str:
     return ", ".join(f"`{name}`" for name in names)
 
 
-def permission_cell(rows):
+def permission_cell(rows: list[Any]) -> str:
     if rows[0].needs in WITHOUT_PERMISSION and all(
             row.needs == rows[0].needs for row in rows):
         return WITHOUT_PERMISSION[rows[0].needs]
@@ -99,11 +101,12 @@ def permission_cell(rows):
     cell = code(sorted(frozenset.union(*variants)))
     if len(variants) > 1:
         return f"depends on the request: {cell}"
-    is_filtered = all(row.filtered for row in rows if row.needs != OPEN)
+    is_filtered = all(row.filtered for row in rows
+                      if row.needs != permissions.OPEN)
     return f"{cell} (filtered)" if is_filtered else cell
 
 
-def parameter_cell(operation):
+def parameter_cell(operation: dict[str, Any]) -> str:
     names = [parameter["$ref"].rpartition("/")[2]
              for parameter in operation.get("parameters", [])
              if "$ref" in parameter]
@@ -113,15 +116,15 @@ def parameter_cell(operation):
     return ", ".join(filter(None, ["*read*" if is_read else "", others]))
 
 
-def reference(document):
+def reference(document: dict[str, Any]) -> str:
     operations = {(method.upper(), path): operation
                   for path, item in document["paths"].items()
                   for method, operation in item.items()}
     rows_of = collections.defaultdict(list)
-    for row in ROWS:
+    for row in permissions.ROWS:
         rows_of[route_of(row, operations)].append(row)
     topic_of = {tag: topic for topic, tags in TOPICS.items() for tag in tags}
-    sections = {topic: [] for topic in TOPICS}
+    sections: dict[str, list[list[str]]] = {topic: [] for topic in TOPICS}
     for route in sorted(operations, key=lambda route: route[1]):
         operation = operations[route]
         summary = operation["summary"].replace(

@@ -34,8 +34,8 @@ constexpr std::string_view example_lines[] = {
     "acl auth-method read -name=ci",
     "acl auth-method update -name=ci -max-token-ttl=1h",
     "acl auth-method delete -name=ci",
-    "acl binding-rule create -method=ci -bind-type=role\n-bind-name=web-team "
-    "-selector='value.team == web'",
+    ("acl binding-rule create -method=ci -bind-type=role\n-bind-name=web-team "
+     "-selector='value.team == web'"),
     "acl binding-rule list -method=ci",
     "acl binding-rule read -id=3d9e04b7",
     "acl binding-rule update -id=3d9e04b7 -bind-type=role\n-bind-name=db-team",

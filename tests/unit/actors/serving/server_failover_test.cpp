@@ -65,6 +65,11 @@ struct fake_servers final : io::carrier {
   void stop() override {}
 };
 
+remote_reply response_of(const tests::reply_ptr<remote_reply>& request) {
+  REQUIRE(request->value);
+  return request->value.value_or(remote_reply{});
+}
+
 /// A client agent and five servers, of which `current` has stopped responding.
 struct failover_fixture {
   tests::actor_world world;
@@ -121,10 +126,9 @@ TEST_CASE_FIXTURE(failover_fixture, "a write at a lost server fails in time, "
   world.pass(lost_write_wait - leader_retry);
   CHECK(write->pending());
   world.pass(3 * leader_retry);
-  REQUIRE(write->value);
-  CHECK(write->value->failure.code == errc::in_doubt);
+  CHECK(response_of(write).failure.code == errc::in_doubt);
   CHECK(elsewhere(&fake_server::requests) == 0);
-  CHECK(call("PUT")->value->status == 200);
+  CHECK(response_of(call("PUT")).status == 200);
 }
 
 TEST_CASE_FIXTURE(failover_fixture, "what is safe to repeat succeeds at "
@@ -141,8 +145,7 @@ TEST_CASE_FIXTURE(failover_fixture, "what is safe to repeat succeeds at "
     response = call("PUT");
   }
   world.pass(500ms);
-  REQUIRE(response->value);
-  CHECK(response->value->status == 200);
+  CHECK(response_of(response).status == 200);
   CHECK(elsewhere(&fake_server::requests) == 1);
 }
 
