@@ -175,6 +175,8 @@ def _(binary, home):
     upgrade(first)
     register(first, "new-agent-old-server")
     upgrade(root.node)
+    # The server may have been killed before it had saved its member list.
+    root.put(f"/v1/agent/join/{first.address}")
     until("three members", lambda: len(root.get("/v1/agent/members")) == 3)
     register(last, "old-agent-new-server")
     equal(mode_of(root), "optional", "the mode beside a released agent")

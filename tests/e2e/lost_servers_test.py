@@ -158,6 +158,8 @@ def _(binary, home):
         "operator", "autopilot", "state").ok().out)
     # A restart makes for a later term, which others would follow.
     third.restart()
+    # It may have been killed before it had saved its member list.
+    third.cli("join", first.address).ok()
     third.until_log("because it belongs to another cluster")
 
     def is_apart():

@@ -39,7 +39,7 @@ def merges(home):
 def refuses(home):
     told = run(SCRIPT, str(home), str(home / "merged"))
     equal(told.code, 1)
-    contains(told.err, "has no counts")
+    contains(told.err, "has no profile data")
 
 
 if __name__ == "__main__":
