@@ -32,9 +32,9 @@ with request and response schemas, at `GET /v1/openapi.json`.
 - *read* in the parameter column stands for `dc`, `stale`, `consistent`,
   `cached`, `index`, `wait` and `client`. Every route that returns JSON also
   accepts `pretty`. See [Query parameters](#query-parameters).
-- In the ACL routes, `{name}` is the ID of a policy, role or binding rule, the
-  accessor ID of a token, or the secret of a legacy token. It is a name only
-  after `/name/`, and for auth methods and templated policies.
+- In the ACL routes, `{name}` usually stands for an ID: the accessor ID for a
+  token, and the secret for a legacy token. It stands for a name after `/name/`,
+  and for auth methods and templated policies.
 - The permission applies when ACLs are enabled. *Filtered* means that the
   request succeeds without it, but omits the results that the token cannot read.
 
