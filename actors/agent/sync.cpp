@@ -11,7 +11,9 @@ namespace {
 
 void note_blocked(agent_state& state, const std::string& what) {
   state.blocked.insert(what);
-  log::warn("agent: Sync blocked by ACLs: {}", what);
+  log::warn("agent: Sync blocked by ACLs: {}; check the token of the "
+            "registration, and the agent token (praetor acl set-agent-token)",
+            what);
 }
 
 // `done` learns whether the servers have denied the command.

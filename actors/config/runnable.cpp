@@ -91,7 +91,8 @@ status check_access(const agent_config& config) {
   auto& acl = config.acl;
   if (acl.default_policy != "allow" && acl.default_policy != "deny")
     return fail(errc::bad_input,
-                "Unsupported default ACL policy: " + acl.default_policy);
+                "Unsupported default ACL policy: " + acl.default_policy +
+                    "; acl.default_policy must be \"allow\" or \"deny\"");
   for (auto* known : {"allow", "deny", "extend-cache", "async-cache"})
     if (acl.down_policy == known)
       return {};

@@ -167,9 +167,9 @@ constexpr setting security_table[] = {
              "Same as tls.defaults.verify_outgoing."),
     RELOADED("tls.internal_rpc.verify_server_hostname",
              config.tls.verify_server_hostname,
-             "Requires the certificates of servers to be valid for "
+             "Requires servers to have a certificate for "
              "server.DATACENTER.DOMAIN, so that a client agent cannot pose as "
-             "a server."),
+             "a server. Any datacenter name is accepted."),
     RELOADED(
         "tls.https.ca_file", listeners.https_files["ca_file"],
         "Same as tls.defaults.ca_file. If both are set, they must be equal."),
@@ -225,8 +225,8 @@ constexpr setting security_table[] = {
           "CA provider of the service mesh. Only the built-in provider, "
           "\"consul\", is supported."),
     rows::special("connect.ca_config", "object",
-                  "Initial configuration of the service mesh CA, such as "
-                  "leaf_cert_ttl and cluster_id.",
+                  "Initial configuration of the service mesh CA, with the keys "
+                  "of Consul's built-in provider, such as leaf_cert_ttl.",
                   read_ca_config),
 
     FIXED("autopilot.cleanup_dead_servers",

@@ -14,7 +14,7 @@ status add_authorities(const std::string& path, tls_identity& into) {
     return bad_input("Error loading from " + path + ": " + text.failure().text);
   auto found = http::parse_certificates(*text);
   if (found.empty())
-    return bad_input("Couldn't parse PEM " + *text);
+    return bad_input("Couldn't parse PEM in CA file " + path);
   for (auto& one : found)
     into.authorities.push_back(std::move(one));
   return {};

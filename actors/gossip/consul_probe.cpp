@@ -28,7 +28,7 @@ finish_consul_probe(gossip_prober_state& state, const gossip_answer& response) {
     join.failure = failure->text;
   else
     join.failure += "; check that the address is the gossip port of a praetor "
-                    "agent with the same gossip encryption key";
+                    "agent with the same gossip encryption key and datacenter";
   return join;
 }
 

@@ -160,7 +160,8 @@ void refuse(gossip_prober_state& state, const gossip::endpoint& from,
   log_rejection(
       state, fmt::format(
                  "failed to decrypt {} from {}: none of the {} installed "
-                 "gossip keys matches; check that all agents use the same key",
+                 "gossip keys matches; check that all agents use the same key "
+                 "and datacenter",
                  what, gossip::to_text(from), state.seal.ring().keys().size()));
 }
 

@@ -78,9 +78,12 @@ status take_keys(gossip_prober_parts& into, const agent_config& config,
       if (auto ok = file->save(ring); !ok)
         return ok;
   } else if (!wished.key.empty()) {
-    log::info(
-        "agent: using the gossip keys in {} and ignoring the encrypt setting",
-        file->path());
+    auto key = http::decode_base64(wished.key);
+    if (key && std::ranges::count(ring.keys(), *key) == 0)
+      log::warn("agent: ignoring the encrypt setting, because the saved "
+                "keyring has other keys: file={}. To use the setting instead, "
+                "stop the agent and delete the file",
+                file->path());
   }
   into.seal.ring() = std::move(ring);
   into.seal.must_encrypt = wished.verify_outgoing;

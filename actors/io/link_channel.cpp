@@ -326,7 +326,7 @@ void channel::on_lost(const std::string& why) {
   lookup_.cancel();
   socket_ = nullptr;
   fail_all(box_.shut(), why);
-  tell_failure(why);
+  tell_failure(was_up ? "connection lost" : "failed to connect", why);
   auto& limits = core_->settings.limits;
   back_off_ =
       was_up ? limits.retry_min
@@ -339,11 +339,11 @@ void channel::on_lost(const std::string& why) {
 }
 
 // Logs a new failure once as a warning, not for each attempt or lane.
-void channel::tell_failure(const std::string& why) {
+void channel::tell_failure(const char* event, const std::string& why) {
   bool is_new = std::exchange(core_->told[address_], why) != why;
   log::write(is_new ? log::level::warn : log::level::debug,
-             "agent.link: failed to connect: address={} lane={} error=\"{}\"",
-             address_, by_ == priority::control ? "control" : "bulk", why);
+             "agent.link: {}: address={} lane={} error=\"{}\"", event, address_,
+             by_ == priority::control ? "control" : "bulk", why);
 }
 
 void channel::end() {

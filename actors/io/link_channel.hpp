@@ -46,7 +46,7 @@ private:
   void on_alarm();
   void flush();
   void fail_all(std::vector<outgoing> those, const std::string& why);
-  void tell_failure(const std::string& why);
+  void tell_failure(const char* event, const std::string& why);
 
   const std::shared_ptr<link_core> core_;
   const std::string address_;

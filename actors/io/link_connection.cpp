@@ -232,6 +232,11 @@ status connection::check_peer() {
 
 status connection::on_secure() {
   auto text = secure_->read();
+  if (auto verdict = SSL_get_verify_result(secure_->raw());
+      !secure_->failure().empty() && verdict != X509_V_OK)
+    return fail(errc::denied, "tls: " + secure_->failure() + ": " +
+                                  X509_verify_cert_error_string(verdict) +
+                                  "; check ca_file and the peer's cert_file");
   if (!secure_->failure().empty())
     return fail(errc::denied, "tls: " + secure_->failure());
   return text.empty() ? status() : on_bytes(text);

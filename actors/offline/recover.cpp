@@ -88,7 +88,7 @@ plan plan_going_on(const std::vector<survivor>& all, std::size_t voters) {
   made.text =
       "The cluster had " + counted(voters, "voting server", "voting servers") +
       ", and too few remain to elect a leader.\nRecoverable: all writes up "
-      "to " +
+      "to Raft log " +
       place_of(newest) + ", from " + newest.directory +
       ".\nLost: writes that only the missing servers had, which may include "
       "the most recent acknowledged writes" +

@@ -67,9 +67,11 @@ void replace_server(server_client_ptr self, const node_id& suspect,
   if (!state.suspect || state.suspect->server != suspect ||
       state.suspect->replaced_at || server == state.servers.end())
     return;
+  auto former = find_server(state, suspect);
   log::info("agent.client: switching servers, because the current one does not "
             "respond or has no leader: from={} to={}",
-            suspect, replacement);
+            former == state.servers.end() ? suspect : former->address,
+            server->address);
   std::rotate(state.servers.begin(), server, state.servers.end());
   state.suspect->replaced_at = state.time->now();
   withdraw_requests(self, suspect);

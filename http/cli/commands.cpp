@@ -435,7 +435,9 @@ const command command_table[] = {
     {"validate", "Validate configuration files",
      "[options] FILE_OR_DIRECTORY... [AGENT OPTIONS]",
      "Validates configuration files as the agent does at startup. The exit "
-     "code is 0 if they are valid and 1 otherwise.\nTo validate a complete "
+     "code is 0 if they are valid and 1 otherwise. A problem that depends on "
+     "this host, such as a missing certificate file, is only a warning.\nTo "
+     "validate a complete "
      "agent command line, add agent flags after the files or after `--`.",
      connection::none, validate_files},
     {"version", "Print the version", "[options]",

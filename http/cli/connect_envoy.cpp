@@ -68,8 +68,8 @@ struct envoy_options {
         "bootstrap", only_prints,
         "Print the bootstrap configuration as JSON instead of starting Envoy.");
     flags.boolean("no-central-config", without_config,
-                  "Generate the bootstrap configuration without the proxy's "
-                  "registered Config and proxy-defaults.");
+                  "Ignore the proxy's Proxy.Config and the proxy-defaults "
+                  "entry when generating the bootstrap configuration.");
     gateway.declare(flags);
     flags.boolean("mesh-gateway", is_mesh_gateway,
                   "Deprecated: use -gateway=mesh.");

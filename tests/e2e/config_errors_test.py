@@ -2,7 +2,7 @@
 """Mistakes in configuration files and agent flags get a short, specific
 error."""
 
-from node import check, contains, equal, main, run, test
+from node import Node, check, contains, equal, main, run, test
 
 
 def validation_error(binary, home, hcl):
@@ -61,6 +61,16 @@ def unknown_flag(binary):
     equal(output.err.splitlines(),
           ["flag provided but not defined: -retry-jion",
            "Did you mean -retry-join?", "Run 'praetor agent -h' for usage."])
+
+
+@test("a gossip key that the saved keyring lacks causes a warning")
+def changed_gossip_key(binary, home):
+    warning = "ignoring the encrypt setting"
+    node = Node(binary, "-server", "-bootstrap-expect=1", data_dir=home)
+    for key, is_warned in (("A", False), ("A", False), ("B", True)):
+        node.define("gossip", {"encrypt": key * 42 + "A="})
+        node.restart()
+        equal(warning in node.log(), is_warned, f"the warning for key {key}")
 
 
 if __name__ == "__main__":

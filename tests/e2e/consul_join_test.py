@@ -73,7 +73,7 @@ def other_key(binary):
     node = Node(binary, "-node=plain").start()
     other = Node(binary, "-node=encrypted", f"-encrypt={KEY}").start()
     error = node.cli("join", other.address).err
-    contains(error, "the same gossip encryption key")
+    contains(error, "the same gossip encryption key and datacenter")
     other.until_log("failed to decrypt")
     check("Consul agent" not in error + other.log(), error + other.log())
 

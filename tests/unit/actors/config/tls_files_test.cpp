@@ -69,7 +69,7 @@ TEST_CASE("files that are missing or no certificates are named") {
   CHECK(failure_of(from) == "Error loading from " + home.path() + ": read " +
                                 home.path() + ": is a directory");
   from.ca_file = home.write("junk", "junk\n");
-  CHECK(failure_of(from) == "Couldn't parse PEM junk\n");
+  CHECK(failure_of(from) == "Couldn't parse PEM in CA file " + from.ca_file);
   from = {};
   from.cert_file = home.path("junk");
   CHECK(failure_of(from) == ""); // without its key it is not asked for
