@@ -10,12 +10,15 @@ as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
 }
 
-# The packages of these lists that dpkg does not know as installed.
+# The lines of these lists for which no package is installed. A line may name
+# alternatives, as in "new-name | old-name".
 missing_packages() {
-  local installed
+  local installed line
   installed=$(dpkg-query -W -f '${Package} ${db:Status-Status}\n' \
     2>/dev/null | sed -n 's/ installed$//p')
-  grep -vxF -f <(printf '%s\n' "$installed") -h "$@" || true
+  cat "$@" | while read -r line; do
+    grep -qxF "${line// | /$'\n'}" <<<"$installed" || echo "$line"
+  done
 }
 
 # install_missing LIST...: quiet, and without root, when nothing is missing.
@@ -30,7 +33,7 @@ install_missing() {
   [ "${#missing[@]}" -gt 0 ] || return 0
   say "installing: ${missing[*]}"
   as_root env DEBIAN_FRONTEND=noninteractive apt-get update -q >&2 || return
-  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -q -y \
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get satisfy -q -y \
     --no-install-recommends "${missing[@]}" >&2
 }
 
