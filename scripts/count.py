@@ -7,7 +7,8 @@ failed without naming a failed case, for instance by crashing, is one failure
 more. STATUS is the exit status of meson: without a log it tells whether there
 was nothing to run or nothing could be built.
 
-Each further line names a program that failed, with its failed cases.
+Each further line names a program that failed, with its failed cases, or begins
+with "skipped: " and names a case that could not run.
 """
 
 import json
@@ -19,6 +20,8 @@ DOCTEST = re.compile(r"\[doctest\] test cases:\s*\d+\s*\|\s*(\d+) passed"
                      r"\s*\|\s*(\d+) failed")
 PLAIN = re.compile(r"(\d+) passed, (\d+) failed")
 FAILED_CASE = re.compile(r"^(?:FAILED:|TEST CASE:) +(.*)", re.MULTILINE)
+SKIPPED_CASE = re.compile(r"^skipped \((.*?)\): (.*) \([\d.]+ s\)$",
+                          re.MULTILINE)
 COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
 
@@ -46,21 +49,27 @@ def failure(entry: dict[str, str]) -> str:
     return f"{entry['name']}: {'; '.join(named) or entry['result']}"
 
 
+def skipped_cases(entry: dict[str, str]) -> list[str]:
+    return [f"skipped: {entry['name']}: {name} ({reason})" for reason, name
+            in SKIPPED_CASE.findall(entry.get("stdout") or "")]
+
+
 def main():
     log, status = pathlib.Path(sys.argv[1]), int(sys.argv[2])
     passed = failed = 0
-    failures = []
+    failures, skipped = [], []
     if log.exists():
         for line in log.read_text(errors="replace").splitlines():
             entry = json.loads(line)
             more = cases(entry)
             passed += more[0]
             failed += more[1]
+            skipped += skipped_cases(entry)
             if more[1]:
                 failures.append(failure(entry))
     if status != 0 and failed == 0:
         failed = 1
-    print(f"{passed} {failed}", *failures, sep="\n")
+    print(f"{passed} {failed}", *failures, *skipped, sep="\n")
 
 
 main()

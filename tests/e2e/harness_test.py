@@ -10,7 +10,9 @@ from node import Node, check, equal, main, run, test, until
 
 E2E = pathlib.Path(__file__).resolve().parent
 FAILING = """
-from node import equal, main, test
+from node import Skipped, equal, main, test
+def skip(): raise Skipped("no (usable) browser")
+test("it renders")(skip)
 test("it adds")(lambda: equal(1 + 1, 3, "the\\nsum"))
 test("it holds")(lambda: None)
 main()
@@ -30,7 +32,7 @@ def waits_for_leader(binary, home):
     client.put("/v1/kv/a", "1")
 
 
-@test("the summary of a run names each failed test with its cause")
+@test("the summary of a run names each failed or skipped test with its cause")
 def names_cause(binary, home):
     told = run(sys.executable, "-c", FAILING, "--bin", binary,
                PYTHONPATH=str(E2E))
@@ -42,6 +44,7 @@ def names_cause(binary, home):
     check(lines[1].startswith("sums: it adds ("), lines[1])
     check(lines[1].endswith("AssertionError: the sum: found 2, wanted 3"),
           lines[1])
+    equal(lines[2:], ["skipped: sums: it renders (no (usable) browser)"])
 
 
 if __name__ == "__main__":
