@@ -14,7 +14,13 @@ spdlog = dependency('spdlog')
 crypto = dependency('libcrypto')
 ssl = dependency('libssl')
 # Of the compiler: names the functions of a crash.
-backtrace = cxx.find_library('backtrace', has_headers: ['backtrace.h'])
+backtrace = cxx.find_library('backtrace')
+if not cxx.has_header('backtrace.h')
+  # Only GCC searches the directory in which it installs this header.
+  gcc_headers = run_command('g++', '-print-file-name=include', check: true)
+  backtrace = declare_dependency(dependencies: backtrace,
+    compile_args: ['-idirafter', gcc_headers.stdout().strip()])
+endif
 
 # These checks, at each use of a pointer, take a quarter of the time to compile
 # what brings CAF along. The address sanitizer sees null pointers as well.
