@@ -118,6 +118,10 @@ subdir('fuzz')
 # Everything that the suites `unit` and `fuzz` run.
 alias_target('test_programs', test_programs)
 
+# End-to-end tests boot machines and fetch third-party programs, so a plain
+# `meson test` omits them. `--suite e2e` selects them.
+add_test_setup('default', exclude_suites: ['e2e'], is_default: true)
+
 # The end-to-end tests start the real binary. A script gets it as --bin PATH.
 binary = is_variable('praetor_exe') ? praetor_exe.full_path() : (
   meson.project_build_root() / 'praetor')
