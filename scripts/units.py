@@ -2,7 +2,8 @@
 """Writes the units of scripts/units.txt, each a list of #include lines.
 
     units.py --list          prints their names, LIBRARY-UNIT.cpp
-    units.py FOLDER          writes those that have changed; links the profile
+    units.py FOLDER          writes those that have changed, links the profile
+                             and lists the sources in compile_commands.json
     units.py FOLDER --apart  and gives edited sources units of their own
 
 With --each after --list or FOLDER, every source has a unit of its own.
@@ -16,6 +17,8 @@ import json
 import pathlib
 import subprocess
 import sys
+
+from compile_database import list_sources
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 PROFILE = ROOT / "scripts/profile.gcda"
@@ -103,6 +106,8 @@ def link_profile(folder: pathlib.Path) -> None:
     """The compiler looks for its profile beside each object file."""
     steps = folder / "compile_commands.json"
     for step in json.loads(steps.read_text()) if steps.exists() else []:
+        if "command" not in step:  # an entry for editors
+            continue
         link = (folder / step["output"]).with_suffix(".gcda")
         if link.is_symlink():  # a counting program would write through it
             link.unlink()
@@ -126,6 +131,7 @@ def main(arguments: list[str]) -> None:
     else:
         write(units, pathlib.Path(arguments[0]))
         link_profile(pathlib.Path(arguments[0]))
+        list_sources(pathlib.Path(arguments[0]), ROOT)
 
 
 if __name__ == "__main__":

@@ -23,7 +23,8 @@ def make_project(home):
                  "src/a/rare.cpp", "src/a/.#one.cpp", "src/a/one.hpp", *MANY):
         (home / name).parent.mkdir(parents=True, exist_ok=True)
         (home / name).write_text(TABLE if name.endswith(".txt") else "")
-    shutil.copy(SCRIPT, home / "scripts")
+    for script in SCRIPT, SCRIPT.with_name("compile_database.py"):
+        shutil.copy(script, home / "scripts")
     (home / "out").mkdir()
 
 
@@ -43,6 +44,12 @@ def write(home, *options):
 
 def times(home):
     return {path: path.stat().st_mtime_ns for path in (home / "out").iterdir()}
+
+
+def step(home, unit, output, flags):
+    """An entry of compile_commands.json, as Meson writes it."""
+    return {"directory": str(home / "out"), "file": unit, "output": output,
+            "command": f"c++ {flags} -c {unit}"}
 
 
 WHOLE = {"lib_cold-rare": ["src/a/rare.cpp"],
@@ -77,12 +84,28 @@ def sets_apart(home):
 def links_profile(home):
     make_project(home)
     (home / "out/compile_commands.json").write_text(json.dumps([
-        {"output": "hot.p/a.cpp.o", "command": "c++ -fprofile-use -c a.cpp"},
-        {"output": "cold.p/b.cpp.o", "command": "c++ -c b.cpp"}]))
+        step(home, "a.cpp", "hot.p/a.cpp.o", "-fprofile-use"),
+        step(home, "b.cpp", "cold.p/b.cpp.o", "")]))
     for _ in range(2):
         succeed(home / "scripts/units.py", home / "out", cwd=home)
     equal([(path.name, path.resolve()) for path in home.glob("out/*/*")],
           [("a.cpp.gcda", home.resolve() / "scripts/profile.gcda")])
+
+
+@test("compile_commands.json gets each source once, with portable flags")
+def lists_sources(home):
+    make_project(home)
+    database = home / "out/compile_commands.json"
+    database.write_text(json.dumps([step(
+        home, "lib-a.cpp", "a.o", "-I.. -include first.hpp -fno-tracer")]))
+    for _ in range(2):
+        succeed(home / "scripts/units.py", home / "out", cwd=home)
+    _, *entries = json.loads(database.read_text())
+    equal([entry["file"] for entry in entries],
+          [str(home.resolve() / source) for source in WHOLE["lib-a"]])
+    for entry in entries:
+        equal(entry["arguments"][:4], ["c++", "-I..", "-include", "first.hpp"])
+        equal(entry["arguments"].count("-fno-tracer"), 0)
 
 
 @test("with --each, every source has a unit of its own in its library")
