@@ -186,6 +186,21 @@ void old_snapshot(stage& on) {
   }
 }
 
+// -- membership --------------------------------------------------------------
+
+/// A minority of the followers loses contact with all other nodes. Whichever of
+/// them autopilot removes must become a voter again.
+void rack(stage& on) {
+  auto& cluster = on.where();
+  for (std::size_t i = 0; i < cluster.size() - on.majority(); ++i)
+    for (std::size_t other = 0; other < cluster.stations(); ++other)
+      if (other != on.rest()[i]) {
+        on.cut(on.rest()[i], other);
+        on.cut(other, on.rest()[i]);
+      }
+  on.pass(on.some_ms(5'000, 15'000));
+}
+
 } // namespace
 
 const std::vector<fault_sequence>& fault_sequences() {
@@ -217,6 +232,12 @@ const std::vector<fault_sequence>& fault_sequences() {
        {isolate},
        old_snapshot,
        true},
+      {"rack",
+       "followers are cut off until autopilot removes one",
+       {isolate},
+       rack,
+       false,
+       true},
   };
   return all;
 }
@@ -228,7 +249,8 @@ std::vector<const fault_sequence*> sequences_of(const profile& from) {
   };
   std::vector<const fault_sequence*> fit;
   for (auto& one : fault_sequences())
-    if (std::all_of(one.needs.begin(), one.needs.end(), has))
+    if (std::all_of(one.needs.begin(), one.needs.end(), has) &&
+        (from.has_sessions || !one.needs_sessions))
       fit.push_back(&one);
   return fit;
 }

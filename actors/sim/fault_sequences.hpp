@@ -16,6 +16,8 @@ struct fault_sequence {
   void (*perform)(class stage& on);
   /// Servers must compact their logs often for it.
   bool eager_snapshots = false;
+  /// Only for the profile that checks sessions and voters.
+  bool needs_sessions = false;
 };
 
 const std::vector<fault_sequence>& fault_sequences();
