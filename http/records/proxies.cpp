@@ -18,14 +18,14 @@ std::int64_t number_at(const bj::object& from, std::string_view name) {
   return value && value->is_number() ? whole_number(*value) : 0;
 }
 
-std::string quoted(const std::string& text) {
+std::string double_quoted(const std::string& text) {
   return "\"" + text + "\"";
 }
 
 std::string fault_of_upstream(const bj::object& one) {
   auto type = text_at(one, "DestinationType");
   if (!type.empty() && type != "service" && type != "prepared_query")
-    return "unknown upstream destination type: " + quoted(type);
+    return "unknown upstream destination type: " + double_quoted(type);
   if (text_at(one, "DestinationName").empty())
     return "upstream destination name cannot be empty";
   if (number_at(one, "LocalBindPort") == 0 &&
@@ -46,10 +46,11 @@ void check_upstreams(const bj::array& all, faults& found) {
       continue;
     }
     auto type = text_at(*one, "DestinationType");
-    auto key = "[type=" + quoted(type.empty() ? "service" : type) +
-               ", name=" + quoted(text_at(*one, "DestinationName")) +
-               ", namespace=" + quoted(text_at(*one, "DestinationNamespace")) +
-               ", datacenter=" + quoted(text_at(*one, "Datacenter")) + "]";
+    auto key =
+        "[type=" + double_quoted(type.empty() ? "service" : type) +
+        ", name=" + double_quoted(text_at(*one, "DestinationName")) +
+        ", namespace=" + double_quoted(text_at(*one, "DestinationNamespace")) +
+        ", datacenter=" + double_quoted(text_at(*one, "Datacenter")) + "]";
     if (!keys.insert(key).second) {
       found.push_back("upstreams cannot contain duplicates of " + key);
       continue;
@@ -58,7 +59,7 @@ void check_upstreams(const bj::array& all, faults& found) {
       if (!listeners.insert(path).second)
         found.push_back("upstreams cannot contain duplicates by local bind "
                         "unix path; " +
-                        quoted(path) + " is specified twice");
+                        double_quoted(path) + " is specified twice");
       continue;
     }
     auto host = text_at(*one, "LocalBindAddress");
@@ -71,7 +72,7 @@ void check_upstreams(const bj::array& all, faults& found) {
     if (!listeners.insert(listener).second)
       found.push_back("upstreams cannot contain duplicates by local bind "
                       "address and port; " +
-                      quoted(listener) + " is specified twice");
+                      double_quoted(listener) + " is specified twice");
   }
 }
 

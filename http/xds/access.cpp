@@ -33,9 +33,9 @@ message none_of(const std::vector<message>& some) {
 
 message client_named(const std::string& trust_domain,
                      const std::string& service) {
-  auto pattern = "^spiffe://" + quoted(trust_domain) +
-                 "/ns/default/dc/[^/]+/svc/" + quoted(encode_path(service)) +
-                 "$";
+  auto pattern = "^spiffe://" + regex_escaped(trust_domain) +
+                 "/ns/default/dc/[^/]+/svc/" +
+                 regex_escaped(encode_path(service)) + "$";
   auto name = message().put(5, regex(pattern));
   return message().put(4, message().put(2, name));
 }

@@ -58,7 +58,7 @@ message load_assignment(const std::string& cluster,
   return out;
 }
 
-std::string quoted(std::string_view text) {
+std::string regex_escaped(std::string_view text) {
   constexpr std::string_view plain = "-_/:@";
   std::string out;
   for (char c : text) {
@@ -115,7 +115,7 @@ message header_matcher(const field_pattern& of) {
 message method_matcher(const std::vector<std::string>& methods) {
   std::string any;
   for (auto& one : methods)
-    any += (any.empty() ? "" : "|") + quoted(one);
+    any += (any.empty() ? "" : "|") + regex_escaped(one);
   return header_matcher({":method", {text_pattern::form::regex, any}});
 }
 

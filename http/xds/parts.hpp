@@ -32,7 +32,7 @@ message load_assignment(const std::string& cluster,
                         const std::vector<const std::vector<instance>*>& all);
 
 /// The text as a regular expression that matches nothing else.
-std::string quoted(std::string_view text);
+std::string regex_escaped(std::string_view text);
 
 /// type.matcher.v3.StringMatcher.
 message matcher(const text_pattern& of);

@@ -152,7 +152,7 @@ std::string_view invalid_utf8(std::string_view text) {
   return text;
 }
 
-std::string quoted(std::string_view text) {
+std::string quote_text(std::string_view text) {
   constexpr char hex[] = "0123456789abcdef";
   std::string out = "\"";
   while (!text.empty()) {

@@ -28,7 +28,9 @@ void append_rune(std::string& out, char32_t rune);
 std::string_view invalid_utf8(std::string_view text);
 
 /// The text in double quotes, with escapes for what is not printable.
-std::string quoted(std::string_view text);
+std::string quote_text(std::string_view text);
+/// A variable, so that argument-dependent lookup cannot prefer `std::quoted`.
+inline constexpr auto quoted = &quote_text;
 
 /// The meaning of a literal in double quotes or backquotes, which are part
 /// of it; nothing when an escape is wrong.

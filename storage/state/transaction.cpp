@@ -8,19 +8,21 @@ namespace {
 
 using model::record_verb;
 
-std::string quoted(const std::string& text) {
+std::string double_quoted(const std::string& text) {
   return "\"" + text + "\"";
 }
 
 // The subject of an operation in error texts.
 std::string subject_of(const model::node& node) {
-  return "node " + quoted(node.name);
+  return "node " + double_quoted(node.name);
 }
 std::string subject_of(const model::service& service) {
-  return "service " + quoted(service.id) + " on node " + quoted(service.node);
+  return "service " + double_quoted(service.id) + " on node " +
+         double_quoted(service.node);
 }
 std::string subject_of(const model::check& check) {
-  return "check " + quoted(check.id) + " on node " + quoted(check.node);
+  return "check " + double_quoted(check.id) + " on node " +
+         double_quoted(check.node);
 }
 
 model::catalog_deregister removal_of(const model::node& node) {
@@ -183,7 +185,7 @@ private:
     }
     if (operation.verb == model::kv_verb::get)
       return fail(errc::not_found,
-                  "key " + quoted(operation.key) + " doesn't exist");
+                  "key " + double_quoted(operation.key) + " doesn't exist");
     model::kv_entry empty;
     empty.key = operation.key;
     add_result(empty);
@@ -195,25 +197,27 @@ private:
     bool by_index = operation.verb == model::kv_verb::check_index;
     if (operation.verb == model::kv_verb::check_not_exists) {
       if (found)
-        return fail(errc::conflict, "key " + quoted(operation.key) + " exists");
+        return fail(errc::conflict,
+                    "key " + double_quoted(operation.key) + " exists");
       return {};
     }
     if (!found)
       return fail(errc::not_found, std::string("failed to check ") +
                                        (by_index ? "index" : "session") +
-                                       ", key " + quoted(operation.key) +
+                                       ", key " + double_quoted(operation.key) +
                                        " doesn't exist");
     if (by_index && found->modified != operation.index)
       return fail(errc::conflict, "failed index check for key " +
-                                      quoted(operation.key) +
+                                      double_quoted(operation.key) +
                                       ", current modify index " +
                                       std::to_string(found->modified) +
                                       " != " + std::to_string(operation.index));
     if (!by_index && *found->session != operation.session)
       return fail(errc::conflict,
-                  "failed session check for key " + quoted(operation.key) +
-                      ", current session " + quoted(*found->session) +
-                      " != " + quoted(operation.session));
+                  "failed session check for key " +
+                      double_quoted(operation.key) + ", current session " +
+                      double_quoted(*found->session) +
+                      " != " + double_quoted(operation.session));
     add_without_value(*found);
     return {};
   }
@@ -242,7 +246,7 @@ private:
   }
 
   static status refusal(const model::kv_operation& operation) {
-    auto subject = "key " + quoted(operation.key);
+    auto subject = "key " + double_quoted(operation.key);
     switch (operation.verb) {
     case model::kv_verb::cas:
       return fail(errc::conflict,

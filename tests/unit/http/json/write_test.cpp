@@ -17,7 +17,7 @@ std::string written(Fn fn, bool pretty = false) {
   return out;
 }
 
-std::string quoted(std::string_view text) {
+std::string as_json(std::string_view text) {
   return written([&](json_writer& json) { json.string(text); });
 }
 
@@ -74,22 +74,22 @@ TEST_CASE("a pretty document is indented by four blanks") {
 }
 
 TEST_CASE("strings are escaped as in Go") {
-  CHECK(quoted("plain/\x7f") == "\"plain/\x7f\"");
-  CHECK(quoted("\"\\\n\r\t\b\f\x01") == R"("\"\\\n\r\t\u0008\u000c\u0001")");
-  CHECK(quoted(std::string_view("\0", 1)) == R"("\u0000")");
-  CHECK(quoted("<a>&") == R"("\u003ca\u003e\u0026")");
-  CHECK(quoted("\xE2\x80\xA8\xE2\x80\xA9\xE2\x80\xAA") ==
+  CHECK(as_json("plain/\x7f") == "\"plain/\x7f\"");
+  CHECK(as_json("\"\\\n\r\t\b\f\x01") == R"("\"\\\n\r\t\u0008\u000c\u0001")");
+  CHECK(as_json(std::string_view("\0", 1)) == R"("\u0000")");
+  CHECK(as_json("<a>&") == R"("\u003ca\u003e\u0026")");
+  CHECK(as_json("\xE2\x80\xA8\xE2\x80\xA9\xE2\x80\xAA") ==
         "\"\\u2028\\u2029\xE2\x80\xAA\"");
-  CHECK(quoted("\xC3\xA9\xF0\x9F\x98\x80") == "\"\xC3\xA9\xF0\x9F\x98\x80\"");
+  CHECK(as_json("\xC3\xA9\xF0\x9F\x98\x80") == "\"\xC3\xA9\xF0\x9F\x98\x80\"");
 }
 
 TEST_CASE("each byte that is not UTF-8 becomes a replacement character") {
-  CHECK(quoted("a\xff") == R"("a\ufffd")");
-  CHECK(quoted("\xC3") == R"("\ufffd")");
-  CHECK(quoted("\xC0\xAF") == R"("\ufffd\ufffd")");           // overlong
-  CHECK(quoted("\xED\xA0\x80") == R"("\ufffd\ufffd\ufffd")"); // surrogate
-  CHECK(quoted("\xF4\x90\x80\x80") == R"("\ufffd\ufffd\ufffd\ufffd")");
-  CHECK(quoted("\xE2\x28\xA1") == R"("\ufffd(\ufffd")");
+  CHECK(as_json("a\xff") == R"("a\ufffd")");
+  CHECK(as_json("\xC3") == R"("\ufffd")");
+  CHECK(as_json("\xC0\xAF") == R"("\ufffd\ufffd")");           // overlong
+  CHECK(as_json("\xED\xA0\x80") == R"("\ufffd\ufffd\ufffd")"); // surrogate
+  CHECK(as_json("\xF4\x90\x80\x80") == R"("\ufffd\ufffd\ufffd\ufffd")");
+  CHECK(as_json("\xE2\x28\xA1") == R"("\ufffd(\ufffd")");
 }
 
 TEST_CASE("doubles are printed as in Go") {
