@@ -36,7 +36,9 @@ TEST_CASE_FIXTURE(keyring_fixture, "a key ring comes back from its file, the "
 }
 
 TEST_CASE_FIXTURE(keyring_fixture, "a damaged file is told with its path") {
-  CHECK(failure_of("{") == "/data/serf/local.keyring: not a JSON list of keys");
+  CHECK(failure_of("{") ==
+        "/data/serf/local.keyring: the keyring file is not a JSON list of "
+        "keys");
   CHECK(failure_of("[1]") ==
         "/data/serf/local.keyring: a key in the keyring file is not a string");
   CHECK(failure_of("[]") ==

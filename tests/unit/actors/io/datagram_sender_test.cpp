@@ -48,7 +48,7 @@ TEST_CASE("a stream is opened when it is needed, and again after a failure") {
   auto refused = out.send("lost");
   REQUIRE_FALSE(refused);
   CHECK(refused.failure().text ==
-        "connect to " + there.address + ": Connection refused");
+        "failed to connect to " + there.address + ": Connection refused");
   REQUIRE(::listen(there.socket, 1) == 0);
   CHECK(out.send("one"));
   int accepted = ::accept(there.socket, nullptr, nullptr);

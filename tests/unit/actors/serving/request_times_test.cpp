@@ -45,17 +45,18 @@ TEST_CASE_FIXTURE(traced_fixture, "a blocking query is not slow for waiting") {
 }
 
 TEST_CASE_FIXTURE(traced_fixture,
-                  "a client that gives up leaves a trace, too") {
+                  "a write whose client gave up is traced until its outcome") {
   raft.holds = true;
   ask("PUT", "/v1/kv/a", "1", 7);
   world.pass(1s);
   world.tell(there, at::unwatch::value, std::uint64_t{7});
+  CHECK(names().empty());
+  world.pass(1s);
+  raft.release();
   auto all = serving.traces->take(100);
   REQUIRE(all.size() == 2);
-  CHECK(all[0].status == 0);
-  CHECK(all[0].ended - all[0].began == 1s);
-  raft.release();
-  CHECK(names().empty());
+  CHECK(all[0].status == 200);
+  CHECK(all[0].ended - all[0].began == 2s);
 }
 
 TEST_CASE_FIXTURE(traced_fixture, "the trace of whoever asks goes on") {
