@@ -44,7 +44,7 @@ catching_lib = static_library('praetor_catching', units_of['catching'],
 actors_libs = libs['actors'] + catching_lib
 # Units begin with the prelude by themselves; tests get it here.
 actors_dep = declare_dependency(link_with: actors_libs,
-  compile_args: ['-include', 'actors/messages/caf_prelude.hpp'],
+  compile_args: ['-include', 'actors/runtime/caf/caf_prelude.hpp'],
   dependencies: actors_uses)
 # The simulator: whole servers under CAF's test scheduler.
 sim_dep = declare_dependency(link_with: libs['sim'], dependencies: actors_dep)

@@ -7,7 +7,7 @@
 #include "http/message.hpp"
 #include "http/node_context.hpp"
 #include "protocol/base/outlined_variant.hpp"
-#include "protocol/model/authorizer.hpp"
+#include "protocol/model/acl/authorizer.hpp"
 #include "protocol/model/command.hpp"
 #include "protocol/model/definition.hpp"
 #include "protocol/model/key_restore.hpp"

@@ -1,6 +1,6 @@
 #include "http/pattern.hpp"
 
-#include "protocol/model/filter_text.hpp"
+#include "protocol/model/filter/filter_text.hpp"
 
 #include <re2/re2.h>
 

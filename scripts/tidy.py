@@ -22,15 +22,18 @@ MAY_INCLUDE = {
 # The rooms of a folder, lowest first: each may include those before it. The
 # name "" stands for the sources of the folder itself.
 ROOMS = {
-    "actors": ["base", "messages", "config", "acl", "io", "certificates",
-               "metrics", "profile", "raft", "serving", "gossip", "agent",
-               "proxies", "offline", "node", "sim", "lab", ""],
-    "http": ["ui", "", "json", "xds", "certificates", "records",
-             "routes", "client", "cli"],
+    "actors": ["base", "messages", "config", "runtime", "acl", "net",
+               "transport", "probes", "certificates", "metrics", "profile",
+               "raft", "leader", "server", "backup", "serving", "dns",
+               "gossip", "agent", "proxies", "offline", "node", "sim", "lab",
+               ""],
+    "http": ["ui", "", "json", "xds", "pki", "auth", "records", "routes",
+             "client", "cli"],
     "storage": ["state", "disk", "consul"],
 }
 # Within protocol/: raft, gossip and health stand beside one another.
-PROTOCOL_MAY_INCLUDE = {"base": set(), "model": {"base"},
+PROTOCOL_MAY_INCLUDE = {"base": set(), "hcl": {"base"},
+                        "model": {"base", "hcl"},
                         "agent": {"base", "model", "health"}}
 PROTOCOL_DEFAULT = {"base", "model"}
 # Where a library's headers may be used.
@@ -380,8 +383,8 @@ def read_tree(root):
             for name in sorted(names):
                 code = name.endswith((".hpp", ".cpp", ".py", "meson.build",
                                       *WEB))
-                is_binary = name.endswith(".gcda")
-                if is_binary or (not code and folder in MAY_INCLUDE):
+                is_generated = name == "package-lock.json"
+                if is_generated or (not code and folder in MAY_INCLUDE):
                     continue
                 path = os.path.join(where, name)
                 with open(path, encoding="utf-8", errors="replace") as file:

@@ -26,7 +26,7 @@ PROFILE = ROOT / "scripts/profile.gcda"
 APART_MAX = 4
 
 # The header that comes first in the units of a folder.
-PRELUDES = {"actors": "actors/messages/caf_prelude.hpp"}
+PRELUDES = {"actors": "actors/runtime/caf/caf_prelude.hpp"}
 
 Units = dict[str, list[str]]
 

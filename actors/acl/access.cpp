@@ -1,7 +1,7 @@
 #include "actors/acl/access.hpp"
 
 #include "protocol/base/blake2b.hpp"
-#include "protocol/model/acl_rules.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
 
 #include <algorithm>
 

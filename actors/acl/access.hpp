@@ -9,7 +9,7 @@
 #include "actors/base/shared_cell.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/config.hpp"
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 #include "storage/state/acl_access.hpp"
 
 #include <caf/actor_control_block.hpp>

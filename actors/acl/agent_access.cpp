@@ -2,7 +2,7 @@
 
 #include "http/records/escape_hatches.hpp"
 #include "http/replies.hpp"
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 #include "storage/state/member_catalog.hpp"
 
 namespace praetor::actors {

@@ -4,7 +4,7 @@
 // request is named here, so that a new one has to be thought of.
 
 #include "http/action.hpp"
-#include "protocol/model/authorizer.hpp"
+#include "protocol/model/acl/authorizer.hpp"
 #include "protocol/model/local_state.hpp"
 
 namespace praetor::actors {

@@ -1,6 +1,6 @@
 #include "actors/acl/ask_rights.hpp"
 
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/duration.hpp"
 

@@ -9,7 +9,7 @@
 #include "actors/agent/sidecar.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/runnable.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "http/records/proxies.hpp"
 #include "http/replies.hpp"
 

@@ -3,7 +3,7 @@
 
 #include "actors/agent/agent.hpp"
 
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "http/uri.hpp"
 #include "storage/state/acl_access.hpp"
 

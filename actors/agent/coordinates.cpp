@@ -5,7 +5,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/member_tags.hpp"
 
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "http/records/encode_coordinate.hpp"
 #include "http/replies.hpp"
 

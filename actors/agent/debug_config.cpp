@@ -2,7 +2,7 @@
 
 #include "actors/agent/named_settings.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/raft/coordinate_batcher.hpp"
+#include "actors/leader/coordinate_batcher.hpp"
 #include "actors/raft/peer.hpp"
 #include "http/json/read.hpp"
 #include "protocol/health/check.hpp"

@@ -4,7 +4,7 @@
 #include "actors/agent/mesh.hpp"
 #include "actors/base/log_line.hpp"
 
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "http/json/read.hpp"
 #include "http/records/central_config.hpp"
 #include "protocol/model/query.hpp"

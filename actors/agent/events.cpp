@@ -4,10 +4,10 @@
 #include "actors/agent/agent.hpp"
 
 #include "actors/agent/orders.hpp"
-#include "actors/agent/remote_exec.hpp"
+#include "actors/agent/events/remote_exec.hpp"
 #include "actors/base/environment.hpp"
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "http/json/write.hpp"
 #include "http/pattern.hpp"
 #include "http/replies.hpp"

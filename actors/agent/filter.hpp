@@ -4,9 +4,9 @@
 // may see; null: of all.
 
 #include "http/pattern.hpp"
-#include "protocol/model/filter.hpp"
+#include "protocol/model/filter/filter.hpp"
 #include "protocol/model/local_state.hpp"
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 
 namespace praetor::actors {
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
-#include "actors/io/probe.hpp"
-#include "actors/io/small_actor.hpp"
+#include "actors/probes/probe.hpp"
+#include "actors/runtime/caf/small_actor.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "protocol/health/check.hpp"
 #include "protocol/model/packed_definition.hpp"

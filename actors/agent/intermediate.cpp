@@ -2,11 +2,11 @@
 // that leads makes a key of its own and has the primary sign for it; by that
 // intermediate certificate all servers here sign for services and agents.
 
-#include "http/certificates/intermediate.hpp"
+#include "http/pki/intermediate.hpp"
 #include "actors/agent/mesh.hpp"
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
-#include "http/certificates/agent_certificates.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "http/pki/agent_certificates.hpp"
 #include "http/replies.hpp"
 
 namespace praetor::actors {

@@ -10,7 +10,7 @@
 //
 // and is written aside and renamed, so that at every moment it is whole.
 
-#include "actors/io/loop.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "storage/disk/disk.hpp"
 

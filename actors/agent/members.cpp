@@ -4,7 +4,7 @@
 #include "actors/agent/agent.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "http/replies.hpp"
 
 namespace praetor::actors {

@@ -4,10 +4,10 @@
 // adds to their proxies, and on servers how the mesh begins.
 
 #include "actors/agent/agent.hpp"
-#include "http/certificates/mesh_certificates.hpp"
+#include "http/pki/mesh_certificates.hpp"
 #include "http/records/decode_mesh.hpp"
-#include "protocol/model/discovery_chain.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/discovery_chain.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 
 #include <array>
 #include <set>

@@ -5,8 +5,8 @@
 
 #include "actors/base/descriptors.hpp"
 #include "actors/base/host_limits.hpp"
-#include "actors/io/loop_name.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/loop_name.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/metrics/process.hpp"
 #include "actors/profile/profiler.hpp"
 #include "http/json/write.hpp"

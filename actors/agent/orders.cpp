@@ -3,7 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "http/replies.hpp"
 #include "http/routes/orders.hpp"
 #include "http/routes/router.hpp"

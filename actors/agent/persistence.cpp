@@ -2,7 +2,7 @@
 
 #include "actors/agent/agent.hpp"
 
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -1,9 +1,9 @@
 #include "actors/agent/probes.hpp"
 
-#include "actors/io/process.hpp"
-#include "actors/io/tls_trust.hpp"
-#include "actors/io/udp_probe.hpp"
-#include "actors/io/unit_probe.hpp"
+#include "actors/probes/process.hpp"
+#include "actors/net/tls_trust.hpp"
+#include "actors/probes/udp_probe.hpp"
+#include "actors/probes/unit_probe.hpp"
 
 #include <cstdlib>
 

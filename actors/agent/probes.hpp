@@ -4,8 +4,8 @@
 
 #include "actors/agent/health_checker.hpp"
 #include "actors/config/config.hpp"
-#include "actors/io/http_probe.hpp"
-#include "actors/io/tcp_probe.hpp"
+#include "actors/probes/http_probe.hpp"
+#include "actors/probes/tcp_probe.hpp"
 
 namespace praetor::actors {
 

@@ -4,11 +4,11 @@
 #include "actors/agent/mesh.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "http/json/members.hpp"
 
 #include "http/json/read.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/mesh_table.hpp"
 
 #include <array>

@@ -11,7 +11,7 @@
 #include "http/replies.hpp"
 #include "http/xds/versions.hpp"
 #include "protocol/base/duration.hpp"
-#include "protocol/model/filter.hpp"
+#include "protocol/model/filter/filter.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/snapshot_file.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "http/records/decode.hpp"
 #include "protocol/model/metadata.hpp"
-#include "protocol/model/sidecar.hpp"
+#include "protocol/model/mesh/sidecar.hpp"
 
 namespace praetor::actors {
 

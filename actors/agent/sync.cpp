@@ -3,7 +3,7 @@
 
 #include "actors/agent/agent.hpp"
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "storage/state/agent_catalog.hpp"
 
 namespace praetor::actors {

@@ -6,10 +6,10 @@
 
 #include "actors/base/clock.hpp"
 #include "actors/config/watch_definition.hpp"
-#include "actors/io/loop.hpp"
-#include "actors/io/probe.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/probes/probe.hpp"
 #include "actors/messages/interfaces.hpp"
-#include "actors/serving/own_api.hpp"
+#include "actors/serving/http/own_api.hpp"
 
 #include <functional>
 #include <memory>

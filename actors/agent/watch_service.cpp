@@ -1,7 +1,7 @@
 #include "actors/agent/watch_service.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/io/process.hpp"
+#include "actors/probes/process.hpp"
 
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>

@@ -6,8 +6,8 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/certificates/signer.hpp"
-#include "actors/messages/ask.hpp"
-#include "http/certificates/agent_certificates.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "http/pki/agent_certificates.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 

@@ -2,8 +2,8 @@
 
 #include "actors/acl/access.hpp"
 #include "actors/config/tls_files.hpp"
-#include "actors/io/carrier.hpp"
-#include "actors/io/loop.hpp"
+#include "actors/transport/carrier.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/messages/certificate_interfaces.hpp"
 #include "protocol/base/prng.hpp"
 

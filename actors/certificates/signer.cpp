@@ -1,9 +1,9 @@
 #include "actors/certificates/signer.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "http/certificates/agent_certificates.hpp"
-#include "http/certificates/intermediate.hpp"
-#include "http/certificates/mesh_certificates.hpp"
+#include "http/pki/agent_certificates.hpp"
+#include "http/pki/intermediate.hpp"
+#include "http/pki/mesh_certificates.hpp"
 #include "storage/state/mesh_reads.hpp"
 
 namespace praetor::actors {

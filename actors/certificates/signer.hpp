@@ -2,10 +2,10 @@
 
 #include "actors/acl/ask_rights.hpp"
 #include "actors/config/tls_files.hpp"
-#include "actors/io/loop.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/messages/certificate_interfaces.hpp"
 #include "protocol/base/token_bucket.hpp"
-#include "protocol/model/mesh_authority.hpp"
+#include "protocol/model/mesh/mesh_authority.hpp"
 
 namespace praetor::actors {
 

@@ -6,7 +6,7 @@
 #include "actors/config/draft.hpp"
 #include "actors/config/ip_network.hpp"
 #include "actors/config/node_settings.hpp"
-#include "http/certificates/mesh_certificates.hpp"
+#include "http/pki/mesh_certificates.hpp"
 #include "http/json/base64.hpp"
 #include "http/records/decode_mesh.hpp"
 #include "http/records/mesh_checks.hpp"

@@ -3,7 +3,7 @@
 #include "http/json/free_form.hpp"
 #include "http/records/later_records.hpp"
 #include "protocol/base/assert.hpp"
-#include "protocol/model/config_entry.hpp"
+#include "protocol/model/mesh/config_entry.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,7 +2,7 @@
 
 #include "actors/config/settings.hpp"
 #include "http/cli/text.hpp"
-#include "protocol/base/hcl_lexer.hpp"
+#include "protocol/hcl/hcl_lexer.hpp"
 
 #include <algorithm>
 #include <set>

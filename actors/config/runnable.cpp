@@ -6,7 +6,7 @@
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/local_state.hpp"
 #include "protocol/model/metadata.hpp"
-#include "protocol/model/sidecar.hpp"
+#include "protocol/model/mesh/sidecar.hpp"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 // Consul's words for what is wrong with them.
 
 #include "actors/config/config.hpp"
-#include "http/certificates/certificates.hpp"
+#include "http/pki/certificates.hpp"
 
 #include <string_view>
 #include <vector>

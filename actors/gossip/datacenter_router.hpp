@@ -2,7 +2,7 @@
 
 #include "actors/base/clock.hpp"
 #include "actors/gossip/pool_join.hpp"
-#include "actors/io/loop.hpp"
+#include "actors/runtime/loop.hpp"
 
 namespace praetor::actors {
 

@@ -4,7 +4,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/member_reconciler.hpp"
 #include "actors/gossip/member_tags.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/peer.hpp"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 
 #include "actors/base/clock.hpp"
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 
 #include "actors/base/clock.hpp"
 #include "actors/gossip/seal.hpp"
-#include "actors/io/loop.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/messages/gossip_port.hpp"
 #include "protocol/gossip/core.hpp"

@@ -8,7 +8,7 @@
 #include "actors/config/node_settings.hpp"
 #include "actors/gossip/keyring_file.hpp"
 #include "actors/gossip/token_mode_file.hpp"
-#include "actors/serving/server_client.hpp"
+#include "actors/serving/rpc/server_client.hpp"
 #include "http/json/read.hpp"
 #include "storage/disk/posix_disk.hpp"
 

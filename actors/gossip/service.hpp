@@ -8,8 +8,8 @@
 #include "actors/gossip/member_reconciler.hpp"
 #include "actors/gossip/member_recorder.hpp"
 #include "actors/gossip/prober.hpp"
-#include "actors/io/gossip_sockets.hpp"
-#include "actors/raft/server.hpp"
+#include "actors/gossip/gossip_sockets.hpp"
+#include "actors/server/server.hpp"
 
 namespace praetor::actors {
 

@@ -4,7 +4,7 @@
 
 #include "actors/lab/agents.hpp"
 #include "actors/lab/pacer.hpp"
-#include "actors/sim/testbed.hpp"
+#include "actors/sim/scenario/testbed.hpp"
 
 namespace praetor::actors::lab {
 

@@ -2,7 +2,7 @@
 
 // Addresses of a lab's loopback network, and connections to them.
 
-#include "actors/io/sockets.hpp"
+#include "actors/net/sockets.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <netinet/tcp.h>

@@ -2,10 +2,10 @@
 
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/io/dns_sockets.hpp"
-#include "actors/raft/snapshot_archiver.hpp"
-#include "actors/serving/dns_responder.hpp"
-#include "actors/sim/interceptor.hpp"
+#include "actors/net/dns_sockets.hpp"
+#include "actors/backup/snapshot_archiver.hpp"
+#include "actors/dns/dns_responder.hpp"
+#include "actors/sim/faults/interceptor.hpp"
 
 #include <caf/send.hpp>
 

@@ -4,7 +4,7 @@
 // and get what arrives as events of the simulation, so a node that is paused
 // answers nothing and one that is down refuses connections.
 
-#include "actors/io/sockets.hpp"
+#include "actors/net/sockets.hpp"
 #include "actors/lab/pacer.hpp"
 #include "actors/serving/http_session.hpp"
 #include "actors/sim/network.hpp"

@@ -3,7 +3,7 @@
 // Ties a cluster's virtual time to real time, and serves sockets while it waits
 // for the next event. One thread does both, so nothing in a lab needs a lock.
 
-#include "actors/io/loop.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/sim/timeline.hpp"
 
 namespace praetor::actors::lab {

@@ -3,9 +3,9 @@
 // A connected TCP socket that calls functions instead of an actor: the lab's
 // own sockets are served while the nodes' actors stand still.
 
-#include "actors/io/client_socket.hpp"
-#include "actors/io/read_buffer.hpp"
-#include "actors/io/turn.hpp"
+#include "actors/net/client_socket.hpp"
+#include "actors/net/read_buffer.hpp"
+#include "actors/runtime/turn.hpp"
 
 namespace praetor::actors::lab {
 

@@ -6,7 +6,7 @@
 #include "actors/config/node_settings.hpp"
 #include "actors/lab/cluster.hpp"
 #include "actors/lab/front.hpp"
-#include "actors/sim/simulated_testbed.hpp"
+#include "actors/sim/scenario/simulated_testbed.hpp"
 #include "storage/state/member_catalog.hpp"
 
 namespace praetor::actors::lab {

@@ -6,7 +6,7 @@
 #include "actors/messages/published_state.hpp"
 #include "http/action.hpp"
 #include "http/records/render.hpp"
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/replies_to.hpp>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/io/datagram_sender.hpp"
+#include "actors/metrics/datagram_sender.hpp"
 #include "actors/messages/atoms.hpp"
 #include "actors/metrics/statsd.hpp"
 

@@ -3,8 +3,8 @@
 // Sends the spans of slow requests to a collector by OTLP over HTTP, in
 // batches, one at a time.
 
-#include "actors/io/http_probe.hpp"
-#include "actors/io/loop.hpp"
+#include "actors/probes/http_probe.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/messages/atoms.hpp"
 #include "actors/metrics/traces.hpp"
 #include "http/json/otlp.hpp"

@@ -3,8 +3,8 @@
 #include "actors/acl/tokens_file.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/io/http_probe.hpp"
-#include "actors/raft/acl_housekeeper.hpp"
+#include "actors/probes/http_probe.hpp"
+#include "actors/leader/acl_housekeeper.hpp"
 #include "actors/serving/api_caller.hpp"
 
 namespace praetor::actors {

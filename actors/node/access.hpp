@@ -4,7 +4,7 @@
 // is known of everybody's rights.
 
 #include "actors/acl/access.hpp"
-#include "actors/raft/server.hpp"
+#include "actors/server/server.hpp"
 
 namespace praetor::actors {
 

@@ -4,10 +4,10 @@
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/io/sockets.hpp"
-#include "actors/io/tunnel.hpp"
+#include "actors/net/sockets.hpp"
+#include "actors/proxies/tunnel.hpp"
 #include "actors/node/system_config.hpp"
-#include "http/cli/proxy_engine.hpp"
+#include "http/cli/connect/proxy_engine.hpp"
 
 #include <csignal>
 #include <future>

@@ -3,13 +3,13 @@
 #include "actors/base/random.hpp"
 #include "actors/certificates/signer.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/io/basp.hpp"
-#include "actors/io/link.hpp"
-#include "actors/raft/acl_copier.hpp"
+#include "actors/transport/basp.hpp"
+#include "actors/transport/link.hpp"
+#include "actors/leader/acl_copier.hpp"
 #include "actors/raft/bootstrapper.hpp"
 #include "actors/raft/leader_client.hpp"
 #include "actors/raft/peer.hpp"
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 
 namespace praetor::actors {
 namespace {

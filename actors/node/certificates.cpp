@@ -4,7 +4,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/certificates/signer.hpp"
 #include "actors/node/parts.hpp"
-#include "http/certificates/maker.hpp"
+#include "http/pki/maker.hpp"
 
 namespace praetor::actors {
 

@@ -5,8 +5,8 @@
 
 #include "actors/config/config.hpp"
 #include "actors/config/tls_files.hpp"
-#include "actors/io/link_tls.hpp"
-#include "actors/serving/http_service.hpp"
+#include "actors/transport/link_tls.hpp"
+#include "actors/serving/http/http_service.hpp"
 
 #include <memory>
 #include <mutex>

@@ -15,11 +15,11 @@
 #include "actors/node/system_config.hpp"
 #include "actors/proxies/service.hpp"
 #include "actors/raft/bootstrapper.hpp"
-#include "actors/raft/server.hpp"
-#include "actors/serving/dns_service.hpp"
-#include "actors/serving/http_service.hpp"
-#include "actors/serving/rpc_server.hpp"
-#include "actors/serving/server_client.hpp"
+#include "actors/server/server.hpp"
+#include "actors/dns/dns_service.hpp"
+#include "actors/serving/http/http_service.hpp"
+#include "actors/serving/rpc/rpc_server.hpp"
+#include "actors/serving/rpc/server_client.hpp"
 #include "storage/disk/posix_disk.hpp"
 
 #include <caf/actor_system.hpp>

@@ -3,7 +3,7 @@
 // How CAF is set up in a node.
 
 #include "actors/config/config.hpp"
-#include "actors/io/basp.hpp"
+#include "actors/transport/basp.hpp"
 #include "actors/messages/type_table.hpp"
 #include "actors/node/carrier.hpp"
 

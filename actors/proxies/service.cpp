@@ -3,7 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/proxies/session.hpp"
-#include "actors/serving/bind_order.hpp"
+#include "actors/serving/http/bind_order.hpp"
 
 #include <caf/send.hpp>
 

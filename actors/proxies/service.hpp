@@ -3,7 +3,7 @@
 // The gRPC listeners of a node, where proxies get their configuration.
 
 #include "actors/messages/proxy_board.hpp"
-#include "actors/serving/http_service.hpp"
+#include "actors/serving/http/http_service.hpp"
 
 namespace praetor::actors {
 

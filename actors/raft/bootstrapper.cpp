@@ -1,7 +1,7 @@
 #include "actors/raft/bootstrapper.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/io/loop.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
 
 namespace praetor::actors {

@@ -4,7 +4,7 @@
 
 #include "actors/raft/leader_client.hpp"
 
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/leader_requests.hpp"
 #include "actors/raft/peer.hpp"
 

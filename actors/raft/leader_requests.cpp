@@ -1,7 +1,7 @@
 #include "actors/raft/leader_requests.hpp"
 
-#include "actors/messages/ask.hpp"
-#include "actors/messages/reply_parts.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/transport/reply_parts.hpp"
 
 #include <algorithm>
 

@@ -6,7 +6,7 @@
 #include "actors/raft/peer.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/leader_requests.hpp"
 #include "actors/raft/log_writer.hpp"
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
-#include "actors/io/carrier.hpp"
-#include "actors/io/loop.hpp"
+#include "actors/transport/carrier.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/metrics/traces.hpp"
 #include "actors/raft/snapshot_writer.hpp"

@@ -1,7 +1,7 @@
 // What a Raft peer tells operators of the cluster, and how they change it.
 
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/raft/peers_file.hpp"
 

@@ -3,7 +3,7 @@
 // follower's.
 
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/peer.hpp"
 
 namespace praetor::actors {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/io/loop.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "storage/disk/disk.hpp"
 #include "storage/disk/snapshot_transfer.hpp"

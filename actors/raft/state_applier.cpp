@@ -8,7 +8,7 @@
 #include "actors/raft/state_applier.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "storage/state/remember.hpp"
 
 namespace praetor::actors {

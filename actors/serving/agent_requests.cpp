@@ -1,7 +1,7 @@
 // Requests to the agent of this node, and the few under its path that the
 // cluster's state or its servers answer.
 
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
 
 namespace praetor::actors {

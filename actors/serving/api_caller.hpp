@@ -3,9 +3,9 @@
 // On servers: sends the requests by which auth methods check credentials, such
 // as reviews by Kubernetes, and returns the answers.
 
-#include "actors/io/loop.hpp"
-#include "actors/io/probe.hpp"
-#include "http/certificates/key_cache.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/probes/probe.hpp"
+#include "http/auth/key_cache.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/replies_to.hpp>

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
-#include "actors/io/loop.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
-#include "actors/serving/response_cache.hpp"
+#include "actors/serving/cache/response_cache.hpp"
 #include "protocol/base/prng.hpp"
 
 #include <deque>

@@ -1,7 +1,7 @@
 #include "actors/serving/body_gate.hpp"
 
 #include "actors/serving/execution.hpp"
-#include "actors/serving/forwarding.hpp"
+#include "actors/serving/rpc/forwarding.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/router.hpp"
 

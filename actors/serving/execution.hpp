@@ -2,7 +2,7 @@
 
 // The steps that the sources behind execute.hpp share.
 
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execute.hpp"
 #include "actors/serving/request_times.hpp"
 #include "http/replies.hpp"

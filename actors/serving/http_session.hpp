@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/base/log.hpp"
-#include "actors/io/byte_stream.hpp"
-#include "actors/io/loop.hpp"
-#include "actors/serving/audit_trail.hpp"
+#include "actors/net/byte_stream.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/serving/http/audit_trail.hpp"
 #include "actors/serving/open_request.hpp"
 #include "actors/serving/request_times.hpp"
 #include "actors/serving/serving.hpp"

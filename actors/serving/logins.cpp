@@ -3,7 +3,7 @@
 
 #include "actors/serving/api_caller.hpp"
 #include "actors/serving/execution.hpp"
-#include "http/certificates/credentials.hpp"
+#include "http/auth/credentials.hpp"
 #include "http/records/render_acl.hpp"
 
 namespace praetor::actors {

@@ -3,7 +3,7 @@
 // Executes prepared queries, whoever asks: a client over HTTP or DNS, or a
 // server of another datacenter.
 
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/messages/remote_interfaces.hpp"
 #include "storage/state/store.hpp"
 

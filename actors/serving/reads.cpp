@@ -2,7 +2,7 @@
 // state as an archive.
 
 #include "actors/base/wall_clock.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/render_cluster.hpp"
 

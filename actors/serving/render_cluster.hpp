@@ -3,7 +3,7 @@
 // The servers of the cluster in the shapes of Consul's operator API.
 
 #include "actors/messages/interfaces.hpp"
-#include "actors/raft/backup_report.hpp"
+#include "actors/backup/backup_report.hpp"
 #include "storage/state/store.hpp"
 
 #include <chrono>

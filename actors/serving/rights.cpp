@@ -2,7 +2,7 @@
 // and that the state here is as new as it must be.
 
 #include "actors/acl/ask_rights.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
 
 namespace praetor::actors {

@@ -1,7 +1,7 @@
 // What operators ask of the cluster's servers. The leader's Raft peer knows.
 
 #include "actors/acl/agent_access.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/render_cluster.hpp"
 #include "storage/state/member_catalog.hpp"

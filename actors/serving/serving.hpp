@@ -8,9 +8,9 @@
 #include "actors/messages/acl_interfaces.hpp"
 #include "actors/messages/remote_interfaces.hpp"
 #include "actors/metrics/traces.hpp"
-#include "actors/raft/backup_report.hpp"
+#include "actors/backup/backup_report.hpp"
 #include "actors/serving/prepared_queries.hpp"
-#include "actors/serving/response_cache.hpp"
+#include "actors/serving/cache/response_cache.hpp"
 
 #include <optional>
 

@@ -1,15 +1,15 @@
 // Commands for the log, and what access control answers beside its records.
 
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
 #include "http/pattern.hpp"
 #include "http/records/render_acl.hpp"
 #include "protocol/base/duration.hpp"
-#include "protocol/model/acl_binding.hpp"
-#include "protocol/model/acl_rules.hpp"
-#include "protocol/model/builtin_policies.hpp"
+#include "protocol/model/acl/acl_binding.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/limit_checks.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/tree_reads.hpp"
 
 namespace praetor::actors {

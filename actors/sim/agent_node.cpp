@@ -1,6 +1,6 @@
 #include "actors/sim/agent_node.hpp"
 
-#include "actors/serving/server_client.hpp"
+#include "actors/serving/rpc/server_client.hpp"
 
 #include <caf/exit_reason.hpp>
 #include <caf/send.hpp>

@@ -1,10 +1,10 @@
 #include "actors/sim/command.hpp"
 
 #include "actors/base/host_limits.hpp"
-#include "actors/sim/fault_sequences.hpp"
+#include "actors/sim/faults/fault_sequences.hpp"
 #include "actors/sim/hunt.hpp"
 #include "actors/sim/option_names.hpp"
-#include "actors/sim/shrink.hpp"
+#include "actors/sim/scenario/shrink.hpp"
 #include "protocol/base/duration.hpp"
 
 #include <spdlog/sinks/base_sink.h>

@@ -4,7 +4,7 @@
 // simulated network.
 
 #include "actors/messages/gossip_port.hpp"
-#include "actors/sim/injected_faults.hpp"
+#include "actors/sim/faults/injected_faults.hpp"
 
 namespace praetor::actors::sim {
 

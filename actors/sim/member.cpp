@@ -5,7 +5,7 @@
 #include "actors/config/node_settings.hpp"
 #include "actors/gossip/member_reconciler.hpp"
 #include "actors/gossip/service.hpp"
-#include "actors/messages/ask.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/bootstrapper.hpp"
 #include "actors/sim/gossip_wire.hpp"
 

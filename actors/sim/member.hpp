@@ -7,9 +7,9 @@
 
 #include "actors/agent/agent.hpp"
 #include "actors/gossip/prober.hpp"
-#include "actors/raft/server.hpp"
+#include "actors/server/server.hpp"
 #include "actors/serving/serving.hpp"
-#include "actors/sim/injected_faults.hpp"
+#include "actors/sim/faults/injected_faults.hpp"
 #include "actors/sim/node_clock.hpp"
 
 namespace praetor::actors::sim {

@@ -8,8 +8,8 @@
 // or, when packets vanish silently, after `link`'s timeout. Messages without an
 // answer may be lost, doubled and overtaken, which Raft must tolerate.
 
-#include "actors/io/carrier.hpp"
-#include "actors/io/link_codec.hpp"
+#include "actors/transport/carrier.hpp"
+#include "actors/transport/link_codec.hpp"
 #include "actors/sim/timeline.hpp"
 #include "actors/sim/trace.hpp"
 #include "actors/sim/traffic.hpp"

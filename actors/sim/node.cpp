@@ -1,10 +1,10 @@
 #include "actors/sim/node.hpp"
 
 #include "actors/serving/blocking_queries.hpp"
-#include "actors/serving/dns_responder.hpp"
-#include "actors/serving/rpc_server.hpp"
-#include "actors/serving/server_client.hpp"
-#include "actors/sim/interceptor.hpp"
+#include "actors/dns/dns_responder.hpp"
+#include "actors/serving/rpc/rpc_server.hpp"
+#include "actors/serving/rpc/server_client.hpp"
+#include "actors/sim/faults/interceptor.hpp"
 #include "protocol/base/bytes.hpp"
 #include "storage/disk/wal_format.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "actors/base/own_disk.hpp"
 #include "actors/serving/serving.hpp"
-#include "actors/sim/client_api.hpp"
+#include "actors/sim/clients/client_api.hpp"
 #include "actors/sim/member.hpp"
 
 namespace praetor::actors::sim {

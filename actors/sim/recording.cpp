@@ -1,6 +1,6 @@
 #include "actors/sim/recording.hpp"
 
-#include "actors/sim/picture_words.hpp"
+#include "actors/sim/diagram/picture_words.hpp"
 
 #include <set>
 

@@ -3,7 +3,7 @@
 // Records a run for a picture. Faults are read off the state of the network and
 // the disks, so that each has a begin and an end, whoever caused it.
 
-#include "actors/sim/picture.hpp"
+#include "actors/sim/diagram/picture.hpp"
 #include "actors/sim/world.hpp"
 
 namespace praetor::actors::sim {

@@ -3,7 +3,7 @@
 // One run of the simulator: a storm of faults, the recovery, and the final
 // checks.
 
-#include "actors/sim/faults.hpp"
+#include "actors/sim/faults/faults.hpp"
 #include "actors/sim/recording.hpp"
 
 namespace praetor::actors::sim {

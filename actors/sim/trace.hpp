@@ -3,7 +3,7 @@
 // The trace of a run: a hash of all events, which is equal for equal runs,
 // counts for the summary, and on demand the events as text.
 
-#include "actors/sim/coverage.hpp"
+#include "actors/sim/faults/coverage.hpp"
 #include "protocol/base/time.hpp"
 
 #include <cstdint>

@@ -5,7 +5,7 @@
 // checks of safety after every step.
 
 #include "actors/sim/agent_node.hpp"
-#include "actors/sim/client.hpp"
+#include "actors/sim/clients/client.hpp"
 
 #include <caf/actor_system_config.hpp>
 #include <caf/scheduler/test_coordinator.hpp>

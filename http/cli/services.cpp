@@ -4,7 +4,7 @@
 #include "http/cli/service_file.hpp"
 #include "http/cli/text.hpp"
 #include "http/pattern.hpp"
-#include "protocol/model/filter.hpp"
+#include "protocol/model/filter/filter.hpp"
 
 #include <boost/json.hpp>
 

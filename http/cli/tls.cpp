@@ -1,6 +1,6 @@
 // tls: creates certificates for agents and clients, without asking an agent.
 
-#include "http/certificates/issue.hpp"
+#include "http/pki/issue.hpp"
 #include "http/cli/commands.hpp"
 
 #include <ostream>

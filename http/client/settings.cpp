@@ -1,6 +1,6 @@
 #include "http/client/settings.hpp"
 
-#include "http/certificates/certificates.hpp"
+#include "http/pki/certificates.hpp"
 #include "http/json/text_file.hpp"
 #include "protocol/base/ascii.hpp"
 

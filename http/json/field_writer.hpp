@@ -5,7 +5,7 @@
 #include "http/json/read.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/wall_time.hpp"
-#include "protocol/model/config_fields.hpp"
+#include "protocol/model/mesh/config_fields.hpp"
 
 namespace praetor::http {
 

@@ -1,7 +1,7 @@
 #include "http/json/hcl.hpp"
 
 #include "http/json/read.hpp"
-#include "protocol/base/hcl.hpp"
+#include "protocol/hcl/hcl.hpp"
 
 #include <cerrno>
 #include <cmath>

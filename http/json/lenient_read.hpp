@@ -6,7 +6,7 @@
 // once, in the words of the library that Consul has for it.
 
 #include "http/json/read.hpp"
-#include "protocol/model/config_fields.hpp"
+#include "protocol/model/mesh/config_fields.hpp"
 
 #include <algorithm>
 #include <vector>

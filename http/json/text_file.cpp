@@ -1,6 +1,6 @@
 #include "http/json/text_file.hpp"
 
-#include "protocol/model/filter_text.hpp"
+#include "protocol/model/filter/filter_text.hpp"
 
 #include <algorithm>
 #include <cstdint>

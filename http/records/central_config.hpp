@@ -4,7 +4,7 @@
 // (`enable_central_service_config`): whatever a proxy leaves open is taken
 // from the defaults of its service, and then of all proxies.
 
-#include "protocol/model/discovery_chain.hpp"
+#include "protocol/model/mesh/discovery_chain.hpp"
 #include "protocol/model/records.hpp"
 
 namespace praetor::http {

@@ -2,7 +2,7 @@
 
 #include "http/json/field_reader.hpp"
 #include "http/records/decode_parts.hpp"
-#include "protocol/model/acl_fields.hpp"
+#include "protocol/model/acl/acl_fields.hpp"
 
 namespace praetor::http {
 namespace {

@@ -6,7 +6,7 @@
 #include "http/action.hpp"
 #include "http/records/templated_policies.hpp"
 #include "protocol/base/result.hpp"
-#include "protocol/model/acl.hpp"
+#include "protocol/model/acl/acl.hpp"
 
 #include <string_view>
 

@@ -2,8 +2,8 @@
 
 // The bodies of requests about the mesh, as bodies.hpp has the others.
 
-#include "protocol/model/config_entry.hpp"
-#include "protocol/model/intention.hpp"
+#include "protocol/model/mesh/config_entry.hpp"
+#include "protocol/model/mesh/intention.hpp"
 
 #include <string_view>
 

@@ -4,9 +4,9 @@
 #include "http/records/templated_policies.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/uuid.hpp"
-#include "protocol/model/acl_fields.hpp"
-#include "protocol/model/acl_rules.hpp"
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/acl_fields.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/permitted.hpp"
 
 namespace praetor::http {
 namespace {

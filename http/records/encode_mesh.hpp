@@ -3,7 +3,7 @@
 // What the mesh is told to do, in Consul's field names and order.
 
 #include "http/json/write.hpp"
-#include "protocol/model/mesh_answer.hpp"
+#include "protocol/model/mesh/mesh_answer.hpp"
 
 namespace praetor::http {
 

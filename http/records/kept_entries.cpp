@@ -1,6 +1,6 @@
 #include "http/records/kept_entries.hpp"
 
-#include "http/certificates/certificates.hpp"
+#include "http/pki/certificates.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/field_writer.hpp"
 #include "http/records/kept_entry_fields.hpp"
@@ -9,7 +9,7 @@
 #include "http/records/kept_route_fields.hpp"
 #include "http/records/kept_token_fields.hpp"
 #include "protocol/base/ascii.hpp"
-#include "protocol/model/filter_text.hpp"
+#include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/local_state.hpp"
 #include "protocol/model/query.hpp"
 

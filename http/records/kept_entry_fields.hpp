@@ -4,7 +4,7 @@
 // the names and the order of Consul. They exist while such an entry is read;
 // it is kept as JSON.
 
-#include "protocol/model/config_fields.hpp"
+#include "protocol/model/mesh/config_fields.hpp"
 
 namespace praetor::http::kept {
 

@@ -4,7 +4,7 @@
 #include "http/json/lenient_read.hpp"
 #include "http/json/members.hpp"
 #include "http/records/kept_later_fields.hpp"
-#include "protocol/model/filter_text.hpp"
+#include "protocol/model/filter/filter_text.hpp"
 
 #include <set>
 

@@ -5,8 +5,8 @@
 // value for which Envoy would reject its configuration. Stored records never
 // pass these checks, since older releases accepted more.
 
-#include "protocol/model/config_entry.hpp"
-#include "protocol/model/intention.hpp"
+#include "protocol/model/mesh/config_entry.hpp"
+#include "protocol/model/mesh/intention.hpp"
 
 #include <span>
 

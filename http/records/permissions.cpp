@@ -4,7 +4,7 @@
 #include "http/json/lenient_read.hpp"
 #include "http/records/kept_entry_fields.hpp"
 #include "http/xds/safeguards.hpp"
-#include "protocol/model/filter_text.hpp"
+#include "protocol/model/filter/filter_text.hpp"
 
 #include <algorithm>
 #include <set>

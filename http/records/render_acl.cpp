@@ -1,12 +1,12 @@
 #include "http/records/render_acl.hpp"
 
-#include "http/certificates/jwt.hpp"
+#include "http/auth/jwt.hpp"
 #include "http/json/write.hpp"
 #include "http/pattern.hpp"
 #include "http/records/decode_acl.hpp"
 #include "http/replies.hpp"
-#include "protocol/model/acl_rules.hpp"
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/permitted.hpp"
 
 #include <algorithm>
 

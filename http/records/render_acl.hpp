@@ -3,7 +3,7 @@
 // What access control answers beside its records.
 
 #include "http/action.hpp"
-#include "protocol/model/acl_binding.hpp"
+#include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/request_limits.hpp"
 
 namespace praetor::http {

@@ -1,7 +1,7 @@
 #include "http/records/templated_policies.hpp"
 
 #include "protocol/base/uuid.hpp"
-#include "protocol/model/acl_binding.hpp"
+#include "protocol/model/acl/acl_binding.hpp"
 
 #include <openssl/evp.h>
 

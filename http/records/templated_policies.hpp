@@ -5,7 +5,7 @@
 
 #include "http/json/write.hpp"
 #include "protocol/base/result.hpp"
-#include "protocol/model/acl.hpp"
+#include "protocol/model/acl/acl.hpp"
 
 #include <span>
 

@@ -2,9 +2,9 @@
 // is wrong with them is told by their table.
 
 #include "http/routes/acl.hpp"
-#include "http/certificates/credentials.hpp"
-#include "protocol/model/acl_links.hpp"
-#include "protocol/model/builtin_policies.hpp"
+#include "http/auth/credentials.hpp"
+#include "protocol/model/acl/acl_links.hpp"
+#include "protocol/model/acl/builtin_policies.hpp"
 
 namespace praetor::http::routes {
 

@@ -5,7 +5,7 @@
 
 #include "http/options.hpp"
 #include "http/records/snapshot_archive.hpp"
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 
 #include <algorithm>
 

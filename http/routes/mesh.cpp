@@ -8,7 +8,7 @@
 #include "http/routes/reads.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/duration.hpp"
-#include "protocol/model/mesh_rights.hpp"
+#include "protocol/model/mesh/mesh_rights.hpp"
 
 #include <algorithm>
 

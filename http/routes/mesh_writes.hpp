@@ -4,7 +4,7 @@
 
 #include "http/records/decode_mesh.hpp"
 #include "http/routes/routes.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 
 namespace praetor::http::routes {
 

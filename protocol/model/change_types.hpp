@@ -3,8 +3,8 @@
 // The type of the records of each kind of change.
 
 #include "protocol/model/change.hpp"
-#include "protocol/model/config_entry.hpp"
-#include "protocol/model/intention.hpp"
+#include "protocol/model/mesh/config_entry.hpp"
+#include "protocol/model/mesh/intention.hpp"
 
 namespace praetor::model {
 

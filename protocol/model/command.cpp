@@ -4,7 +4,7 @@
 
 #include "protocol/model/command.hpp"
 
-#include "protocol/model/acl_archive.hpp"
+#include "protocol/model/acl/acl_archive.hpp"
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 

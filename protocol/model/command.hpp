@@ -8,7 +8,7 @@
 
 #include "protocol/base/outlined_variant.hpp"
 #include "protocol/base/result.hpp"
-#include "protocol/model/acl.hpp"
+#include "protocol/model/acl/acl.hpp"
 #include "protocol/model/autopilot.hpp"
 #include "protocol/model/coordinate.hpp"
 #include "protocol/model/prepared_query.hpp"

@@ -1,8 +1,8 @@
 #include "protocol/model/limit_checks.hpp"
 
 #include "protocol/base/assert.hpp"
-#include "protocol/model/config_fields.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/config_fields.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/request_limits.hpp"
 
 namespace praetor::model {

@@ -2,7 +2,7 @@
 
 #include "protocol/base/ascii.hpp"
 #include "protocol/model/change.hpp"
-#include "protocol/model/config_entry.hpp"
+#include "protocol/model/mesh/config_entry.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #include "storage/consul/log_command.hpp"
 
 #include "protocol/base/assert.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/metadata.hpp"
 #include "storage/consul/fields.hpp"
 #include "storage/consul/mesh.hpp"

@@ -4,8 +4,8 @@
 // server. Their commands carry whole records, which the endpoints have checked
 // before, so they are kept as records and put into tables at the end.
 
-#include "protocol/model/acl.hpp"
-#include "protocol/model/mesh_authority.hpp"
+#include "protocol/model/acl/acl.hpp"
+#include "protocol/model/mesh/mesh_authority.hpp"
 #include "storage/consul/kinds.hpp"
 #include "storage/consul/msgpack.hpp"
 #include "storage/state/acl_table.hpp"

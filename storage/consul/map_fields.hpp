@@ -3,7 +3,7 @@
 // Consul's records out of maps, by the lists of their fields in
 // protocol/model/. What has another type counts as absent.
 
-#include "protocol/model/acl_fields.hpp"
+#include "protocol/model/acl/acl_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 #include "storage/consul/fields.hpp"
 #include "storage/consul/records.hpp"

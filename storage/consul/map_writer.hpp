@@ -3,8 +3,8 @@
 // Our records as Consul's maps, by the lists of their fields in
 // protocol/model/: the reverse of map_fields.hpp and of the reader in mesh.cpp.
 
-#include "protocol/model/acl_fields.hpp"
-#include "protocol/model/config_fields.hpp"
+#include "protocol/model/acl/acl_fields.hpp"
+#include "protocol/model/mesh/config_fields.hpp"
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 #include "storage/consul/archive_writer.hpp"

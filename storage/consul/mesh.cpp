@@ -1,7 +1,7 @@
 #include "storage/consul/mesh.hpp"
 
 #include "protocol/base/assert.hpp"
-#include "protocol/model/config_fields.hpp"
+#include "protocol/model/mesh/config_fields.hpp"
 #include "storage/consul/fields.hpp"
 #include "storage/consul/records.hpp"
 

@@ -2,9 +2,9 @@
 
 // What Consul's snapshots say of the mesh, as records of ours.
 
-#include "protocol/model/config_entry.hpp"
-#include "protocol/model/intention.hpp"
-#include "protocol/model/mesh_authority.hpp"
+#include "protocol/model/mesh/config_entry.hpp"
+#include "protocol/model/mesh/intention.hpp"
+#include "protocol/model/mesh/mesh_authority.hpp"
 #include "storage/consul/msgpack.hpp"
 
 #include <optional>

@@ -3,7 +3,7 @@
 // Single records of Consul's snapshots as records of ours.
 
 #include "protocol/base/wall_time.hpp"
-#include "protocol/model/acl.hpp"
+#include "protocol/model/acl/acl.hpp"
 #include "protocol/model/autopilot.hpp"
 #include "protocol/model/coordinate.hpp"
 #include "protocol/model/prepared_query.hpp"

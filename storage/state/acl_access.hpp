@@ -2,9 +2,9 @@
 
 // ACL checks against the replicated state: the rules behind a token's secret,
 // and whether they allow a command. The results of queries are filtered by
-// protocol/model/permitted.hpp.
+// protocol/model/acl/permitted.hpp.
 
-#include "protocol/model/authorizer.hpp"
+#include "protocol/model/acl/authorizer.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::storage {

@@ -2,9 +2,9 @@
 // request with several errors gets the same one.
 
 #include "protocol/base/duration.hpp"
-#include "protocol/model/acl_binding.hpp"
-#include "protocol/model/acl_rules.hpp"
-#include "protocol/model/builtin_policies.hpp"
+#include "protocol/model/acl/acl_binding.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/builtin_policies.hpp"
 #include "storage/state/acl_changer.hpp"
 
 #include <set>

@@ -1,7 +1,7 @@
 // The serialization of ACL records in snapshots: a byte for the kind of record,
 // then its fields (FORMATS.md).
 
-#include "protocol/model/acl_archive.hpp"
+#include "protocol/model/acl/acl_archive.hpp"
 #include "storage/state/acl_table.hpp"
 
 #include <algorithm>

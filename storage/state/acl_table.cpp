@@ -1,7 +1,7 @@
 #include "storage/state/acl_table.hpp"
 
 #include "protocol/base/blake2b.hpp"
-#include "protocol/model/acl_links.hpp"
+#include "protocol/model/acl/acl_links.hpp"
 
 #include <algorithm>
 #include <set>

@@ -2,7 +2,7 @@
 // request with several errors gets the same one.
 
 #include "protocol/base/duration.hpp"
-#include "protocol/model/acl_rules.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
 #include "storage/state/acl_changer.hpp"
 
 namespace praetor::storage {

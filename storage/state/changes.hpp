@@ -3,7 +3,7 @@
 // Queries of the journal: what changed, the versions of a key, and the keys as
 // they were at an index.
 
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::storage {

@@ -1,9 +1,9 @@
 #include "storage/state/journal.hpp"
 
 #include "protocol/base/bytes.hpp"
-#include "protocol/model/acl_archive.hpp"
+#include "protocol/model/acl/acl_archive.hpp"
 #include "protocol/model/change_types.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 

@@ -1,8 +1,8 @@
 #include "storage/state/journal_codec.hpp"
 
-#include "protocol/model/acl_archive.hpp"
+#include "protocol/model/acl/acl_archive.hpp"
 #include "protocol/model/change_types.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 #include "storage/state/mesh_table.hpp"

@@ -1,6 +1,6 @@
 #include "storage/state/key_restorer.hpp"
 
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 #include "storage/state/acl_access.hpp"
 #include "storage/state/key_restore.hpp"
 

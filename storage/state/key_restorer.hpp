@@ -6,7 +6,7 @@
 // keys: what was written meanwhile gives way, and the outcome names it. That
 // one needs the right to write the whole tree.
 
-#include "protocol/model/authorizer.hpp"
+#include "protocol/model/acl/authorizer.hpp"
 #include "protocol/model/key_restore.hpp"
 #include "protocol/model/stamp.hpp"
 #include "storage/state/store.hpp"

@@ -3,7 +3,7 @@
 // Queries about the service mesh, including the links between gateways and the
 // services in the catalogue.
 
-#include "protocol/model/mesh_answer.hpp"
+#include "protocol/model/mesh/mesh_answer.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "storage/state/store.hpp"
 

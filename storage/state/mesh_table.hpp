@@ -5,8 +5,8 @@
 // state holds it by pointer, because most states have none.
 
 #include "protocol/model/command.hpp"
-#include "protocol/model/discovery_chain.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/discovery_chain.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/query.hpp"
 #include "storage/state/radix_tree.hpp"
 

@@ -1,8 +1,8 @@
 #include "storage/state/partial_restore.hpp"
 
 #include "protocol/base/uuid.hpp"
-#include "protocol/model/builtin_policies.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/acl/builtin_policies.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/mesh_table.hpp"
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 // at the same distance come in random order, by the caller's generator.
 
 #include "protocol/base/prng.hpp"
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::storage {

@@ -1,6 +1,6 @@
 #include "storage/state/transaction.hpp"
 
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 #include "storage/state/key_reads.hpp"
 
 namespace praetor::storage {

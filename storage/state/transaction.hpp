@@ -3,7 +3,7 @@
 // Transactions: operations on keys and on the catalogue. Each sees the results
 // of those before it.
 
-#include "protocol/model/authorizer.hpp"
+#include "protocol/model/acl/authorizer.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::storage {

@@ -1,6 +1,6 @@
 #include "storage/state/tree_reads.hpp"
 
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 
 namespace praetor::storage {
 namespace {

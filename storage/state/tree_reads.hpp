@@ -3,7 +3,7 @@
 // Bounds the memory of the get-tree operations in a transaction before it runs.
 // Every other operation returns at most one record.
 
-#include "protocol/model/authorizer.hpp"
+#include "protocol/model/acl/authorizer.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::storage {

@@ -2,7 +2,7 @@
 //
 //   ninja -C build tests/cores && build/tests/cores [PART OF A NAME]
 
-#include "actors/serving/encode_read.hpp"
+#include "actors/serving/cache/encode_read.hpp"
 #include "http/connection.hpp"
 #include "http/routes/router.hpp"
 #include "protocol/base/bytes.hpp"

@@ -4,7 +4,7 @@
 // counted by its allocator.
 
 #include "protocol/agent/core.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/reaping.hpp"
 #include "storage/state/store.hpp"
 #include "tests/support/watch_fixture.hpp"

@@ -1,5 +1,5 @@
 """A client of a server's RPC port that speaks as another node does: the frames
-of actors/io/link_frame.hpp around messages as CAF serializes them."""
+of actors/transport/link_frame.hpp around messages as CAF serializes them."""
 
 import socket
 import ssl

@@ -3,8 +3,8 @@
 // after they were written out and after they were translated.
 
 #include "protocol/base/assert.hpp"
-#include "protocol/model/acl_binding.hpp"
-#include "protocol/model/acl_rules.hpp"
+#include "protocol/model/acl/acl_binding.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
 
 using namespace praetor;
 using namespace praetor::model;

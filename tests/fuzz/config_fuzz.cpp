@@ -5,7 +5,7 @@
 #include "actors/config/draft.hpp"
 #include "actors/config/files.hpp"
 #include "actors/config/origins.hpp"
-#include "http/cli/snapshot_agent_settings.hpp"
+#include "http/cli/snapshot/snapshot_agent_settings.hpp"
 
 #include <cstddef>
 #include <cstdint>

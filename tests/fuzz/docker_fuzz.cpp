@@ -1,6 +1,6 @@
 // Any bytes as the answers of a Docker engine, and as where it is.
 
-#include "actors/io/docker_engine.hpp"
+#include "actors/probes/docker_engine.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <cstddef>

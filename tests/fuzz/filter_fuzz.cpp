@@ -2,7 +2,7 @@
 // are refused in words or can be asked about any record; the first byte of
 // the input chooses the kind of record.
 
-#include "protocol/model/filter.hpp"
+#include "protocol/model/filter/filter.hpp"
 
 #include "http/pattern.hpp"
 #include "protocol/base/assert.hpp"

@@ -1,8 +1,8 @@
 // Every reader of JSON over the same bytes, and the writer over what they
 // yield. A body that one endpoint refuses is the best test of another.
 
-#include "http/certificates/jwt_check.hpp"
-#include "http/certificates/service_accounts.hpp"
+#include "http/auth/jwt_check.hpp"
+#include "http/auth/service_accounts.hpp"
 #include "http/json/read.hpp"
 #include "http/json/write.hpp"
 #include "http/records/decode.hpp"

@@ -2,8 +2,8 @@
 // must be rules again, and mean the same when it is translated once more.
 
 #include "http/json/hcl.hpp"
-#include "protocol/base/hcl.hpp"
-#include "protocol/model/acl_rules.hpp"
+#include "protocol/hcl/hcl.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
 
 #include <cstddef>
 #include <cstdint>

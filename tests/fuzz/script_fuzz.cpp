@@ -2,7 +2,7 @@
 // hold, they are refused in words that name a line, or become a bounded number
 // of steps whose lines parse again to the same number of steps.
 
-#include "actors/sim/script.hpp"
+#include "actors/sim/scenario/script.hpp"
 
 #include "protocol/base/assert.hpp"
 

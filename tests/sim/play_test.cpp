@@ -1,4 +1,4 @@
-#include "actors/sim/shrink.hpp"
+#include "actors/sim/scenario/shrink.hpp"
 
 #include "tests/sim/short_runs.hpp"
 #include "tests/support/seed.hpp"

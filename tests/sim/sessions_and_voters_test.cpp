@@ -1,7 +1,7 @@
 // Whole servers with gossip and autopilot keep two promises: a live node never
 // loses a session early, and after healing every live server votes again.
 
-#include "actors/raft/time_limits.hpp"
+#include "actors/leader/time_limits.hpp"
 #include "actors/sim/world.hpp"
 
 #include <caf/send.hpp>

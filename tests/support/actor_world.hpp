@@ -5,8 +5,8 @@
 // stand-ins that keep what they were told.
 
 #include "actors/base/clock.hpp"
-#include "actors/io/byte_stream.hpp"
-#include "actors/io/loop.hpp"
+#include "actors/net/byte_stream.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
 
 #include <caf/actor_system.hpp>

@@ -4,7 +4,7 @@
 // the repository.
 
 #include "actors/config/tls_files.hpp"
-#include "http/certificates/issue.hpp"
+#include "http/pki/issue.hpp"
 
 #include <string>
 

@@ -2,7 +2,7 @@
 
 // A client's connection as a list of what was written to it.
 
-#include "actors/io/byte_stream.hpp"
+#include "actors/net/byte_stream.hpp"
 
 #include <string>
 

@@ -17,8 +17,8 @@ raft_mutants_lib = static_library('raft_mutants', planted,
 session_sources = files(
   '../../../actors/gossip/member_reconciler.cpp',
   '../../../actors/gossip/unlisted_nodes.cpp',
-  '../../../actors/raft/session_expirer.cpp',
-  '../../../actors/raft/time_limits.cpp')
+  '../../../actors/leader/session_expirer.cpp',
+  '../../../actors/leader/time_limits.cpp')
 copies = []
 foreach file : session_sources
   copies += 'planted_' + fs.name(file)

@@ -1,6 +1,6 @@
 #include "tests/sim/mutants/node_mutants.hpp"
 
-#include "actors/sim/interceptor.hpp"
+#include "actors/sim/faults/interceptor.hpp"
 #include "protocol/base/bytes.hpp"
 #include "protocol/gossip/codec.hpp"
 #include "storage/disk/wal_format.hpp"

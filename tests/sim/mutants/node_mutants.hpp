@@ -4,7 +4,7 @@
 // member and its agent. The actors are whole; a fault changes what they send
 // or find on their disk.
 
-#include "actors/sim/injected_faults.hpp"
+#include "actors/sim/faults/injected_faults.hpp"
 
 #include <vector>
 

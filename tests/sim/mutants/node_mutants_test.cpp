@@ -2,7 +2,7 @@
 // recovery, of members and of agents. PRAETOR_SIM_FAULT names the only one to
 // hunt for.
 
-#include "actors/sim/shrink.hpp"
+#include "actors/sim/scenario/shrink.hpp"
 #include "tests/sim/mutants/node_mutants.hpp"
 #include "tests/sim/mutants/planted.hpp"
 #include "tests/sim/short_runs.hpp"

@@ -3,7 +3,7 @@
 // Nodes for the tests of `link`, each with a carrier on a free port and, if
 // wished, an actor that answers there.
 
-#include "actors/io/link.hpp"
+#include "actors/transport/link.hpp"
 #include "tests/unit/actors/carrier_world.hpp"
 
 namespace praetor::tests {

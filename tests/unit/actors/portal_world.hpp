@@ -2,10 +2,10 @@
 
 // A server that others ask, and the ways to it.
 
-#include "actors/io/carrier.hpp"
+#include "actors/transport/carrier.hpp"
 #include "actors/serving/blocking_queries.hpp"
-#include "actors/serving/dns_responder.hpp"
-#include "actors/serving/rpc_server.hpp"
+#include "actors/dns/dns_responder.hpp"
+#include "actors/serving/rpc/rpc_server.hpp"
 
 #include "tests/support/stand_ins.hpp"
 

@@ -3,7 +3,7 @@
 // A loop for tests of probes: runs until results are there, and complains
 // about handles that nobody closed.
 
-#include "actors/io/probe.hpp"
+#include "actors/probes/probe.hpp"
 
 #include <doctest/doctest.h>
 

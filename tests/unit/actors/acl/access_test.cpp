@@ -1,7 +1,7 @@
 #include "actors/acl/access.hpp"
 
 #include "actors/acl/agent_access.hpp"
-#include "protocol/model/acl_rules.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
 #include "tests/support/actor_world.hpp"
 
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 #include "actors/agent/mesh.hpp"
-#include "http/certificates/certificates.hpp"
-#include "http/certificates/intermediate.hpp"
+#include "http/pki/certificates.hpp"
+#include "http/pki/intermediate.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/records/encode_mesh.hpp"

@@ -1,4 +1,4 @@
-#include "actors/agent/remote_exec.hpp"
+#include "actors/agent/events/remote_exec.hpp"
 
 #include "tests/support/stand_ins.hpp"
 

@@ -1,7 +1,7 @@
 #include "actors/certificates/keeper.hpp"
 #include "actors/certificates/signer.hpp"
-#include "http/certificates/mesh_certificates.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "http/pki/mesh_certificates.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/mesh_reads.hpp"
 #include "tests/support/stand_ins.hpp"
 

@@ -3,7 +3,7 @@
 // Histories of a store that keeps its word: clients whose operations overlap,
 // each applied at one moment between its two events. And a way to spoil one.
 
-#include "actors/sim/history.hpp"
+#include "actors/sim/check/history.hpp"
 
 #include "protocol/base/prng.hpp"
 

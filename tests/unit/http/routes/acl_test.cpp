@@ -4,7 +4,7 @@
 #include "http/records/encode_acl.hpp"
 #include "http/records/render.hpp"
 #include "http/records/render_acl.hpp"
-#include "protocol/model/acl_rules.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
 
 #include <set>
 

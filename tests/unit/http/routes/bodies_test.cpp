@@ -1,7 +1,7 @@
 #include "http/routes/bodies.hpp"
 
 #include "http/records/snapshot_archive.hpp"
-#include "protocol/model/permitted.hpp"
+#include "protocol/model/acl/permitted.hpp"
 #include "tests/unit/http/routing.hpp"
 
 namespace praetor::http {

@@ -1,7 +1,7 @@
 #include "http/records/encode_mesh.hpp"
 #include "http/records/render.hpp"
-#include "protocol/model/mesh_answer.hpp"
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/mesh_answer.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "tests/unit/http/routing.hpp"
 
 namespace routes_mesh_test {

@@ -1,4 +1,4 @@
-#include "protocol/model/acl_fields.hpp"
+#include "protocol/model/acl/acl_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 
 #include <doctest/doctest.h>

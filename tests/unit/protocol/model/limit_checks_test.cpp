@@ -1,6 +1,6 @@
 #include "protocol/model/limit_checks.hpp"
 
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/request_limits.hpp"
 
 #include <doctest/doctest.h>

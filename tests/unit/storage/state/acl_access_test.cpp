@@ -1,6 +1,6 @@
 #include "storage/state/acl_access.hpp"
 
-#include "protocol/model/acl_rules.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "protocol/model/builtin_policies.hpp"
+#include "protocol/model/acl/builtin_policies.hpp"
 #include "storage/state/store.hpp"
 
 #include <doctest/doctest.h>

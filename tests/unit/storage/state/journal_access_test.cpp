@@ -1,7 +1,7 @@
 // The journal shows a token what the records' own endpoints show it.
 
-#include "protocol/model/acl_rules.hpp"
-#include "protocol/model/mesh_rights.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/mesh/mesh_rights.hpp"
 #include "storage/state/changes.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "tests/support/seed.hpp"

@@ -1,7 +1,7 @@
 #include "storage/state/key_restore.hpp"
 
 #include "protocol/base/prng.hpp"
-#include "protocol/model/acl_rules.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
 #include "storage/state/key_restorer.hpp"
 #include "tests/support/seed.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "storage/state/partial_restore.hpp"
 
-#include "protocol/model/mesh_change.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "tests/support/seed.hpp"
 #include "tests/support/state_world.hpp"

@@ -1,6 +1,6 @@
 #include "storage/state/tree_reads.hpp"
 
-#include "protocol/model/acl_rules.hpp"
+#include "protocol/model/acl/acl_rules.hpp"
 #include "storage/state/transaction.hpp"
 
 #include <doctest/doctest.h>

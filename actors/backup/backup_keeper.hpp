@@ -1,0 +1,64 @@
+#pragma once
+
+#include "actors/base/wall_clock.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/backup/backup_report.hpp"
+#include "actors/backup/backup_writer.hpp"
+#include "actors/server/server.hpp"
+
+namespace praetor::actors {
+
+/// Pause after a failure, unless the interval is shorter: a disk may have room
+/// again, or be mounted, before the next backup is due.
+inline constexpr span backup_retry = std::chrono::minutes(1);
+
+using backup_keeper_actor = caf::typed_actor<
+    /// This node became (true) or ceased to be (false) the leader.
+    caf::reacts_to<at::lead, bool>,
+    /// A backup is due, unless the number is not that of the latest timer.
+    caf::reacts_to<at::tick, std::uint64_t>>;
+
+struct backup_keeper_parts {
+  backup_keeper_parts() = default;
+  cluster_client_actor cluster;
+  snapshot_archiver_actor archiver;
+  backup_writer_actor writer;
+  std::shared_ptr<published_state> readers;
+  std::shared_ptr<backup_reports> reports;
+  clock* time = nullptr;
+  span interval{};
+  std::string folder;
+  std::function<wall_ns()> wall = wall_now;
+};
+
+struct backup_keeper_state : backup_keeper_parts {
+  backup_keeper_state() = default;
+  static inline const char* name = "backup_keeper";
+
+  bool leads = false;
+  bool is_busy = false;     // a backup is being made, or looked for
+  std::uint64_t timers = 0; // the number of the latest timer
+  backup_report report;
+};
+
+using backup_keeper_ptr =
+    io::pinned_ptr<backup_keeper_actor, backup_keeper_state>;
+
+/// On the leader: has a backup made whenever the newest one in the folder is as
+/// old as the interval. So a restart changes nothing in the schedule, nor does
+/// another leader where all servers write into one folder; a leader with a
+/// folder of its own that has no backup makes one at once.
+backup_keeper_actor::behavior_type
+backup_keeper(backup_keeper_ptr self,
+              std::shared_ptr<backup_keeper_parts> parts);
+
+/// Spawns one on a server's loop, if the configuration has a folder.
+void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
+                         const agent_config& config, const server& core,
+                         snapshot_archiver_actor archiver,
+                         std::shared_ptr<backup_reports> reports);
+
+} // namespace praetor::actors
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(
+    std::shared_ptr<praetor::actors::backup_keeper_parts>)

@@ -1,0 +1,54 @@
+#include "actors/dns/dns_permitted.hpp"
+
+namespace praetor::actors {
+
+using entries_ptr = std::shared_ptr<const dns::service_entries>;
+
+std::shared_ptr<const model::node>
+permitted_view::node(std::string_view name) const {
+  auto found = all_.node(name);
+  return found && may(model::resource::node, found->name) ? found : nullptr;
+}
+
+entries_ptr permitted_view::seen(entries_ptr found) const {
+  if (!found)
+    return found;
+  auto kept = *found;
+  permitted(*who_, kept);
+  if (kept.size() == found->size())
+    return found;
+  return std::make_shared<const dns::service_entries>(std::move(kept));
+}
+
+entries_ptr permitted_view::service(std::string_view name) const {
+  return seen(all_.service(name));
+}
+
+// It is the service that is looked for, whatever its proxies are called.
+entries_ptr permitted_view::connect(std::string_view name) const {
+  if (!may(model::resource::service, name))
+    return std::make_shared<const dns::service_entries>();
+  return seen(all_.connect(name));
+}
+
+entries_ptr permitted_view::ingress(std::string_view name) const {
+  return seen(all_.ingress(name));
+}
+
+std::vector<std::shared_ptr<const model::node>>
+permitted_view::nodes_at(std::string_view ip) const {
+  auto found = all_.nodes_at(ip);
+  std::erase_if(
+      found, [&](auto& one) { return !may(model::resource::node, one->name); });
+  return found;
+}
+
+std::vector<std::string>
+permitted_view::services_at(std::string_view ip) const {
+  auto found = all_.services_at(ip);
+  std::erase_if(found,
+                [&](auto& one) { return !may(model::resource::service, one); });
+  return found;
+}
+
+} // namespace praetor::actors

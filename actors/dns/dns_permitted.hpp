@@ -1,0 +1,44 @@
+#pragma once
+
+// Filters the catalogue that DNS answers from by the rights of a token.
+
+#include "dns/answer.hpp"
+#include "protocol/model/acl/permitted.hpp"
+
+namespace praetor::actors {
+
+class permitted_view final : public dns::catalogue_view {
+public:
+  permitted_view(const dns::catalogue_view& all, model::rights who)
+      : all_(all), who_(std::move(who)) {
+    PRAETOR_ASSERT(who_);
+  }
+
+  std::shared_ptr<const model::node> node(std::string_view name) const override;
+  std::shared_ptr<const dns::service_entries>
+  service(std::string_view name) const override;
+  std::shared_ptr<const dns::service_entries>
+  connect(std::string_view name) const override;
+  std::shared_ptr<const dns::service_entries>
+  ingress(std::string_view name) const override;
+  std::vector<std::shared_ptr<const model::node>>
+  nodes_at(std::string_view ip) const override;
+  std::vector<std::string> services_at(std::string_view ip) const override;
+  bool has_leader() const override { return all_.has_leader(); }
+  bool has_datacenter(std::string_view name) const override {
+    return all_.has_datacenter(name);
+  }
+  std::uint32_t zone_serial() const override { return all_.zone_serial(); }
+
+private:
+  bool may(model::resource what, std::string_view name) const {
+    return who_->allows(what, name, model::access::read);
+  }
+  std::shared_ptr<const dns::service_entries>
+  seen(std::shared_ptr<const dns::service_entries> found) const;
+
+  const dns::catalogue_view& all_;
+  model::rights who_;
+};
+
+} // namespace praetor::actors

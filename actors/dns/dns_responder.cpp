@@ -1,0 +1,480 @@
+#include "actors/dns/dns_responder.hpp"
+
+#include "actors/acl/ask_rights.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/dns/dns_permitted.hpp"
+#include "actors/serving/prepared_queries.hpp"
+#include "dns/address.hpp"
+#include "dns/name.hpp"
+#include "dns/recursion.hpp"
+#include "http/pattern.hpp"
+#include "protocol/base/duration.hpp"
+#include "storage/state/query_run.hpp"
+
+#include <algorithm>
+#include <ctime>
+
+namespace praetor::actors {
+
+std::shared_ptr<const dns::service_entries>
+dns_memory::instances(const storage::state& state, std::string_view name) {
+  auto& catalog = state.catalog;
+  // After a restore an old index may stand for something else.
+  auto changed = std::max(catalog.service_changed(name, true), state.restored);
+  auto found = services_.find(name);
+  if (found != services_.end() && found->second.changed == changed)
+    return found->second.entries;
+  auto instances = catalog.instances(name);
+  if (instances.empty())
+    return nullptr; // a flood of unknown names must not fill our memory
+  auto entries = std::make_shared<dns::service_entries>();
+  entries->reserve(instances.size());
+  for (auto& one : instances)
+    entries->push_back(catalog.entry_of(one));
+  if (found == services_.end() && services_.size() >= dns_services_kept_max)
+    services_.clear();
+  services_[std::string(name)] = {changed, entries};
+  return entries;
+}
+
+std::shared_ptr<const model::node> dns_view::node(std::string_view name) const {
+  return state_->catalog.node(name);
+}
+
+std::shared_ptr<const dns::service_entries>
+dns_view::service(std::string_view name) const {
+  return memory_.instances(*state_, name);
+}
+
+namespace {
+
+std::shared_ptr<const dns::service_entries>
+entries_of(const storage::state& from, model::query_kind kind,
+           std::string_view service) {
+  model::read_query query;
+  query.kind = kind;
+  query.name = service;
+  auto answer = storage::evaluate(from, query);
+  return std::make_shared<dns::service_entries>(
+      std::get<model::entry_list>(std::move(answer.records)));
+}
+
+} // namespace
+
+std::shared_ptr<const dns::service_entries>
+dns_view::connect(std::string_view name) const {
+  return entries_of(*state_, model::query_kind::health_connect, name);
+}
+
+std::shared_ptr<const dns::service_entries>
+dns_view::ingress(std::string_view name) const {
+  return entries_of(*state_, model::query_kind::ingress_service, name);
+}
+
+std::vector<std::shared_ptr<const model::node>>
+dns_view::nodes_at(std::string_view ip) const {
+  std::vector<std::shared_ptr<const model::node>> found;
+  for (auto& one : state_->catalog.nodes()) {
+    auto address = dns::parse_address(one->address);
+    if (address && dns::format_address(*address) == ip)
+      found.push_back(one);
+  }
+  return found;
+}
+
+std::vector<std::string> dns_view::services_at(std::string_view ip) const {
+  std::vector<std::string> found;
+  auto& catalog = state_->catalog;
+  for (auto& node : catalog.nodes())
+    for (auto& one : catalog.services_of_node(node->name)) {
+      auto address = dns::parse_address(one->address);
+      if (address && dns::format_address(*address) == ip)
+        found.push_back(one->name);
+    }
+  return found;
+}
+
+bool dns_view::has_leader() const {
+  was_asked_ = true;
+  return memory_.source().had_leader();
+}
+
+bool dns_view::has_datacenter(std::string_view name) const {
+  was_asked_ = true; // an agent without a state knows only its own
+  auto all = memory_.source().datacenters();
+  return std::any_of(all->begin(), all->end(), [&](auto& one) {
+    return dns::equal_ignoring_case(one, name);
+  });
+}
+
+namespace {
+
+// The catalogue for one query, filtered by the rights of its token.
+class question_view {
+public:
+  // `who` is null where access control is off.
+  question_view(dns_memory& memory, held_state state, const model::rights& who)
+      : all_(memory, std::move(state)), is_filtered_(who != nullptr) {
+    if (who)
+      permitted_.emplace(all_, who);
+  }
+  question_view(const question_view&) = delete; // one part refers to the other
+
+  const dns::catalogue_view& catalogue() const {
+    if (permitted_)
+      return *permitted_;
+    return all_;
+  }
+  const held_state& state() const { return all_.state(); }
+  bool is_filtered() const { return is_filtered_; }
+  bool was_asked() const { return all_.was_asked(); }
+
+private:
+  dns_view all_;
+  std::optional<permitted_view> permitted_;
+  bool is_filtered_;
+};
+
+// A query, and what was fetched for it so far.
+struct pending {
+  pending(const dns_question& question, std::shared_ptr<const dns::settings> by,
+          dns_memory& memory, held_state state, const model::rights& who)
+      : from(question), rules(std::move(by)),
+        view(memory, std::move(state), who) {}
+
+  dns_question from;
+  std::shared_ptr<const dns::settings> rules;
+  question_view view;
+  dns::prepared_result prepared;
+  dns::supplement more;
+  std::size_t unresolved = 0; // names that a recursor is asked for
+};
+using pending_ptr = std::shared_ptr<pending>;
+
+void ask_again(dns_responder_ptr self, const pending_ptr& job);
+
+// The token whose rights count. Queries that other nodes forward bring theirs.
+std::string token_for(const dns_responder_state& state,
+                      const dns_question& question) {
+  if (question.rules || !state.help.tokens)
+    return question.token;
+  return dns_secret(*state.help.tokens->now());
+}
+
+// Null: access control is off. An unknown token may read nothing.
+model::rights rights_for(const dns_responder_state& state,
+                         const std::string& token, const held_state& now) {
+  if (!state.help.access)
+    return nullptr;
+  auto who = state.help.access->rights_of(token, *now);
+  if (who)
+    return *who;
+  return std::make_shared<const model::authorizer>(model::acl_rules(), false);
+}
+
+void send_failure(const dns_responder_state& state,
+                  const dns_question& question) {
+  auto& rules = question.rules ? question.rules : state.rules;
+  question.from->send(
+      dns::server_failure(*question.packet, rules->has_recursors));
+}
+
+// Forwards a query outside our domain, and the reply as it comes.
+void recurse(dns_responder_ptr self, const pending_ptr& job) {
+  cancel_timing(job->from);
+  if (!self->state.help.recursors)
+    return send_failure(self->state, job->from);
+  self->state.help.recursors->ask(*job->from.packet, job->from.via,
+                                  [=](std::string reply) {
+                                    if (reply.empty())
+                                      send_failure(self->state, job->from);
+                                    else
+                                      job->from.from->send(std::move(reply));
+                                  });
+}
+
+// Looks up the host names that instances have instead of addresses. The
+// responder outlives the loop that calls back.
+void resolve(dns_responder_ptr self, const pending_ptr& job,
+             const std::vector<std::string>& names) {
+  job->unresolved = names.size();
+  for (auto& name : names)
+    job->more.resolved[name] = ""; // as long as nobody knows
+  auto arrived = [=](const std::string& name, std::string reply) {
+    job->more.resolved[name] = std::move(reply);
+    if (--job->unresolved == 0)
+      ask_again(self, job);
+  };
+  for (auto& name : names) {
+    auto query = dns::make_address_query(name);
+    if (query.empty() || !self->state.help.recursors)
+      arrived(name, "");
+    else
+      self->state.help.recursors->ask(
+          std::move(query), dns::transport::udp,
+          [=](std::string reply) { arrived(name, std::move(reply)); });
+  }
+}
+
+// -- prepared queries --------------------------------------------------------
+
+void take_prepared(dns_responder_ptr self, const pending_ptr& job,
+                   const model::query_found& found) {
+  auto& out = job->prepared;
+  out.service = found.query.wanted.service;
+  out.datacenter = found.datacenter;
+  if (auto& ttl = found.query.dns_ttl; !ttl.empty())
+    if (auto parsed = parse_duration(ttl))
+      out.ttl = *parsed;
+  out.entries = std::make_shared<dns::service_entries>(found.entries);
+  job->more.prepared = &out;
+  ask_again(self, job);
+}
+
+void fail_prepared(dns_responder_ptr self, const pending_ptr& job,
+                   dns::prepared_result::kind why) {
+  job->prepared.what = why;
+  job->more.prepared = &job->prepared;
+  ask_again(self, job);
+}
+
+// Where nothing is found, other datacenters may be asked.
+void execute(dns_responder_ptr self, const pending_ptr& job,
+             const std::string& name) {
+  auto& state = self->state;
+  using result_kind = dns::prepared_result::kind;
+  model::query_run asked;
+  asked.name = name;
+  asked.agent = job->rules->node_name;
+  auto& now = job->view.state();
+  auto query = storage::explain(*now, name, http::compile_pattern);
+  if (!query)
+    return fail_prepared(self, job,
+                         query.failure().code == errc::not_found
+                             ? result_kind::unknown
+                             : result_kind::failed);
+  query_asker by{*now, state.chance, {}, token_for(state, job->from)};
+  if (job->view.is_filtered())
+    by.rights_of = [&](const std::string& token) {
+      return result<model::rights>(rights_for(state, token, now));
+    };
+  auto failed = [=] { fail_prepared(self, job, result_kind::failed); };
+  auto found = actors::execute(by, *std::move(query), asked);
+  if (!found)
+    return failed();
+  found->datacenter = state.rules->datacenter;
+  if (!state.help.datacenters || !needs_failover(*found))
+    return take_prepared(self, job, *found);
+  fail_over(
+      self, state.help.datacenters, *std::move(found), asked,
+      [=](const model::query_found& all) { take_prepared(self, job, all); },
+      [=](caf::error&) { failed(); });
+}
+
+// -- other datacenters -------------------------------------------------------
+
+// A query that another datacenter forwarded is not forwarded to a third one.
+bool is_foreign(const pending& job, const dns_responder_state& state) {
+  return !dns::equal_ignoring_case(job.rules->datacenter,
+                                   state.rules->datacenter);
+}
+
+// The whole packet is answered there, by the rules of here. A packet that
+// came from elsewhere to be answered here looks at our view as another one.
+void ask_datacenter(dns_responder_ptr self, const pending_ptr& job,
+                    const dns::outcome& found) {
+  auto& state = self->state;
+  auto& where = found.datacenter;
+  if (dns::equal_ignoring_case(where, state.rules->datacenter)) {
+    if (found.what == dns::outcome::kind::prepared)
+      return execute(self, job, found.names[0]);
+    job->more.elsewhere = &job->view.catalogue();
+    job->more.datacenter = where;
+    return ask_again(self, job);
+  }
+  if (!state.help.datacenters || is_foreign(*job, state))
+    return;
+  request(self, state.help.datacenters, at::resolve::value, where,
+          remote_question{*job->from.packet, job->from.via, *job->rules,
+                          token_for(state, job->from)})
+      .then(
+          [=](const remote_packet& given) {
+            if (given.bytes.empty())
+              send_failure(self->state, job->from);
+            else
+              job->from.from->send(given.bytes);
+          },
+          [=](caf::error&) { send_failure(self->state, job->from); });
+}
+
+// Fetches what the answer lacks, or sends it.
+void act_on(dns_responder_ptr self, const pending_ptr& job,
+            dns::outcome found) {
+  switch (found.what) {
+  case dns::outcome::kind::reply:
+    return job->from.from->send(std::move(found.bytes));
+  case dns::outcome::kind::prepared:
+    PRAETOR_ASSERT(!job->more.prepared);
+    if (!found.datacenter.empty())
+      return ask_datacenter(self, job, found);
+    return execute(self, job, found.names[0]);
+  case dns::outcome::kind::recurse:
+    return recurse(self, job);
+  case dns::outcome::kind::resolve:
+    PRAETOR_ASSERT(job->more.resolved.empty());
+    return resolve(self, job, found.names);
+  case dns::outcome::kind::elsewhere:
+    return ask_datacenter(self, job, found);
+  case dns::outcome::kind::drop:
+    return;
+  }
+}
+
+void ask_again(dns_responder_ptr self, const pending_ptr& job) {
+  act_on(self, job,
+         dns::answer(*job->from.packet, job->from.via, *job->rules,
+                     job->view.catalogue(), self->state.chance, job->more));
+}
+
+// Sends what a server answered in place of an agent without a state, or what
+// one answered before if none can be reached.
+void take_packet(dns_responder_state& state, const dns_question& question,
+                 const std::string& reply) {
+  auto* wanted = state.help.freshness.get();
+  bool caches = wanted && wanted->use_cache && state.help.time;
+  if (!reply.empty()) {
+    if (caches)
+      state.cache.keep(*question.packet, question.via, reply,
+                       state.help.time->now());
+    return question.from->send(reply);
+  }
+  auto kept =
+      caches ? state.cache.find(*question.packet, question.via,
+                                state.help.time->now(), wanted->cache_max_age)
+             : std::nullopt;
+  if (kept)
+    question.from->send(*std::move(kept));
+  else
+    send_failure(state, question);
+}
+
+void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
+                const dns_question& question) {
+  auto& state = self->state;
+  request(self, by, at::resolve::value,
+          remote_question{*question.packet, question.via, *state.rules,
+                          token_for(state, question)})
+      .then(
+          [=](const remote_packet& given) {
+            take_packet(self->state, question, given.bytes);
+          },
+          [=](caf::error&) { take_packet(self->state, question, {}); });
+}
+
+// Whether the state here may be older than the settings allow.
+bool is_too_old(const dns_responder_state& state, const held_state& now) {
+  auto& help = state.help;
+  if (!help.freshness || !help.cluster || !help.time)
+    return false;
+  auto& wanted = *help.freshness;
+  bool allows_stale = wanted.allow_stale || wanted.use_cache;
+  if (help.servers)
+    return !allows_stale;
+  auto& source = state.memory->source();
+  auto time = help.time->now();
+  if (!source.answers_stale_reads())
+    return true;
+  if (allows_stale && time - source.last_contact() <= wanted.max_stale)
+    return false;
+  return !source.lease_covers(time, now->applied);
+}
+
+void reply_to(dns_responder_ptr self, const dns_question& question,
+              bool is_fresh);
+
+// Answers once the state here has all that the leader's had when it was asked.
+void catch_up(dns_responder_ptr self, const dns_question& question) {
+  request(self, self->state.help.cluster, at::read::value, read_mode::lease)
+      .then(
+          [=](const read_index_reply& given) {
+            if (given.failure.code == errc::ok)
+              reply_to(self, question, true);
+            else
+              send_failure(self->state, question);
+          },
+          [=](caf::error&) { send_failure(self->state, question); });
+}
+
+void reply_to(dns_responder_ptr self, const dns_question& question,
+              bool is_fresh) {
+  auto& state = self->state;
+  auto& rules = question.rules ? question.rules : state.rules;
+  auto now = state.memory->newest();
+  model::rights who;
+  if (state.help.access && !state.help.servers)
+    who = rights_for(state, token_for(state, question), now);
+  question_view view(*state.memory, now, who);
+  // Most answers need nothing else.
+  auto found = dns::answer(*question.packet, question.via, *rules,
+                           view.catalogue(), state.chance);
+  if (found.what == dns::outcome::kind::drop)
+    return;
+  bool is_reply = found.what == dns::outcome::kind::reply;
+  if (is_reply && !view.was_asked())
+    return question.from->send(std::move(found.bytes));
+  if (found.what != dns::outcome::kind::recurse) {
+    if (!is_fresh && is_too_old(state, now))
+      return catch_up(self, question);
+    if (state.help.servers)
+      return ask_server(self, state.help.servers, question);
+    if (state.help.cluster && state.memory->source().falls_behind())
+      return ask_server(self, state.help.cluster, question);
+  }
+  if (is_reply)
+    return question.from->send(std::move(found.bytes));
+  act_on(self,
+         std::make_shared<pending>(question, rules, *state.memory,
+                                   std::move(now), who),
+         std::move(found));
+}
+
+void on_question(dns_responder_ptr self, const dns_question& question) {
+  auto& help = self->state.help;
+  if (!help.access || help.servers)
+    return reply_to(self, question, false);
+  ask_rights(self, {help.access, {}, help.datacenters},
+             token_for(self->state, question),
+             [=] { reply_to(self, question, false); });
+}
+
+} // namespace
+
+dns_responder_actor::behavior_type
+dns_responder(dns_responder_ptr self,
+              std::shared_ptr<const dns::settings> rules,
+              std::shared_ptr<published_state> readers, std::uint64_t seed,
+              dns_helpers help) {
+  self->state.rules = std::move(rules);
+  self->state.memory = std::make_unique<dns_memory>(std::move(readers), [] {
+    return static_cast<std::uint32_t>(std::time(nullptr));
+  });
+  self->state.chance = prng(seed);
+  self->state.help = std::move(help);
+  return {
+      [=](at::received, const dns_question& question) {
+        auto& help = self->state.help;
+        if (help.measured && help.time)
+          on_question(self, timed_query(question, *help.measured, *help.time));
+        else
+          on_question(self, question);
+      },
+      [=](at::reload, const std::shared_ptr<const dns::settings>& rules) {
+        self->state.rules = rules;
+      },
+      [=](at::reload, const std::shared_ptr<const dns_freshness>& wanted) {
+        self->state.help.freshness = wanted;
+      },
+  };
+}
+
+} // namespace praetor::actors

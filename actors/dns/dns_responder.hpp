@@ -1,0 +1,135 @@
+#pragma once
+
+#include "actors/acl/access.hpp"
+#include "actors/base/clock.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/messages/dns_recursors.hpp"
+#include "actors/messages/remote_interfaces.hpp"
+#include "actors/dns/dns_cache.hpp"
+#include "actors/dns/dns_times.hpp"
+#include "dns/answer.hpp"
+
+#include <unordered_map>
+
+namespace praetor::actors {
+
+/// Services whose instances are kept joined for DNS; a query for another one
+/// joins them anew.
+inline constexpr std::size_t dns_services_kept_max = 4096;
+
+/// Keeps the joined instances of each service between queries, while they do
+/// not change.
+class dns_memory {
+public:
+  dns_memory(std::shared_ptr<const published_state> from,
+             std::function<std::uint32_t()> now)
+      : reader_(std::move(from)), now_(std::move(now)) {}
+
+  held_state newest() { return reader_.newest(); }
+  const published_state& source() const { return reader_.source(); }
+  std::uint32_t now() const { return now_(); }
+  /// All instances that the state has of the service; null when none.
+  std::shared_ptr<const dns::service_entries>
+  instances(const storage::state& state, std::string_view service);
+
+private:
+  struct kept {
+    modify_index changed = 0;
+    std::shared_ptr<const dns::service_entries> entries;
+  };
+  struct text_hash {
+    using is_transparent = void;
+    std::size_t operator()(std::string_view text) const {
+      return std::hash<std::string_view>{}(text);
+    }
+  };
+
+  state_reader reader_;
+  std::unordered_map<std::string, kept, text_hash, std::equal_to<>> services_;
+  std::function<std::uint32_t()> now_;
+};
+
+/// The catalogue for one query: the same state from its first look-up to its
+/// last, however long other nodes are asked in between.
+class dns_view final : public dns::catalogue_view {
+public:
+  dns_view(dns_memory& memory, held_state state)
+      : memory_(memory), state_(std::move(state)) {}
+
+  std::shared_ptr<const model::node> node(std::string_view name) const override;
+  std::shared_ptr<const dns::service_entries>
+  service(std::string_view name) const override;
+  std::shared_ptr<const dns::service_entries>
+  connect(std::string_view name) const override;
+  std::shared_ptr<const dns::service_entries>
+  ingress(std::string_view name) const override;
+  std::vector<std::shared_ptr<const model::node>>
+  nodes_at(std::string_view ip) const override;
+  std::vector<std::string> services_at(std::string_view ip) const override;
+  bool has_leader() const override;
+  bool has_datacenter(std::string_view name) const override;
+  const held_state& state() const { return state_; }
+  std::uint32_t zone_serial() const override { return memory_.now(); }
+  /// Whether an answer needed the catalogue: whoever looks into it first asks
+  /// for a leader. Names that spell an address do without.
+  bool was_asked() const { return was_asked_; }
+
+private:
+  dns_memory& memory_;
+  held_state state_;
+  mutable bool was_asked_ = false;
+};
+
+/// How old the state may be that queries are answered from (Consul's
+/// dns_config).
+struct dns_freshness {
+  /// Any server answers from its own state. Otherwise it first makes sure that
+  /// it has what the leader has.
+  bool allow_stale = true;
+  /// The same counts for a server that has not heard of the leader for so long.
+  span max_stale = span::max();
+  /// An agent that reaches no server repeats what servers answered before, up
+  /// to this age; 0: of any age. Implies `allow_stale`.
+  bool use_cache = false;
+  span cache_max_age{};
+};
+
+/// What the responder asks for what this node does not know. Each may be none.
+struct dns_helpers {
+  std::shared_ptr<dns_recursors> recursors;
+  /// Answer all queries in place of an agent without a state of its own.
+  cluster_client_actor servers;
+  datacenters_actor datacenters;
+  access_control* access = nullptr; // of the same loop
+  std::shared_ptr<token_store> tokens;
+  /// Tells when this node's state, or that of its server, has caught up with
+  /// the leader's.
+  cluster_client_actor cluster;
+  const clock* time = nullptr;
+  /// Null: any state will do.
+  std::shared_ptr<const dns_freshness> freshness;
+  /// Gets the times of queries, which also needs `time`.
+  std::shared_ptr<metrics_registry> measured = {};
+};
+
+/// Answers DNS queries: one packet in, at most one out.
+struct dns_responder_state {
+  dns_responder_state() = default;
+  static inline const char* name = "dns_responder";
+  std::shared_ptr<const dns::settings> rules;
+  std::unique_ptr<dns_memory> memory;
+  prng chance{1};
+  dns_helpers help;
+  dns_cache cache;
+};
+
+using dns_responder_ptr =
+    io::pinned_ptr<dns_responder_actor, dns_responder_state>;
+
+dns_responder_actor::behavior_type
+dns_responder(dns_responder_ptr self,
+              std::shared_ptr<const dns::settings> rules,
+              std::shared_ptr<published_state> readers, std::uint64_t seed,
+              dns_helpers help);
+
+} // namespace praetor::actors

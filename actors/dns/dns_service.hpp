@@ -1,0 +1,30 @@
+#pragma once
+
+// DNS on one loop: the responder, and the recursors that it asks.
+
+#include "actors/config/config.hpp"
+#include "actors/net/dns_upstream.hpp"
+#include "actors/dns/dns_responder.hpp"
+
+namespace praetor::actors {
+
+dns_responder_actor
+spawn_dns_responder(caf::actor_system& system, io::loop& where,
+                    const agent_config& config,
+                    std::shared_ptr<published_state> readers, dns_helpers help);
+
+struct dns_service {
+  dns_responder_actor responder;
+  /// Answers what agents without a state ask; their questions bring the rules.
+  dns_responder_actor of_other_nodes;
+  std::shared_ptr<io::dns_upstream> recursors;
+  io::loop* on = nullptr;
+
+  void spawn(caf::actor_system& system, io::loop& where,
+             const agent_config& config,
+             std::shared_ptr<published_state> readers, dns_helpers help);
+  /// New rules; the next question is answered by them.
+  void configure(const agent_config& config);
+};
+
+} // namespace praetor::actors

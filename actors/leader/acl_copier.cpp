@@ -1,0 +1,413 @@
+// Asks the primary for the list of each kind of record, waits there until it
+// changes, and fetches the records whose hash is another here.
+
+#include "actors/leader/acl_copier.hpp"
+
+#include "actors/base/log_line.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "http/json/base64.hpp"
+#include "http/json/members.hpp"
+#include "http/json/read.hpp"
+#include "http/records/decode_acl.hpp"
+#include "protocol/base/uuid.hpp"
+#include "protocol/model/acl/builtin_policies.hpp"
+#include "protocol/model/acl/permitted.hpp"
+
+#include <set>
+
+namespace praetor::actors {
+namespace {
+
+namespace bj = boost::json;
+using changes = std::vector<model::acl_change>;
+
+enum kind : std::size_t { policies, roles, tokens };
+
+struct record_kind {
+  const char* list;
+  const char* one;
+  const char* id; // the name of its field
+};
+constexpr record_kind kinds[] = {
+    {"/v1/acl/policies", "/v1/acl/policy/", "ID"},
+    {"/v1/acl/roles", "/v1/acl/role/", "ID"},
+    {"/v1/acl/tokens", "/v1/acl/token/", "AccessorID"}};
+
+// -- what differs ------------------------------------------------------------
+
+std::string known_hash(const storage::acl_table& ours, std::size_t which,
+                       const std::string& id) {
+  auto hash_of = [](const auto& found) {
+    return found ? http::encode_base64(found->hash) : std::string("none");
+  };
+  return which == policies ? hash_of(ours.policy(id))
+         : which == roles  ? hash_of(ours.role(id))
+                           : hash_of(ours.token(id));
+}
+
+// Records here that the primary has no more. Local tokens are of no concern to
+// it.
+changes gone(const storage::acl_table& ours, std::size_t which,
+             const std::set<std::string>& theirs) {
+  using remove = model::acl_remove;
+  changes found;
+  auto look = [&](remove::kind what, const std::string& id) {
+    if (!theirs.contains(id))
+      found.push_back({remove{what, id, {}, 0}});
+  };
+  auto here = ours.all(which == policies ? model::acl_kind::policy
+                       : which == roles  ? model::acl_kind::role
+                                         : model::acl_kind::token);
+  for (auto& one : here.policies)
+    if (!model::builtin_policy(one->id))
+      look(remove::kind::policy, one->id);
+  for (auto& one : here.roles)
+    look(remove::kind::role, one->id);
+  for (auto& one : here.tokens)
+    if (!one->local && one->accessor != model::anonymous_token_id)
+      look(remove::kind::token, one->accessor);
+  return found;
+}
+
+// -- the commands that make a record ours ------------------------------------
+
+result<changes> read_policy(const storage::acl_table& ours,
+                            const std::string& body) {
+  auto given = http::read_acl_policy(body);
+  if (!given)
+    return given.failure();
+  bool exists = ours.policy(given->id) != nullptr;
+  return changes{{model::put_policy(*std::move(given), exists)}};
+}
+
+result<changes> read_role(const storage::acl_table& ours,
+                          const std::string& body) {
+  auto given = http::read_acl_role(body);
+  if (!given)
+    return given.failure();
+  bool exists = ours.role(given->role.id) != nullptr;
+  return changes{{model::acl_role_put{std::move(given->role),
+                                      std::move(given->policies), exists}}};
+}
+
+std::string field_of(const std::string& body, std::string_view name) {
+  auto value = http::parse_json(body);
+  auto* object = value ? value->if_object() : nullptr;
+  return object ? http::text_at(*object, name) : "";
+}
+
+// No answer shows the type that the old interface has given a token, but the
+// hash includes it.
+std::string type_of(const http::token_request& given, const std::string& hash) {
+  auto token = given.token;
+  for (auto& one : given.policies)
+    token.grants.policies.push_back(one.id);
+  for (auto& one : given.roles)
+    token.roles.push_back(one.id);
+  for (auto* type : {"", "client", "management"}) {
+    token.type = type;
+    if (http::encode_base64(storage::hash_of(token)) == hash)
+      return type;
+  }
+  return "";
+}
+
+// Creates a token whose secret is no UUID. Only the old interface can, and it
+// grants nothing here; an update brings the rights.
+model::acl_token_put begin_token(const model::acl_token& wanted, wall_ns now) {
+  model::acl_token_put made;
+  made.how = model::acl_token_put::kind::legacy;
+  made.token.accessor = wanted.accessor;
+  made.token.secret = wanted.secret;
+  made.token.type = "client";
+  made.now = now;
+  return made;
+}
+
+result<changes> read_token(const storage::acl_table& ours,
+                           const std::string& body) {
+  using put = model::acl_token_put;
+  auto given = http::read_acl_token(body);
+  if (!given)
+    return given.failure();
+  auto& token = given->token;
+  if (token.secret == model::hidden_secret)
+    return fail(errc::denied, "acl.tokens.replication cannot read token "
+                              "secrets: it needs acl = \"write\"");
+  token.type = type_of(*given, field_of(body, "Hash"));
+  auto made = parse_rfc3339(field_of(body, "CreateTime"));
+  put change;
+  change.now = made ? *made : 0;
+  change.policies = std::move(given->policies);
+  change.roles = std::move(given->roles);
+  changes found;
+  bool exists = ours.token(token.accessor) != nullptr;
+  if (!exists && token.secret == model::anonymous_secret) {
+    found.push_back({model::acl_begin{"", "", change.now}});
+    exists = true;
+  } else if (!exists && !is_uuid(token.secret) && token.rules.empty()) {
+    found.push_back({begin_token(token, change.now)});
+    exists = true;
+  }
+  if (!token.rules.empty()) {
+    change.how = put::kind::legacy;
+    if (token.type.empty())
+      token.type = "client";
+  } else if (exists) {
+    change.how = put::kind::update;
+  } else if (!token.auth_method.empty()) {
+    change.how = put::kind::login;
+  }
+  change.token = std::move(token);
+  found.push_back({std::move(change)});
+  return found;
+}
+
+// -- the questions -----------------------------------------------------------
+
+void ask_list(acl_copier_ptr self, std::size_t which);
+void fetch_next(acl_copier_ptr self, std::size_t which);
+
+void pause(acl_copier_ptr self, std::size_t which, span length) {
+  auto& state = self->state;
+  auto& copy = state.copies[which];
+  copy.ticket = ++state.last_ticket;
+  state.time->remind(self, length, at::tick::value, copy.ticket);
+}
+
+void note_failure(acl_copier_ptr self, std::size_t which,
+                  const std::string& why) {
+  auto& state = self->state;
+  state.copies[which].has_failed = true;
+  state.last_error = state.wall();
+  log::warn("agent.server.replication.acl: ACL replication error: path={} "
+            "error=\"{}\"",
+            kinds[which].list, why);
+}
+
+void ask_primary(acl_copier_ptr self, std::string target,
+                 std::function<void(const remote_reply&)> done) {
+  auto& state = self->state;
+  remote_request asked;
+  asked.ticket = state.chance.next() | 1;
+  asked.node = state.node;
+  asked.method = "GET";
+  asked.target = std::move(target);
+  asked.headers = {
+      {"X-Consul-Token", replication_secret(*state.tokens->now())}};
+  // Whoever leads no more, or again, begins anew.
+  auto checked = [=, round = state.round](const remote_reply& given) {
+    if (self->state.round == round)
+      done(given);
+  };
+  request(self, state.datacenters, at::call::value, state.primary,
+          std::move(asked))
+      .then(checked, [=](caf::error& why) {
+        remote_reply lost;
+        lost.failure = fail(errc::unavailable, self->system().render(why));
+        checked(lost);
+      });
+}
+
+std::string fault_of(const remote_reply& given) {
+  if (given.failure.code != errc::ok)
+    return given.failure.text;
+  return given.status == 200 ? "" : given.body;
+}
+
+// Proposes them one after the other.
+void propose(acl_copier_ptr self, std::size_t which,
+             std::shared_ptr<changes> all, std::size_t next,
+             std::function<void()> done) {
+  if (next == all->size())
+    return done();
+  // Servers of the first release could not do the same: the lists are compared
+  // again until there is none.
+  if (self->state.readers->has_older_servers() &&
+      model::is_of_later_release((*all)[next])) {
+    self->state.copies[which].index = 0;
+    return propose(self, which, all, next + 1, done);
+  }
+  auto bytes = std::make_shared<const std::string>(
+      model::encode(model::command((*all)[next])));
+  auto go_on = [=, round = self->state.round](const error& why) {
+    if (self->state.round != round)
+      return;
+    if (why.code != errc::ok)
+      note_failure(self, which, why.text);
+    propose(self, which, all, next + 1, done);
+  };
+  request(self, self->state.cluster, at::propose::value,
+          proposal{std::move(bytes)})
+      .then([=](const model::outcome& given) { go_on(given.failure); },
+            [=](caf::error& why) {
+              go_on(fail(errc::in_doubt, self->system().render(why)));
+            });
+}
+
+void finish(acl_copier_ptr self, std::size_t which) {
+  auto& state = self->state;
+  auto& copy = state.copies[which];
+  // One record that cannot be copied must not keep others from it, nor leave
+  // deleted tokens valid here.
+  if (copy.has_failed)
+    copy.index = 0;
+  else
+    state.last_success = state.wall();
+  pause(self, which, copy.has_failed ? acl_copy_retry : acl_copy_pause);
+  auto next = which + 1;
+  if (next < state.copies.size() &&
+      !std::exchange(state.copies[next].has_begun, true))
+    ask_list(self, next);
+}
+
+void on_record(acl_copier_ptr self, std::size_t which,
+               const remote_reply& given) {
+  auto go_on = [=] { fetch_next(self, which); };
+  auto why = fault_of(given);
+  // It may have gone since the list was made.
+  if (given.status == 404 ||
+      why.find(model::token_not_found().text) != why.npos)
+    return go_on();
+  // Whoever may not read this record may not read the others: ends the round.
+  auto refuse = [&](bool is_denied, const std::string& text) {
+    note_failure(self, which, text);
+    if (is_denied)
+      self->state.copies[which].wanted.clear();
+    go_on();
+  };
+  if (!why.empty())
+    return refuse(given.status == 403, why);
+  auto newest = self->state.readers->newest();
+  auto found = which == policies ? read_policy(newest->acl, given.body)
+               : which == roles  ? read_role(newest->acl, given.body)
+                                 : read_token(newest->acl, given.body);
+  if (!found)
+    return refuse(found.failure().code == errc::denied, found.failure().text);
+  propose(self, which, std::make_shared<changes>(*std::move(found)), 0, go_on);
+}
+
+void fetch_next(acl_copier_ptr self, std::size_t which) {
+  auto& wanted = self->state.copies[which].wanted;
+  if (wanted.empty())
+    return finish(self, which);
+  auto id = std::move(wanted.front());
+  wanted.pop_front();
+  ask_primary(self, kinds[which].one + id, [=](const remote_reply& given) {
+    on_record(self, which, given);
+  });
+}
+
+void on_list(acl_copier_ptr self, std::size_t which,
+             const remote_reply& given) {
+  auto& state = self->state;
+  auto& copy = state.copies[which];
+  copy.has_failed = false;
+  auto value = http::parse_json(given.status == 200 ? given.body : "");
+  auto why = fault_of(given);
+  if (why.empty() && (!value || !value->is_array()))
+    why = "the response is not a JSON array";
+  if (!why.empty()) {
+    note_failure(self, which, why);
+    return finish(self, which);
+  }
+  if (given.source.index != 0 && copy.index == given.source.index)
+    return pause(self, which, acl_copy_pause); // nothing is new
+  copy.index = given.source.index;
+  auto newest = state.readers->newest();
+  std::set<std::string> theirs;
+  for (auto& each : value->get_array()) {
+    auto* one = each.if_object();
+    auto* local = one ? one->if_contains("Local") : nullptr;
+    if (!one || (local && local->is_bool() && local->get_bool()))
+      continue;
+    auto id = http::text_at(*one, kinds[which].id);
+    theirs.insert(id);
+    if (known_hash(newest->acl, which, id) == http::text_at(*one, "Hash"))
+      continue;
+    // Requests without a token need it before others need theirs.
+    if (id == model::anonymous_token_id)
+      copy.wanted.push_front(id);
+    else
+      copy.wanted.push_back(id);
+  }
+  auto old = std::make_shared<changes>(gone(newest->acl, which, theirs));
+  propose(self, which, old, 0, [=] { fetch_next(self, which); });
+}
+
+void ask_list(acl_copier_ptr self, std::size_t which) {
+  auto& copy = self->state.copies[which];
+  copy.wanted.clear();
+  ask_primary(self,
+              kinds[which].list + ("?index=" + std::to_string(copy.index)),
+              [=](const remote_reply& given) { on_list(self, which, given); });
+}
+
+void lead(acl_copier_ptr self, bool leads) {
+  auto& state = self->state;
+  if (std::exchange(state.leads, leads) == leads)
+    return;
+  ++state.round;
+  state.copies = {};
+  if (!leads)
+    return;
+  log::info("agent.server.replication.acl: started ACL replication: from={}",
+            state.primary);
+  state.copies[policies].has_begun = true;
+  ask_list(self, policies);
+}
+
+http::acl_replication describe(const acl_copier_state& state) {
+  http::acl_replication out;
+  out.enabled = true;
+  out.running = state.leads;
+  out.source = state.primary;
+  out.policies = state.copies[policies].index;
+  out.roles = state.copies[roles].index;
+  out.tokens = state.copies[tokens].index;
+  out.last_success = state.last_success;
+  out.last_error = state.last_error;
+  return out;
+}
+
+} // namespace
+
+acl_copier_actor::behavior_type
+acl_copier(acl_copier_ptr self, std::shared_ptr<acl_copier_parts> parts) {
+  auto& state = self->state;
+  static_cast<acl_copier_parts&>(state) = std::move(*parts);
+  PRAETOR_ASSERT(state.cluster && state.datacenters && state.readers);
+  PRAETOR_ASSERT(state.tokens && state.time);
+  state.chance = prng(state.seed);
+  return {
+      [=](at::lead, bool leads) { lead(self, leads); },
+      [=](at::tick, std::uint64_t ticket) {
+        auto& copies = self->state.copies;
+        for (std::size_t which = 0; which < copies.size(); ++which)
+          if (copies[which].ticket == ticket)
+            ask_list(self, which);
+      },
+      [=](at::report, bool may_ask) {
+        auto& state = self->state;
+        auto promise = self->make_response_promise<http::acl_replication>();
+        auto leader = state.readers->who_leads()->leader_address;
+        if (state.leads || !may_ask || leader.empty() || !state.carrier) {
+          promise.deliver(describe(state));
+          return promise;
+        }
+        auto there = caf::actor_cast<acl_copier_actor>(
+            state.carrier->reach(leader, acl_copier_name, io::priority::bulk));
+        request(self, there, at::report::value, false)
+            .then(
+                [=](const http::acl_replication& given) mutable {
+                  promise.deliver(given);
+                },
+                [=](caf::error&) mutable {
+                  promise.deliver(describe(self->state));
+                });
+        return promise;
+      },
+  };
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,104 @@
+#include "actors/leader/acl_housekeeper.hpp"
+
+#include "actors/base/random.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "protocol/model/acl/builtin_policies.hpp"
+
+#include <caf/send.hpp>
+
+#include "actors/base/log_line.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// Checked again and again, because a restored state may lack these records.
+bool has_begun(const acl_housekeeper_state& state,
+               const storage::acl_table& acl) {
+  return acl.policy(model::management_policy_id) &&
+         acl.token_of_secret(model::anonymous_secret) &&
+         (state.master_secret.empty() ||
+          acl.token_of_secret(state.master_secret));
+}
+
+void look(acl_housekeeper_ptr self);
+
+void propose(acl_housekeeper_ptr self, model::acl_change what) {
+  self->state.proposes = true;
+  auto bytes = std::make_shared<const std::string>(
+      model::encode(model::command(std::move(what))));
+  request(self, self->state.cluster, at::propose::value,
+          proposal{std::move(bytes)})
+      .then(
+          [=](const model::outcome& done) {
+            self->state.proposes = false;
+            if (done.failure.code != errc::ok)
+              return log::warn(
+                  "agent.server.acl: failed to apply an ACL change: {}",
+                  done.failure.text);
+            look(self);
+          },
+          [=](caf::error&) { self->state.proposes = false; });
+}
+
+void look(acl_housekeeper_ptr self) {
+  auto& state = self->state;
+  if (!state.leads || state.proposes)
+    return;
+  auto newest = state.readers->newest();
+  auto now = state.wall();
+  if (!has_begun(state, newest->acl)) {
+    log::info("agent.server: initializing acls");
+    propose(self, {model::acl_begin{state.master_secret, state.master_accessor,
+                                    now}});
+  } else if (!newest->acl.policy(model::read_only_policy_id) &&
+             !state.readers->has_older_servers()) {
+    // Clusters that an earlier release began get it as well.
+    propose(self,
+            {model::put_policy(
+                *model::builtin_policy(model::read_only_policy_id), false)});
+  } else if (newest->acl.has_expired(now)) {
+    propose(self, {model::acl_remove{
+                      model::acl_remove::kind::expired_tokens, {}, {}, now}});
+  }
+}
+
+void tick(acl_housekeeper_ptr self) {
+  self->state.ticks = self->state.leads;
+  if (!self->state.leads)
+    return;
+  look(self);
+  self->state.time->remind(self, token_reap_interval, at::tick::value);
+}
+
+} // namespace
+
+acl_housekeeper_actor::behavior_type
+acl_housekeeper(acl_housekeeper_ptr self,
+                std::shared_ptr<acl_housekeeper_parts> parts) {
+  static_cast<acl_housekeeper_parts&>(self->state) = std::move(*parts);
+  PRAETOR_ASSERT(self->state.time && self->state.cluster &&
+                 self->state.readers);
+  return {
+      [=](at::lead, bool leads) {
+        self->state.leads = leads;
+        if (leads && !self->state.ticks)
+          tick(self);
+      },
+      [=](at::tick) { tick(self); },
+  };
+}
+
+void spawn_acl_housekeeper(caf::actor_system& system, io::loop& on,
+                           const agent_config& config, const server& core) {
+  auto made = std::make_shared<acl_housekeeper_parts>();
+  made->cluster = core.cluster;
+  made->readers = core.readers;
+  made->time = &on;
+  made->master_secret = config.acl.master_token;
+  made->master_accessor = make_uuid();
+  auto keeper = io::spawn_main(system, &on, acl_housekeeper, std::move(made));
+  caf::anon_send(core.raft, at::subscribe::value,
+                 caf::actor_cast<leadership_listener_actor>(keeper));
+}
+
+} // namespace praetor::actors

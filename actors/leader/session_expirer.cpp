@@ -1,0 +1,341 @@
+#include "actors/leader/session_expirer.hpp"
+
+#include "actors/base/log_line.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/raft/leader_requests.hpp"
+#include "actors/leader/time_limits.hpp"
+#include "protocol/base/duration.hpp"
+#include "storage/state/reaping.hpp"
+
+#include <algorithm>
+#include <limits>
+
+namespace praetor::actors {
+namespace {
+
+void propose_quietly(session_expirer_ptr self, const model::command& command,
+                     const char* what, std::function<void()> then = {}) {
+  request(self, self->state.raft, at::propose::value, to_proposal(command))
+      .then(
+          [what, then](const model::outcome& outcome) {
+            if (outcome.failure.code != errc::ok)
+              log::warn("agent.sessions: failed to {}: {}", what,
+                        outcome.failure.text);
+            else if (then)
+              then();
+          },
+          [what](caf::error&) {
+            log::warn("agent.sessions: failed to {}: Raft did not respond",
+                      what);
+          });
+}
+
+void disarm(session_expirer_state& state, const session_id& id) {
+  auto found = state.expiries.find(id);
+  if (found == state.expiries.end())
+    return;
+  state.time->cancel(found->second.timer);
+  state.expiries.erase(found);
+}
+
+void expire_after(session_expirer_ptr self, const session_id& id, span wait) {
+  auto& state = self->state;
+  disarm(state, id);
+  auto due = state.time->now() + wait;
+  state.expiries[id] = {state.time->remind(self, wait, at::expire::value, id),
+                        due};
+}
+
+void arm(session_expirer_ptr self, const storage::state& now,
+         const model::session& session) {
+  auto& state = self->state;
+  disarm(state, session.id);
+  auto ttl = parse_duration(session.ttl);
+  if (!state.leads || session.ttl.empty() || !ttl || *ttl <= span{} ||
+      now.session_limits.find(session.id))
+    return;
+  expire_after(self, session.id, *ttl * session_ttl_factor);
+}
+
+// Whether the lock delay of that key still runs.
+bool is_delayed(session_expirer_state& state, const std::string& key) {
+  auto found = state.delayed.find(key);
+  if (found == state.delayed.end())
+    return false;
+  if (state.time->now() < found->second)
+    return true;
+  state.delayed.erase(found);
+  return false;
+}
+
+// The outcome that refuses the command for a lock delay, or nothing.
+std::optional<model::outcome> refusal(session_expirer_state& state,
+                                      const model::command& command) {
+  model::outcome refused;
+  refused.accepted = false;
+  if (auto* one = std::get_if<model::kv_operation>(&command)) {
+    if (one->verb == model::kv_verb::lock && is_delayed(state, one->key))
+      return refused;
+    return std::nullopt;
+  }
+  auto* all = std::get_if<model::transaction>(&command);
+  if (!all)
+    return std::nullopt;
+  for (std::size_t i = 0; i < all->operations.size(); ++i) {
+    auto* operation = std::get_if<model::kv_operation>(&all->operations[i]);
+    if (operation && operation->verb == model::kv_verb::lock &&
+        is_delayed(state, operation->key))
+      refused.failures.push_back({i, "failed to lock key \"" + operation->key +
+                                         "\" due to lock delay"});
+  }
+  if (refused.failures.empty())
+    return std::nullopt;
+  return refused;
+}
+
+// `origin` is there when another server follows the write.
+template <class... Ts>
+caf::typed_response_promise<model::outcome>
+propose(session_expirer_ptr self, const proposal& given, const Ts&... origin) {
+  auto promise = self->make_response_promise<model::outcome>();
+  auto command = model::decode_logged(*given.data);
+  if (!command) {
+    model::outcome refused;
+    refused.failure = command.failure();
+    promise.deliver(std::move(refused));
+    return promise;
+  }
+  if (auto refused = refusal(self->state, command->what)) {
+    promise.deliver(std::move(*refused));
+    return promise;
+  }
+  auto whole = given;
+  bool has_ttl = model::begins_time(command->what);
+  if (has_ttl && !self->state.leads) {
+    // A new leader's clock is valid once it has applied the earlier terms.
+    model::outcome rejected;
+    rejected.failure = no_leader();
+    promise.deliver(std::move(rejected));
+    return promise;
+  }
+  if (has_ttl)
+    whole.data = with_time(self->state, *std::move(command)).data;
+  self->state.ttls_pending += has_ttl;
+  auto finish = [=](auto response) mutable {
+    self->state.ttls_pending -= has_ttl;
+    promise.deliver(std::move(response));
+  };
+  request(self, self->state.raft, at::propose::value, std::move(whole),
+          origin...)
+      .then([=](const model::outcome& done) mutable { finish(done); },
+            [=](caf::error& why) mutable { finish(std::move(why)); });
+  return promise;
+}
+
+// Gives every session its full time again and cancels the other timers.
+void arm_all(session_expirer_ptr self, const storage::state& now) {
+  while (!self->state.expiries.empty())
+    disarm(self->state, session_id(self->state.expiries.begin()->first));
+  for (auto& session : now.catalog.sessions())
+    arm(self, now, *session);
+  watch_ends(self, now);
+}
+
+void on_state_update(session_expirer_ptr self, const state_update& note) {
+  auto& state = self->state;
+  // On followers, too, so that the next leader knows the delays.
+  for (auto& lock : note.released)
+    state.delayed[lock.key] = state.time->now() + lock.delay;
+  follow_ttl_clock(state, note);
+  if (note.changes->everything)
+    arm_all(self, *note.state);
+  static const std::string prefix = model::topic::session("");
+  for (auto& topic : note.changes->topics) {
+    if (!topic.starts_with(prefix))
+      continue;
+    auto id = topic.substr(prefix.size());
+    if (auto session = note.state->catalog.session(id)) {
+      arm(self, *note.state, *session);
+    } else {
+      disarm(state, id);
+      state.expiring.erase(id);
+    }
+  }
+  watch_ends(self, *note.state);
+}
+
+// Proposes the end of an expired session, again and again until it is
+// committed. `done` gets the result of this attempt.
+void destroy_expired(session_expirer_ptr self, const session_id& id,
+                     std::function<void(const error&)> done) {
+  auto finish = [=](const error& failure) {
+    auto& state = self->state;
+    if (failure.code == errc::ok)
+      state.expiring.erase(id);
+    else if (state.expiring.contains(id))
+      expire_after(self, id, end_retry);
+    done(failure);
+  };
+  request(self, self->state.raft, at::propose::value,
+          to_proposal(model::session_destroy{id}))
+      .then([=](const model::outcome& outcome) { finish(outcome.failure); },
+            [=](caf::error&) { finish(no_leader()); });
+}
+
+void expire(session_expirer_ptr self, const session_id& id) {
+  auto& state = self->state;
+  auto found = state.expiries.find(id);
+  if (found == state.expiries.end())
+    return;
+  // A timer that a renewal has cancelled may have been in the mailbox already.
+  if (auto left = found->second.due - state.time->now(); left > span{})
+    return expire_after(self, id, left);
+  disarm(state, id);
+  if (state.expiring.insert(id).second)
+    log::info("agent.sessions: session expired: id={}", id);
+  destroy_expired(self, id, [id](const error& failure) {
+    if (failure.code != errc::ok)
+      log::warn("agent.sessions: failed to destroy session {}: {}", id,
+                failure.text);
+  });
+}
+
+using renewal_promise = caf::typed_response_promise<read_index_reply>;
+
+error unknown_session(const session_id& id) {
+  return fail(errc::not_found, "Session id '" + id + "' not found");
+}
+
+// Reports the session as gone only once that is committed. If this leader is
+// deposed first, its successor decides.
+void reject_renewal(session_expirer_ptr self, const session_id& id,
+                    renewal_promise promise) {
+  destroy_expired(self, id, [=](error failure) mutable {
+    if (failure.code == errc::ok)
+      failure = unknown_session(id);
+    else if (failure.code == errc::in_doubt)
+      failure = no_leader();
+    auto newest = self->state.readers->newest();
+    promise.deliver(read_index_reply{std::move(failure), {newest->applied}});
+  });
+}
+
+void renew_as_leader(session_expirer_ptr self, const session_id& id,
+                     renewal_promise promise) {
+  auto answer = [&](error failure, modify_index applied) {
+    promise.deliver(read_index_reply{std::move(failure), {applied}});
+  };
+  if (!self->state.leads)
+    return answer(no_leader(), 0);
+  auto newest = self->state.readers->newest();
+  auto session = newest->catalog.session(id);
+  if (!session)
+    return answer(unknown_session(id), newest->applied);
+  if (self->state.expiring.contains(id))
+    return reject_renewal(self, id, promise);
+  if (newest->session_limits.find(id))
+    return renew_exactly(self, id, promise);
+  arm(self, *newest, *session);
+  answer({errc::ok, {}}, newest->applied);
+}
+
+// A leader that is cut off may have a successor, who would count the time and
+// know nothing of the renewal. So it proves that it leads, as for a read.
+renewal_promise renew(session_expirer_ptr self, const session_id& id) {
+  auto promise = self->make_response_promise<read_index_reply>();
+  request(self, self->state.raft, at::read::value, read_mode::lease)
+      .then(
+          [=](const read_index_reply& proof) mutable {
+            if (proof.failure.code == errc::ok)
+              renew_as_leader(self, id, promise);
+            else
+              promise.deliver(proof);
+          },
+          [=](caf::error& why) mutable { promise.deliver(std::move(why)); });
+  return promise;
+}
+
+void lead(session_expirer_ptr self, bool leads) {
+  auto& state = self->state;
+  // Raft repeats this message whenever the list of servers changes.
+  if (std::exchange(state.leads, leads) != leads) {
+    state.expiring.clear();
+    if (leads)
+      state.ttl_time.lead({state.readers->who_leads()->in_term});
+    // A new leader cannot know when sessions were last renewed.
+    auto newest = state.readers->newest();
+    arm_all(self, *newest);
+  }
+  // A server that has just joined needs the time before it may lead.
+  state.reading_due = state.time->now();
+  end_overdue(self);
+}
+
+// One step after the other, until no tombstone is as old as `ripe`. Servers of
+// earlier releases look at all tombstones for each step, so they get one.
+void reap_upto(session_expirer_ptr self, modify_index ripe,
+               modify_index reaped = 0) {
+  auto& state = self->state;
+  auto most = state.readers->has_older_servers()
+                  ? std::numeric_limits<std::size_t>::max()
+                  : tombstones_per_step;
+  auto newest = state.readers->newest();
+  auto upto = storage::next_reaping(*newest, ripe, most);
+  if (state.leads && upto > reaped)
+    propose_quietly(self, model::reap_tombstones{upto}, "reap tombstones",
+                    [=] { reap_upto(self, ripe, upto); });
+}
+
+// Tombstones up to the oldest index that is still kept, if they are old enough.
+void reap_tombstones(session_expirer_ptr self, const storage::state& newest) {
+  auto& state = self->state;
+  state.kept.push_back(storage::newest_index(newest));
+  constexpr std::size_t ticks = tombstone_age_max / tombstone_tick;
+  if (state.kept.size() <= ticks)
+    return;
+  auto ripe = state.kept.front();
+  state.kept.pop_front();
+  if (state.leads)
+    reap_upto(self, ripe);
+}
+
+void tick(session_expirer_ptr self) {
+  auto& state = self->state;
+  auto newest = state.readers->newest();
+  reap_tombstones(self, *newest);
+  auto now = state.time->now();
+  std::erase_if(state.delayed, [&](auto& one) { return one.second <= now; });
+  state.time->remind(self, tombstone_tick, at::tick::value);
+}
+
+} // namespace
+
+session_expirer_actor::behavior_type
+session_expirer(session_expirer_ptr self, raft_peer_actor raft,
+                std::shared_ptr<published_state> readers, clock* time,
+                std::function<wall_ns()> wall, std::string ttl_clock_path,
+                log_index last) {
+  self->state.raft = std::move(raft);
+  self->state.readers = std::move(readers);
+  self->state.time = time;
+  self->state.wall = std::move(wall);
+  start_ttl_clock(self->state, std::move(ttl_clock_path), last);
+  tick(self);
+  return {
+      [=](at::propose, const proposal& given) { return propose(self, given); },
+      [=](at::propose, const proposal& given,
+          const tracing::write_origin& origin) {
+        return propose(self, given, origin);
+      },
+      [=](at::renew, const session_id& id) { return renew(self, id); },
+      [=](at::publish, const state_update& note) {
+        on_state_update(self, note);
+      },
+      [=](at::expire, const session_id& id) { expire(self, id); },
+      [=](at::expire) { end_overdue(self); },
+      [=](at::tick) { tick(self); },
+      [=](at::lead, bool leads) { lead(self, leads); },
+  };
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,183 @@
+#include "actors/leader/time_limits.hpp"
+
+#include "actors/base/log_line.hpp"
+#include "actors/runtime/caf/ask.hpp"
+
+#include <algorithm>
+
+namespace praetor::actors {
+namespace {
+
+wall_ns system_time(const session_expirer_state& state) {
+  return state.wall ? state.wall()
+                    : state.time->now().time_since_epoch().count();
+}
+
+wall_ns time_now(const session_expirer_state& state) {
+  return state.ttl_time.read(state.time->now());
+}
+
+// The time for an entry of the log.
+wall_ns publish_time(session_expirer_state& state) {
+  auto now = state.time->now();
+  state.reading_due = now + ttl_reading_interval;
+  state.ttl_file.save(state.ttl_time, now, system_time(state));
+  return state.ttl_time.publish(now);
+}
+
+// The ends up to that time, the earliest first, but no more than one command
+// may bring about.
+std::vector<wall_ns> ends_until(const storage::state& now, wall_ns upto) {
+  std::vector<wall_ns> ends;
+  auto add_from = [&](const storage::limit_table& table) {
+    std::size_t count = 0;
+    table.each_end([&](wall_ns end) {
+      if (end > upto || count == ends_at_once)
+        return false;
+      ends.push_back(end);
+      ++count;
+      return true;
+    });
+  };
+  add_from(now.session_limits);
+  for (auto& shard : now.shards)
+    add_from(shard.limits());
+  std::sort(ends.begin(), ends.end());
+  ends.resize(std::min(ends.size(), ends_at_once));
+  return ends;
+}
+
+std::optional<wall_ns> first_end(const storage::state& now) {
+  std::optional<wall_ns> first;
+  auto look_at = [&](const storage::limit_table& table) {
+    table.each_end([&](wall_ns end) {
+      first = std::min(first.value_or(end), end);
+      return false;
+    });
+  };
+  look_at(now.session_limits);
+  for (auto& shard : now.shards)
+    look_at(shard.limits());
+  return first;
+}
+
+void remind_at(session_expirer_ptr self, span wait) {
+  auto& state = self->state;
+  state.end_timer =
+      state.time->remind(self, std::max(wait, span{}), at::expire::value);
+}
+
+void on_ended(session_expirer_ptr self, const model::outcome& done) {
+  auto& state = self->state;
+  state.is_ending = false;
+  for (auto& id : done.ended_sessions)
+    log::info("agent.sessions: session expired: id={}", id);
+  end_overdue(self); // there may be more than one command ends
+}
+
+// The log may have no room, or another leader.
+void on_refused(session_expirer_ptr self) {
+  auto& state = self->state;
+  state.is_ending = false;
+  if (!state.leads)
+    return;
+  log::warn("agent.sessions: failed to commit the expiry of keys or sessions");
+  auto newest = state.readers->newest();
+  state.next_end = first_end(*newest); // so that nothing brings it forward
+  remind_at(self, end_retry);
+}
+
+} // namespace
+
+proposal to_proposal(const model::command& command) {
+  return {std::make_shared<const std::string>(model::encode(command))};
+}
+
+void start_ttl_clock(session_expirer_state& state, std::string path,
+                     log_index last) {
+  state.ttl_file = ttl_clock_file(std::move(path));
+  state.ttl_time =
+      state.ttl_file.load(state.time->now(), system_time(state), last);
+}
+
+void follow_ttl_clock(session_expirer_state& state,
+                      const state_update& update) {
+  if (!state.leads && update.reading) {
+    auto now = state.time->now();
+    state.ttl_time.observe(now, *update.reading);
+    state.ttl_file.save(state.ttl_time, now, system_time(state));
+  }
+  if (!state.leads || !update.changes->everything)
+    return;
+  // The ends in an archive may come from another cluster.
+  auto now = state.time->now();
+  if (!state.next_end && !state.is_ending && state.ttls_pending == 0)
+    state.ttl_time.align(now, system_time(state));
+  state.reading_due = now;
+}
+
+proposal with_time(session_expirer_state& state,
+                   model::logged_command command) {
+  auto newest = state.readers->newest();
+  if (state.ttls_pending == 0 && !first_end(*newest))
+    state.ttl_time.align(state.time->now(), system_time(state));
+  model::begin_time_at(command.what, publish_time(state));
+  if (!command.when)
+    return to_proposal(command.what);
+  return {std::make_shared<const std::string>(
+      model::encode(command.when, command.what))};
+}
+
+void watch_ends(session_expirer_ptr self, const storage::state& now) {
+  auto& state = self->state;
+  if (state.is_ending)
+    return;
+  auto first = state.leads ? first_end(now) : std::nullopt;
+  if (first == state.next_end)
+    return;
+  state.time->cancel(state.end_timer);
+  state.next_end = first;
+  if (first)
+    remind_at(self, std::min(span(*first - time_now(state)),
+                             state.reading_due - state.time->now()));
+}
+
+void end_overdue(session_expirer_ptr self) {
+  auto& state = self->state;
+  state.next_end.reset();
+  if (!state.leads || state.is_ending)
+    return;
+  auto newest = state.readers->newest();
+  auto ends = ends_until(*newest, time_now(state));
+  bool owes_reading =
+      state.time->now() >= state.reading_due && first_end(*newest);
+  if (ends.empty() && !owes_reading)
+    return watch_ends(self, *newest);
+  auto upto = ends.size() < ends_at_once ? publish_time(state) : ends.back();
+  state.is_ending = true;
+  request(self, state.raft, at::propose::value,
+          to_proposal(model::end_overdue{upto}))
+      .then(
+          [=](const model::outcome& done) {
+            if (done.failure.code == errc::ok)
+              on_ended(self, done);
+            else
+              on_refused(self);
+          },
+          [=](caf::error&) { on_refused(self); });
+}
+
+void renew_exactly(session_expirer_ptr self, const session_id& id,
+                   caf::typed_response_promise<read_index_reply> promise) {
+  model::command command = model::session_renew{id};
+  model::begin_time_at(command, publish_time(self->state));
+  request(self, self->state.raft, at::propose::value, to_proposal(command))
+      .then(
+          [=](const model::outcome& done) mutable {
+            auto newest = self->state.readers->newest();
+            promise.deliver(read_index_reply{done.failure, {newest->applied}});
+          },
+          [=](caf::error& why) mutable { promise.deliver(std::move(why)); });
+}
+
+} // namespace praetor::actors

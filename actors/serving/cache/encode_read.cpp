@@ -1,0 +1,114 @@
+#include "actors/serving/cache/encode_read.hpp"
+
+#include "actors/serving/topology.hpp"
+#include "http/pattern.hpp"
+#include "http/records/central_config.hpp"
+#include "http/replies.hpp"
+#include "protocol/model/filter/filter_answer.hpp"
+#include "storage/state/changes.hpp"
+#include "storage/state/mesh_table.hpp"
+
+namespace praetor::actors {
+namespace {
+
+http::rendered_ptr refusal(const error& why) {
+  return http::error_reply(http::status_of(why.code), why.text);
+}
+
+// What the configuration entries say of proxies, in their records.
+void add_defaults(model::entry_list& found, const storage::mesh_table& from) {
+  for (auto& one : found) {
+    if (!http::takes_defaults(*one.service))
+      continue;
+    auto shown = std::make_shared<model::service>(*one.service);
+    shown->proxy = http::with_defaults(*shown, from);
+    one.service = std::move(shown);
+  }
+}
+
+// How many records there are, of lists that lose those that may not be seen.
+struct counter {
+  template <class List>
+  requires requires(const List& all) { all.size(); }
+  std::size_t operator()(const List& all) const { return all.size(); }
+  std::size_t operator()(const model::node_services& all) const {
+    return all.services.size();
+  }
+  template <class Other>
+  std::size_t operator()(const Other&) const {
+    return 0;
+  }
+};
+
+http::rendered_ptr with_flag(const http::rendered_ptr& answer,
+                             const char* header) {
+  auto out = std::make_shared<http::rendered>(*answer);
+  out->headers.push_back({header, "true"});
+  return out;
+}
+
+// The journal needs the ACLs while it is read, because it cuts its results.
+model::read_answer evaluate_for(const http::read_action& asked,
+                                const storage::state& state,
+                                const std::optional<reader_rights>& from) {
+  if (asked.query.kind != model::query_kind::changes)
+    return storage::evaluate(state, asked.query);
+  storage::journal_reader reader;
+  reader.is_stream = asked.form == http::read_form::events;
+  if (from) {
+    reader.who = from->who->get();
+    reader.rules = {from->lists_need_rights};
+  }
+  return storage::evaluate_journal(state, asked.query, reader);
+}
+
+bool is_truncated(const model::read_answer& answer) {
+  auto* changes = std::get_if<model::change_answer_ptr>(&answer.records);
+  return changes && (*changes)->is_truncated;
+}
+
+} // namespace
+
+http::rendered_ptr refused(const http::read_action& asked,
+                           const reader_rights& from) {
+  if (!from.who)
+    return refusal(from.who.failure());
+  auto ok = model::may_ask(**from.who, asked.query, {from.lists_need_rights});
+  return ok ? nullptr : refusal(ok.failure());
+}
+
+http::rendered_ptr encode_read(const http::read_action& asked,
+                               const storage::state& state,
+                               const std::optional<reader_rights>& from) {
+  if (from && !from->who)
+    return refusal(from->who.failure());
+  auto found = evaluate_for(asked, state, from);
+  bool is_filtered = false;
+  if (from) {
+    auto all = std::visit(counter{}, found.records);
+    auto seen = model::permitted(**from->who, std::move(found), asked.query);
+    if (!seen)
+      return refusal(seen.failure());
+    found = *std::move(seen);
+    is_filtered = !asked.options.token.empty() &&
+                  std::visit(counter{}, found.records) < all;
+  }
+  if (asked.query.kind == model::query_kind::health_service &&
+      !asked.query.options.empty())
+    add_defaults(std::get<model::entry_list>(found.records),
+                 storage::mesh_of(state));
+  auto wanted =
+      model::filtered(std::move(found), asked.query, http::compile_pattern);
+  if (!wanted)
+    return http::error_reply(500, wanted.failure().text);
+  auto answer = asked.form == http::read_form::topology
+                    ? render_topology(asked, state, *wanted)
+                    : http::render(asked, *wanted);
+  if (is_truncated(*wanted))
+    return with_flag(answer, model::truncated_header);
+  // An empty list may also mean that a token does not do.
+  return is_filtered ? with_flag(answer, "X-Consul-Results-Filtered-By-ACLs")
+                     : answer;
+}
+
+} // namespace praetor::actors

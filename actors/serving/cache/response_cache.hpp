@@ -1,0 +1,131 @@
+#pragma once
+
+// Encoded answers of one thread: reads take the newest published state, and
+// what was encoded once is handed out again while the state has not moved
+// under it. Shared by the sessions and the watch keeper of a loop, and touched
+// on no other thread.
+
+#include "actors/acl/access.hpp"
+#include "actors/acl/ask_rights.hpp"
+#include "actors/messages/read_interfaces.hpp"
+#include "actors/serving/cache/hot_keys.hpp"
+#include "actors/serving/cache/unsent_answers.hpp"
+
+#include <caf/scheduled_actor.hpp>
+
+#include <array>
+#include <functional>
+#include <list>
+#include <mutex>
+#include <unordered_map>
+#include <unordered_set>
+
+namespace praetor::actors {
+
+/// Encoded bytes kept per loop. Large enough for the hot answers of a big
+/// catalogue, small beside the state itself.
+inline constexpr std::size_t answer_cache_bytes_max = 16u << 20;
+
+/// A larger answer is not kept.
+inline constexpr std::size_t answer_cache_item_bytes_max = 4u << 20;
+
+/// Questions asked with `?cached`, of all loops together: who asks again is
+/// told that the answer was at hand.
+class asked_before {
+public:
+  /// Whether the question was asked before; from now on it was.
+  bool note(const std::string& key);
+
+private:
+  std::mutex mutex_;
+  std::unordered_set<std::size_t> keys_; // hashes: a key can be long
+};
+
+/// Questions remembered; then all are forgotten and asked anew.
+inline constexpr std::size_t asked_before_max = 16'384;
+
+class response_cache {
+public:
+  explicit response_cache(std::shared_ptr<const published_state> from,
+                          access_control* access = nullptr,
+                          unsent_answers* unsent = nullptr)
+      : reader_(std::move(from)), access_(access), unsent_(unsent) {}
+
+  held_state newest() { return reader_.newest(); }
+  const published_state& source() const { return reader_.source(); }
+  std::shared_ptr<const published_state> shared_source() const {
+    return reader_.shared_source();
+  }
+
+  /// The answer at this state, or the error that the query meets. Null: it
+  /// takes long and is for `answer_later`. That of one record never does.
+  http::rendered_ptr answer(const http::read_action& asked,
+                            const storage::state& state);
+  /// Why whoever asks may not; null: may.
+  http::rendered_ptr refused(const http::read_action& asked,
+                             const storage::state& state);
+
+  /// Names the servers that `renew_rights` asks.
+  void ask_rights_of(rights_source servers) { servers_ = std::move(servers); }
+  /// Whether the token's rules come from another datacenter and their time to
+  /// live has passed, as it may while a blocking query waits.
+  bool has_outdated_rights(const http::read_action& asked) const {
+    return servers_.access && servers_.access->must_ask(asked.options.token);
+  }
+  /// Calls `then` once the token's rules are current: at once, if they are.
+  void renew_rights(caf::scheduled_actor* self, const http::read_action& asked,
+                    std::function<void()> then) {
+    ask_rights(self, servers_, asked.options.token, std::move(then));
+  }
+
+  /// Has that actor make the answers that take long; without one, `answer`
+  /// does.
+  void leave_long_to(long_reader_actor slow) { slow_ = std::move(slow); }
+  /// Calls `done` with the answer in a later turn of that actor, which has to
+  /// be one of this thread; with a refusal at once.
+  void answer_later(caf::scheduled_actor* self,
+                    std::shared_ptr<const http::read_action> asked,
+                    state_ptr state,
+                    std::function<void(const http::rendered_ptr&)> done);
+
+  /// The same answer, counted among those that clients have yet to read, or a
+  /// refusal.
+  http::rendered_ptr count(const http::rendered_ptr& answer) const {
+    return unsent_ ? unsent_->count(answer) : answer;
+  }
+
+  std::size_t cached_bytes() const { return bytes_; }
+
+private:
+  struct item {
+    std::string key;
+    modify_index version = 0;
+    http::rendered_ptr answer;
+  };
+
+  std::optional<reader_rights> rights_of(const http::read_action& asked,
+                                         const storage::state& state);
+  modify_index version_of(const http::read_action& asked,
+                          const storage::state& state) const;
+  http::rendered_ptr find(const std::string& key, modify_index version);
+  bool is_worth_keeping(const std::string& key, modify_index version);
+  void note(const std::string& key, modify_index version,
+            const http::rendered_ptr& answer);
+  void keep(const std::string& key, modify_index version,
+            const http::rendered_ptr& answer);
+  void drop(std::list<item>::iterator which);
+
+  state_reader reader_;
+  access_control* access_; // null: everybody may see everything
+  unsent_answers* unsent_; // null: nobody counts them
+  std::list<item> recent_; // most recently used first
+  std::unordered_map<std::string_view, std::list<item>::iterator> by_key_;
+  std::size_t bytes_ = 0;
+  hot_keys keys_;
+  long_reader_actor slow_;
+  rights_source servers_;
+  /// Hashes of questions that were asked once of late.
+  std::array<std::size_t, 1024> asked_once_{};
+};
+
+} // namespace praetor::actors

@@ -1,0 +1,227 @@
+#include "actors/serving/audited.hpp"
+
+#include "actors/acl/ask_rights.hpp"
+#include "actors/base/wall_clock.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "http/replies.hpp"
+#include "protocol/base/uuid.hpp"
+
+#include <caf/send.hpp>
+
+#include <cstdio>
+
+namespace praetor::actors {
+namespace {
+
+/// Proxies write this status into their logs when a client did not wait.
+constexpr int client_left = 499;
+
+using on_holder = std::function<void(const http::token_holder&)>;
+/// Told why a request must not go on, if so.
+using on_line = std::function<void(const error* refusal)>;
+
+bool is_open(const http_session_state& state, std::uint64_t number) {
+  return state.open && state.number == number;
+}
+
+// Only has to differ from all others: the system's random numbers, by which
+// secrets are drawn, would cost as much as the write.
+std::string draw_id(prng& chance) {
+  std::string digits;
+  for (int i = 0; i < 2; ++i) {
+    char half[17];
+    std::snprintf(half, sizeof half, "%016llx",
+                  static_cast<unsigned long long>(chance.next()));
+    digits += half;
+  }
+  return to_uuid(std::move(digits));
+}
+
+std::unique_ptr<audit_note> make_note(const http_session_state& state) {
+  auto made = std::make_unique<audit_note>();
+  made->facts.id = draw_id(state.services->chance);
+  made->facts.came = wall_now();
+  if (state.stream)
+    made->facts.client = state.stream->peer_address();
+  return made;
+}
+
+audit_request line_of(const http_session_state& state,
+                      const http::rendered* answer) {
+  auto& services = *state.services;
+  return {http::audit_line(*state.open, state.note->facts,
+                           *services.node_context, wall_now(), answer),
+          services.time->now(), services.audit->place};
+}
+
+// Whether no further line is taken, which thereby is lost.
+bool is_crowded(const http_services& services) {
+  if (services.audit->place.use_count() <= audit_lines_max)
+    return false;
+  services.measured->count(audit_loss_metric, services.time->now());
+  return true;
+}
+
+// Calls `then` when the line is written, or lost.
+void write_line(http_session_ptr self, const http::rendered* answer,
+                on_line then) {
+  auto& state = self->state;
+  auto& trail = *state.services->audit;
+  auto fail_with = [&trail, then](std::string why) {
+    auto refusal = fail(errc::unavailable, std::move(why));
+    then(trail.is_enforced ? &refusal : nullptr);
+  };
+  if (is_crowded(*state.services))
+    return fail_with(std::to_string(audit_lines_max) +
+                     " entries are already waiting to be written");
+  auto number = state.number;
+  auto resume = [self, number](const std::function<void()>& act) {
+    if (!is_open(self->state, number))
+      return;
+    act();
+    self->state.answers->go_on();
+  };
+  request(self, trail.writer, at::save::value, line_of(state, answer))
+      .then(
+          [=, &trail](const audit_receipt& got) {
+            bool is_refused = trail.is_enforced && got.refusal.code != errc::ok;
+            resume([&] { then(is_refused ? &got.refusal : nullptr); });
+          },
+          [=](caf::error&) {
+            resume([&] { fail_with("the audit log writer has stopped"); });
+          });
+}
+
+http::token_holder holder_of(const model::acl_token_ptr& token) {
+  if (!token)
+    return {};
+  return {token->accessor, token->description, token->made};
+}
+
+// A server is asked whose the token is: the state here does not say it.
+void ask_holder(http_session_ptr self, const std::string& token,
+                on_holder then) {
+  auto& services = *self->state.services;
+  auto* access = services.access;
+  remote_request question;
+  question.node = access->rules().node;
+  question.method = "GET";
+  question.target = "/v1/acl/token/self";
+  question.headers = {{"X-Consul-Token", token}};
+  auto number = self->state.number;
+  auto learn = [=, &services](const remote_reply& given) {
+    bool is_told = given.failure.code == errc::ok && given.status == 200;
+    auto who = is_told ? http::read_holder(given.body) : http::token_holder();
+    auto& known = services.audit->holders;
+    if (known.size() >= known_tokens_max)
+      known.clear();
+    known[token] = {who, services.time->now() +
+                             (is_told ? access->rules().ttl : holder_doubt)};
+    if (!is_open(self->state, number))
+      return;
+    then(who);
+    self->state.answers->go_on();
+  };
+  ask_keeper(self, {access, services.cluster, services.datacenters},
+             std::move(question), std::move(learn));
+}
+
+void find_holder(http_session_ptr self, const std::string& token,
+                 const on_holder& then) {
+  auto& services = *self->state.services;
+  auto* access = services.access;
+  if (!access)
+    return then({});
+  if (!token.empty() && token == access->own()->agent_master)
+    return then(
+        {"agent-recovery:" + access->rules().node, "Agent Recovery Token"});
+  if (access->is_known_here(token)) {
+    auto newest = services.readers->newest();
+    return then(holder_of(newest->acl.token_of_secret(
+        token.empty() ? std::string(model::anonymous_secret) : token)));
+  }
+  if (token.empty())
+    return then({model::anonymous_token_id, "Anonymous Token"});
+  auto& known = services.audit->holders;
+  auto found = known.find(token);
+  if (found != known.end() && found->second.until > services.time->now())
+    return then(found->second.who);
+  ask_holder(self, token, then);
+}
+
+} // namespace
+
+void begin_audited(http_session_ptr self, const std::string& token,
+                   std::function<void()> carry_out) {
+  self->state.note = make_note(self->state);
+  auto begin = [self, carry_out = std::move(carry_out)] {
+    self->state.note->is_carried_out = true;
+    carry_out();
+  };
+  find_holder(self, token, [=](const http::token_holder& who) {
+    auto& state = self->state;
+    state.note->facts.who = who;
+    if (!state.services->audit->is_enforced)
+      return begin();
+    write_line(self, nullptr, [=](const error* refusal) {
+      if (!refusal)
+        return begin();
+      auto& state = self->state;
+      state.note->is_written = true; // as far as that is possible
+      state.answers->answer(
+          state.number,
+          http::error_reply(
+              503, "request rejected: failed to write the audit log: " +
+                       refusal->text),
+          nullptr);
+    });
+  });
+}
+
+bool awaits_line(const http_session_state& state, const http::rendered& what) {
+  if (!state.services->audit || (state.note && state.note->is_written))
+    return false;
+  return http::is_audited(*state.open, what.status);
+}
+
+void answer_audited(http_session_ptr self, const std::string& token,
+                    const http::rendered_ptr& what,
+                    std::function<void(const http::rendered_ptr&)> send) {
+  auto& state = self->state;
+  bool is_begun = state.note != nullptr;
+  if (!is_begun)
+    state.note = make_note(state);
+  state.note->is_answered = true;
+  auto write = [=, send = std::move(send)](const http::token_holder& who) {
+    self->state.note->facts.who = who;
+    write_line(self, what.get(), [=](const error* refusal) {
+      self->state.note->is_written = true;
+      bool is_done = refusal && what->status < 400;
+      send(is_done
+               ? http::error_reply(
+                     503,
+                     "request executed, but failed to write the audit log: " +
+                         refusal->text)
+               : what);
+    });
+  };
+  if (http::is_login(*state.open, what->status) && what->body)
+    write(http::read_holder(*what->body));
+  else if (is_begun)
+    write(http::token_holder(state.note->facts.who));
+  else
+    find_holder(self, token, write);
+}
+
+void note_departure(const http_session_state& state) {
+  auto* note = state.note.get();
+  if (!state.open || !note || !note->is_carried_out || note->is_answered ||
+      is_crowded(*state.services))
+    return;
+  auto left = http::error_reply(
+      client_left, "the client disconnected before the response was sent");
+  caf::anon_send(state.services->audit->writer, at::save::value,
+                 line_of(state, left.get()));
+}
+
+} // namespace praetor::actors

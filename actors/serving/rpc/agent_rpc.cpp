@@ -1,0 +1,187 @@
+#include "actors/serving/rpc/agent_rpc.hpp"
+
+#include "actors/raft/leader_requests.hpp"
+#include "actors/serving/execution.hpp"
+
+namespace praetor::actors {
+namespace {
+
+error error_of(const remote_reply& response) {
+  if (response.status == 200)
+    return {errc::ok, {}};
+  if (response.body == no_leader().text)
+    return no_leader();
+  return fail(response.status == 403 ? errc::denied : errc::unavailable,
+              response.body);
+}
+
+// Calls `read` once the token's rights are known, and responds with its result.
+template <class Reply>
+caf::typed_response_promise<Reply>
+read_with_token(rpc_server_ptr self, const std::string& token,
+                const std::function<Reply()>& read) {
+  auto promise = self->make_response_promise<Reply>();
+  auto reply = std::make_shared<Reply>();
+  auto call = begin_call(self, {}, [=](const remote_reply& response) mutable {
+    if (response.status != 200)
+      reply->failure = error_of(response);
+    promise.deliver(std::move(*reply));
+  });
+  if (call)
+    when_known(*call, *self->state.with, token, [=] {
+      *reply = read();
+      call->answer(http::empty_reply(200));
+    });
+  return promise;
+}
+
+// -- commands -----------------------------------------------------------------
+
+// Agents maintain the catalog, and save the output of `praetor exec` below a
+// key that names its session. All else must pass the routes' validation.
+bool is_agent_command(const model::command& command) {
+  if (auto* registration = std::get_if<model::catalog_register>(&command))
+    return !registration->node.name.empty();
+  if (auto* key = std::get_if<model::kv_operation>(&command))
+    return key->verb == model::kv_verb::lock && !key->session.empty() &&
+           key->ttl == span{} && key->key.size() <= model::kv_key_bytes_max &&
+           key->key.find("/" + key->session + "/") != std::string::npos;
+  return std::holds_alternative<model::catalog_deregister>(command);
+}
+
+// The journal names the token of a command as its author. An agent may name its
+// own client instead, if it proves that it may write the command's node.
+void with_author(const open_request& call, rpc_server_ptr self,
+                 const model::logged_command& logged,
+                 const agent_credentials& credentials,
+                 const std::function<void()>& then) {
+  auto& with = *self->state.with;
+  auto* put = std::get_if<model::catalog_register>(&logged.what);
+  auto* removal = std::get_if<model::catalog_deregister>(&logged.what);
+  if (!with.access || !logged.when.by || (!put && !removal))
+    return then();
+  auto node = put ? put->node.name : removal->node;
+  auto accessor = logged.when.by->accessor;
+  when_known(call, with, credentials.agent_token, [=, &with] {
+    auto agent = rights_of(with, credentials.agent_token);
+    if (is_trusted_agent(with, credentials.token) ||
+        (agent &&
+         (*agent)->allows(model::resource::node, node, model::access::write)))
+      self->state.calls.at(call.number).by.accessor = accessor;
+    then();
+  });
+}
+
+// -- reads --------------------------------------------------------------------
+
+node_slice slice_of(const model::node_info& records) {
+  node_slice slice;
+  if (!records.node)
+    return slice;
+  std::map<std::string_view, std::vector<model::check>> checks_by_service;
+  for (auto& check : records.checks)
+    checks_by_service[check->service_id].push_back(*check);
+  slice.commands.push_back(model::encode(model::catalog_register{
+      *records.node, false, std::nullopt, checks_by_service[""]}));
+  for (auto& service : records.services)
+    slice.commands.push_back(model::encode(model::catalog_register{
+        *records.node, false, *service, checks_by_service[service->id]}));
+  return slice;
+}
+
+// An instance as the command that would register it.
+std::string packed_entry(const model::service_entry& entry) {
+  model::catalog_register registration{*entry.node, false, *entry.service, {}};
+  for (auto& check : entry.checks)
+    registration.checks.push_back(*check);
+  return model::encode(registration);
+}
+
+remote_entries run_remote_query(const serving_parts& with,
+                                model::prepared_query query,
+                                const model::query_run& run) {
+  // Nearness was meant where the query comes from.
+  query.wanted.near.clear();
+  auto newest = with.readers->newest();
+  auto found = execute(asker_of(with, *newest, {}), std::move(query), run);
+  if (!found)
+    return {found.failure(), {}};
+  remote_entries reply;
+  for (auto& entry : found->entries)
+    reply.entries.push_back(packed_entry(entry));
+  return reply;
+}
+
+} // namespace
+
+caf::typed_response_promise<model::outcome>
+propose_for_agent(rpc_server_ptr self, const proposal& command,
+                  const agent_credentials& credentials) {
+  auto& with = *self->state.with;
+  auto promise = self->make_response_promise<model::outcome>();
+  auto logged = model::decode_logged(*command.data);
+  model::author claimed;
+  if (logged && logged->when.by)
+    claimed = {"", logged->when.by->node, logged->when.by->address};
+  auto call =
+      begin_call(self, claimed, [=](const remote_reply& response) mutable {
+        model::outcome outcome;
+        outcome.failure = error_of(response);
+        outcome.accepted = response.body.starts_with("true");
+        promise.deliver(std::move(outcome));
+      });
+  if (!call)
+    return promise;
+  if (!logged || !is_agent_command(logged->what)) {
+    refuse(*call, model::permission_denied(
+                      "an agent may not send this type of write to a server"));
+    return promise;
+  }
+  auto write = std::make_shared<http::write_action>();
+  write->command = logged->what;
+  write->token = credentials.token;
+  with_author(*call, self, *logged, credentials, [=, &with] {
+    if (is_trusted_agent(with, write->token))
+      send_write(*call, with, std::move(*write));
+    else
+      execute(*call, with, std::move(*write));
+  });
+  return promise;
+}
+
+caf::typed_response_promise<node_slice>
+read_for_agent(rpc_server_ptr self, const std::string& node,
+               const std::string& token) {
+  auto& with = *self->state.with;
+  return read_with_token<node_slice>(self, token, [=, &with]() -> node_slice {
+    auto who = is_trusted_agent(with, token) ? model::rights()
+                                             : rights_of(with, token);
+    if (!who)
+      return {who.failure(), {}};
+    auto newest = with.readers->newest();
+    return slice_of(storage::visible_node(newest->catalog, node, who->get()));
+  });
+}
+
+caf::typed_response_promise<remote_entries>
+execute_for_datacenter(rpc_server_ptr self, const remote_query& query) {
+  auto& with = *self->state.with;
+  auto command = model::decode_command(query.definition);
+  auto* put = command ? std::get_if<model::query_put>(&*command) : nullptr;
+  if (!put) {
+    auto promise = self->make_response_promise<remote_entries>();
+    promise.deliver(remote_entries{
+        fail(errc::bad_input, "the request is not a prepared query"), {}});
+    return promise;
+  }
+  model::query_run run;
+  run.connect = query.connect;
+  run.limit = query.limit;
+  // The sender has put the client's token into a query that has none.
+  return read_with_token<remote_entries>(
+      self, put->query.token, [definition = put->query, run, &with] {
+        return run_remote_query(with, definition, run);
+      });
+}
+
+} // namespace praetor::actors

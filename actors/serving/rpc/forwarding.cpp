@@ -1,0 +1,64 @@
+#include "actors/serving/rpc/forwarding.hpp"
+
+#include "actors/transport/reply_parts.hpp"
+#include "http/intention_policy.hpp"
+#include "http/options.hpp"
+#include "http/replies.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// Those that the routes read, and what names the trace.
+constexpr const char* forwarded_headers[] = {"Accept", "Cache-Control",
+                                             "Last-Event-ID", trace_header};
+constexpr const char* token_header = "X-Consul-Token";
+
+} // namespace
+
+std::string token_for(const http_services& services,
+                      const http::request& asked) {
+  auto given = http::token_of(asked);
+  return given.empty() && services.tokens ? services.tokens->now()->user
+                                          : given;
+}
+
+remote_request to_remote(const http_services& services,
+                         const http::request& asked) {
+  remote_request made;
+  made.ticket = services.next_ticket();
+  made.node = services.node_context->node_name;
+  made.method = asked.method_text;
+  made.target = asked.target;
+  for (auto* name : forwarded_headers)
+    if (auto* value = asked.find_header(name))
+      made.headers.push_back({name, std::string(*value)});
+  if (auto token = token_for(services, asked); !token.empty())
+    made.headers.push_back({token_header, std::move(token)});
+  made.headers.push_back({takes_parts_header, "1"});
+  if (services.has_no_state &&
+      services.node_context->intentions_deny_by_default &&
+      asked.target.find("/connect/") != asked.target.npos)
+    made.headers.push_back({http::intention_policy_header, "deny"});
+  made.body = asked.body;
+  return made;
+}
+
+http::rendered_ptr from_remote(const remote_reply& given,
+                               const http::request& asked) {
+  if (given.failure.code != errc::ok)
+    return http::error_reply(500, given.failure.text);
+  auto what = std::make_shared<http::rendered>();
+  what->status = given.status;
+  what->content_type = given.content_type;
+  what->headers = given.headers;
+  if (given.body.empty() && given.content_type.empty())
+    return what;
+  auto body = given.body;
+  // Snapshots travel as a stream, whose errors stand alone.
+  if (!asked.target.starts_with("/v1/snapshot"))
+    http::mark_remote(given.status, given.content_type, body);
+  what->body = std::make_shared<const std::string>(std::move(body));
+  return what;
+}
+
+} // namespace praetor::actors

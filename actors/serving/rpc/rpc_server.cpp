@@ -1,0 +1,417 @@
+#include "actors/serving/rpc/rpc_server.hpp"
+
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/raft/leader_requests.hpp"
+#include "actors/serving/rpc/agent_rpc.hpp"
+#include "actors/serving/execution.hpp"
+#include "http/options.hpp"
+#include "http/routes/router.hpp"
+#include "http/uri.hpp"
+
+namespace praetor::actors {
+namespace {
+
+using reply_promise = caf::typed_response_promise<remote_reply>;
+
+remote_reply packed(const http::rendered& what,
+                    const http::read_source* source) {
+  remote_reply out;
+  out.status = what.status;
+  out.content_type = what.content_type;
+  out.headers = what.headers;
+  out.is_read = source != nullptr;
+  if (source)
+    out.source = *source;
+  return out;
+}
+
+void expire_later(rpc_server_ptr self) {
+  auto& state = self->state;
+  if (!std::exchange(state.expires_rests, true))
+    state.with->time->remind(self, rest_kept_for, at::expire::value);
+}
+
+// Takes the call out: it is answered, or nobody waits for it.
+void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
+             const std::shared_ptr<const std::string>& body) {
+  auto& state = self->state;
+  auto found = state.calls.find(number);
+  PRAETOR_ASSERT(found != state.calls.end());
+  auto one = std::move(found->second);
+  state.calls.erase(found);
+  state.numbers.erase(one.ticket);
+  end_notes(*state.with, std::move(one.notes), head.status);
+  if (body && one.takes_parts && body->size() > whole_body_bytes_max) {
+    head = state.rests.begin(std::move(head), body, state.with->time->now());
+    expire_later(self);
+  } else if (body) {
+    head.body = *body;
+  }
+  one.deliver(std::move(head));
+}
+
+void pass_on(rpc_server_ptr self, std::uint64_t number, remote_reply what) {
+  std::shared_ptr<const std::string> body;
+  if (what.body.size() > whole_body_bytes_max)
+    body = std::make_shared<const std::string>(std::move(what.body));
+  deliver(self, number, std::move(what), body);
+}
+
+void finish(rpc_server_ptr self, std::uint64_t number,
+            const http::rendered_ptr& what, const http::read_source* source) {
+  deliver(self, number, packed(*what, source), what->body);
+}
+
+class rpc_responder final : public responder {
+public:
+  explicit rpc_responder(rpc_server_ptr self) : self_(self) {}
+
+  caf::scheduled_actor* actor() const override { return self_; }
+  bool is_awaited(std::uint64_t number) const override {
+    return self_->state.calls.contains(number);
+  }
+  void answer(std::uint64_t number, const http::rendered_ptr& what,
+              const http::read_source* source) override {
+    finish(self_, number, what, source);
+  }
+  void wait(std::uint64_t number,
+            std::shared_ptr<const http::read_action> asked) override {
+    leave({this, number}, *self_->state.with, tracing::part::wait);
+    auto& one = self_->state.calls.at(number);
+    one.asked = asked;
+    auto client = std::make_shared<const waiting_client>(
+        waiting_client{one.by.node, one.by.address, one.client_name});
+    self_->send(self_->state.with->watches, at::watch::value,
+                watch_request{watcher_actor{self_}, number, std::move(asked),
+                              std::move(client)});
+  }
+  tracing::request_notes* notes(std::uint64_t number) override {
+    return self_->state.calls.at(number).notes.get();
+  }
+
+  model::author requester(std::uint64_t number) const override {
+    return self_->state.calls.at(number).by;
+  }
+  std::string acl_datacenter(std::uint64_t number) const override {
+    return self_->state.calls.at(number).acl_datacenter;
+  }
+
+private:
+  rpc_server_ptr self_;
+};
+
+// An agent of our datacenter wants something of another one.
+void forward(rpc_server_ptr self, const open_request& to,
+             const http::forward_action& where, remote_request asked) {
+  auto& state = self->state;
+  if (!state.with->datacenters)
+    return to.answer(where.refused);
+  state.calls.at(to.number).is_remote = true;
+  leave_for_node(to, *state.with, asked.headers);
+  auto done = [self, to, refused = where.refused](const remote_reply& given) {
+    if (given.failure.code == errc::not_found)
+      return to.answer(refused);
+    auto told = given;
+    http::mark_remote(told.status, told.content_type, told.body);
+    pass_on(self, to.number, std::move(told));
+  };
+  request(self, state.with->datacenters, at::call::value, where.datacenter,
+          std::move(asked))
+      .then(if_awaited<remote_reply>(to, done), answer_failure(to));
+}
+
+// The state here falls behind, so the leader answers.
+void forward_to_leader(rpc_server_ptr self, const open_request& to,
+                       remote_request asked) {
+  self->state.calls.at(to.number).is_led = true;
+  leave_for_node(to, *self->state.with, asked.headers);
+  auto done = [=](const remote_reply& given) {
+    pass_on(self, to.number, given);
+  };
+  request(self, self->state.with->cluster, at::call::value, std::move(asked))
+      .then(if_awaited<remote_reply>(to, done), answer_failure(to));
+}
+
+// Routes take the name of their node from it, and how it wants addresses.
+const http::node_context& context_of(rpc_server_state& state,
+                                     const remote_request& asked) {
+  bool is_ours =
+      asked.node.empty() || asked.node == state.with->node_context->node_name;
+  if (is_ours && !asked.shows_wan_addresses)
+    return *state.with->node_context;
+  if (state.contexts.size() >= contexts_kept_max)
+    state.contexts.clear();
+  auto& kept = state.contexts[{asked.node, asked.shows_wan_addresses}];
+  if (kept.node_name.empty()) {
+    kept = *state.with->node_context;
+    if (!is_ours)
+      kept.node_name = asked.node;
+    kept.shows_wan_addresses = asked.shows_wan_addresses;
+  }
+  return kept;
+}
+
+remote_reply refusal(int status, const std::string& why) {
+  auto what = http::error_reply(status, why);
+  auto out = packed(*what, nullptr);
+  out.body = *what->body;
+  return out;
+}
+
+// The failure makes an agent repeat the request at another server. Released
+// agents only change their server, for which they look at the status and body.
+remote_reply sent_elsewhere() {
+  auto response = refusal(500, no_leader().text);
+  response.failure = no_leader();
+  return response;
+}
+
+// Empty unless the request is for an ACL route, on behalf of another
+// datacenter.
+std::string acl_datacenter_of(const serving_parts& with,
+                              const http::request& request) {
+  if (!with.access || !request.path.starts_with("/v1/acl/"))
+    return {};
+  std::string datacenter(request.query_value("dc"));
+  auto* forwarder = request.find_header(http::datacenter_header);
+  if (datacenter.empty() && forwarder)
+    datacenter = *forwarder;
+  return datacenter == with.node_context->datacenter ? "" : datacenter;
+}
+
+http::request request_of(const remote_request& asked) {
+  http::request request;
+  request.method_text = asked.method;
+  request.verb = http::method_named(asked.method);
+  request.head_only = request.verb == http::method::head;
+  request.target = asked.target;
+  request.headers = asked.headers;
+  request.body = asked.body;
+  request.body_length = asked.body.size();
+  return request;
+}
+
+// The agent that has read the body may have higher limits than this server.
+void limit_body(const rpc_server_state& state, http::request& request) {
+  if (!state.body_bytes_max)
+    return;
+  request.body_max = state.body_bytes_max(request);
+  request.body_too_large = request.body_length > request.body_max;
+  if (request.body_too_large)
+    request.body.clear();
+}
+
+// A write waits here rather than in `leader_client`, so that its agent can
+// still withdraw it and send it to a server that has a leader.
+void execute_with_leader(rpc_server_ptr self, const open_request& to,
+                         http::write_action write) {
+  self->state.calls.at(to.number).awaits_leader = true;
+  auto held = std::make_shared<http::write_action>(std::move(write));
+  auto resume = [=](const read_index_reply& reply) {
+    if (reply.failure.code != errc::ok)
+      return refuse(to, reply.failure);
+    self->state.calls.at(to.number).awaits_leader = false;
+    execute(to, *self->state.with, std::move(*held));
+  };
+  request(self, self->state.with->cluster, at::read::value, read_mode::lease)
+      .then(if_awaited<read_index_reply>(to, resume), answer_failure(to));
+}
+
+void execute_here(rpc_server_ptr self, const open_request& to,
+                  http::action action, std::string& body) {
+  auto& with = *self->state.with;
+  auto& source = with.readers->source();
+  auto* write = std::get_if<http::write_action>(&action);
+  if (write && !source.is_leader() && !source.who_leads()->leader_known)
+    execute_with_leader(self, to, std::move(*write));
+  else
+    execute(to, with, std::move(action), body);
+}
+
+reply_promise call(rpc_server_ptr self, const remote_request& asked) {
+  auto& state = self->state;
+  auto promise = self->make_response_promise<remote_reply>();
+  if (auto part = state.rests.next(asked, state.with->time->now())) {
+    promise.deliver(*std::move(part));
+    return promise;
+  }
+  auto request = request_of(asked);
+  bool is_known = asked.ticket != 0 && state.numbers.contains(asked.ticket);
+  if (!http::read_target(request) || is_known) {
+    promise.deliver(refusal(400, "the forwarded request is malformed"));
+    return promise;
+  }
+  limit_body(state, request);
+  auto& source = state.with->readers->source();
+  int writes = is_read(asked) ? 0 : 1;
+  // Counted before the check, so that `node::stop` cannot miss a write.
+  source.count_remote_writes(writes);
+  auto respond = [promise, &source, writes](remote_reply response) mutable {
+    promise.deliver(std::move(response));
+    source.count_remote_writes(-writes);
+  };
+  if (source.is_draining()) {
+    respond(sent_elsewhere());
+    return promise;
+  }
+  auto opened = begin_call(self, {}, std::move(respond));
+  if (!opened)
+    return promise;
+  auto& to = *opened;
+  auto& one = state.calls.at(to.number);
+  one.ticket = asked.ticket;
+  one.is_write = writes > 0;
+  one.takes_parts = request.find_header(takes_parts_header) != nullptr;
+  one.by.node = asked.node;
+  one.client_name = client_name(request);
+  if (auto* client = request.find_header(client_header))
+    one.by.address = client->substr(0, model::author_address_bytes_max);
+  one.notes = begin_notes(*state.with, request);
+  one.acl_datacenter = acl_datacenter_of(*state.with, request);
+  if (asked.ticket != 0)
+    state.numbers.emplace(asked.ticket, to.number);
+  auto token = http::token_of(request);
+  auto routed = http::dispatch(request, context_of(state, asked), token);
+  auto& what = routed.what;
+  if (auto* where = std::get_if<http::forward_action>(&what))
+    forward(self, to, *where, asked);
+  else if (is_known_elsewhere(what, source) ||
+           (source.falls_behind() && needs_server(what)))
+    forward_to_leader(self, to, asked);
+  else if (!one.acl_datacenter.empty())
+    execute_for_secondary(to, *state.with, std::move(what), token);
+  else if (is_for_others(what))
+    execute_here(self, to, std::move(what), request.body);
+  else
+    to.answer(http::error_reply(
+        400, "this endpoint cannot be forwarded to a server"));
+  return promise;
+}
+
+void unwatch(rpc_server_ptr self, std::uint64_t ticket) {
+  auto& state = self->state;
+  auto found = state.numbers.find(ticket);
+  if (found == state.numbers.end())
+    return;
+  auto number = found->second;
+  if (state.calls.at(number).awaits_leader)
+    return pass_on(self, number, sent_elsewhere());
+  // A write that has begun cannot be cancelled, so its outcome is reported.
+  if (state.calls.at(number).is_write && !state.calls.at(number).asked)
+    return;
+  end_notes(*state.with, std::move(state.calls.at(number).notes), 0);
+  if (state.calls.at(number).asked)
+    self->send(state.with->watches, at::unwatch::value, watcher_actor{self},
+               number);
+  if (state.calls.at(number).is_remote)
+    self->send(state.with->datacenters, at::unwatch::value, ticket);
+  if (state.calls.at(number).is_led)
+    self->send(state.with->cluster, at::unwatch::value, ticket);
+  finish(self, number,
+         http::error_reply(500,
+                           "the request was canceled by the forwarding agent"),
+         nullptr);
+}
+
+void on_watch_answer(rpc_server_ptr self, const watch_answer& given) {
+  auto& state = self->state;
+  auto found = state.calls.find(given.number);
+  if (found == state.calls.end() || !found->second.asked)
+    return;
+  come_back({state.answers.get(), given.number}, *state.with);
+  auto source = source_of(*state.with, *found->second.asked, *given.answer);
+  finish(self, given.number, given.answer, &source);
+}
+
+// Takes the place of a socket; a question that is dropped has no answer.
+class packet_promise final : public dns_reply_port {
+public:
+  explicit packet_promise(caf::typed_response_promise<remote_packet> promise)
+      : promise_(std::move(promise)) {}
+  ~packet_promise() override {
+    if (promise_.pending())
+      promise_.deliver(remote_packet{});
+  }
+  void send(std::string bytes) override {
+    if (promise_.pending())
+      promise_.deliver(remote_packet{std::move(bytes)});
+  }
+
+private:
+  caf::typed_response_promise<remote_packet> promise_;
+};
+
+caf::typed_response_promise<remote_packet>
+resolve(rpc_server_ptr self, const remote_question& asked) {
+  auto promise = self->make_response_promise<remote_packet>();
+  dns_question question;
+  question.packet = std::make_shared<const std::string>(asked.packet);
+  question.via = asked.via;
+  question.from = std::make_shared<packet_promise>(promise);
+  question.rules = std::make_shared<const dns::settings>(asked.rules);
+  question.token = asked.token;
+  self->send(self->state.dns, at::received::value, std::move(question));
+  return promise;
+}
+
+} // namespace
+
+std::optional<open_request>
+begin_call(rpc_server_ptr self, model::author requester,
+           std::function<void(remote_reply)> deliver) {
+  auto& state = self->state;
+  if (state.calls.size() >= remote_requests_max) {
+    deliver(refusal(429, "too many forwarded requests: the limit of " +
+                             std::to_string(remote_requests_max) +
+                             " is reached"));
+    return std::nullopt;
+  }
+  auto number = state.next_number++;
+  auto& opened = state.calls[number];
+  opened.by = std::move(requester);
+  opened.deliver = std::move(deliver);
+  return open_request{state.answers.get(), number};
+}
+
+rpc_server_actor::behavior_type
+rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
+  auto& state = self->state;
+  static_cast<rpc_server_parts&>(state) = std::move(*parts);
+  PRAETOR_ASSERT(state.with && state.with->readers && state.with->time);
+  PRAETOR_ASSERT(state.dns);
+  state.answers = std::make_unique<rpc_responder>(self);
+  state.rests = reply_rests(state.seed);
+  // CAF would print each unknown message, with any token in it.
+  self->set_default_handler(caf::drop);
+  return {
+      [=](at::call, const remote_request& asked) { return call(self, asked); },
+      [=](at::unwatch, std::uint64_t ticket) { unwatch(self, ticket); },
+      [=](at::resolve, const remote_question& asked) {
+        return resolve(self, asked);
+      },
+      [=](at::sync, const std::string& node, const std::string& token) {
+        return read_for_agent(self, node, token);
+      },
+      [=](at::sync, const std::string& node) {
+        return read_for_agent(self, node, {});
+      },
+      [=](at::propose, const proposal& command,
+          const agent_credentials& credentials) {
+        return propose_for_agent(self, command, credentials);
+      },
+      [=](at::execute, const remote_query& asked) {
+        return execute_for_datacenter(self, asked);
+      },
+      [=](at::watch, const watch_answer& given) {
+        on_watch_answer(self, given);
+      },
+      [=](at::expire) {
+        auto& state = self->state;
+        state.expires_rests = false;
+        if (state.rests.expire(state.with->time->now()))
+          expire_later(self);
+      },
+  };
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,67 @@
+#pragma once
+
+#include "actors/runtime/loop.hpp"
+#include "actors/transport/reply_parts.hpp"
+#include "actors/serving/request_times.hpp"
+#include "actors/serving/serving.hpp"
+
+namespace praetor::actors {
+
+/// Nodes for which the routes' view of them is kept.
+inline constexpr std::size_t contexts_kept_max = 1024;
+
+struct rpc_server_parts {
+  rpc_server_parts() = default;
+  const serving_parts* with = nullptr;
+  dns_responder_actor dns; // without recursors, on the same loop
+  std::uint64_t seed = 1;
+  /// This server's limit for the body of a request; empty: none.
+  std::function<std::uint64_t(const http::request&)> body_bytes_max;
+};
+
+/// Carries out requests of agents without a state of their own, and of
+/// servers of other datacenters, as if their clients had asked here.
+struct rpc_server_state : rpc_server_parts {
+  rpc_server_state() = default;
+  static inline const char* name = "rpc_server";
+
+  struct call {
+    std::uint64_t ticket = 0; // the caller's
+    std::function<void(remote_reply)> deliver;
+    std::shared_ptr<const http::read_action> asked; // while it watches
+    bool is_remote = false; // another datacenter carries it out
+    bool is_led = false;    // the leader does, as our state falls behind
+    bool takes_parts = false;
+    bool is_write = false;
+    bool awaits_leader = false; // a write that has not been proposed yet
+    model::author by;           // whose request it is
+    std::string client_name;
+    std::string acl_datacenter; // see `responder`
+    request_notes_ptr notes = {};
+  };
+
+  std::unique_ptr<responder> answers;             // the server's own
+  std::map<std::uint64_t, call> calls;            // by our own number
+  std::map<std::uint64_t, std::uint64_t> numbers; // by ticket
+  std::uint64_t next_number = 1;
+  reply_rests rests{1};
+  bool expires_rests = false; // a timer runs
+  /// By the node's name, and whether it is shown addresses for outside.
+  std::map<std::pair<std::string, bool>, http::node_context> contexts;
+};
+
+using rpc_server_ptr = io::pinned_ptr<rpc_server_actor, rpc_server_state>;
+
+/// Opens a call whose response goes to `deliver`. If too many are open,
+/// delivers an error at once and returns nothing.
+std::optional<open_request>
+begin_call(rpc_server_ptr self, model::author requester,
+           std::function<void(remote_reply)> deliver);
+
+rpc_server_actor::behavior_type
+rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts);
+
+} // namespace praetor::actors
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(
+    std::shared_ptr<praetor::actors::rpc_server_parts>)

@@ -1,0 +1,413 @@
+// Who asks a server waits for its answer; who asked one that is gone asks the
+// next, unless the request may have been carried out.
+
+#include "actors/serving/rpc/server_client.hpp"
+
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/transport/reply_parts.hpp"
+#include "actors/raft/leader_requests.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+namespace praetor::actors {
+namespace {
+
+using client_job = server_client_state::job;
+using job_ptr = server_client_state::job_ptr;
+using server = server_client_state::server;
+
+constexpr const char* rate_exceeded = "RPC rate limit exceeded"; // Consul's
+
+error no_servers() {
+  return fail(errc::no_leader, "No known Consul servers"); // Consul's words
+}
+
+// Asks again a little later, whoever is first then.
+void hold(server_client_ptr self, const job_ptr& one, error why) {
+  auto& state = self->state;
+  if (state.time->now() >= one->until)
+    return one->give_up(std::move(why));
+  if (state.held.size() >= leader_waiters_max)
+    return one->give_up(fail(
+        errc::unavailable,
+        std::to_string(leader_waiters_max) +
+            " requests are already waiting for a server, which is the limit"));
+  state.held.push_back(one);
+  tick_soon(self);
+}
+
+// That server is asked last from now on.
+void demote(server_client_ptr self, const node_id& id) {
+  auto& servers = self->state.servers;
+  if (servers.empty() || servers.front().id != id)
+    return;
+  servers.push_back(std::move(servers.front()));
+  servers.pop_front();
+}
+
+void on_lost_reply(server_client_ptr self, const job_ptr& one,
+                   const node_id& id, const caf::error& why) {
+  demote(self, id);
+  if (why == caf::sec::runtime_error)
+    return one->give_up(fail(errc::unavailable, self->system().render(why)));
+  bool never_left = why == caf::sec::cannot_connect_to_node ||
+                    why == caf::sec::remote_lookup_failed;
+  // Its time was spent with a server that was there.
+  if (!never_left && one->changes_nothing && one->losses++ < lost_questions_max)
+    one->until = self->state.time->now() + self->state.leader_wait;
+  if (never_left || one->changes_nothing)
+    return hold(self, one,
+                fail(errc::no_leader,
+                     "rpc error making call: no server can be reached"));
+  one->give_up(fail(errc::in_doubt,
+                    "the connection to the server was lost during the "
+                    "request; it may or may not have been applied"));
+}
+
+void shuffle(server_client_state& state) {
+  for (auto left = state.servers.size(); left > 1; --left)
+    std::swap(state.servers[left - 1], state.servers[state.chance.below(left)]);
+  auto half = static_cast<std::uint64_t>(rebalance_interval.count() / 2);
+  state.rebalance_due = state.time->now() + rebalance_interval +
+                        span{static_cast<span::rep>(state.chance.below(half))};
+}
+
+// Only the server that is asked is connected to: an idle connection costs a
+// server more than all requests of its agent do.
+void connect_to_first(server_client_state& state) {
+  auto& first = state.servers.front();
+  for (auto& other : state.servers | std::views::drop(1)) {
+    other.cluster = nullptr;
+    other.rpc_server = nullptr;
+  }
+  if (first.cluster)
+    return;
+  first.cluster = caf::actor_cast<cluster_client_actor>(state.carrier->reach(
+      first.address, cluster_client_name, io::priority::bulk));
+  first.rpc_server = caf::actor_cast<rpc_server_actor>(
+      state.carrier->reach(first.address, rpc_server_name, io::priority::bulk));
+}
+
+void send(server_client_ptr self, const job_ptr& one) {
+  auto& state = self->state;
+  if (state.servers.empty())
+    return one->give_up(no_servers());
+  if (state.time->now() >= state.rebalance_due)
+    shuffle(state);
+  connect_to_first(state);
+  one->send(one);
+}
+
+// Counts the request. A limit that has changed begins anew.
+bool is_over_limit(server_client_state& state) {
+  if (!state.limit)
+    return false;
+  auto rate = state.limit->rate.load();
+  token_bucket wanted(std::max(rate, 0.0),
+                      std::max(state.limit->burst.load(), 0));
+  if (rate < 0)
+    state.bucket.reset();
+  else if (!state.bucket || !state.bucket->has_limits_of(wanted))
+    state.bucket = wanted;
+  return state.bucket && !state.bucket->take(state.time->now());
+}
+
+void begin(server_client_ptr self, bool changes_nothing,
+           std::function<void(const job_ptr&)> how,
+           std::function<void(error)> give_up) {
+  if (is_over_limit(self->state))
+    return give_up(fail(errc::unavailable, rate_exceeded));
+  auto one = std::make_shared<client_job>();
+  one->until = self->state.time->now() + self->state.leader_wait;
+  one->changes_nothing = changes_nothing;
+  one->send = std::move(how);
+  one->give_up = std::move(give_up);
+  send(self, one);
+}
+
+template <class Reply>
+bool lacks_leader(const Reply& given) {
+  return given.failure.code == errc::no_leader;
+}
+bool lacks_leader(const remote_reply& given) {
+  return given.status == 500 && given.body.ends_with(no_leader().text);
+}
+bool lacks_leader(const remote_packet&) {
+  return false;
+}
+
+// Sends the message to an actor of the first server. One that has waited for a
+// leader in vain may be cut off from the other servers, and is asked last.
+template <class Reply, class Handle, class F, class... Ts>
+void ask(server_client_ptr self, const job_ptr& one, Handle server::*which,
+         F done, const Ts&... what) {
+  auto& first = self->state.servers.front();
+  auto id = first.id;
+  auto serial = track_attempt(self, one);
+  request(self, first.*which, what...)
+      .then(
+          [=](const Reply& given) mutable {
+            if (!settle_attempt(self->state, serial))
+              return;
+            if (lacks_leader(given))
+              demote(self, id);
+            done(given);
+          },
+          [=](caf::error& why) {
+            if (settle_attempt(self->state, serial))
+              on_lost_reply(self, one, id, why);
+          });
+}
+
+template <class Reply>
+Reply refusal(error why) {
+  Reply refused;
+  refused.failure = std::move(why);
+  return refused;
+}
+
+// What that actor of a server answers is the answer.
+template <class Reply, class Handle, class Refuse, class... Ts>
+caf::typed_response_promise<Reply>
+pass_on(server_client_ptr self, bool changes_nothing, Handle server::*which,
+        Refuse refuse, const Ts&... what) {
+  auto promise = self->make_response_promise<Reply>();
+  auto finish = [promise](const Reply& given) mutable {
+    promise.deliver(given);
+  };
+  begin(
+      self, changes_nothing,
+      [=](const job_ptr& one) {
+        ask<Reply>(self, one, which, finish, what...);
+      },
+      [=](error why) mutable { finish(refuse(std::move(why))); });
+  return promise;
+}
+
+// Servers of earlier releases know only the message without credentials.
+template <class Atom>
+caf::typed_response_promise<model::outcome>
+propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
+  auto promise = self->make_response_promise<model::outcome>();
+  auto finish = [promise](const model::outcome& outcome) mutable {
+    promise.deliver(outcome);
+  };
+  begin(
+      self, false,
+      [=](const job_ptr& job) {
+        if (command.credentials &&
+            self->state.servers.front().takes_agent_tokens)
+          ask<model::outcome>(self, job, &server::rpc_server, finish,
+                              at::propose::value, command,
+                              *command.credentials);
+        else
+          ask<model::outcome>(self, job, &server::cluster, finish, legacy_atom,
+                              command);
+      },
+      [=](error why) mutable {
+        finish(refusal<model::outcome>(std::move(why)));
+      });
+  return promise;
+}
+
+bool is_repeatable(const remote_request& request) {
+  return is_read(request) || request.target.starts_with("/v1/session/renew/");
+}
+
+// A large upload, such as a snapshot, delays the probes behind it.
+bool may_take_long(const remote_request& request) {
+  constexpr std::size_t quick_body_bytes_max = 1u << 20;
+  return request.body.size() > quick_body_bytes_max ||
+         (is_read(request) &&
+          request.target.find("index=") != std::string::npos);
+}
+
+caf::typed_response_promise<remote_reply> call(server_client_ptr self,
+                                               const remote_request& asked) {
+  auto promise = self->make_response_promise<remote_reply>();
+  auto finish = [=, ticket = asked.ticket](const remote_reply& given) mutable {
+    self->state.asked.erase(ticket);
+    promise.deliver(given);
+  };
+  begin(
+      self, is_repeatable(asked),
+      [=](const job_ptr& one) {
+        one->ticket = asked.ticket;
+        one->is_watched = one->is_watched && !may_take_long(asked);
+        auto whom = self->state.servers.front().rpc_server;
+        self->state.asked[asked.ticket] = whom;
+        ask<remote_reply>(
+            self, one, &server::rpc_server,
+            [=](const remote_reply& given) {
+              // The server has not executed the request: it is stopping, or
+              // the request was withdrawn.
+              if (given.failure.code == errc::no_leader)
+                return hold(self, one, given.failure);
+              complete_reply(self, whom, given, finish);
+            },
+            at::call::value, asked);
+      },
+      [finish](error why) mutable {
+        if (why.text != rate_exceeded)
+          return finish(refusal<remote_reply>(std::move(why)));
+        remote_reply told;
+        told.status = 429;
+        told.content_type = "text/plain";
+        told.body = std::move(why.text);
+        finish(told);
+      });
+  return promise;
+}
+
+// Makes a state that has this node alone and shows it to readers here.
+error publish(published_state& into, const node_slice& given) {
+  // An unknown agent token reads nothing. Services have tokens of their own, so
+  // they must be registered all the same.
+  if (given.failure.code != errc::ok && given.failure.code != errc::denied)
+    return given.failure;
+  auto made = std::make_shared<storage::state>();
+  modify_index index = 0;
+  for (auto& bytes : given.commands) {
+    auto command = model::decode_command(bytes);
+    if (!command)
+      return command.failure();
+    model::change_set ignored;
+    storage::apply(*made, ++index, *command, ignored);
+  }
+  into.publish(std::move(made));
+  return {errc::ok, {}};
+}
+
+caf::typed_response_promise<error> sync(server_client_ptr self,
+                                        const std::string& name) {
+  auto promise = self->make_response_promise<error>();
+  begin(
+      self, true,
+      [=](const job_ptr& one) {
+        auto done = [=](const node_slice& given) mutable {
+          promise.deliver(publish(*self->state.readers, given));
+        };
+        if (self->state.servers.front().takes_agent_tokens)
+          ask<node_slice>(self, one, &server::rpc_server, done, at::sync::value,
+                          name, self->state.agent_token());
+        else
+          ask<node_slice>(self, one, &server::rpc_server, done, at::sync::value,
+                          name);
+      },
+      [promise](error why) mutable { promise.deliver(std::move(why)); });
+  return promise;
+}
+
+void tell(server_client_ptr self, const leadership_listener_actor& who) {
+  self->send(who, at::lead::value, !self->state.servers.empty());
+}
+
+void on_server_list(server_client_ptr self, const server_list& known) {
+  auto& state = self->state;
+  auto before = std::exchange(state.servers, {});
+  for (auto& one : known.servers) {
+    auto found = std::find_if(before.begin(), before.end(), [&](auto& each) {
+      return each.id == one.id && each.address == one.address;
+    });
+    state.servers.push_back(
+        found != before.end() ? *found : server{one.id, one.address, {}, {}});
+    state.servers.back().takes_agent_tokens = one.takes_agent_tokens;
+  }
+  leadership now;
+  for (auto& one : state.servers)
+    now.peer_addresses.push_back(one.address);
+  state.readers->set_leadership(std::move(now));
+  if (before.empty() != state.servers.empty())
+    for (auto& one : state.listeners)
+      tell(self, one);
+  shuffle(state);
+}
+
+void tick(server_client_ptr self) {
+  auto& state = self->state;
+  state.tick_is_due = false;
+  check_attempts(self);
+  for (auto& one : std::exchange(state.held, {}))
+    send(self, one);
+}
+
+} // namespace
+
+void tick_soon(server_client_ptr self) {
+  auto& state = self->state;
+  if (std::exchange(state.tick_is_due, true))
+    return;
+  state.time->remind(self, leader_retry, at::tick::value);
+}
+
+cluster_client_actor::behavior_type
+server_client(server_client_ptr self,
+              std::shared_ptr<server_client_parts> parts) {
+  auto& state = self->state;
+  static_cast<server_client_parts&>(state) = std::move(*parts);
+  PRAETOR_ASSERT(state.readers && state.time && state.carrier);
+  state.chance = prng(state.seed);
+  return {
+      [=](at::propose, const proposal& given) {
+        return propose(self, at::propose::value, given);
+      },
+      [=](at::lock, const proposal& given) {
+        return propose(self, at::lock::value, given);
+      },
+      [](at::renew, const session_id&) {
+        return read_index_reply{fail(errc::unsupported, "requires a server"),
+                                {}};
+      },
+      // DNS asks a server next, whose state has caught up by then.
+      [=](at::read, read_mode proof) {
+        return pass_on<read_index_reply>(self, true, &server::cluster,
+                                         refusal<read_index_reply>,
+                                         at::read::value, proof);
+      },
+      [](at::probe) {
+        return read_index_reply{fail(errc::unsupported, "not for a client"),
+                                {}};
+      },
+      // Operators' requests reach a server as requests of HTTP.
+      [](at::members, bool) {
+        return cluster_view{fail(errc::unsupported, "requires a server"), {}};
+      },
+      [](at::remove, const node_id&) {
+        return fail(errc::unsupported, "requires a server");
+      },
+      [](at::transfer, const node_id&) {
+        return fail(errc::unsupported, "requires a server");
+      },
+      [=](at::call, const remote_request& asked) { return call(self, asked); },
+      [=](at::unwatch, std::uint64_t ticket) {
+        auto& asked = self->state.asked;
+        auto found = asked.find(ticket);
+        if (found != asked.end())
+          self->send(found->second, at::unwatch::value, ticket);
+      },
+      [=](at::resolve, const remote_question& asked) {
+        auto nothing = [](error) { return remote_packet(); };
+        return pass_on<remote_packet>(self, true, &server::rpc_server, nothing,
+                                      at::resolve::value, asked);
+      },
+      [=](at::execute, const remote_query& asked) {
+        return pass_on<remote_entries>(self, true, &server::rpc_server,
+                                       refusal<remote_entries>,
+                                       at::execute::value, asked);
+      },
+      [=](at::sync, const std::string& name) { return sync(self, name); },
+      [=](at::update, const server_list& known) {
+        on_server_list(self, known);
+      },
+      [=](at::subscribe, const leadership_listener_actor& who) {
+        self->state.listeners.push_back(who);
+        tell(self, who);
+      },
+      [](at::lead, bool) {},
+      [](at::publish, const state_update&) {},
+      [=](at::tick) { tick(self); },
+  };
+}
+
+} // namespace praetor::actors

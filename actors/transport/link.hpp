@@ -1,0 +1,120 @@
+#pragma once
+
+// The default carrier: TCP on libuv, with two sockets to each peer, one for
+// each lane. It connects without blocking for as long as a handle is held,
+// limits the bytes that wait to be written, and fails the requests under way as
+// soon as a peer is lost.
+//
+// All sockets live on one loop. A message is serialized on the thread that
+// sends it, and written at the end of the loop's turn together with all other
+// messages of that turn.
+
+#include "actors/transport/carrier.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/net/sockets.hpp"
+#include "protocol/base/ids.hpp"
+#include "protocol/base/prng.hpp"
+#include "protocol/base/result.hpp"
+
+#include <atomic>
+#include <vector>
+
+namespace praetor::actors::io {
+
+class link_tls;
+
+struct link_limits {
+  /// Time from the first packet to the peer's hello; a LAN takes milliseconds.
+  span attempt_max = std::chrono::seconds(1);
+  /// Pause between two attempts: short enough that a server which comes back
+  /// gets messages within its election timeout, long enough to cost nothing.
+  span retry_min = std::chrono::milliseconds(50);
+  span retry_max = std::chrono::seconds(1);
+  /// An idle connection sends a ping this often,
+  span ping_interval = std::chrono::milliseconds(500);
+  /// and one from which nothing arrives for this long is lost.
+  span silence_max = std::chrono::seconds(3);
+  /// Accepted connections must say hello by then: strangers hold no socket. 0:
+  /// whenever they like.
+  span handshake_max = std::chrono::seconds(3);
+  /// A peer without a certificate gets one within milliseconds, and lets the
+  /// connection go by itself within half a minute.
+  span stranger_max = std::chrono::minutes(1);
+  /// Such peers at once: strangers take no place from those who belong here.
+  std::size_t strangers_max = 256;
+  /// Bytes that may wait on one connection for a peer that reads slowly. A
+  /// frame is taken while fewer than this wait.
+  std::size_t control_queue_bytes_max = 8u << 20;
+  std::size_t bulk_queue_bytes_max = 32u << 20;
+  /// Requests that may wait on one connection: some seconds of full load.
+  std::size_t pending_max = 1u << 16;
+  /// Incoming connections: those of 10,000 agents, with room.
+  std::size_t accepted_max = 16'384;
+  /// Those of one address; 0: no such limit, for many agents may share one.
+  int accepted_of_one_max = 0;
+  /// Outgoing connections, each lane counted.
+  std::size_t peers_max = 4'096;
+};
+
+struct link_settings {
+  /// Each "host:port" of an IP address; port 0 takes a free one.
+  std::vector<std::string> listen;
+  /// Addresses by which others know this node: `reach` returns our own actors
+  /// for them.
+  std::vector<std::string> own_addresses;
+  /// The address that this node binds to. If it is a loopback one, connections
+  /// to other loopback addresses come from it, so that the nodes of one machine
+  /// do not share the limit for one address.
+  std::string bind_address;
+  /// Sent in the hello; nodes of another cluster are refused.
+  std::string cluster;
+  node_id node;
+  std::uint64_t incarnation = 0;
+  /// None: no TLS.
+  std::shared_ptr<const link_tls> tls;
+  /// Names of actors for peers with a server's certificate only, if `tls` can
+  /// tell which peers have one. Client agents' certificates never reach them.
+  std::vector<caf::atom_value> for_servers;
+  /// Names of actors that peers without a certificate reach, too, if `tls` lets
+  /// them in at all.
+  std::vector<caf::atom_value> for_strangers;
+  /// For the jitter of retries.
+  std::uint64_t seed = 1;
+  link_limits limits;
+};
+
+/// Messages that were given up since the start. Any thread.
+struct link_counts {
+  /// Messages without an answer that could not be sent.
+  std::atomic<std::uint64_t> dropped{0};
+  /// Requests that failed here, before they were sent.
+  std::atomic<std::uint64_t> refused{0};
+  /// Received messages that have no receiver here or cannot be decoded.
+  std::atomic<std::uint64_t> unreadable{0};
+};
+
+class link_core;
+
+class link final : public carrier {
+public:
+  /// Binds at once, so that errors are known before the node says that it runs.
+  static result<std::unique_ptr<link>> make(caf::actor_system& system, loop& on,
+                                            link_settings settings);
+  ~link() override;
+
+  caf::actor reach(const std::string& address, caf::atom_value name,
+                   priority by) override;
+  void offer(caf::atom_value name, caf::actor who) override;
+  void start() override;
+  void stop() override;
+
+  /// The ports of `listen`, in that order.
+  const std::vector<int>& ports() const;
+  const link_counts& counts() const;
+
+private:
+  explicit link(std::shared_ptr<link_core> core) : core_(std::move(core)) {}
+  std::shared_ptr<link_core> core_;
+};
+
+} // namespace praetor::actors::io

@@ -1,0 +1,73 @@
+#pragma once
+
+// One lane to one address: connects for as long as a handle is held, and sends
+// the messages to its handles. Part of link.cpp; use carrier.hpp.
+
+#include "actors/net/dns_resolver.hpp"
+#include "actors/transport/link_connection.hpp"
+
+namespace praetor::actors::io {
+
+class channel final : public dialler,
+                      public std::enable_shared_from_this<channel> {
+public:
+  channel(std::shared_ptr<link_core> core, std::string address, priority by);
+
+  // -- any thread -------------------------------------------------------------
+
+  /// Sends a message to the actor of this name.
+  void submit(caf::atom_value target, caf::mailbox_element& what,
+              caf::execution_unit* unit);
+
+  // -- the loop's thread ------------------------------------------------------
+
+  void dial();
+  void end();
+  bool is_idle() const;
+
+  // dialler
+  void on_up() override;
+  void on_lost(const std::string& why) override;
+
+private:
+  struct alarm;
+
+  enum class phase { resting, dialling, up, ended };
+
+  bool submit_here(const frame_header& header, caf::mailbox_element& what);
+  void refuse(const asked& by, caf::sec code, std::string why,
+              caf::execution_unit* unit);
+  void dial_soon();
+  void look_up(const std::string& host, int port);
+  void on_addresses(const praetor::io::lookup_result& found);
+  void connect(const sockaddr* where);
+  void rest(span wait);
+  void set_alarm(span after);
+  void on_alarm();
+  void flush();
+  void fail_all(std::vector<outgoing> those, const std::string& why);
+  void tell_failure(const char* event, const std::string& why);
+
+  const std::shared_ptr<link_core> core_;
+  const std::string address_;
+  const priority by_;
+  const byte_gauge gauge_;
+  outbox box_;
+  std::atomic<std::uint64_t> next_id_{0};
+  /// Until then no message triggers another attempt to connect.
+  std::atomic<span::rep> try_after_{0};
+
+  phase now_ = phase::resting;
+  std::shared_ptr<connection> socket_;
+  std::uint64_t attempts_ = 0;
+  span back_off_{};
+  alarm* alarm_ = nullptr;
+  praetor::io::name_lookup lookup_;
+};
+
+/// The handle that a carrier returns; it passes its messages to the channel.
+caf::strong_actor_ptr make_remote_ref(caf::actor_system& system,
+                                      std::shared_ptr<channel> to,
+                                      caf::atom_value target);
+
+} // namespace praetor::actors::io

@@ -1,0 +1,421 @@
+#include "actors/transport/link_connection.hpp"
+
+#include "actors/base/log_line.hpp"
+#include "actors/net/read_buffer.hpp"
+#include "actors/net/sockets.hpp"
+
+#include <caf/actor_system.hpp>
+
+#include <array>
+#include <netinet/tcp.h>
+#include <unistd.h>
+
+namespace praetor::actors::io {
+namespace {
+
+/// The kernel gives a connection up after this long without an acknowledgement;
+/// by default TCP would go on for many minutes.
+constexpr unsigned tcp_user_timeout_ms = 5'000;
+
+/// A peer without a certificate may send this much: some signing requests.
+constexpr std::size_t stranger_bytes_max = 64u << 10;
+
+/// The highest number of a request: CAF gives it this many bits.
+constexpr std::uint64_t request_id_max = caf::message_id::request_id_mask;
+
+} // namespace
+
+span link_clock() {
+  return steady_now().time_since_epoch();
+}
+
+connection::connection(link_core& core, priority by, std::string peer)
+    : core_(core.shared_from_this()), by_(by), peer_(std::move(peer)),
+      gauge_(std::make_shared<std::atomic<std::size_t>>(0)),
+      heard_(link_clock()), sent_(heard_), born_(heard_) {}
+
+// -- the socket ---------------------------------------------------------------
+
+bool connection::open(int family) {
+  if (uv_tcp_init_ex(core_->on.raw(), &tcp_, static_cast<unsigned>(family)))
+    return false;
+  opened_ = true;
+  // Keeps us alive until libuv has closed the handle.
+  tcp_.data = new std::shared_ptr<connection>(shared_from_this());
+  return true;
+}
+
+void connection::set_options() {
+  uv_os_fd_t socket = -1;
+  if (uv_fileno(reinterpret_cast<uv_handle_t*>(&tcp_), &socket) != 0)
+    return;
+  uv_tcp_nodelay(&tcp_, 1);
+  setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &tcp_user_timeout_ms,
+             sizeof tcp_user_timeout_ms);
+}
+
+void connection::accept(int socket) {
+  if (!open(AF_UNSPEC) || uv_tcp_open(&tcp_, socket) != 0) {
+    ::close(socket);
+    return close("failed to set up the socket");
+  }
+  set_options();
+  start_reading();
+}
+
+void connection::dial(const sockaddr* where, std::weak_ptr<dialler> who) {
+  dialled_ = true;
+  who_ = std::move(who);
+  if (!open(where->sa_family))
+    return close("failed to create a socket; check the open file limit");
+  set_options();
+  bind_in_lab(tcp_);
+  bind_on_loopback(tcp_, core_->settings.bind_address, *where);
+  connecting_.data = this; // the handle keeps us until it is closed
+  auto failed = uv_tcp_connect(
+      &connecting_, &tcp_, where, [](uv_connect_t* request, int status) {
+        static_cast<connection*>(request->data)->on_connected(status);
+      });
+  if (failed)
+    close(uv_strerror(failed));
+}
+
+void connection::on_connected(int status) {
+  if (closed_)
+    return;
+  auto& tls = core_->settings.tls;
+  auto begun = tls && tls->dials()
+                   ? begin_tls(tls->dial(by_ == priority::control))
+                   : praetor::status();
+  if (status != 0) {
+    close(uv_strerror(status));
+  } else if (!begun) {
+    close(begun.failure().text);
+  } else {
+    auto hello = encode(core_->hello(by_));
+    auto& out = tail();
+    out.insert(out.end(), hello.begin(), hello.end());
+    *gauge_ += hello.size();
+    appended(hello.size(), 0, {});
+    start_reading();
+  }
+  core_->on.drain();
+}
+
+void connection::start_reading() {
+  uv_read_start(stream(), give_read_buffer<read_buffer_bytes_max>,
+                [](uv_stream_t* from, ssize_t size, const uv_buf_t* buffer) {
+                  // A copy, because closing releases the handle's pointer.
+                  auto self =
+                      *static_cast<std::shared_ptr<connection>*>(from->data);
+                  self->on_read(size, buffer);
+                });
+}
+
+void connection::close(const std::string& why) {
+  if (std::exchange(closed_, true))
+    return;
+  auto self = shared_from_this();
+  *gauge_ -= std::exchange(unsent_, 0);
+  out_.clear();
+  answers_ = nullptr;
+  if (box_)
+    box_->end();
+  if (opened_)
+    uv_close(reinterpret_cast<uv_handle_t*>(&tcp_), [](uv_handle_t* handle) {
+      delete static_cast<std::shared_ptr<connection>*>(handle->data);
+    });
+  for (auto& [id, one] : std::exchange(pending_, {}))
+    one.fail(caf::sec::request_receiver_down,
+             "the connection to " + peer_ + " was lost: " + why, &core_->on);
+  core_->remove(self);
+  if (auto who = who_.lock())
+    who->on_lost(why);
+  else if (!dialled_)
+    log::debug("agent.link: connection closed: from={} reason=\"{}\"", peer_,
+               why);
+}
+
+// -- what comes ---------------------------------------------------------------
+
+void connection::on_read(ssize_t size, const uv_buf_t* buffer) {
+  if (closed_ || size == 0)
+    return;
+  if (size < 0) {
+    close(size == UV_EOF ? "closed by the peer"
+                         : uv_strerror(static_cast<int>(size)));
+  } else {
+    heard_ = link_clock();
+    if (auto ok = on_wire({buffer->base, static_cast<std::size_t>(size)});
+        !ok) {
+      if (!dialled_)
+        log::warn("agent.link: rejected a connection: from={} error=\"{}\"",
+                  peer_, ok.failure().text);
+      close(ok.failure().text);
+    }
+  }
+  core_->on.drain();
+}
+
+// The first byte tells the accepting side whether the peer speaks TLS.
+status connection::choose_protocol(char first) {
+  auto& tls = core_->settings.tls;
+  if (first == tls_first_byte) {
+    auto ssl = tls ? tls->accept() : nullptr;
+    return ssl ? begin_tls(std::move(ssl))
+               : fail(errc::denied, "the peer uses TLS, but this agent has no "
+                                    "certificate configured");
+  }
+  if (tls && tls->demands())
+    return fail(errc::denied,
+                "the peer does not use TLS, which verify_incoming requires");
+  return {};
+}
+
+status connection::begin_tls(praetor::io::tls_ptr ssl) {
+  if (!ssl)
+    return fail(errc::unavailable, "tls: out of memory");
+  secure_.emplace(std::move(ssl));
+  if (dialled_)
+    secure_->on_bytes({}); // starts the handshake
+  return {};
+}
+
+status connection::on_wire(std::string_view bytes) {
+  if (!std::exchange(spoke_, true) && !dialled_)
+    if (auto ok = choose_protocol(bytes.front()); !ok)
+      return ok;
+  if (!secure_)
+    return on_bytes(bytes);
+  while (!bytes.empty() && !closed_) {
+    bool was_open = secure_->is_open();
+    secure_->on_bytes(bytes.substr(0, tls_record_bytes));
+    bytes.remove_prefix(std::min(bytes.size(), tls_record_bytes));
+    auto ok = was_open || !secure_->is_open() ? status() : check_peer();
+    if (ok)
+      ok = on_secure();
+    if (!ok) {
+      write(); // sends the TLS alert, which tells the peer why
+      return ok;
+    }
+  }
+  if (!closed_)
+    write();
+  return {};
+}
+
+// Called when the handshake is done, so that all certificates are known.
+status connection::check_peer() {
+  auto& tls = *core_->settings.tls;
+  auto kind = tls.kind_of(*secure_->raw());
+  if (kind == peer_kind::stranger) {
+    if (core_->strangers >= core_->settings.limits.strangers_max)
+      return fail(errc::unavailable,
+                  std::to_string(core_->strangers) +
+                      " peers without a certificate are already connected, "
+                      "which is the limit");
+    ++core_->strangers;
+  }
+  kind_ = kind;
+  if (kind == peer_kind::service)
+    return fail(errc::denied, "tls: the peer presented a service mesh "
+                              "certificate, not an agent certificate");
+  if (dialled_ && kind == peer_kind::client)
+    return fail(errc::denied, "tls: the peer presented a client agent "
+                              "certificate, not a server certificate");
+  if (dialled_ && kind != peer_kind::server && tls.names_servers())
+    return fail(errc::denied,
+                "tls: the peer did not present a server certificate, which "
+                "verify_server_hostname requires");
+  return {};
+}
+
+status connection::on_secure() {
+  auto text = secure_->read();
+  if (auto verdict = SSL_get_verify_result(secure_->raw());
+      !secure_->failure().empty() && verdict != X509_V_OK)
+    return fail(errc::denied, "tls: " + secure_->failure() + ": " +
+                                  X509_verify_cert_error_string(verdict) +
+                                  "; check ca_file and the peer's cert_file");
+  if (!secure_->failure().empty())
+    return fail(errc::denied, "tls: " + secure_->failure());
+  return text.empty() ? status() : on_bytes(text);
+}
+
+status connection::on_bytes(std::string_view bytes) {
+  if (is_stranger() && (heard_bytes_ += bytes.size()) > stranger_bytes_max)
+    return fail(errc::too_large,
+                "the peer presented no certificate and sent more than " +
+                    std::to_string(stranger_bytes_max) + " bytes");
+  if (!greeted_) {
+    auto used = on_hello(bytes);
+    if (!used)
+      return used.failure();
+    bytes.remove_prefix(*used);
+    if (!is_up())
+      return {};
+  }
+  auto ok = reader_.feed(
+      bytes, [this](std::string_view frame) { return on_frame(frame); });
+  if (ok && !trouble_.empty())
+    return fail(errc::bad_input, trouble_);
+  return ok;
+}
+
+// Returns how many of the bytes belong to the hello.
+result<std::size_t> connection::on_hello(std::string_view bytes) {
+  auto before = hello_.size();
+  hello_.append(bytes.substr(0, hello_bytes_max - before));
+  auto found = decode_hello(hello_);
+  if (!found)
+    return found.failure();
+  if (!*found)
+    return bytes.size();
+  auto& peer = (*found)->hello;
+  if (!dialled_) {
+    // Also a peer that is refused gets our hello, so that its log can name us.
+    by_ = peer.by;
+    auto ours = encode(core_->hello(by_));
+    *gauge_ += ours.size();
+    auto& out = tail();
+    out.insert(out.end(), ours.begin(), ours.end());
+    appended(ours.size(), 0, {});
+    write();
+  }
+  if (peer.cluster != core_->settings.cluster)
+    return fail(errc::denied, "the peer \"" + peer.node +
+                                  "\" belongs to cluster \"" + peer.cluster +
+                                  "\", not to \"" + core_->settings.cluster +
+                                  "\"");
+  if (peer.by != by_)
+    return fail(errc::bad_input,
+                "protocol error: the peer responded for a different channel");
+  greeted_ = true;
+  if (auto who = who_.lock())
+    who->on_up();
+  auto used = (*found)->size - before;
+  hello_ = {};
+  return used;
+}
+
+bool connection::on_frame(std::string_view frame) {
+  auto header = decode_header(frame);
+  auto ok = header ? on_whole_frame(*header, frame.substr(frame_header_bytes))
+                   : status(header.failure());
+  if (!ok)
+    trouble_ = ok.failure().text;
+  return ok && !closed_;
+}
+
+status connection::on_whole_frame(const frame_header& header,
+                                  std::string_view payload) {
+  bool is_answer =
+      header.kind == frame_kind::answer || header.kind == frame_kind::failure;
+  bool has_id = is_answer || header.kind == frame_kind::request;
+  if (header.kind == frame_kind::ping)
+    return {};
+  // Requests come from the side that connected, answers from the other.
+  if (is_answer != dialled_)
+    return fail(
+        errc::bad_input,
+        dialled_
+            ? "protocol error: received a request on an outgoing connection"
+            : "protocol error: received a response on an incoming connection");
+  if (has_id && (header.id == 0 || header.id > request_id_max))
+    return fail(errc::bad_input, "protocol error: invalid request ID " +
+                                     std::to_string(header.id));
+  if (!has_id && header.id != 0)
+    return fail(errc::bad_input,
+                "protocol error: a one-way message has a request ID");
+  if (is_answer)
+    on_answer(header, payload);
+  else
+    on_request(header, payload);
+  return {};
+}
+
+void connection::on_request(const frame_header& header,
+                            std::string_view payload) {
+  bool is_request = header.kind == frame_kind::request;
+  auto unheard = [&](caf::sec code, std::string why) {
+    ++core_->counts.unreadable;
+    log::debug("agent.link: dropped a message: from={} error=\"{}\"", peer_,
+               why);
+    if (is_request)
+      refuse(header.id, code, std::move(why));
+  };
+  auto name = static_cast<caf::atom_value>(header.target);
+  if (is_stranger() && !core_->is_for_strangers(name))
+    return unheard(
+        caf::sec::remote_lookup_failed,
+        "the peer presented no certificate, which verify_incoming requires");
+  auto found = core_->offers.find(header.target);
+  if (found == core_->offers.end())
+    return unheard(caf::sec::remote_lookup_failed,
+                   "the RPC endpoint \"" + caf::to_string(name) +
+                       "\" does not exist on this agent");
+  if (kind_ != peer_kind::server &&
+      core_->is_for_servers(name, kind_ == peer_kind::client))
+    return unheard(
+        caf::sec::remote_lookup_failed,
+        "the RPC endpoint \"" + caf::to_string(name) +
+            "\" requires a server certificate, which the peer did not present");
+  auto what = read_element(core_->system, header.kind, payload);
+  if (!what)
+    return unheard(caf::sec::unknown_type, what.failure().text);
+  if (is_request && !answers_) {
+    box_ = std::make_shared<outbox>();
+    answers_ = make_answer_ref(core_, shared_from_this(), box_);
+  }
+  auto& one = **what;
+  one.mid = caf::message_id{header.id | caf::message_id::default_async_value};
+  one.sender = is_request ? answers_ : nullptr;
+  found->second->enqueue(*std::move(what), &core_->on);
+}
+
+void connection::on_answer(const frame_header& header,
+                           std::string_view payload) {
+  auto found = pending_.find(header.id);
+  if (found == pending_.end())
+    return; // a second answer
+  auto one = std::move(found->second);
+  pending_.erase(found);
+  auto what = read_payload(core_->system, header.kind, payload);
+  if (what)
+    return one.answer(*std::move(what), &core_->on);
+  ++core_->counts.unreadable;
+  // The request may have been executed; only its answer is lost.
+  one.fail(caf::sec::request_receiver_down, what.failure().text, &core_->on);
+}
+
+void connection::refuse(std::uint64_t id, caf::sec code, std::string why) {
+  auto& out = tail();
+  auto before = out.size();
+  auto ok = append_frame(core_->system, out, {frame_kind::answer, id, 0},
+                         caf::make_message(make_error(code, std::move(why))));
+  PRAETOR_ASSERT(ok);
+  *gauge_ += out.size() - before;
+  appended(out.size() - before, 0, {});
+}
+
+void connection::check_time(span now) {
+  auto& limits = core_->settings.limits;
+  if (!greeted_) {
+    // The side that connects has its own limit for the whole attempt.
+    if (!dialled_ && limits.handshake_max > span{} &&
+        now - born_ > limits.handshake_max)
+      close("timed out waiting for the handshake");
+    return;
+  }
+  if (is_stranger() && now - born_ > limits.stranger_max)
+    return close(
+        "the time limit for a connection without a certificate has expired");
+  if (now - heard_ > limits.silence_max)
+    close("no data received for " +
+          std::to_string((now - heard_) / std::chrono::milliseconds(1)) +
+          " ms");
+  else if (unsent_ == 0 && now - sent_ >= limits.ping_interval)
+    send_ping();
+}
+
+} // namespace praetor::actors::io

@@ -1,0 +1,286 @@
+#pragma once
+
+// One connected socket of `link`: the hello, frames in both directions, and the
+// requests that wait for an answer. Lives on the loop's thread; frames from
+// other threads arrive by an `outbox`. Part of link.cpp; use carrier.hpp.
+
+#include "actors/transport/link.hpp"
+#include "actors/transport/link_codec.hpp"
+#include "actors/transport/link_tls.hpp"
+
+#include <caf/mailbox_element.hpp>
+#include <caf/monitorable_actor.hpp>
+
+#include <algorithm>
+#include <deque>
+#include <optional>
+#include <set>
+#include <unordered_map>
+
+namespace praetor::actors::io {
+
+class channel;
+class connection;
+class link_core;
+
+/// A request under way. `who` gets the answer or the failure.
+struct asked {
+  caf::strong_actor_ptr who;
+  caf::message_id mid;
+
+  void answer(caf::message what, caf::execution_unit* unit) const {
+    if (who && mid.is_request())
+      who->enqueue(nullptr, mid.response_id(), std::move(what), unit);
+  }
+  void fail(caf::sec code, std::string why, caf::execution_unit* unit) const {
+    answer(caf::make_message(caf::make_error(code, std::move(why))), unit);
+  }
+};
+
+/// A frame on its way to the loop's thread.
+struct outgoing {
+  std::vector<char> frame;
+  std::uint64_t id = 0; // of a request; 0 for other frames
+  asked by;
+};
+
+/// Hands frames from any thread to the loop's thread, in order.
+class outbox {
+public:
+  /// Returns false, and leaves the frame alone, after `end` or while the box is
+  /// shut and `open_it` does not open it. Calls `wake` for the first frame of a
+  /// batch, under the lock, so that nothing is woken after `end`.
+  template <class F>
+  bool put(outgoing& one, bool open_it, const F& wake) {
+    std::lock_guard guard(mutex_);
+    if (now_ == ended || (now_ == shut_now && !open_it))
+      return false;
+    bool first = frames_.empty();
+    frames_.push_back(std::move(one));
+    filled_ = true;
+    now_ = open_now;
+    if (first)
+      wake();
+    return true;
+  }
+  std::vector<outgoing> take() {
+    std::lock_guard guard(mutex_);
+    filled_ = false;
+    return std::exchange(frames_, {});
+  }
+  bool empty() const { return !filled_; }
+  void open() { move_to(open_now); }
+  std::vector<outgoing> shut() { return move_to(shut_now); }
+  std::vector<outgoing> end() { return move_to(ended); }
+
+private:
+  enum phase { open_now, shut_now, ended };
+
+  std::vector<outgoing> move_to(phase next) {
+    std::lock_guard guard(mutex_);
+    if (now_ != ended)
+      now_ = next;
+    if (next == open_now)
+      return {};
+    filled_ = false;
+    return std::exchange(frames_, {});
+  }
+
+  std::mutex mutex_;
+  phase now_ = open_now;
+  std::vector<outgoing> frames_;
+  std::atomic<bool> filled_{false};
+};
+
+/// Number of bytes that wait to be written. Shared by all who add bytes or
+/// write them; any thread.
+using byte_gauge = std::shared_ptr<std::atomic<std::size_t>>;
+
+/// Common state of all sockets of one link. `offers` does not change after the
+/// start. All other fields belong to the loop's thread, unless their comment
+/// says otherwise.
+class link_core final : public std::enable_shared_from_this<link_core> {
+public:
+  link_core(caf::actor_system& with, loop& lives_on, link_settings made_with)
+      : system(with), on(lives_on), settings(std::move(made_with)),
+        chance(settings.seed),
+        accepted_of_one(settings.limits.accepted_of_one_max) {}
+
+  void begin();
+  void end();
+  void accept(int socket, std::string peer);
+  void remove(const std::shared_ptr<connection>& one);
+  /// Has the connection's output written at the end of the turn.
+  void mark_dirty(std::shared_ptr<connection> one);
+  link_hello hello(priority by) const {
+    return {settings.cluster, settings.node, settings.incarnation, by};
+  }
+  /// Whether a peer that has no server's certificate is refused that actor;
+  /// one with a client agent's (true) is no server for certain.
+  bool is_for_servers(caf::atom_value name, bool is_client) const {
+    auto& those = settings.for_servers;
+    return std::find(those.begin(), those.end(), name) != those.end() &&
+           (is_client || (settings.tls && settings.tls->tells_servers()));
+  }
+  bool is_for_strangers(caf::atom_value name) const {
+    auto& those = settings.for_strangers;
+    return std::find(those.begin(), those.end(), name) != those.end();
+  }
+  std::size_t queue_max(priority by) const {
+    return by == priority::control ? settings.limits.control_queue_bytes_max
+                                   : settings.limits.bulk_queue_bytes_max;
+  }
+
+  caf::actor_system& system;
+  loop& on;
+  const link_settings settings;
+  std::unordered_map<std::uint64_t, caf::strong_actor_ptr> offers;
+  std::vector<std::unique_ptr<listener>> listeners;
+  std::vector<int> ports; // of the listeners, even after they are closed
+  prng chance;
+  connection_counts accepted_of_one;
+  std::set<std::shared_ptr<connection>> connections;
+  std::size_t accepted = 0;
+  std::size_t strangers = 0;               // of those
+  std::map<std::string, std::string> told; // failures that were logged, by
+                                           // address
+  link_counts counts;
+
+  struct peer {
+    std::shared_ptr<channel> to;
+    std::map<caf::atom_value, caf::strong_actor_ptr> handles;
+    bool unheld = false; // nobody held a handle at the last search
+  };
+  std::mutex mutex; // guards `peers` and `now`; any thread
+  std::map<std::pair<std::string, priority>, peer> peers;
+  enum class phase { made, started, ended } now = phase::made;
+  bool is_started() {
+    std::lock_guard guard(mutex);
+    return now == phase::started;
+  }
+
+private:
+  void on_tick();
+  void drop_unheld();
+  void flush();
+
+  uv_prepare_t* end_of_turn_ = nullptr;
+  uv_timer_t* ticker_ = nullptr;
+  std::vector<std::shared_ptr<connection>> dirty_;
+  span last_tick_{};
+  int ticks_ = 0;
+};
+
+/// Hears of the connection that it has opened.
+class dialler {
+public:
+  virtual ~dialler() = default;
+  virtual void on_up() = 0;
+  /// Called at most once, and from no method of the connection but `close`.
+  virtual void on_lost(const std::string& why) = 0;
+};
+
+class connection final : public std::enable_shared_from_this<connection> {
+public:
+  connection(link_core& core, priority by, std::string peer);
+
+  /// Takes over an accepted socket.
+  void accept(int socket);
+  /// Connects, and tells `who` the outcome.
+  void dial(const sockaddr* where, std::weak_ptr<dialler> who);
+
+  bool is_up() const { return greeted_ && !closed_; }
+  bool is_closed() const { return closed_; }
+  bool is_dialled() const { return dialled_; }
+  bool is_stranger() const { return kind_ == peer_kind::stranger; }
+  priority by() const { return by_; }
+  const std::string& peer() const { return peer_; }
+  std::size_t pending() const { return pending_.size(); }
+  const byte_gauge& gauge() const { return gauge_; }
+  void share_gauge(byte_gauge with) { gauge_ = std::move(with); }
+
+  /// Sends a frame; false if too many requests wait for answers already.
+  bool send(outgoing one);
+  /// The same without a copy, for callers on the loop's thread: append a frame
+  /// to `tail()`, then pass its size to `appended`.
+  std::vector<char>& tail();
+  bool appended(std::size_t bytes, std::uint64_t id, asked by);
+
+  void write();
+  void check_time(span now);
+  /// Restarts the silence limit after a pause in which we could not listen.
+  void forgive_silence(span now) { heard_ = now; }
+  void close(const std::string& why);
+
+private:
+  struct write_request;
+
+  bool open(int family);
+  void set_options();
+  void start_reading();
+  void on_connected(int status);
+  void on_read(ssize_t size, const uv_buf_t* buffer);
+  status begin_tls(praetor::io::tls_ptr ssl);
+  status choose_protocol(char first);
+  status on_wire(std::string_view bytes);
+  status check_peer();
+  status on_secure();
+  status on_bytes(std::string_view bytes);
+  result<std::size_t> on_hello(std::string_view bytes);
+  bool on_frame(std::string_view frame);
+  status on_whole_frame(const frame_header& header, std::string_view payload);
+  void on_request(const frame_header& header, std::string_view payload);
+  void on_answer(const frame_header& header, std::string_view payload);
+  void refuse(std::uint64_t id, caf::sec code, std::string why);
+  void send_ping();
+  std::size_t encrypt(std::vector<char>& into);
+  void write_secure();
+  void drop(std::size_t bytes);
+  void queue_rest();
+  void queue(std::unique_ptr<write_request> request, std::size_t skip);
+  void written(std::size_t bytes);
+  uv_stream_t* stream() { return reinterpret_cast<uv_stream_t*>(&tcp_); }
+
+  std::shared_ptr<link_core> core_;
+  uv_tcp_t tcp_{};
+  uv_connect_t connecting_{};
+  bool opened_ = false;
+  bool dialled_ = false;
+  bool spoke_ = false; // the peer has sent something
+  bool greeted_ = false;
+  bool closed_ = false;
+  peer_kind kind_ = peer_kind::unknown; // by its certificate
+  std::size_t heard_bytes_ = 0;         // from a stranger
+  priority by_;
+  std::string peer_;
+  std::weak_ptr<dialler> who_;
+  byte_gauge gauge_;
+  std::optional<praetor::io::tls_stream> secure_; // none: no TLS
+  std::string hello_;                             // received bytes of the
+                                                  // peer's hello
+  frame_reader reader_;
+  std::string trouble_; // why a frame was refused
+  std::unordered_map<std::uint64_t, asked> pending_;
+  caf::strong_actor_ptr answers_; // sender of all requests of the peer
+  std::shared_ptr<outbox> box_;   // its answers from other threads
+
+  std::deque<std::vector<char>> out_;
+  std::size_t written_of_front_ = 0;
+  std::size_t unsent_ = 0; // in out_ and in a write under way
+  bool writing_ = false;
+  bool dirty_ = false;
+  span heard_{};
+  span sent_{};
+  span born_{};
+};
+
+/// The steady clock. Any thread.
+span link_clock();
+
+/// The sender of all requests that arrive on a connection: answers to it go
+/// back to the peer. Any thread.
+caf::strong_actor_ptr make_answer_ref(std::shared_ptr<link_core> core,
+                                      const std::shared_ptr<connection>& to,
+                                      std::shared_ptr<outbox> box);
+
+} // namespace praetor::actors::io

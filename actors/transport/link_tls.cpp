@@ -1,0 +1,135 @@
+#include "actors/transport/link_tls.hpp"
+
+#include "http/pki/agent_certificates.hpp"
+
+#include <openssl/x509v3.h>
+
+#include <utility>
+
+namespace praetor::actors::io {
+namespace {
+
+constexpr std::string_view server_prefix = "server.";
+
+praetor::io::tls_ptr make_end(SSL_CTX* kind, void (*take_side)(SSL*)) {
+  if (!kind)
+    return nullptr;
+  auto made = praetor::io::make_tls(*kind);
+  if (made)
+    take_side(made.get());
+  return made;
+}
+
+// "server.dc1.consul": the datacenter is one label.
+bool names_server(std::string_view name, std::string_view suffix) {
+  if (!name.starts_with(server_prefix) || !name.ends_with(suffix) ||
+      name.size() <= server_prefix.size() + suffix.size())
+    return false;
+  name.remove_prefix(server_prefix.size());
+  name.remove_suffix(suffix.size());
+  return name.find_first_of(".*") == name.npos;
+}
+
+// Without an authority, nobody can be told from others: an agent that has no
+// ca_file believes the first server, which names some (as Consul).
+result<tls_context_ptr> make_client_context(const tls_identity& own,
+                                            const tls_settings& how) {
+  auto made = make_tls_context(TLS_client_method(), own, how);
+  if (made && (how.verify_outgoing || !own.authorities.empty()))
+    if (auto ok = demand_certificates(**made, own); !ok)
+      return ok.failure();
+  return made;
+}
+
+} // namespace
+
+link_tls::link_tls(std::string_view domain)
+    : suffix_("." + std::string(domain.substr(0, domain.size() -
+                                                     domain.ends_with('.')))) {}
+
+status link_tls::configure(const tls_identity& own, const tls_settings& how) {
+  tls_context_ptr out, asking, in;
+  if (how.verify_outgoing || how.auto_encrypt_tls) {
+    auto made = make_client_context(own, how);
+    if (!made)
+      return made.failure();
+    out = *std::move(made);
+  }
+  if (how.auto_encrypt_tls) {
+    tls_identity nobody;
+    for (auto& one : own.authorities)
+      nobody.authorities.emplace_back(X509_dup(one.get()));
+    auto made = make_client_context(nobody, how);
+    if (!made)
+      return made.failure();
+    asking = *std::move(made);
+  }
+  if (!own.own.chain.empty()) {
+    auto made = make_tls_context(TLS_server_method(), own, how);
+    if (!made)
+      return made.failure();
+    in = *std::move(made);
+    if (how.verify_incoming_rpc)
+      if (auto ok = demand_certificates(*in, own); !ok)
+        return ok;
+    if (how.verify_incoming_rpc && how.auto_encrypt_allow_tls)
+      SSL_CTX_set_verify(in.get(), SSL_VERIFY_PEER, nullptr); // or show none
+  }
+  std::lock_guard guard(mutex_);
+  out_ = std::move(out);
+  asking_ = std::move(asking);
+  in_ = std::move(in);
+  demands_ = how.verify_incoming_rpc;
+  names_servers_ = how.verify_server_hostname;
+  trusts_mesh_ = how.auto_encrypt_tls || how.auto_encrypt_allow_tls;
+  return {};
+}
+
+bool link_tls::dials() const {
+  std::lock_guard guard(mutex_);
+  return out_ != nullptr;
+}
+
+bool link_tls::demands() const {
+  std::lock_guard guard(mutex_);
+  return demands_;
+}
+
+bool link_tls::names_servers() const {
+  std::lock_guard guard(mutex_);
+  return names_servers_;
+}
+
+bool link_tls::tells_servers() const {
+  std::lock_guard guard(mutex_);
+  return names_servers_ && demands_;
+}
+
+praetor::io::tls_ptr link_tls::dial(bool may_ask) const {
+  std::lock_guard guard(mutex_);
+  return make_end(may_ask && asking_ ? asking_.get() : out_.get(),
+                  SSL_set_connect_state);
+}
+
+praetor::io::tls_ptr link_tls::accept() const {
+  std::lock_guard guard(mutex_);
+  return make_end(in_.get(), SSL_set_accept_state);
+}
+
+peer_kind link_tls::kind_of(const SSL& peer) const {
+  auto* shown = SSL_get0_peer_certificate(&peer);
+  std::lock_guard guard(mutex_);
+  if (!shown)
+    return demands_ ? peer_kind::stranger : peer_kind::unknown;
+  if (trusts_mesh_ && http::is_of_service(*shown))
+    return peer_kind::service;
+  if (http::is_of_client_agent(*shown))
+    return peer_kind::client;
+  bool is_server =
+      http::has_subject_name(*shown, GEN_DNS, [&](std::string_view name) {
+        return names_server(name, suffix_);
+      });
+  return is_server ? peer_kind::server : peer_kind::unknown;
+}
+
+} // namespace praetor::actors::io

@@ -1,0 +1,73 @@
+#pragma once
+
+// TLS between nodes: the certificates that the sockets of `link` present and
+// demand, by the settings verify_outgoing, verify_incoming_rpc,
+// verify_server_hostname and auto_encrypt, with Consul's meaning.
+
+#include "actors/net/tls_context.hpp"
+
+#include <cstdint>
+#include <mutex>
+#include <string>
+#include <string_view>
+
+namespace praetor::actors::io {
+
+/// The first byte of a TLS connection: a record of the handshake (RFC 8446,
+/// section 5.1). No hello of ours begins with it.
+inline constexpr char tls_first_byte = 0x16;
+
+/// Text that OpenSSL gets at once: the largest record (the same section).
+inline constexpr std::size_t tls_record_bytes = 16u << 10;
+
+/// What a peer is by the certificate that it has presented.
+enum class peer_kind : std::uint8_t {
+  unknown,
+  server,
+  client,  // a client agent: no server, whatever names it has
+  service, // of the mesh, whose authority we trust: no node at all
+  stranger // has presented none though we demand one: may only ask for one
+};
+
+/// Any thread. Open connections keep their settings when `configure` is called
+/// again.
+class link_tls {
+public:
+  /// The domain in the names of servers' certificates, with or without a final
+  /// dot.
+  explicit link_tls(std::string_view domain);
+
+  status configure(const tls_identity& own, const tls_settings& how);
+
+  /// Whether we use TLS on connections that we open.
+  bool dials() const;
+  /// Whether we refuse connections to us without TLS.
+  bool demands() const;
+  /// Whether servers must prove that they are servers, by a certificate for
+  /// "server.DATACENTER.DOMAIN".
+  bool names_servers() const;
+  /// Whether peers that connect to us present such certificates, too, so that
+  /// servers can be told from other peers.
+  bool tells_servers() const;
+
+  /// One end of a connection. Null if there is no memory or, for `accept`, no
+  /// certificate to present. An agent that gets its certificate from servers
+  /// presents none where it may ask for one (true).
+  praetor::io::tls_ptr dial(bool may_ask = false) const;
+  praetor::io::tls_ptr accept() const;
+
+  /// What the peer of this connection is, once the handshake is done.
+  peer_kind kind_of(const SSL& peer) const;
+
+private:
+  const std::string suffix_; // ".consul"
+  mutable std::mutex mutex_;
+  tls_context_ptr out_;    // none: no TLS
+  tls_context_ptr asking_; // for who has no certificate yet; none: has one
+  tls_context_ptr in_;     // none: no certificate to present
+  bool demands_ = false;
+  bool names_servers_ = false;
+  bool trusts_mesh_ = false;
+};
+
+} // namespace praetor::actors::io

@@ -1,0 +1,51 @@
+#include "http/auth/method_config.hpp"
+
+#include "http/json/read.hpp"
+
+#include <set>
+
+namespace praetor::http {
+
+status read_method_config(std::string_view json, const setting_taker& take) {
+  if (json.empty())
+    return {};
+  auto value = parse_json(json);
+  if (!value)
+    return fail(errc::bad_input,
+                "error decoding config: " + value.failure().text);
+  std::set<std::string> unknown;
+  std::set<std::string> faults;
+  if (auto* object = value->if_object())
+    for (auto& [name, one] : *object) {
+      auto fault = take(name, one);
+      if (!fault)
+        unknown.insert(std::string(name));
+      else if (!fault->empty())
+        faults.insert(*std::move(fault));
+    }
+  if (!unknown.empty()) {
+    std::string names;
+    for (auto& one : unknown)
+      names += (names.empty() ? "" : ", ") + one;
+    faults.insert("'' has invalid keys: " + names);
+  }
+  if (faults.empty())
+    return {};
+  auto text = "error decoding config: " + std::to_string(faults.size()) +
+              " error(s) decoding:\n";
+  for (auto& one : faults)
+    text += "\n* " + one;
+  return fail(errc::bad_input, std::move(text));
+}
+
+std::optional<std::string> scalar_text(const boost::json::value& from) {
+  if (auto* text = from.if_string())
+    return std::string(*text);
+  if (auto* yes = from.if_bool())
+    return *yes ? "true" : "false";
+  if (from.is_number())
+    return std::to_string(whole_number(from));
+  return std::nullopt;
+}
+
+} // namespace praetor::http

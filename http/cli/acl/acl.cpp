@@ -1,0 +1,210 @@
+#include "http/cli/acl/acl.hpp"
+
+#include "http/cli/text.hpp"
+#include "protocol/base/uuid.hpp"
+#include "protocol/health/wording.hpp"
+
+#include <boost/json.hpp>
+
+namespace praetor::http::cli {
+namespace json = boost::json;
+namespace {
+
+constexpr std::size_t uuid_size = 36;
+
+std::string capitalised(std::string text) {
+  text[0] = static_cast<char>(text[0] - 'a' + 'A');
+  return text;
+}
+
+/// Lays out an answer of the agent as records of that kind are laid out.
+result<json::value> of_kind(const acl_kind& kind, result<json::value> record) {
+  if (!record)
+    return record;
+  return json::value(laid_out(kind.looks, *record));
+}
+
+/// The last word of the kind's name, which messages about ids use.
+std::string short_noun(const acl_kind& kind) {
+  return kind.noun.substr(kind.noun.rfind(' ') + 1);
+}
+
+} // namespace
+
+void presentation::declare(flag_set& to, bool has_meta) {
+  to.text("format", format,
+          "Output format: pretty or json. Defaults to pretty.");
+  if (has_meta)
+    to.boolean("meta", with_meta,
+               "Include metadata: the Raft indexes and the content hash.");
+}
+
+void sheet::line(std::string_view label, std::string_view value) {
+  std::string start = indent_ + std::string(label) + ":";
+  start.resize(std::max(start.size() + 1, indent_.size() + column_), ' ');
+  text += start + printable(value) + '\n';
+}
+
+void sheet::line_unless_empty(std::string_view label, std::string_view value) {
+  if (!value.empty())
+    line(label, value);
+}
+
+void sheet::heading(std::string_view name) {
+  text += indent_ + std::string(name) + ":\n";
+}
+
+void sheet::item(std::string_view value) {
+  text += indent_ + "   " + printable(value) + '\n';
+}
+
+void sheet::meta(const json::value& record, bool has_hash) {
+  if (auto hash = decode_base64(text_of(record, "Hash")); hash && has_hash)
+    line("Hash", to_hex(*hash));
+  line("Create Index", std::to_string(number_of(record, "CreateIndex")));
+  line("Modify Index", std::to_string(number_of(record, "ModifyIndex")));
+}
+
+result<std::string> whole_id(const client::client& api, const acl_kind& kind,
+                             const std::string& part) {
+  if (part.size() == uuid_size)
+    return part;
+  if (part == kind.builtin)
+    return std::string(kind.builtin_id);
+  auto all = fetch(api, api.write("GET", kind.list_path));
+  if (!all)
+    return all.failure();
+  std::string found;
+  for (const auto& record : items_of(*all)) {
+    auto id = text_of(record, kind.id);
+    if (!id.starts_with(part))
+      continue;
+    if (!found.empty())
+      return fail(errc::bad_input,
+                  "Partial " + short_noun(kind) + " ID is not unique");
+    found = id;
+  }
+  if (found.empty())
+    return fail(errc::not_found,
+                "No such " + short_noun(kind) + " ID with prefix: " + part);
+  return found;
+}
+
+result<std::string> id_of(const client::client& api, const acl_kind& kind,
+                          const std::string& id, const std::string& name) {
+  if (!id.empty())
+    return whole_id(api, kind, id);
+  auto all = fetch(api, api.write("GET", kind.list_path));
+  if (!all)
+    return all.failure();
+  for (const auto& record : items_of(*all))
+    if (text_of(record, "Name") == name)
+      return text_of(record, kind.id);
+  return fail(errc::not_found,
+              "No such " + short_noun(kind) + " with name " + name);
+}
+
+std::optional<std::string> chosen_id(call& c, const client::client& api,
+                                     const acl_kind& kind,
+                                     const std::string& id,
+                                     const std::string& name) {
+  auto whole = id_of(api, kind, id, name);
+  if (whole)
+    return *whole;
+  c.refuse("Error determining " + kind.noun + " ID: " + whole.failure().text);
+  return std::nullopt;
+}
+
+result<json::value> require_record(const client::client& api,
+                                   const acl_kind& kind,
+                                   const std::string& path) {
+  return of_kind(kind, fetch(api, api.write("GET", path)));
+}
+
+result<json::value> find_record(const client::client& api, const acl_kind& kind,
+                                const std::string& path) {
+  auto got = api.call(api.write("GET", path));
+  if (!got)
+    return got.failure();
+  if (got->status == 404)
+    return json::value();
+  if (got->status != 200)
+    return client::unexpected(*got);
+  return of_kind(kind, parse_json(got->body));
+}
+
+result<json::value> write_record(const client::client& api,
+                                 const acl_kind& kind, const std::string& path,
+                                 const json::value& record) {
+  auto ask = api.write("PUT", path);
+  ask.body = compact(laid_out(kind.looks, record)) + "\n";
+  return of_kind(kind, fetch(api, ask));
+}
+
+result<std::string> legacy_rules(const client::client& api,
+                                 const std::string& id, bool is_secret) {
+  auto whole = whole_id(api, acl_tokens, id);
+  if (!whole)
+    return whole.failure();
+  auto how = api.how();
+  if (is_secret)
+    how.token = *whole;
+  auto token =
+      require_record(client::client(how), acl_tokens,
+                     acl_tokens.path + "/" + (is_secret ? "self" : *whole));
+  if (!token)
+    return fail(errc::bad_input,
+                "Error reading token: " + token.failure().text);
+  auto rules = text_of(*token, "Rules");
+  if (rules.empty())
+    return fail(errc::bad_input, "Token is not a legacy token with rules");
+  return rules;
+}
+
+int show_record(call& c, const acl_kind& kind, const presentation& how,
+                const json::value& record) {
+  if (how.format == "json")
+    return c.say(indented(record, "    "));
+  if (how.format != "pretty")
+    return c.refuse("Unknown format: " + how.format);
+  return c.say(kind.describe(record, how.with_meta));
+}
+
+int list_records(call& c, const acl_kind& kind, const std::string& method) {
+  presentation how;
+  how.declare(c.flags);
+  auto api = c.begin();
+  if (!api)
+    return api.exit_code();
+  auto ask = api->write("GET", kind.list_path);
+  if (!method.empty())
+    ask.query.emplace_back("authmethod", method);
+  auto all = fetch(*api, ask);
+  if (!all)
+    return c.refuse("Failed to retrieve the " + kind.noun +
+                    " list: " + all.failure().text);
+  json::array entries;
+  std::string text;
+  for (const auto& entry : items_of(*all)) {
+    entries.emplace_back(laid_out(kind.entry_looks, entry));
+    text += (text.empty() ? "" : kind.between) +
+            kind.describe_entry(entries.back(), how.with_meta);
+  }
+  if (how.format == "json")
+    return c.say(indented(entries, "    "));
+  if (how.format != "pretty")
+    return c.refuse("Unknown format: " + how.format);
+  return text.empty() ? 0 : c.say(text);
+}
+
+int delete_record(call& c, client::client& api, const acl_kind& kind,
+                  const std::string& id) {
+  auto done = api.call_ok(api.write("DELETE", kind.path + "/" + id));
+  if (!done)
+    return c.refuse("Error deleting " + kind.noun + " " + health::quote(id) +
+                    ": " + done.failure().text);
+  return c.say(capitalised(kind.noun) + " " + health::quote(id) +
+               " deleted successfully");
+}
+
+} // namespace praetor::http::cli

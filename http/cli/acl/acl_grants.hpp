@@ -1,0 +1,38 @@
+#pragma once
+
+// What tokens and roles may be given: policies, roles, and the identities of
+// services and nodes.
+
+#include "http/cli/acl/acl.hpp"
+
+#include <boost/json/object.hpp>
+
+namespace praetor::http::cli {
+
+/// What the flags grant.
+struct grants {
+  std::vector<std::string> policy_ids;
+  std::vector<std::string> policy_names;
+  std::vector<std::string> role_ids;
+  std::vector<std::string> role_names;
+  std::vector<std::string> services; // "web" or "web:dc1,dc2"
+  std::vector<std::string> nodes;    // "n1:dc1"
+
+  /// Only tokens have roles.
+  void declare(flag_set& to, bool has_roles);
+  bool empty() const;
+};
+
+/// Which of the record's own grants stay beside the new ones.
+struct kept_grants {
+  bool policies = false;
+  bool roles = false;
+  bool services = false;
+  bool nodes = false;
+};
+
+/// Adds the grants to the token or role. The error is the whole message.
+status add_grants(const client::client& api, const grants& what,
+                  const kept_grants& kept, boost::json::object& to);
+
+} // namespace praetor::http::cli

@@ -1,0 +1,165 @@
+// acl binding-rule create, read, update, delete and list.
+
+#include "http/cli/acl/acl.hpp"
+#include "http/cli/commands.hpp"
+#include "http/cli/text.hpp"
+#include "protocol/health/wording.hpp"
+
+#include <boost/json.hpp>
+
+namespace praetor::http::cli {
+namespace json = boost::json;
+namespace {
+
+constexpr const char* rule_id_help =
+    "ID or unique ID prefix of the binding rule. Required.";
+
+/// The flags that create and update share.
+struct rule_settings {
+  std::string description;
+  std::optional<std::string> selector;
+  std::string type = "service";
+  std::string name;
+
+  void declare(flag_set& to) {
+    to.text("description", description, "Description of the binding rule.");
+    to.text("selector", selector,
+            "Expression that the verified identity attributes of a login must "
+            "match. Without a selector, the rule applies to every login.");
+    to.text("bind-type", type,
+            "Type of the binding: service, node, role or policy. Defaults to "
+            "service.");
+    to.text("bind-name", name,
+            "Name of the service, node, role or policy to bind. ${...} "
+            "interpolates a verified identity attribute.");
+  }
+};
+
+std::string rule_path(const std::string& id) {
+  return acl_binding_rules.path + "/" + id;
+}
+
+} // namespace
+
+int acl_rule_create(call& c) {
+  presentation how;
+  rule_settings given;
+  std::string method;
+  how.declare(c.flags);
+  given.declare(c.flags);
+  c.flags.text("method", method,
+               "Name of the auth method that the rule applies to. Required.");
+  if (auto code = c.parse())
+    return *code;
+  if (method.empty())
+    return c.misuse("Missing required '-method' flag");
+  if (given.type.empty())
+    return c.misuse("Missing required '-bind-type' flag");
+  if (given.name.empty())
+    return c.misuse("Missing required '-bind-name' flag");
+  auto* api = c.connect();
+  if (api == nullptr)
+    return 1;
+  json::object rule{{"Description", given.description},
+                    {"AuthMethod", method},
+                    {"BindType", given.type},
+                    {"BindName", given.name},
+                    {"Selector", given.selector.value_or("")}};
+  auto made =
+      write_record(*api, acl_binding_rules, acl_binding_rules.path, rule);
+  if (!made)
+    return c.refuse("Failed to create new binding rule: " +
+                    made.failure().text);
+  return show_record(c, acl_binding_rules, how, *made);
+}
+
+int acl_rule_read(call& c) {
+  presentation how;
+  std::string id;
+  how.declare(c.flags);
+  c.flags.text("id", id, rule_id_help);
+  auto api = c.begin(
+      [&] { return id.empty() ? "Must specify the -id parameter." : ""; });
+  if (!api)
+    return api.exit_code();
+  auto whole = chosen_id(c, *api, acl_binding_rules, id);
+  if (!whole)
+    return 1;
+  auto rule = find_record(*api, acl_binding_rules, rule_path(*whole));
+  if (!rule)
+    return c.refuse("Error reading binding rule " + health::quote(*whole) +
+                    ": " + rule.failure().text);
+  if (rule->is_null())
+    return c.refuse("Binding rule not found with ID " + health::quote(*whole));
+  return show_record(c, acl_binding_rules, how, *rule);
+}
+
+int acl_rule_update(call& c) {
+  presentation how;
+  rule_settings given;
+  std::string id;
+  bool replaces = false;
+  how.declare(c.flags);
+  given.declare(c.flags);
+  c.flags.text("id", id, rule_id_help);
+  c.flags.boolean("no-merge", replaces,
+                  "Reset the fields that are not specified instead of keeping "
+                  "their current values.");
+  auto api = c.begin([&] {
+    return id.empty()
+               ? "Cannot update a binding rule without specifying the -id "
+                 "parameter"
+               : "";
+  });
+  if (!api)
+    return api.exit_code();
+  auto whole = chosen_id(c, *api, acl_binding_rules, id);
+  if (!whole)
+    return 1;
+  auto old = find_record(*api, acl_binding_rules, rule_path(*whole));
+  if (!old)
+    return c.refuse("Error when retrieving current binding rule: " +
+                    old.failure().text);
+  if (old->is_null())
+    return c.refuse("Binding rule not found with ID " + health::quote(*whole));
+  if (replaces && given.type.empty())
+    return c.misuse("Missing required '-bind-type' flag");
+  if (replaces && given.name.empty())
+    return c.misuse("Missing required '-bind-name' flag");
+  json::object rule{{"ID", *whole},
+                    {"AuthMethod", text_of(*old, "AuthMethod")}};
+  if (!replaces)
+    rule = old->get_object();
+  if (replaces || !given.description.empty())
+    rule["Description"] = given.description;
+  if (!given.type.empty())
+    rule["BindType"] = given.type;
+  if (!given.name.empty())
+    rule["BindName"] = given.name;
+  if (given.selector) // an empty one is a choice, too
+    rule["Selector"] = *given.selector;
+  auto made = write_record(*api, acl_binding_rules, rule_path(*whole), rule);
+  if (!made)
+    return c.refuse("Error updating binding rule " + health::quote(*whole) +
+                    ": " + made.failure().text);
+  return show_record(c, acl_binding_rules, how, *made);
+}
+
+int acl_rule_delete(call& c) {
+  std::string id;
+  c.flags.text("id", id, rule_id_help);
+  auto api = c.begin(
+      [&] { return id.empty() ? "Must specify the -id parameter" : ""; });
+  if (!api)
+    return api.exit_code();
+  auto whole = chosen_id(c, *api, acl_binding_rules, id);
+  return whole ? delete_record(c, *api, acl_binding_rules, *whole) : 1;
+}
+
+int acl_rule_list(call& c) {
+  std::string method;
+  c.flags.text("method", method, "List only the rules of this auth method.");
+  return list_records(c, acl_binding_rules, method);
+}
+
+} // namespace praetor::http::cli

@@ -1,0 +1,374 @@
+// connect envoy: starts an Envoy that gets its configuration from the agent, or
+// prints what it is started with.
+
+#include "http/cli/commands.hpp"
+#include "http/cli/connect/envoy_bootstrap.hpp"
+#include "http/cli/connect/envoy_gateway.hpp"
+#include "http/cli/connect/sidecars.hpp"
+#include "http/cli/text.hpp"
+#include "http/xds/versions.hpp"
+
+#include <boost/json.hpp>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace praetor::http::cli {
+namespace json = boost::json;
+namespace {
+
+constexpr int usual_port = 8502;
+
+struct envoy_options {
+  std::string id = environment_text("CONNECT_PROXY_ID");
+  std::string sidecar = environment_text("CONNECT_SIDECAR_FOR");
+  std::string grpc_address =
+      client::look_up(client::process_environment(), "GRPC_ADDR").value_or("");
+  std::string admin = "localhost:19000";
+  std::string admin_log = "/dev/null";
+  std::string binary = "envoy";
+  std::string grpc_authorities =
+      client::look_up(client::process_environment(), "GRPC_CACERT")
+          .value_or("");
+  std::string version;
+  gateway_options gateway;
+  bool ignores_version = false;
+  bool only_prints = false;
+  bool without_config = false;
+  bool is_mesh_gateway = false;
+  bool exposes_servers = false;
+
+  void declare(flag_set& flags) {
+    flags.text("proxy-id", id, "Service ID of the proxy on the local agent.");
+    flags.text("sidecar-for", sidecar,
+               "ID of the local service instance whose sidecar proxy to run.");
+    flags.text(
+        "grpc-addr", grpc_address,
+        "Address of the agent's gRPC (xDS) port: HOST:PORT, https://HOST:PORT "
+        "or unix://PATH. Defaults to the port that the agent reports.");
+    flags.text(
+        "grpc-ca-file", grpc_authorities,
+        "CA file for verifying the agent's gRPC port. Defaults to -ca-file.");
+    flags.text("admin-bind", admin,
+               "Address of Envoy's admin API, which gives full control of the "
+               "proxy without authentication. Defaults to localhost:19000.");
+    flags.text("admin-access-log-path", admin_log,
+               "Access log file of Envoy's admin API. Defaults to /dev/null.");
+    flags.text("envoy-binary", binary,
+               "Path of the Envoy binary. Defaults to envoy in PATH.");
+    flags.boolean(
+        "bootstrap", only_prints,
+        "Print the bootstrap configuration as JSON instead of starting Envoy.");
+    flags.boolean("no-central-config", without_config,
+                  "Ignore the proxy's Proxy.Config and the proxy-defaults "
+                  "entry when generating the bootstrap configuration.");
+    gateway.declare(flags);
+    flags.boolean("mesh-gateway", is_mesh_gateway,
+                  "Deprecated: use -gateway=mesh.");
+    flags.boolean("expose-servers", exposes_servers,
+                  "Not supported: servers of different datacenters must "
+                  "connect directly.");
+    flags.text("envoy-version", version,
+               "Envoy version to check for compatibility. Defaults to the "
+               "output of envoy --version.");
+    flags.boolean(
+        "ignore-envoy-compatibility", ignores_version,
+        "Start Envoy even if it is older than the supported versions.");
+    flags.text("namespace", unused_,
+               "Has no effect: namespaces are not supported.");
+  }
+
+  /// The error about flags that exclude each other, or null.
+  const char* problem() const {
+    auto& gateway = this->gateway.kind;
+    bool registers = this->gateway.registers;
+    if (is_mesh_gateway && !gateway.empty())
+      return "The mesh-gateway flag is deprecated and cannot be used alongside "
+             "the gateway flag";
+    bool is_mesh = is_mesh_gateway || gateway == "mesh";
+    if (exposes_servers && !is_mesh)
+      return "'-expose-servers' can only be used for mesh gateways";
+    if (exposes_servers && !registers)
+      return "'-expose-servers' requires '-register'";
+    if (!gateway.empty() && !is_mesh && gateway != "terminating" &&
+        gateway != "ingress")
+      return "Gateway must be one of: terminating, mesh, or ingress";
+    bool is_gateway = is_mesh_gateway || !gateway.empty();
+    if (id.empty() && sidecar.empty() && !is_gateway)
+      return "No proxy ID specified. One of -proxy-id, -sidecar-for, or "
+             "-gateway is required";
+    if (registers && !is_gateway)
+      return "Auto-Registration can only be used for gateways";
+    return exposes_servers ? "'-expose-servers' is not supported: federate "
+                             "datacenters with retry_join_wan instead"
+                           : nullptr;
+  }
+
+private:
+  std::string unused_;
+};
+
+// Asks the agent for the port. Proxies are served at the addresses for clients,
+// so the one that the command uses will do.
+result<std::string> find_agent(const client::client& api,
+                               bool knows_authority) {
+  std::uint64_t plain = usual_port, secure = 0;
+  auto got = api.call(api.write("GET", "/v1/agent/self"));
+  if (!got)
+    return got.failure();
+  if (auto self = parse_json(got->body); self && got->status == 200) {
+    auto& ports = member_of(member_of(*self, "xDS"), "Ports");
+    auto port = [&](auto* name) {
+      return member_of(ports, name) == -1 ? 0 : number_of(ports, name);
+    };
+    plain = port("Plaintext");
+    secure = port("TLS");
+  }
+  if (plain == 0 && secure == 0)
+    return fail(errc::unavailable,
+                "the agent's gRPC port is disabled: set ports.grpc or "
+                "ports.grpc_tls in its configuration");
+  auto host = api.how().socket_path.empty() ? api.how().host : "127.0.0.1:0";
+  host.resize(host.rfind(':') + 1);
+  return secure != 0 && (knows_authority || plain == 0)
+             ? "https://" + host + std::to_string(secure)
+             : host + std::to_string(plain);
+}
+
+status add_agent(const client::client& api, const envoy_options& how,
+                 envoy_bootstrap& to) {
+  auto trusted = how.grpc_authorities.empty()
+                     ? result<std::string>(api.how().authorities)
+                     : client::read_pem(how.grpc_authorities);
+  if (!trusted)
+    return named("-grpc-ca-file", trusted.failure());
+  auto address = how.grpc_address.empty() ? find_agent(api, !trusted->empty())
+                                          : how.grpc_address;
+  auto place = address ? parse_place(*address) : address.failure();
+  if (!place)
+    return place.failure();
+  to.agent = *place;
+  bool is_named_secure = !how.grpc_address.empty() &&
+                         !how.grpc_authorities.empty() &&
+                         address->find("://") == address->npos;
+  if (!address->starts_with("https://") && !is_named_secure)
+    return {};
+  if (trusted->empty())
+    return bad_input(
+        "the agent's gRPC port uses TLS: specify its CA with -grpc-ca-file");
+  to.authorities = *trusted;
+  to.certificate_file = api.how().client_cert;
+  to.key_file = api.how().client_key;
+  return {};
+}
+
+// The proxy's own settings, and then those for all.
+json::object config_of(const client::client& api, const json::value& service) {
+  auto* own = member_of(member_of(service, "Proxy"), "Config").if_object();
+  auto out = own ? *own : json::object();
+  auto ask = api.write("GET", "/v1/config/proxy-defaults/global");
+  ask.query.emplace_back("stale", "");
+  if (auto all = fetch(api, ask))
+    if (auto* more = member_of(*all, "Config").if_object())
+      for (auto& [key, value] : *more)
+        out.emplace(key, value);
+  // Its listeners have other ports; this one is for its check.
+  if (auto port = number_of(service, "Port");
+      port != 0 && text_of(service, "Kind") == "ingress-gateway") {
+    auto* bound = out.if_contains("envoy_gateway_bind_addresses");
+    auto& at = bound && bound->is_object() && !bound->get_object().empty()
+                   ? bound->get_object().begin()->value()
+                   : service;
+    out.emplace("envoy_ready_bind_addr",
+                "[" + text_of(at, "Address") +
+                    "]:" + std::to_string(number_of(at, "Port")));
+  }
+  return out;
+}
+
+result<json::value> bootstrap_of(const client::client& api,
+                                 const envoy_options& how) {
+  auto ask = api.write("GET", "/v1/agent/service/");
+  ask.id = how.id;
+  auto service = fetch(api, ask);
+  if (!service)
+    return fail(errc::io, "failed fetch proxy config from local agent: " +
+                              service.failure().text);
+  auto& proxy = member_of(*service, "Proxy");
+  envoy_bootstrap from;
+  from.proxy = how.id;
+  from.service = text_of(proxy, "DestinationServiceName");
+  if (text_of(*service, "Kind").ends_with("-gateway"))
+    from.service = text_of(*service, "Service");
+  if (from.service.empty())
+    return fail(errc::bad_input, "service is not a Connect proxy or gateway");
+  if (auto ok = add_agent(api, how, from); !ok)
+    return ok.failure();
+  auto admin = parse_place(how.admin);
+  if (!admin)
+    return named("-admin-bind", admin.failure());
+  from.admin = *admin;
+  from.admin_log = how.admin_log;
+  from.token = api.how().token;
+  if (!how.without_config)
+    from.config = config_of(api, *service);
+  return make_bootstrap(from);
+}
+
+error failed(const std::string& what) {
+  return fail(errc::io, what + ": " + std::strerror(errno));
+}
+
+// From "envoy  version: COMMIT/1.40.0/Clean/RELEASE"; empty if it says nothing
+// of the kind.
+std::string version_of(std::string binary) {
+  int ends[2];
+  if (::pipe2(ends, O_CLOEXEC) != 0)
+    return {};
+  posix_spawn_file_actions_t files;
+  ::posix_spawn_file_actions_init(&files);
+  ::posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO);
+  char flag[] = "--version";
+  char* words[] = {binary.data(), flag, nullptr};
+  pid_t child = 0;
+  bool runs =
+      ::posix_spawnp(&child, words[0], &files, nullptr, words, environ) == 0;
+  ::posix_spawn_file_actions_destroy(&files);
+  ::close(ends[1]);
+  std::string said;
+  for (char c = 0; said.size() < 1024 && ::read(ends[0], &c, 1) == 1;)
+    said += c;
+  ::close(ends[0]);
+  if (runs)
+    ::waitpid(child, nullptr, 0);
+  auto at = said.find("/1.");
+  return at == said.npos ? ""
+                         : said.substr(at + 1, said.find('/', at + 1) - at - 1);
+}
+
+// Refuses an older Envoy, and warns of a newer one, which keeps what it knew.
+status check_version(call& c, const envoy_options& how) {
+  auto found = how.version.empty() && !how.only_prints ? version_of(how.binary)
+                                                       : how.version;
+  auto minor_of = [](const std::string& version) {
+    return std::atoi(version.c_str() + (version.find('.') + 1));
+  };
+  auto newest = minor_of(xds::envoy_versions[0]);
+  auto oldest = minor_of(*std::rbegin(xds::envoy_versions));
+  if (found.empty() || (minor_of(found) >= oldest && minor_of(found) <= newest))
+    return {};
+  auto text = "Envoy " + printable(found) +
+              " is outside the supported versions, 1." +
+              std::to_string(oldest) + " to 1." + std::to_string(newest);
+  if (minor_of(found) < oldest && !how.ignores_version && !how.only_prints)
+    return bad_input(text +
+                     "; use -ignore-envoy-compatibility to start it anyway");
+  c.to.err << "==> " << text << std::endl;
+  return {};
+}
+
+// Waits for Envoy to open the pipe. Returns in a process of its own, whose
+// parent is nobody that would have to wait for it.
+void write_once(const std::string& path, const std::string& text) {
+  constexpr unsigned patience = 30; // seconds
+  auto child = ::fork();
+  if (child > 0)
+    ::waitpid(child, nullptr, 0);
+  if (child != 0)
+    return;
+  if (::fork() != 0)
+    _exit(0);
+  for (int inherited : {0, 1, 2})
+    ::close(inherited);
+  // Whatever happens, the pipe is removed.
+  struct sigaction interrupt = {};
+  interrupt.sa_handler = [](int) {};
+  ::sigaction(SIGALRM, &interrupt, nullptr);
+  ::signal(SIGPIPE, SIG_IGN);
+  ::alarm(patience);
+  int pipe = ::open(path.c_str(), O_WRONLY | O_CLOEXEC);
+  for (std::size_t done = 0; pipe >= 0 && done < text.size();) {
+    auto written = ::write(pipe, text.data() + done, text.size() - done);
+    if (written <= 0)
+      break;
+    done += static_cast<std::size_t>(written);
+  }
+  ::unlink(path.c_str());
+  ::rmdir(path.substr(0, path.rfind('/')).c_str());
+  _exit(0);
+}
+
+// Envoy takes the place of this process. It reads what it is started with from
+// a pipe, because a token may be in it, which no file keeps.
+error become_envoy(const envoy_options& how, const std::string& bootstrap,
+                   const std::vector<std::string>& arguments) {
+  auto* chosen = std::getenv("TMPDIR");
+  auto folder = std::string(chosen && *chosen ? chosen : "/tmp") +
+                "/praetor-envoy-XXXXXX";
+  if (::mkdtemp(folder.data()) == nullptr)
+    return failed("Failed to create a temporary directory: " + folder);
+  auto path = folder + "/bootstrap.json";
+  if (::mkfifo(path.c_str(), 0600) != 0)
+    return failed("Failed to create the bootstrap pipe: " + path);
+  write_once(path, bootstrap);
+  std::vector<std::string> words = {how.binary, "--config-path", path};
+  auto about_restart = [](const std::string& one) {
+    return one.starts_with("--restart-epoch") ||
+           one.starts_with("--hot-restart-version") ||
+           one.starts_with("--base-id");
+  };
+  // Otherwise a machine could run no second one.
+  if (std::none_of(arguments.begin(), arguments.end(), about_restart))
+    words.emplace_back("--disable-hot-restart");
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  std::vector<char*> raw;
+  for (auto& one : words)
+    raw.push_back(one.data());
+  raw.push_back(nullptr);
+  ::execvp(raw[0], raw.data());
+  auto why = failed("Couldn't start envoy binary " + how.binary);
+  ::unlink(path.c_str());
+  ::rmdir(folder.c_str());
+  return why;
+}
+
+} // namespace
+
+int connect_envoy(call& c) {
+  envoy_options how;
+  how.declare(c.flags);
+  auto api = c.begin(no_problem, "==> Error connecting to Consul agent");
+  if (!api)
+    return api.exit_code();
+  if (const char* problem = how.problem())
+    return refuse_marked(c, problem);
+  if (auto ok = check_version(c, how); !ok)
+    return refuse_marked(c, ok.failure().text);
+  if (how.is_mesh_gateway)
+    how.gateway.kind = "mesh";
+  if (how.id.empty() || !how.gateway.kind.empty()) {
+    auto id = how.gateway.kind.empty()
+                  ? sidecar_of(*api, how.sidecar)
+                  : settle_gateway(c, *api, how.gateway, how.id);
+    if (!id)
+      return refuse_marked(c, id.failure().text);
+    how.id = *id;
+  }
+  auto made = bootstrap_of(*api, how);
+  if (!made)
+    return refuse_marked(c, made.failure().text);
+  if (how.only_prints)
+    return c.say(indented(*made, "  "));
+  return refuse_marked(c,
+                       become_envoy(how, compact(*made), c.arguments()).text);
+}
+
+} // namespace praetor::http::cli

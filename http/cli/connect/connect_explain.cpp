@@ -1,0 +1,137 @@
+// connect explain: may one service call another, and which rule says so.
+
+#include "http/cli/commands.hpp"
+#include "http/cli/connect/proxy_engine.hpp"
+#include "http/cli/text.hpp"
+#include "http/xds/safeguards.hpp"
+
+#include <boost/json.hpp>
+
+namespace praetor::http::cli {
+namespace json = boost::json;
+namespace {
+
+constexpr int not_explained = 2; // the exit code, as of `intention check`
+
+std::string intention_words(const json::value& one) {
+  auto action = text_of(one, "Action");
+  return printable(text_of(one, "SourceName") + " => " +
+                   text_of(one, "DestinationName")) +
+         " (" + (action.empty() ? "L7 permissions" : action) + ", precedence " +
+         std::to_string(number_of(one, "Precedence")) + ")";
+}
+
+// Null if it is absent, or if the token may not read it.
+json::value read_if_permitted(const client::client& api, std::string path) {
+  auto body = fetch(api, api.read(std::move(path)));
+  return body ? *std::move(body) : json::value();
+}
+
+// Why proxies of the service deny all clients, whatever intentions say.
+std::string closing_setting(const client::client& api,
+                            const std::string& service) {
+  auto mesh = read_if_permitted(api, "/v1/config/mesh/mesh");
+  auto global = read_if_permitted(api, "/v1/config/proxy-defaults/global");
+  auto own = read_if_permitted(api, "/v1/config/service-defaults/" + service);
+  auto proxies =
+      items_of(read_if_permitted(api, "/v1/catalog/connect/" + service));
+  if (proxies.empty())
+    proxies.emplace_back(); // the defaults hold for future proxies
+  for (auto& instance : proxies) {
+    auto& proxy = member_of(instance, "ServiceProxy");
+    xds::settings all{&member_of(proxy, "Config"), &proxy, &own,
+                      &member_of(global, "Config"), &global};
+    if (auto ok = xds::check_public_listener(all); !ok)
+      return ok.failure().text;
+    if (auto fault = xds::read_safeguards(mesh, all).inbound_fault;
+        !fault.empty())
+      return fault;
+  }
+  return {};
+}
+
+bool requires_token(const json::value& rule) {
+  return xds::names_jwt_provider(member_of(rule, "JWT"));
+}
+
+// `rules` are the intentions that match, the strongest first.
+int explain_call(call& c, const std::vector<json::value>& rules,
+                 const std::string& policy, const std::string& acl_policy) {
+  auto source = printable(c.arguments()[0]);
+  auto target = printable(c.arguments()[1]);
+  auto usual = policy != (acl_policy.empty() ? "allow" : acl_policy)
+                   ? "the default intention policy is \"" + policy + "\""
+               : acl_policy.empty()
+                   ? "ACLs are disabled, so all connections are allowed"
+                   : "acl.default_policy is \"" + policy + "\"";
+  auto first = rules.empty() ? json::value() : rules.front();
+  auto permissions = items_of(member_of(first, "Permissions"));
+  bool needs_token = requires_token(first);
+  bool may = rules.empty() || !permissions.empty()
+                 ? policy != "deny"
+                 : text_of(first, "Action") == "allow";
+  for (auto& one : permissions)
+    may = may || (text_of(one, "Action") == "allow" && !requires_token(one));
+  may = may && !needs_token;
+  c.say(!may ? source + " may not call " + target + "."
+        : permissions.empty()
+            ? source + " may call " + target + "."
+            : source + " may send some requests to " + target + ".");
+  c.say(rules.empty()
+            ? "No intention matches, and " + usual + "."
+            : "The intention " + intention_words(first) + " decides.");
+  if (needs_token)
+    c.say("It requires a JWT, which proxies cannot verify, so all requests are "
+          "denied.");
+  if (!permissions.empty()) {
+    c.say("The first of its permissions that matches a request applies:");
+    for (auto& one : permissions)
+      c.say("  " + text_of(one, "Action") + " " +
+            printable(compact(member_of(one, "HTTP"))) +
+            (requires_token(one) ? " (denied: proxies cannot verify its JWT)"
+                                 : ""));
+    c.say("For other requests, " + usual + ".");
+  }
+  for (std::size_t i = 1; i < rules.size(); ++i)
+    c.say("It overrides " + intention_words(rules[i]) + ".");
+  return may ? 0 : 1;
+}
+
+} // namespace
+
+int connect_explain(call& c) {
+  auto api = c.begin([&] {
+    return c.arguments().size() == 2
+               ? nullptr
+               : "Error: command requires exactly two arguments: SOURCE and "
+                 "DESTINATION";
+  });
+  if (!api)
+    return api.exit_code() == 0 ? 0 : not_explained;
+  auto& target = c.arguments()[1];
+  auto ask = api->read("/v1/connect/intentions/match");
+  ask.query.insert(ask.query.end(), {{"by", "destination"}, {"name", target}});
+  auto got = api->call_ok(ask);
+  auto found = got ? parse_json(got->body) : got.failure();
+  if (!found) {
+    c.refuse("Error reading the intentions: " + found.failure().text);
+    return not_explained;
+  }
+  auto rules = items_of(member_of(*found, target));
+  std::erase_if(rules, [&](auto& one) {
+    auto source = text_of(one, "SourceName");
+    return source != "*" && source != c.arguments()[0];
+  });
+  if (auto fault = closing_setting(*api, target); !fault.empty()) {
+    c.say(printable(c.arguments()[0] + " may not call " + target) + ".");
+    c.say("Its proxies deny all clients, because a setting cannot be "
+          "enforced: " +
+          printable(fault) + ".");
+    return 1;
+  }
+  auto policy = default_intention_policy(*got);
+  return explain_call(c, rules, policy,
+                      got->headers["x-consul-default-acl-policy"]);
+}
+
+} // namespace praetor::http::cli

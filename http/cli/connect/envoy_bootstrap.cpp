@@ -1,0 +1,359 @@
+#include "http/cli/connect/envoy_bootstrap.hpp"
+
+#include "http/cli/connect/sidecars.hpp"
+#include "http/cli/text.hpp"
+#include "protocol/health/wording.hpp"
+
+#include <boost/json.hpp>
+
+#include <charconv>
+#include <memory>
+#include <netdb.h>
+
+namespace praetor::http::cli {
+namespace json = boost::json;
+namespace {
+
+constexpr const char* agent_cluster = "local_agent";
+constexpr const char* admin_cluster = "self_admin";
+constexpr const char* type_prefix = "type.googleapis.com/envoy.";
+
+std::string type_of(const char* name) {
+  return std::string(type_prefix) + name;
+}
+
+json::value address_of(const listening_place& at) {
+  if (!at.path.empty())
+    return {{"pipe", {{"path", at.path}}}};
+  return {
+      {"socket_address", {{"address", at.address}, {"port_value", at.port}}}};
+}
+
+json::object cluster(const char* name, const listening_place& at) {
+  json::value endpoint = {{"endpoint", {{"address", address_of(at)}}}};
+  return {{"name", name},
+          {"type", "STATIC"},
+          {"connect_timeout", "1s"},
+          {"load_assignment",
+           {{"cluster_name", name},
+            {"endpoints",
+             json::array{{{"lb_endpoints", json::array{endpoint}}}}}}}};
+}
+
+json::value agent_tls(const envoy_bootstrap& from) {
+  json::object common;
+  common["alpn_protocols"] = json::array{"h2"};
+  common["validation_context"].emplace_object()["trusted_ca"] =
+      json::object{{"inline_string", from.authorities}};
+  auto file = [](auto& name) { return json::object{{"filename", name}}; };
+  if (!from.certificate_file.empty())
+    common["tls_certificates"].emplace_array().push_back(
+        {{"certificate_chain", file(from.certificate_file)},
+         {"private_key", file(from.key_file)}});
+  return {{"name", "tls"},
+          {"typed_config",
+           {{"@type",
+             type_of("extensions.transport_sockets.tls.v3.UpstreamTlsContext")},
+            {"common_tls_context", common}}}};
+}
+
+// An agent that is gone without a word is noticed, and another try begins.
+json::value agent(const envoy_bootstrap& from) {
+  json::value http2 = {
+      {"connection_keepalive", {{"interval", "30s"}, {"timeout", "10s"}}}};
+  auto out = cluster(agent_cluster, from.agent);
+  if (!from.authorities.empty())
+    out["transport_socket"] = agent_tls(from);
+  out["typed_extension_protocol_options"] = {
+      {"envoy.extensions.upstreams.http.v3.HttpProtocolOptions",
+       {{"@type", type_of("extensions.upstreams.http.v3.HttpProtocolOptions")},
+        {"explicit_http_config", {{"http2_protocol_options", http2}}}}}};
+  return out;
+}
+
+json::value dynamic_resources(const std::string& token) {
+  json::value same_stream = {{"ads", json::object()},
+                             {"initial_fetch_timeout", "0s"},
+                             {"resource_api_version", "V3"}};
+  json::object service = {{"envoy_grpc", {{"cluster_name", agent_cluster}}}};
+  if (!token.empty())
+    service["initial_metadata"] =
+        json::array{{{"key", "x-consul-token"}, {"value", token}}};
+  return {{"lds_config", same_stream},
+          {"cds_config", same_stream},
+          {"ads_config",
+           {{"api_type", "DELTA_GRPC"},
+            {"transport_api_version", "V3"},
+            {"grpc_services", json::array{service}}}}};
+}
+
+// Envoy's own limit of 100 instructions rejects patterns of everyday size.
+json::value runtime_layers() {
+  constexpr int program_size_max = 1 << 20; // as Consul
+  json::object values;
+  values["re2.max_program_size.error_level"] = program_size_max;
+  json::object layer;
+  layer["name"] = "base";
+  layer["static_layer"] = values;
+  json::object runtime;
+  runtime["layers"].emplace_array().push_back(layer);
+  return runtime;
+}
+
+// Lets others read one path of the admin interface, and nothing else there.
+result<json::value> statistics_listener(const std::string& name,
+                                        const std::string& at,
+                                        const json::object& match,
+                                        const char* path) {
+  auto place = parse_place(at);
+  if (!place)
+    return place.failure();
+  json::value route = {
+      {"match", match},
+      {"route", {{"cluster", admin_cluster}, {"prefix_rewrite", path}}}};
+  json::value host = {{"name", admin_cluster},
+                      {"domains", json::array{"*"}},
+                      {"routes", json::array{route}}};
+  json::value router = {
+      {"name", "envoy.filters.http.router"},
+      {"typed_config",
+       {{"@type", type_of("extensions.filters.http.router.v3.Router")}}}};
+  json::value manager = {
+      {"@type", type_of("extensions.filters.network.http_connection_manager.v3."
+                        "HttpConnectionManager")},
+      {"stat_prefix", name},
+      {"route_config", {{"virtual_hosts", json::array{host}}}},
+      {"http_filters", json::array{router}}};
+  json::value filter = {
+      {"name", "envoy.filters.network.http_connection_manager"},
+      {"typed_config", manager}};
+  return json::value{
+      {"name", name + "_listener"},
+      {"address", address_of(*place)},
+      {"filter_chains", json::array{{{"filters", json::array{filter}}}}}};
+}
+
+// Text that holds one JSON value, or several parted by commas.
+status add_given(const json::value& config, const char* key, json::array& to) {
+  auto text = text_of(config, key);
+  if (text.empty())
+    return {};
+  auto all = parse_json("[" + text + "]");
+  if (!all)
+    return named(key, all.failure());
+  for (auto& one : all->get_array())
+    to.push_back(one);
+  return {};
+}
+
+status add_statistics(const envoy_bootstrap& from, json::array& clusters,
+                      json::array& listeners) {
+  struct offer {
+    const char *key, *name, *match, *path, *admin_path;
+  };
+  for (auto one :
+       {offer{"envoy_prometheus_bind_addr", "envoy_prometheus_metrics", "path",
+              "/metrics", "/stats/prometheus"},
+        offer{"envoy_stats_bind_addr", "envoy_metrics", "prefix", "/stats",
+              "/stats"},
+        offer{"envoy_ready_bind_addr", "envoy_ready", "path", "/ready",
+              "/ready"}}) {
+    auto at = text_of(from.config, one.key);
+    if (at.empty())
+      continue;
+    auto made = statistics_listener(one.name, at, {{one.match, one.path}},
+                                    one.admin_path);
+    if (!made)
+      return named(one.key, made.failure());
+    listeners.push_back(*std::move(made));
+  }
+  if (!listeners.empty())
+    clusters.push_back(cluster(admin_cluster, from.admin));
+  return {};
+}
+
+// "udp://HOST:PORT" or "unix://PATH"; "$NAME" is a variable that has one.
+status add_sink(const json::value& config, const char* key, const char* type,
+                json::array& to) {
+  auto url = text_of(config, key);
+  if (url.starts_with('$'))
+    url = environment_text(url.c_str() + 1);
+  constexpr std::string_view own_host = "${HOST_IP}";
+  if (auto at = url.find(own_host); at != url.npos)
+    url.replace(at, own_host.size(), environment_text("HOST_IP"));
+  if (url.empty())
+    return {};
+  auto place = parse_place(url);
+  if (!place)
+    return named(key, place.failure());
+  to.push_back({{"name", key},
+                {"typed_config",
+                 {{"@type", type_of(type)}, {"address", address_of(*place)}}}});
+  return {};
+}
+
+json::value statistics_tags(const envoy_bootstrap& from) {
+  json::array tags;
+  auto add = [&](const std::string& name, const std::string& value) {
+    tags.push_back({{"tag_name", name}, {"fixed_value", value}});
+  };
+  add("local_cluster", from.service);
+  add("consul.source.service", from.service);
+  for (auto& one : items_of(member_of(from.config, "envoy_stats_tags")))
+    if (one.is_string()) {
+      std::string text(one.get_string());
+      auto equals = text.find('=');
+      add(text.substr(0, equals),
+          equals == text.npos ? "1" : text.substr(equals + 1));
+    }
+  return {{"stats_tags", tags}, {"use_all_default_tags", true}};
+}
+
+// Where Envoy sends statistics and traces.
+status add_telemetry(const envoy_bootstrap& from, json::object& to) {
+  json::array sinks;
+  for (auto [key, type] :
+       {std::pair("envoy_statsd_url", "config.metrics.v3.StatsdSink"),
+        std::pair("envoy_dogstatsd_url", "config.metrics.v3.DogStatsdSink")})
+    if (auto ok = add_sink(from.config, key, type, sinks); !ok)
+      return ok;
+  if (auto ok = add_given(from.config, "envoy_extra_stats_sinks_json", sinks);
+      !ok)
+    return ok;
+  to["stats_sinks"] = sinks;
+  to["stats_config"] = statistics_tags(from);
+  if (auto time = text_of(from.config, "envoy_stats_flush_interval");
+      !time.empty())
+    to["stats_flush_interval"] = time;
+  for (auto [key, name] : {std::pair("envoy_stats_config_json", "stats_config"),
+                           std::pair("envoy_tracing_json", "tracing")}) {
+    json::array given;
+    if (auto ok = add_given(from.config, key, given); !ok)
+      return ok;
+    if (!given.empty())
+      to[name] = given.front();
+  }
+  return {};
+}
+
+// The user's whole bootstrap, with its fields {{ .Name }} filled in.
+result<json::value> fill_template(std::string text,
+                                  const envoy_bootstrap& from) {
+  const std::map<std::string, std::string> fields = {
+      {".ProxyCluster", from.service},
+      {".ProxySourceService", from.service},
+      {".ProxyID", from.proxy},
+      {".AgentAddress", from.agent.address},
+      {".AgentPort", std::to_string(from.agent.port)},
+      {".AgentSocket", from.agent.path},
+      {".AgentCAPEM", from.authorities},
+      {".AdminAccessLogPath", from.admin_log},
+      {".AdminBindAddress", from.admin.address},
+      {".AdminBindPort", std::to_string(from.admin.port)},
+      {".LocalAgentClusterName", agent_cluster},
+      {".Token", from.token}};
+  for (auto at = text.find("{{"); at != text.npos; at = text.find("{{", at)) {
+    auto end = std::min(text.find("}}", at), text.size());
+    auto name = text.substr(at + 2, end - at - 2);
+    std::erase_if(name, [](char c) { return c == ' ' || c == '-'; });
+    auto found = fields.find(name);
+    if (found == fields.end())
+      return bad_input("{{" + name +
+                       "}} is not a known template field; conditions and loops "
+                       "are not supported");
+    auto quoted = json::serialize(json::string(found->second));
+    text.replace(at, end + 2 - at, quoted, 1, quoted.size() - 2);
+    at += quoted.size() - 2;
+  }
+  return parse_json(text);
+}
+
+result<std::string> resolve(const std::string& host) {
+  addrinfo wanted{};
+  wanted.ai_family = AF_UNSPEC;
+  wanted.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (int why = ::getaddrinfo(host.c_str(), nullptr, &wanted, &found))
+    return fail(errc::not_found, host + ": " + ::gai_strerror(why));
+  std::unique_ptr<addrinfo, void (*)(addrinfo*)> all(found, ::freeaddrinfo);
+  // An agent listens at 127.0.0.1 unless it is told otherwise.
+  for (auto* one = found; one != nullptr; one = one->ai_next)
+    if (one->ai_family == AF_INET)
+      found = one;
+  char text[NI_MAXHOST];
+  if (int why = ::getnameinfo(found->ai_addr, found->ai_addrlen, text,
+                              sizeof text, nullptr, 0, NI_NUMERICHOST))
+    return fail(errc::not_found, host + ": " + ::gai_strerror(why));
+  return std::string(text);
+}
+
+} // namespace
+
+std::optional<std::string> resolve_host(const std::string& host) {
+  auto found = resolve(host);
+  return found ? std::optional(*found) : std::nullopt;
+}
+
+result<listening_place> split_place(const std::string& text) {
+  auto parts = health::split_host_port(text);
+  if (!parts)
+    return fail(errc::bad_input, "address " + text + ": expected HOST:PORT");
+  listening_place out;
+  auto* end = parts->port.data() + parts->port.size();
+  auto [at, why] = std::from_chars(parts->port.data(), end, out.port);
+  if (at != end || why != std::errc() || out.port < 1 || out.port > 65535)
+    return fail(errc::bad_input,
+                "address " + text +
+                    ": the port must be an integer from 1 to 65535");
+  out.address = parts->host;
+  return out;
+}
+
+result<listening_place> parse_place(const std::string& text) {
+  auto scheme = text.find("://");
+  auto rest = scheme == text.npos ? text : text.substr(scheme + 3);
+  if (text.starts_with("unix://"))
+    return listening_place{{}, 0, rest};
+  auto out = split_place(rest);
+  if (!out)
+    return out;
+  auto address = resolve(out->address.empty() ? "0.0.0.0" : out->address);
+  if (!address)
+    return address.failure();
+  out->address = *address;
+  return out;
+}
+
+result<json::value> make_bootstrap(const envoy_bootstrap& from) {
+  constexpr const char* whole = "envoy_bootstrap_json_tpl";
+  if (auto text = text_of(from.config, whole); !text.empty()) {
+    auto made = fill_template(text, from);
+    return made ? made : named(whole, made.failure());
+  }
+  json::array clusters = {agent(from)};
+  json::array listeners;
+  if (auto ok = add_statistics(from, clusters, listeners); !ok)
+    return ok.failure();
+  for (auto [key, to] :
+       {std::pair("envoy_extra_static_clusters_json", &clusters),
+        std::pair("envoy_extra_static_listeners_json", &listeners)})
+    if (auto ok = add_given(from.config, key, *to); !ok)
+      return ok.failure();
+  json::object out;
+  json::value log = {
+      {"name", "envoy.access_loggers.file"},
+      {"typed_config",
+       {{"@type", type_of("extensions.access_loggers.file.v3.FileAccessLog")},
+        {"path", from.admin_log}}}};
+  out["admin"] = {{"access_log", json::array{log}},
+                  {"address", address_of(from.admin)}};
+  out["node"] = {{"cluster", from.service}, {"id", from.proxy}};
+  out["static_resources"] = {{"clusters", clusters}, {"listeners", listeners}};
+  out["dynamic_resources"] = dynamic_resources(from.token);
+  out["layered_runtime"] = runtime_layers();
+  if (auto ok = add_telemetry(from, out); !ok)
+    return ok.failure();
+  return json::value(out);
+}
+
+} // namespace praetor::http::cli

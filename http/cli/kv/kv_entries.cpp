@@ -1,0 +1,128 @@
+#include "http/cli/kv/kv_entries.hpp"
+
+#include "http/cli/text.hpp"
+#include "http/message.hpp"
+#include "http/scope.hpp"
+#include "protocol/health/wording.hpp"
+
+#include <boost/json.hpp>
+
+#include <cmath>
+
+namespace praetor::http::cli {
+namespace json = boost::json;
+namespace {
+
+error unreadable(const std::string& why) {
+  return fail(errc::bad_input, "Cannot unmarshal data: " + why);
+}
+
+/// "the string \"42\"", "5", "a list".
+std::string described(const json::value& v) {
+  if (v.is_string())
+    return "the string " + compact(v);
+  if (v.is_array())
+    return "a list";
+  return v.is_object() ? "an object" : compact(v);
+}
+
+status read_text(const json::value& v, std::string& to) {
+  if (v.is_null())
+    return {};
+  if (!v.is_string())
+    return fail(errc::bad_input,
+                "is " + described(v) + ", but must be a string");
+  to.assign(v.get_string().data(), v.get_string().size());
+  return {};
+}
+
+status read_number(const json::value& v, std::uint64_t& to) {
+  if (v.is_null())
+    return {};
+  // Of 42.0 as well, unless it has more digits than a double holds.
+  constexpr double exact_max = 9007199254740992; // two to the 53rd
+  json::error_code problem;
+  bool is_exact = !v.is_double() || std::abs(v.get_double()) <= exact_max;
+  if (v.is_number())
+    to = v.to_number<std::uint64_t>(problem);
+  if (!v.is_number() || problem || !is_exact)
+    return fail(errc::bad_input, "is " + described(v) +
+                                     ", but must be an integer from 0 to " +
+                                     std::to_string(UINT64_MAX));
+  return {};
+}
+
+result<kv_import_entry> read_entry(const json::value& from,
+                                   const std::string& number) {
+  if (!from.is_object())
+    return unreadable(number + " is " + described(from) +
+                      ", but must be an object with key, flags and value");
+  kv_import_entry out;
+  std::string encoded;
+  // The key comes first, because the message about another field names it.
+  for (std::string_view wanted : {"key", "flags", "value"})
+    for (const auto& member : from.get_object()) {
+      std::string_view name(member.key().data(), member.key().size());
+      if (!equals_ignoring_case(name, wanted))
+        continue;
+      const auto& v = member.value();
+      auto ok = wanted == "flags"
+                    ? read_number(v, out.flags)
+                    : read_text(v, wanted == "key" ? out.key : encoded);
+      if (!ok)
+        return unreadable(
+            number +
+            (out.key.empty() ? "" : " (key " + health::quote(out.key) + ")") +
+            ": the field \"" + std::string(wanted) + "\" " + ok.failure().text);
+    }
+  // An export of Consul Enterprise must not merge into the default scope.
+  for (const auto& [name, scope] : from.get_object())
+    for (auto* field : {"namespace", "partition"})
+      if (equals_ignoring_case(name, field) && scope.is_string() &&
+          !is_default_scope(scope.get_string()))
+        return unreadable(number + ": the field \"" + field +
+                          "\" must be empty or \"default\"");
+  if (out.key.empty())
+    return unreadable(number + ": the field \"key\" is missing or empty");
+  if (out.key[0] == '/')
+    return fail(errc::bad_input, "Error! Failed writing data for key " +
+                                     out.key +
+                                     ": Invalid key. Key must not begin with "
+                                     "a '/': " +
+                                     out.key + " (" + number + ")");
+  auto value = decode_base64(encoded);
+  if (!value)
+    return fail(errc::bad_input, "Error base 64 decoding value for key " +
+                                     out.key + ": " + value.failure().text +
+                                     " (" + number + ", field \"value\")");
+  out.value = *std::move(value);
+  return out;
+}
+
+} // namespace
+
+std::string plain_key(const std::string& key) {
+  return !key.empty() && key[0] == '/' ? key.substr(1) : key;
+}
+
+result<std::vector<kv_import_entry>> read_kv_entries(std::string_view text) {
+  auto parsed = parse_json(text);
+  if (!parsed)
+    return unreadable(parsed.failure().text);
+  std::vector<kv_import_entry> out;
+  if (parsed->is_null())
+    return out;
+  if (!parsed->is_array())
+    return unreadable(
+        "the input is " + described(*parsed) +
+        ", but must be a list of entries in the format of kv export");
+  for (const auto& one : parsed->get_array()) {
+    auto entry = read_entry(one, "entry " + std::to_string(out.size() + 1));
+    if (!entry)
+      return entry.failure();
+    out.push_back(*std::move(entry));
+  }
+  return out;
+}
+
+} // namespace praetor::http::cli

@@ -1,0 +1,164 @@
+// kv get and kv export.
+
+#include "http/cli/commands.hpp"
+#include "http/cli/kv/kv_entries.hpp"
+#include "http/cli/text.hpp"
+
+#include <boost/json.hpp>
+
+#include <ostream>
+
+namespace praetor::http::cli {
+namespace json = boost::json;
+namespace {
+
+/// Entries or keys below a path; none where the agent says 404.
+result<json::value> fetch_keys(client::client& api, const std::string& key,
+                               const char* mode, const std::string* separator) {
+  auto ask = api.read("/v1/kv/" + key);
+  if (*mode != '\0')
+    ask.query.emplace_back(mode, "");
+  if (separator != nullptr && !separator->empty())
+    ask.query.emplace_back("separator", *separator);
+  auto got = api.call(ask);
+  if (!got)
+    return got.failure();
+  if (got->status == 404)
+    return json::value(json::array());
+  if (got->status != 200)
+    return client::unexpected(*got);
+  return parse_json(got->body);
+}
+
+struct entry {
+  std::string key;
+  std::string value; // decoded, unless base 64 was asked for
+  row numbers;       // create index, flags, lock index, modify index
+  std::string session;
+  std::string end; // when it ends by itself, or empty
+};
+
+entry entry_of(const json::value& v, bool base64) {
+  entry out;
+  out.key = text_of(v, "Key");
+  out.session = text_of(v, "Session");
+  out.end = text_of(v, "ExpirationTime");
+  for (auto name : {"CreateIndex", "Flags", "LockIndex", "ModifyIndex"})
+    out.numbers.push_back(std::to_string(number_of(v, name)));
+  auto encoded = text_of(v, "Value");
+  auto bytes = decode_base64(encoded);
+  out.value = base64 || !bytes ? encoded : *bytes;
+  return out;
+}
+
+std::string detailed(const entry& e) {
+  const auto& n = e.numbers;
+  auto session = e.session.empty() ? "-" : e.session;
+  std::vector<row> rows = {{"CreateIndex", n[0]}, {"Flags", n[1]},
+                           {"Key", e.key},        {"LockIndex", n[2]},
+                           {"ModifyIndex", n[3]}, {"Session", session}};
+  if (!e.end.empty())
+    rows.insert(rows.begin() + 1, {"ExpirationTime", e.end});
+  auto text = tabbed(rows, 6);
+  if (e.value.empty())
+    return text + "Value";
+  // The value is written as it is: it may hold lines and tabs of its own.
+  std::string label = "Value";
+  label.resize(e.end.empty() ? 17 : 20, ' ');
+  return text + label + e.value;
+}
+
+int list_keys(call& c, client::client& api, const std::string& key,
+              const std::string& separator) {
+  auto keys = fetch_keys(api, key, "keys", &separator);
+  if (!keys)
+    return c.refuse("Error querying Consul agent: " + keys.failure().text);
+  for (const auto& k : items_of(*keys))
+    if (k.is_string())
+      c.say(printable(k.get_string()));
+  return 0;
+}
+
+int list_entries(call& c, client::client& api, const std::string& key,
+                 bool in_detail, bool base64) {
+  auto entries = fetch_keys(api, key, "recurse", nullptr);
+  if (!entries)
+    return c.refuse("Error querying Consul agent: " + entries.failure().text);
+  bool first = true;
+  for (const auto& v : items_of(*entries)) {
+    auto e = entry_of(v, base64);
+    if (in_detail && !first)
+      c.say("");
+    first = false;
+    c.say(in_detail ? detailed(e) : printable(e.key) + ":" + e.value);
+  }
+  return 0;
+}
+
+int one_entry(call& c, client::client& api, const std::string& key,
+              bool in_detail, bool base64) {
+  auto entries = fetch_keys(api, key, "", nullptr);
+  if (!entries)
+    return c.refuse("Error querying Consul agent: " + entries.failure().text);
+  auto found = items_of(*entries);
+  if (found.empty())
+    return c.refuse("Error! No key exists at: " + key);
+  auto e = entry_of(found.front(), base64);
+  return c.say(in_detail ? detailed(e) : e.value);
+}
+
+} // namespace
+
+int kv_get(call& c) {
+  bool base64 = false;
+  bool in_detail = false;
+  bool keys = false;
+  bool recurse = false;
+  std::string separator = "/";
+  c.flags.boolean("base64", base64, "Print the value base64-encoded.");
+  c.flags.boolean("detailed", in_detail,
+                  "Also print the key's metadata: indexes, flags and session.");
+  c.flags.boolean(
+      "keys", keys,
+      "List the names of the keys with the prefix, without their values.");
+  c.flags.boolean("recurse", recurse,
+                  "Print all keys with the prefix, and their values.");
+  c.flags.text("separator", separator,
+               "With -keys, list key names only up to this separator. Defaults "
+               "to \"/\".");
+  if (auto code = c.parse())
+    return *code;
+  const auto& words = c.arguments();
+  if (words.size() > 1)
+    return c.refuse(c.excess(1));
+  auto key = plain_key(words.empty() ? "" : words[0]);
+  if (key.empty() && !recurse && !keys)
+    return c.refuse("Error! Missing KEY argument");
+  auto* api = c.connect();
+  if (api == nullptr)
+    return 1;
+  if (keys)
+    return list_keys(c, *api, key, separator);
+  if (recurse)
+    return list_entries(c, *api, key, in_detail, base64);
+  return one_entry(c, *api, key, in_detail, base64);
+}
+
+int kv_export(call& c) {
+  auto api = c.begin([&] { return c.excess(1); });
+  if (!api)
+    return api.exit_code();
+  const auto& words = c.arguments();
+  auto found = fetch_keys(*api, plain_key(words.empty() ? "" : words[0]),
+                          "recurse", nullptr);
+  if (!found)
+    return c.refuse("Error querying Consul agent: " + found.failure().text);
+  json::array out;
+  for (const auto& v : items_of(*found))
+    out.push_back({{"key", text_of(v, "Key")},
+                   {"flags", number_of(v, "Flags")},
+                   {"value", text_of(v, "Value")}});
+  return c.say(indented(out, "\t"));
+}
+
+} // namespace praetor::http::cli

@@ -1,0 +1,273 @@
+// doctor: gathers what the agents tell of themselves and of the cluster, and
+// prints what is wrong with it.
+
+#include "http/cli/commands.hpp"
+#include "http/cli/operator/features.hpp"
+#include "http/cli/text.hpp"
+#include "http/records/snapshot_archive.hpp"
+#include "protocol/base/wall_time.hpp"
+#include "protocol/gossip/agent_tokens.hpp"
+#include "protocol/health/diagnosis.hpp"
+
+#include <boost/json.hpp>
+
+#include <algorithm>
+
+namespace praetor::http::cli {
+namespace json = boost::json;
+namespace {
+
+using health::agent_facts;
+using health::cluster_facts;
+
+constexpr std::uint64_t failed_status = 4; // of a member, Serf's number
+
+/// The JSON, or null after the reason was added to what is unknown.
+json::value read(const client::client& api, const char* what, std::string path,
+                 cluster_facts& facts) {
+  client::request ask;
+  ask.path = std::move(path);
+  auto got = fetch(api, ask);
+  if (got)
+    return *std::move(got);
+  facts.unknown.push_back(std::string(what) + ": " + got.failure().text);
+  return nullptr;
+}
+
+// -- metrics ------------------------------------------------------------------
+
+/// The gauges of an agent, whose names begin with a prefix of its settings.
+class gauges {
+public:
+  explicit gauges(const json::value& metrics)
+      : all_(items_of(member_of(metrics, "Gauges"))) {}
+
+  std::optional<std::uint64_t> find(const std::string& name) const {
+    for (const auto& one : all_)
+      if (text_of(one, "Name").ends_with("." + name))
+        return number_of(one, "Value");
+    return {};
+  }
+  std::uint64_t of(const std::string& name) const {
+    return find(name).value_or(0);
+  }
+  std::map<std::string, std::uint64_t>
+  by_member(const std::string& name) const {
+    std::map<std::string, std::uint64_t> found;
+    for (const auto& one : all_)
+      if (text_of(one, "Name").ends_with("." + name))
+        found[text_of(member_of(one, "Labels"), "member")] =
+            number_of(one, "Value");
+    return found;
+  }
+
+private:
+  std::vector<json::value> all_;
+};
+
+void add_metrics(const json::value& metrics, agent_facts& to) {
+  constexpr double microseconds = 1000; // in a millisecond
+  gauges all(metrics);
+  to.save_ms = static_cast<double>(all.of("raft.disk.save_us")) / microseconds;
+  to.disk.total = all.of("raft.disk.total_bytes");
+  to.disk.used =
+      to.disk.total - std::min(to.disk.total, all.of("raft.disk.free_bytes"));
+  to.descriptors = {all.of("runtime.descriptors.open"),
+                    all.of("runtime.descriptors.max")};
+  to.memory = {all.of("runtime.alloc_bytes"),
+               all.of("runtime.memory_max_bytes")};
+  if (auto left = all.find("agent.tls.cert.expiry"))
+    to.certificate_seconds = static_cast<std::int64_t>(*left);
+  to.blocked_records = all.of("acl.blocked_records");
+  to.failures = all.by_member("serf.member.failures");
+}
+
+// -- facts --------------------------------------------------------------------
+
+agent_facts server_from(const json::value& told) {
+  agent_facts out;
+  out.name = text_of(told, "Address");
+  auto status = number_of(told, "Status");
+  if (status == 404 || status == 400) {
+    out.is_older = true;
+    return out;
+  }
+  if (status != 200) {
+    out.silence = text_of(told, "Error");
+    return out;
+  }
+  const auto& report = member_of(told, "Report");
+  out.name = text_of(report, "Name");
+  auto milliseconds = [](const json::value& from, std::string_view name) {
+    return static_cast<std::int64_t>(number_of(from, name));
+  };
+  auto asked = milliseconds(told, "AskedUnixMs");
+  auto took = milliseconds(told, "AnsweredUnixMs") - asked;
+  out.clock_ms = milliseconds(report, "UnixMs") - (asked + took / 2);
+  out.clock_error = took / 2 + 1;
+  add_metrics(member_of(report, "Metrics"), out);
+  return out;
+}
+
+health::member_facts member_facts_from(const json::value& told) {
+  const auto& tags = member_of(told, "Tags");
+  using gossip::token_mode;
+  auto status = number_of(told, "Status");
+  bool is_server = text_of(tags, "role") == "consul";
+  auto mode = gossip::token_mode_of(text_of(tags, gossip::agent_tokens_tag));
+  return {text_of(told, "Name"),
+          is_server,
+          status == failed_status,
+          text_of(tags, "acls") == "1",
+          mode == token_mode::unsupported,
+          is_server && (mode == token_mode::unsupported ||
+                        mode == token_mode::optional)};
+}
+
+health::backup_facts backups_from(const json::value& told) {
+  health::backup_facts out;
+  out.are_made = truth_of(told, "Enabled");
+  out.failure = text_of(member_of(told, "Failure"), "Reason");
+  const auto& last = member_of(told, "Last");
+  if (!last.is_object())
+    return out;
+  out.age_seconds = number_of(last, "AgeSeconds");
+  out.size = {number_of(last, "Size"), archive_bytes_max};
+  return out;
+}
+
+std::vector<health::voter_facts> voters_from(const json::value& told) {
+  std::vector<health::voter_facts> out;
+  const auto& servers = member_of(told, "Servers");
+  if (servers.is_object())
+    for (const auto& one : servers.get_object())
+      if (auto status = text_of(one.value(), "Status");
+          status == "leader" || status == "voter")
+        out.push_back(
+            {text_of(one.value(), "Name"), truth_of(one.value(), "Healthy")});
+  return out;
+}
+
+std::optional<std::int64_t> mesh_root_end(const json::value& told) {
+  for (const auto& root : items_of(member_of(told, "Roots")))
+    if (auto end = parse_rfc3339(text_of(root, "NotAfter"));
+        end && truth_of(root, "Active"))
+      return *end / 1'000'000'000;
+  return {};
+}
+
+// Older releases do not have the route.
+void add_proxies(const client::client& api, cluster_facts& facts) {
+  client::request ask;
+  ask.path = "/v1/connect/proxies";
+  if (auto proxies = fetch(api, ask))
+    for (const auto& proxy : items_of(*proxies))
+      if (text_of(proxy, "Status") == "refused")
+        facts.failing_proxies.push_back({printable(text_of(proxy, "ID")),
+                                         text_of(proxy, "Node"),
+                                         printable(text_of(proxy, "Error"))});
+}
+
+void add_leader_facts(const client::client& api, const json::value& members,
+                      cluster_facts& facts) {
+  auto autopilot = read(api, "autopilot", autopilot_path, facts);
+  for (const auto& [which, use] : features_of(members, autopilot))
+    if (use.without.empty() && !use.is_on(seconds_now()))
+      facts.upgrade_seconds = use.from - seconds_now();
+  facts.voters = voters_from(
+      read(api, "server health", "/v1/operator/autopilot/state", facts));
+  auto backups = read(api, "backups", "/v1/snapshot/backups", facts);
+  facts.backups = backups_from(backups);
+  facts.backups.are_made |= !backups.is_object(); // nothing is known
+  add_proxies(api, facts);
+  auto roots = client::request();
+  roots.path = "/v1/connect/ca/roots";
+  // Without a service mesh there is an error instead.
+  if (auto got = fetch(api, roots))
+    if (auto end = mesh_root_end(*got))
+      facts.mesh_root_seconds = *end - seconds_now();
+}
+
+// A client agent is asked about itself, too.
+void add_client(const client::client& api, cluster_facts& facts) {
+  auto self = read(api, "agent configuration", "/v1/agent/self", facts);
+  const auto& config = member_of(self, "Config");
+  if (!config.is_object() || truth_of(config, "Server"))
+    return;
+  auto& one = facts.agents.emplace_back();
+  one.name = text_of(config, "NodeName");
+  add_metrics(read(api, "agent metrics", "/v1/agent/metrics", facts), one);
+}
+
+cluster_facts gather(const client::client& api, bool has_servers,
+                     bool has_leader) {
+  cluster_facts facts;
+  facts.has_leader = has_leader;
+  if (has_servers)
+    for (const auto& one :
+         items_of(read(api, "server status", "/v1/operator/servers", facts)))
+      facts.agents.push_back(server_from(one));
+  auto members = read(api, "members", "/v1/agent/members", facts);
+  for (const auto& one : items_of(members))
+    if (number_of(one, "Status") != left_status)
+      facts.members.push_back(member_facts_from(one));
+  if (has_leader)
+    add_leader_facts(api, members, facts);
+  add_client(api, facts);
+  return facts;
+}
+
+// -- the page -----------------------------------------------------------------
+
+std::string to_json(const std::vector<health::finding>& found) {
+  json::array all;
+  for (const auto& one : found)
+    all.push_back({{"Level", to_text(one.level)},
+                   {"Check", one.check},
+                   {"What", one.what},
+                   {"Advice", one.advice}});
+  return indented(all, "    ");
+}
+
+std::string to_page(const std::vector<health::finding>& found) {
+  std::vector<row> rows;
+  for (const auto& one : found) {
+    rows.push_back({to_text(one.level), one.check, one.what});
+    rows.push_back({"", "", "-> " + one.advice});
+  }
+  return columns(rows);
+}
+
+} // namespace
+
+int doctor(call& c) {
+  constexpr int has_errors = 2;
+  std::string format = "pretty";
+  auto api = begin_in_format(c, format);
+  if (!api)
+    return api.exit_code();
+  client::request ask;
+  ask.path = "/v1/status/leader";
+  auto leader = api->call(ask);
+  if (!leader) {
+    c.refuse("Error querying agent: " + leader.failure().text);
+    return has_errors;
+  }
+  // A client agent that finds no server answers with an error.
+  bool has_servers = leader->status == 200;
+  auto facts = gather(*api, has_servers, has_servers && leader->body != "\"\"");
+  auto found = health::diagnose(facts);
+  if (format == "json")
+    c.say(to_json(found));
+  else if (found.empty())
+    c.say("No problems found: " + std::to_string(facts.members.size()) +
+          " members, " + std::to_string(facts.voters.size()) +
+          " voting servers.");
+  else
+    c.say(to_page(found));
+  if (found.empty() || found.front().level == health::severity::note)
+    return 0;
+  return found.front().level == health::severity::error ? has_errors : 1;
+}
+
+} // namespace praetor::http::cli

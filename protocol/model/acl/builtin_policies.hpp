@@ -1,0 +1,31 @@
+#pragma once
+
+// The policies that every cluster has, and how changes are marked which the
+// first release would refuse.
+
+#include "protocol/base/result.hpp"
+#include "protocol/model/acl/acl.hpp"
+
+namespace praetor::model {
+
+struct acl_change;
+
+/// The built-in policy of this id as it is made, or nothing.
+std::optional<acl_policy> builtin_policy(std::string_view id);
+
+/// What is wrong with the name of a policy, by the rules of today: one slash
+/// may divide it. Empty: nothing.
+std::string policy_name_fault(const acl_policy& of);
+
+/// The command that creates a policy or replaces it.
+acl_policy_put put_policy(acl_policy made, bool must_exist);
+
+/// The command that does the same with a binding rule for this type of auth
+/// method.
+acl_binding_rule_put put_rule(acl_binding_rule made, const std::string& type,
+                              bool must_exist);
+
+/// Whether a server of the first release would not do what the others do.
+bool is_of_later_release(const acl_change& change);
+
+} // namespace praetor::model

@@ -1,0 +1,334 @@
+#include "protocol/model/acl/permitted.hpp"
+
+#include "protocol/base/assert.hpp"
+#include "protocol/model/change_types.hpp"
+#include "protocol/model/mesh/mesh_rights.hpp"
+
+#include <algorithm>
+
+namespace praetor::model {
+namespace {
+
+bool reads(const authorizer& who, resource what, const std::string& name) {
+  return who.allows(what, name, access::read);
+}
+
+bool sees_service(const authorizer& who, const std::string& name) {
+  return name.empty() || reads(who, resource::service, name);
+}
+
+// Who may see each kind of record. The endpoints and the journal both use
+// these.
+bool may_see(const authorizer& who, const kv_entry& entry) {
+  return reads(who, resource::key, entry.key);
+}
+bool may_see(const authorizer& who, const node& record) {
+  return reads(who, resource::node, record.name);
+}
+bool may_see(const authorizer& who, const service& record) {
+  return reads(who, resource::node, record.node) &&
+         sees_service(who, record.name);
+}
+bool may_see(const authorizer& who, const session& record) {
+  return reads(who, resource::session, record.node);
+}
+bool may_see(const authorizer& who, const prepared_query& query) {
+  return who.allows(resource::acl, access::write) ||
+         (has_guard(query) && reads(who, resource::query, query.name));
+}
+
+bool reads_acls(const authorizer& who) {
+  return who.allows(resource::acl, access::read);
+}
+bool reads_cluster(const authorizer& who) {
+  return who.allows(resource::operators, access::read);
+}
+
+template <class Record, class... Kinds>
+constexpr bool is_record_of = (std::is_same_v<Record, Kinds> || ...);
+
+template <class Record>
+bool may_see_version(const authorizer& who, const Record& record,
+                     const read_rules& rules) {
+  if constexpr (is_record_of<Record, acl_token, acl_policy, acl_role,
+                             acl_binding_rule, acl_auth_method>)
+    return reads_acls(who);
+  else if constexpr (is_record_of<Record, autopilot_config, raft_server>)
+    return reads_cluster(who);
+  else if constexpr (is_record_of<Record, kv_entry>)
+    return may_see(who, record) &&
+           (!rules.lists_need_rights || who.allows_listing_of(record.key));
+  else
+    return may_see(who, record);
+}
+
+template <class List>
+void erase_hidden(const authorizer& who, List& records) {
+  std::erase_if(records, [&](auto& one) { return !may_see(who, *one); });
+}
+
+void erase_hidden_changes(const authorizer& who, std::vector<change>& changes) {
+  std::vector<change> visible;
+  for (auto& one : changes)
+    if (hide_unreadable(who, one))
+      visible.push_back(std::move(one));
+  changes = std::move(visible);
+}
+
+status may_list(const authorizer& who, const std::string& prefix,
+                const read_rules& rules) {
+  if (!rules.lists_need_rights)
+    return {};
+  return require(who, resource::key, prefix, access::list);
+}
+
+status may_list_prefixes(const authorizer& who, const read_query& query,
+                         const read_rules& rules) {
+  PRAETOR_ASSERT(query.kind == query_kind::changes);
+  for (auto& [option, prefix] : query.options)
+    if (option == "prefix")
+      if (auto ok = may_list(who, prefix, rules); !ok)
+        return ok;
+  return {};
+}
+
+struct by_rights {
+  const authorizer& who;
+  const read_query& query;
+
+  void operator()(kv_list& list) const { erase_hidden(who, list); }
+  void operator()(key_list& list) const {
+    std::erase_if(list,
+                  [&](auto& one) { return !reads(who, resource::key, one); });
+  }
+  void operator()(node_list& list) const { erase_hidden(who, list); }
+  void operator()(tags_by_service& services) const {
+    std::erase_if(services,
+                  [&](auto& one) { return !sees_service(who, one.first); });
+  }
+  void operator()(entry_list& list) const { permitted(who, list); }
+  void operator()(node_services& found) const {
+    if (found.node && !may_see(who, *found.node))
+      found = {};
+    erase_hidden(who, found.services);
+  }
+  void operator()(check_list& list) const { erase_hidden(who, list); }
+  void operator()(session_list& list) const { erase_hidden(who, list); }
+  void operator()(prepared_list& list) const {
+    if (who.allows(resource::acl, access::write))
+      return;
+    if (query.kind == query_kind::prepared_list)
+      erase_hidden(who, list);
+    for (auto& one : list)
+      if (!one->token.empty())
+        one = std::make_shared<const prepared_query>(without_token(who, *one));
+  }
+  void operator()(node_info_list& list) const {
+    std::erase_if(list, [&](auto& one) {
+      PRAETOR_ASSERT(one.node);
+      return !may_see(who, *one.node);
+    });
+    for (auto& one : list) {
+      erase_hidden(who, one.services);
+      (*this)(one.checks);
+    }
+  }
+  void operator()(coordinate_list& list) const {
+    std::erase_if(
+        list, [&](auto& one) { return !reads(who, resource::node, one.node); });
+  }
+  void operator()(acl_records& found) const {
+    bool is_own = query.acl == acl_kind::token_of_secret;
+    found.hides_secrets = !is_own && !who.allows(resource::acl, access::write);
+  }
+  // `may_ask` has checked the right to see all of these.
+  void operator()(mesh_answer_ptr&) const {} // see `permitted_mesh`
+  void operator()(change_answer_ptr& found) const {
+    auto seen = *found;
+    erase_hidden_changes(who, seen.changes);
+    found = std::make_shared<const change_answer>(std::move(seen));
+  }
+  void operator()(usage_counts&) const {}
+  void operator()(autopilot_ptr&) const {}
+};
+
+} // namespace
+
+error token_not_found() {
+  return fail(errc::denied, "ACL not found");
+}
+
+bool may_see(const authorizer& who, const check& one) {
+  return reads(who, resource::node, one.node) &&
+         sees_service(who, one.service_name);
+}
+
+bool hide_unreadable(const authorizer& who, change& one,
+                     const read_rules& rules) {
+  if (one.kind == change_kind::restore)
+    return true; // it has no record, and every follower must start again
+  PRAETOR_ASSERT(one.before || one.after);
+  with_type(one.kind, [&](auto type) {
+    using record = typename decltype(type)::type;
+    if (one.before && !may_see_version(who, *one.old<record>(), rules))
+      one.before = nullptr;
+    if (one.after && !may_see_version(who, *one.now<record>(), rules))
+      one.after = nullptr;
+  });
+  return one.before || one.after;
+}
+
+void permitted(const authorizer& who, std::vector<service_entry>& entries) {
+  std::erase_if(entries, [&](auto& one) {
+    PRAETOR_ASSERT(one.node && one.service);
+    return !may_see(who, *one.node) || !sees_service(who, one.service->name);
+  });
+}
+
+bool has_guard(const prepared_query& query) {
+  return !query.name.empty() || is_template(query);
+}
+
+prepared_query without_token(const authorizer& who, prepared_query query) {
+  if (!query.token.empty() && !who.allows(resource::acl, access::write))
+    query.token = hidden_secret;
+  return query;
+}
+
+status may_explain(const authorizer& who, const prepared_query& query) {
+  if (may_see(who, query))
+    return {};
+  if (!has_guard(query))
+    return lacks_permission(who, resource::acl, access::write);
+  return lacks_permission(who, resource::query, access::read,
+                          "this prepared query");
+}
+
+// Lists every kind of query, so that the compiler warns of a new one without a
+// rule.
+status may_ask(const authorizer& who, const read_query& query,
+               const read_rules& rules) {
+  switch (query.kind) {
+  case query_kind::kv_get:
+  case query_kind::key_history:
+    return require(who, resource::key, query.name, access::read);
+  case query_kind::keys_at:
+    if (query.option("recurse").empty())
+      return require(who, resource::key, query.name, access::read);
+    [[fallthrough]];
+  case query_kind::kv_list:
+  case query_kind::kv_keys:
+    return may_list(who, query.name, rules);
+  case query_kind::changes:
+    return may_list_prefixes(who, query, rules);
+  case query_kind::usage:
+  case query_kind::autopilot:
+    return require(who, resource::operators, access::read);
+  case query_kind::service_dump:
+    // Federation states have an option, "for operators". Without it,
+    // `permitted` filters the answer.
+    return query.options.empty()
+               ? status()
+               : require(who, resource::operators, access::read);
+  case query_kind::gateway_services:
+  case query_kind::gateway_dump:
+  case query_kind::config_entry:
+  case query_kind::config_entries:
+  case query_kind::intention:
+  case query_kind::intentions:
+  case query_kind::intention_match:
+  case query_kind::discovery_chain:
+  case query_kind::mesh_authority:
+  case query_kind::exported_services:
+    return may_ask_mesh(who, query);
+  case query_kind::coordinate_node:
+    return require(who, resource::node, query.name, access::read);
+  case query_kind::acl_record:
+    if (query.acl == acl_kind::token_of_secret ||
+        query.acl == acl_kind::legacy_token)
+      return {}; // the secret itself is the permission
+    return require(who, resource::acl, access::read);
+  case query_kind::acl_list:
+    return require(who, resource::acl,
+                   query.acl == acl_kind::legacy_token ? access::write
+                                                       : access::read);
+  case query_kind::catalog_nodes:
+  case query_kind::catalog_services:
+  case query_kind::catalog_service:
+  case query_kind::catalog_connect:
+  case query_kind::catalog_node:
+  case query_kind::health_node:
+  case query_kind::health_checks:
+  case query_kind::health_service:
+  case query_kind::health_connect:
+  case query_kind::health_state:
+  case query_kind::session_info:
+  case query_kind::session_list:
+  case query_kind::session_node:
+  case query_kind::prepared_get:
+  case query_kind::prepared_list:
+  case query_kind::node_dump:
+  case query_kind::node_info:
+  case query_kind::coordinate_list:
+  case query_kind::ingress_service:
+    return {}; // `permitted` filters the answer
+  }
+  PRAETOR_ASSERT(!"every kind of query has its guard");
+  return permission_denied();
+}
+
+result<read_answer> permitted(const authorizer& who, read_answer answer,
+                              const read_query& query) {
+  bool is_connect = query.kind == query_kind::catalog_connect ||
+                    query.kind == query_kind::health_connect ||
+                    query.kind == query_kind::ingress_service;
+  // The proxies found have other names, so check the service that was asked
+  // for.
+  if (is_connect && !reads(who, resource::service, query.name))
+    std::get<entry_list>(answer.records).clear();
+  if (query.kind == query_kind::prepared_get)
+    for (auto& one : std::get<prepared_list>(answer.records))
+      if (has_guard(*one))
+        if (auto ok = may_explain(who, *one); !ok)
+          return ok.failure();
+  std::visit(by_rights{who, query}, answer.records);
+  if (answer.delta) {
+    PRAETOR_ASSERT(query.delta_after);
+    auto seen = *answer.delta;
+    erase_hidden_changes(who, seen.touched);
+    answer.delta = std::make_shared<const list_delta>(std::move(seen));
+  }
+  if (auto* mesh = std::get_if<mesh_answer_ptr>(&answer.records)) {
+    auto shown = permitted_mesh(who, *mesh, query);
+    if (!shown)
+      return shown.failure();
+    *mesh = *std::move(shown);
+  }
+  return answer;
+}
+
+bool may_see_result(const authorizer& who, const kv_entry& entry) {
+  return may_see(who, entry);
+}
+
+bool may_see_result(const authorizer& who, const node& record) {
+  return may_see(who, record);
+}
+
+bool may_see_result(const authorizer& who, const service& record) {
+  return reads(who, resource::service, record.name);
+}
+
+bool may_see_result(const authorizer& who, const check& record) {
+  return record.service_name.empty() ? reads(who, resource::node, record.node)
+                                     : sees_service(who, record.service_name);
+}
+
+void permitted(const authorizer& who,
+               std::vector<transaction_result>& results) {
+  auto is_visible = [&](auto& record) { return may_see_result(who, record); };
+  std::erase_if(results,
+                [&](auto& one) { return !std::visit(is_visible, one); });
+}
+
+} // namespace praetor::model

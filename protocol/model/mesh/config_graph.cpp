@@ -1,0 +1,170 @@
+// Checks whether a change of one configuration entry breaks any others.
+
+#include "protocol/base/assert.hpp"
+#include "protocol/model/mesh/discovery_chain.hpp"
+#include "protocol/model/filter/filter_json.hpp"
+#include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/query.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace praetor::model {
+namespace {
+
+// The entries as they will be after the change.
+class changed_source final : public entry_source {
+public:
+  changed_source(const entry_source& now, entry_kind kind,
+                 const std::string& name, const config_entry_ptr& next)
+      : now_(now), kind_(kind), name_(name), next_(next) {
+    PRAETOR_ASSERT(!next || kind_of(*next) == kind);
+  }
+
+  config_entry_ptr find(entry_kind kind, std::string_view name) const override {
+    bool is_it = kind == kind_ && equal_folded(name, name_);
+    return is_it ? next_ : now_.find(kind, name);
+  }
+  config_entry_list list(entry_kind kind) const override {
+    auto all = now_.list(kind);
+    if (kind != kind_)
+      return all;
+    std::erase_if(all,
+                  [&](auto& one) { return equal_folded(one->name, name_); });
+    if (next_)
+      all.push_back(next_);
+    return all;
+  }
+
+private:
+  const entry_source& now_;
+  entry_kind kind_;
+  const std::string& name_;
+  const config_entry_ptr& next_;
+};
+
+constexpr entry_kind chain_kinds[] = {entry_kind::service_router,
+                                      entry_kind::service_splitter,
+                                      entry_kind::service_resolver};
+
+bool names(const config_entry& entry, std::string_view service) {
+  auto all = related_services(entry);
+  return std::any_of(all.begin(), all.end(),
+                     [&](auto& one) { return equal_folded(one, service); });
+}
+
+status check_gateway_names(const entry_source& entries, entry_kind kind,
+                           const std::string& name) {
+  bool is_ingress = kind == entry_kind::ingress_gateway;
+  if (!is_ingress && kind != entry_kind::terminating_gateway)
+    return {};
+  auto other = is_ingress ? entry_kind::terminating_gateway
+                          : entry_kind::ingress_gateway;
+  if (!entries.find(other, name))
+    return {};
+  return bad_input("cannot create a " + quoted(name_of(kind)) +
+                   " config entry with name " + quoted(name) + ", a " +
+                   quoted(name_of(other)) +
+                   " config entry with that name already exists");
+}
+
+status check_listeners(const config_entry& gateway,
+                       const std::map<std::string, std::string>& protocols) {
+  PRAETOR_ASSERT(kind_of(gateway) == entry_kind::ingress_gateway);
+  auto& listeners = std::get<ingress_gateway>(gateway.body).listeners;
+  for (std::size_t i = 0; listeners && i < listeners->size(); ++i) {
+    auto& listener = (*listeners)[i];
+    for (std::size_t n = 0; listener.services && n < listener.services->size();
+         ++n) {
+      auto& service = (*listener.services)[n].name;
+      if (service == any_service)
+        continue;
+      PRAETOR_ASSERT(protocols.contains(service));
+      auto& protocol = protocols.at(service);
+      if (protocol != listener.protocol)
+        return bad_input("service " + quoted(service) + " has protocol " +
+                         quoted(protocol) +
+                         ", which does not match defined listener protocol " +
+                         quoted(listener.protocol));
+    }
+  }
+  return {};
+}
+
+} // namespace
+
+status check_permitted(const entry_source& entries,
+                       const std::string& service) {
+  if (service == any_service)
+    return {};
+  auto chain = compile_chain({service, "dc1", "dc1", "x", {}, {}, {}}, entries);
+  if (!chain)
+    return chain.failure();
+  auto& protocol = chain->protocol;
+  if (protocol == "http" || protocol == "http2" || protocol == "grpc")
+    return {};
+  return bad_input("service " + quoted(service) + " has protocol " +
+                   quoted(protocol) +
+                   ", which is incompatible with L7 intentions permissions");
+}
+
+std::string protocol_of(const entry_source& entries, std::string_view service) {
+  std::string found;
+  if (auto own = entries.find(entry_kind::service_defaults, service)) {
+    found = std::get<service_defaults>(own->body).protocol;
+  } else if (auto global =
+                 entries.find(entry_kind::proxy_defaults, global_defaults)) {
+    json_any(std::get<proxy_defaults>(global->body).config.json, {"protocol"},
+             "", [&](const std::string& text) {
+               found = text;
+               return true;
+             });
+  }
+  return found.empty() ? "tcp" : fold(found);
+}
+
+status check_change(const entry_source& entries, entry_kind kind,
+                    const std::string& name, const config_entry_ptr& next) {
+  if (auto ok = check_gateway_names(entries, kind, name); !ok)
+    return ok;
+  if (kind >= entry_kind::exported_services)
+    return {}; // no chain depends on these
+  changed_source after(entries, kind, name, next);
+  bool is_global = kind == entry_kind::proxy_defaults;
+  std::set<std::string> services;
+  for (auto each : chain_kinds)
+    for (auto& one : after.list(each))
+      if (is_global || names(*one, name))
+        services.insert(one->name);
+  config_entry_list gateways;
+  for (auto& one : after.list(entry_kind::ingress_gateway))
+    if (is_global || one == next || names(*one, name)) {
+      gateways.push_back(one);
+      auto all = related_services(*one);
+      services.insert(all.begin(), all.end());
+    }
+  std::vector<std::string> in_order(services.begin(), services.end());
+  if (!is_global)
+    in_order.insert(in_order.begin(), name);
+  std::map<std::string, std::string> protocols;
+  for (auto& one : in_order) {
+    if (protocols.contains(one))
+      continue;
+    auto made = compile_chain({one, "dc1", "dc1", "x", {}, {}, {}}, after);
+    if (!made)
+      return made.failure();
+    PRAETOR_ASSERT(!made->protocol.empty());
+    protocols[one] = made->protocol;
+  }
+  for (auto& one : gateways)
+    if (auto ok = check_listeners(*one, protocols); !ok)
+      return ok;
+  // Only what this change breaks: others would have to wait for one another.
+  for (auto& service : entries.services_with_permissions())
+    if (auto ok = check_permitted(after, service);
+        !ok && check_permitted(entries, service))
+      return ok;
+  return {};
+}
+
+} // namespace praetor::model

@@ -1,0 +1,44 @@
+#pragma once
+
+// The results of queries about the service mesh. A `read_answer` contains one.
+
+#include "protocol/model/mesh/discovery_chain.hpp"
+#include "protocol/model/mesh/intention.hpp"
+#include "protocol/model/mesh/mesh_authority.hpp"
+#include "protocol/model/query.hpp"
+
+#include <variant>
+
+namespace praetor::model {
+
+/// A service that is linked to a gateway.
+struct gateway_link {
+  std::string gateway;
+  std::string service;
+  std::string kind; // of the gateway
+  int port = 0;
+  std::string protocol;
+  std::vector<std::string> hosts;
+  std::string ca_file;
+  std::string cert_file;
+  std::string key_file;
+  std::string sni;
+  bool from_wildcard = false;
+  modify_index created = 0;
+  modify_index modified = 0;
+  entry_list instances; // of the service, if the query wants them
+};
+
+using gateway_link_list = std::vector<gateway_link>;
+
+/// The intentions that match each name of the query.
+using intention_matches = std::map<std::string, intention_list>;
+
+struct mesh_answer {
+  std::variant<config_entry_list, gateway_link_list, intention_list,
+               intention_matches, result<compiled_chain>, mesh_authority_ptr,
+               exported_services>
+      what;
+};
+
+} // namespace praetor::model

@@ -1,0 +1,269 @@
+// The serialization of a change: one byte, its position in the variant, then
+// its fields as archive.hpp writes them. These positions are stored on disk, so
+// new kinds go to the end.
+
+#include "protocol/model/mesh/mesh_change.hpp"
+
+#include "protocol/base/assert.hpp"
+#include "protocol/model/mesh/config_fields.hpp"
+#include "protocol/model/later_fields.hpp"
+
+#include <algorithm>
+
+namespace praetor::model {
+namespace {
+
+using archive::as_text;
+using archive::as_text_map;
+using archive::is_a;
+using archive::reader;
+using archive::writer;
+
+// Set in the byte of the kind if a text with later fields follows the body.
+constexpr std::uint8_t has_later = 0x80;
+
+void body_fields(writer& w, const entry_body& x, const free_object& later) {
+  auto kind = static_cast<std::uint8_t>(x.index());
+  PRAETOR_ASSERT((kind & has_later) == 0);
+  bool is_later = !later.json.empty();
+  w.out.u8(static_cast<std::uint8_t>(is_later ? kind | has_later : kind));
+  std::visit([&](auto& one) { archive::plain<writer>{w}.value(one); }, x);
+  if (is_later)
+    w.text(later.json);
+}
+
+void body_fields(reader& r, entry_body& x, free_object& later) {
+  auto first = r.in.u8();
+  auto kind = static_cast<std::uint8_t>(first & ~has_later);
+  r.bad = r.bad || kind > static_cast<std::uint8_t>(entry_kind_last);
+  if (r.failed())
+    return;
+  x = blank_body(static_cast<entry_kind>(kind));
+  PRAETOR_ASSERT(x.index() == kind);
+  std::visit([&](auto& one) { archive::plain<reader>{r}.value(one); }, x);
+  if ((first & has_later) != 0)
+    r.text(later.json);
+}
+
+template <class Archive, is_a<config_entry> T>
+void fields(Archive& a, T& x) {
+  auto& [name, body, meta, created, modified, linked, later] = x;
+  a.text(name);
+  body_fields(a, body, later);
+  as_text_map(a, meta);
+  a.number(created);
+  a.number(modified);
+  a.number(linked);
+}
+
+template <class Archive, is_a<intention_end> T>
+void fields(Archive& a, T& x) {
+  auto& [name_space, name] = x;
+  a.text(name_space);
+  a.text(name);
+}
+
+template <class Archive, is_a<intention> T>
+void fields(Archive& a, T& x) {
+  auto& [id, description, source, destination, type, action, address, port,
+         meta, created_at, updated_at, created, modified, permissions, token] =
+      x;
+  a.text(id);
+  a.text(description);
+  fields(a, source);
+  fields(a, destination);
+  for (auto* one : {&type, &action, &address})
+    a.text(*one);
+  a.integer(port);
+  archive::plain<Archive> map{a};
+  later::field(map, meta, permissions, token);
+  a.text(created_at);
+  a.text(updated_at);
+  a.number(created);
+  a.number(modified);
+}
+
+template <class Archive, is_a<mesh_root> T>
+void fields(Archive& a, T& x) {
+  auto& [id, name, serial, key_id, not_before, not_after, certificate, key,
+         intermediates, active, key_type, key_bits, created, modified] = x;
+  a.text(id);
+  a.text(name);
+  a.number(serial);
+  for (auto* one : {&key_id, &not_before, &not_after, &certificate, &key})
+    a.text(*one);
+  a.list(intermediates, as_text);
+  a.flag(active);
+  a.text(key_type);
+  a.integer(key_bits);
+  a.number(created);
+  a.number(modified);
+}
+
+constexpr auto as_root = [](auto& a, auto& x) { fields(a, x); };
+
+template <class Archive, is_a<mesh_authority> T>
+void fields(Archive& a, T& x) {
+  auto& [cluster_id, provider, config, no_crossing, created, modified, roots,
+         roots_changed] = x;
+  a.text(cluster_id);
+  a.text(provider);
+  a.text(config);
+  a.flag(no_crossing);
+  a.number(created);
+  a.number(modified);
+  a.list(roots, as_root);
+  a.number(roots_changed);
+}
+
+template <class Archive, is_a<config_put> T>
+void fields(Archive& a, T& x) {
+  auto& [entry, conditional, index] = x;
+  fields(a, entry);
+  a.flag(conditional);
+  a.number(index);
+}
+
+template <class Archive, is_a<config_remove> T>
+void fields(Archive& a, T& x) {
+  auto& [kind, name] = x;
+  a.small(kind, entry_kind_last);
+  a.text(name);
+}
+
+template <class Archive, is_a<config_remove_if> T>
+void fields(Archive& a, T& x) {
+  auto& [kind, name, index] = x;
+  a.small(kind, entry_kind_last);
+  a.text(name);
+  a.number(index);
+}
+
+template <class Archive, is_a<intention_put> T>
+void fields(Archive& a, T& x) {
+  auto& [what, must_exist] = x;
+  fields(a, what);
+  a.flag(must_exist);
+}
+
+template <class Archive, is_a<intention_remove> T>
+void fields(Archive& a, T& x) {
+  auto& [id] = x;
+  a.text(id);
+}
+
+template <class Archive, is_a<authority_set> T>
+void fields(Archive& a, T& x) {
+  auto& [cluster_id, provider, config, no_crossing, root, index] = x;
+  a.text(cluster_id);
+  a.text(provider);
+  a.text(config);
+  a.flag(no_crossing);
+  a.list(root, as_root);
+  a.number(index);
+}
+
+template <class Archive, is_a<roots_remove> T>
+void fields(Archive& a, T& x) {
+  auto& [ids] = x;
+  a.list(ids, as_text);
+}
+
+template <class Archive, is_a<intentions_set> T>
+void fields(Archive& a, T& x) {
+  auto each = [](auto& to, auto& one) { fields(to, one); };
+  auto& [destination, source, all, conditional, index] = x;
+  fields(a, destination);
+  a.maybe(source, each);
+  a.list(all, each);
+  a.flag(conditional);
+  a.number(index);
+}
+
+// Reads the alternative at the position `kind`.
+template <class... Ts>
+void change_fields(reader& r, std::variant<Ts...>& x, std::uint8_t kind) {
+  std::size_t at = 0;
+  bool known =
+      ((at++ == kind && (fields(r, x.template emplace<Ts>()), true)) || ...);
+  r.bad = r.bad || !known;
+}
+
+template <class T>
+std::string encode_one(const T& what) {
+  auto bytes = archive::written([&](writer& w) { fields(w, what); });
+  PRAETOR_ASSERT(!bytes.empty());
+  return bytes;
+}
+
+template <class T, class Read>
+result<T> decode_by(std::string_view bytes, Read read) {
+  reader r{byte_reader(bytes)};
+  T made;
+  read(r, made);
+  if (r.failed() || !r.in.at_end())
+    return fail(errc::corrupt, "failed to decode a service mesh record");
+  return made;
+}
+
+template <class T>
+result<T> decode_one(std::string_view bytes) {
+  return decode_by<T>(bytes, [](reader& r, T& made) { fields(r, made); });
+}
+
+} // namespace
+
+PRAETOR_COPIES(mesh_change);
+
+std::string encode_change(const mesh_change& what) {
+  auto bytes = archive::written([&](writer& w) {
+    w.out.u8(static_cast<std::uint8_t>(what.index()));
+    std::visit([&](auto& one) { fields(w, one); }, what);
+  });
+  PRAETOR_ASSERT(bytes.size() > 1);
+  return bytes;
+}
+
+bool is_of_later_release(const mesh_change& what) {
+  PRAETOR_ASSERT(!what.valueless_by_exception());
+  if (std::holds_alternative<config_remove_if>(what))
+    return true;
+  // The first release would refuse an intention without an action.
+  auto is_later = [](const intention& one) {
+    return !one.permissions_json.empty() || !one.token_json.empty();
+  };
+  if (auto* one = std::get_if<intention_put>(&what))
+    return is_later(one->what);
+  if (auto* set = std::get_if<intentions_set>(&what))
+    return std::any_of(set->all.begin(), set->all.end(), is_later);
+  auto* put = std::get_if<config_put>(&what);
+  return put && (kind_of(put->entry) >= entry_kind::exported_services ||
+                 !put->entry.later.json.empty());
+}
+
+result<mesh_change> decode_change(std::string_view bytes) {
+  return decode_by<mesh_change>(bytes, [](reader& r, mesh_change& made) {
+    change_fields(r, made, r.in.u8());
+  });
+}
+
+std::string encode_entry(const config_entry& entry) {
+  return encode_one(entry);
+}
+result<config_entry> decode_entry(std::string_view bytes) {
+  return decode_one<config_entry>(bytes);
+}
+std::string encode_intention(const intention& what) {
+  return encode_one(what);
+}
+result<intention> decode_intention(std::string_view bytes) {
+  return decode_one<intention>(bytes);
+}
+std::string encode_authority(const mesh_authority& what) {
+  return encode_one(what);
+}
+result<mesh_authority> decode_authority(std::string_view bytes) {
+  return decode_one<mesh_authority>(bytes);
+}
+
+} // namespace praetor::model

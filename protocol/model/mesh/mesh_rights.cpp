@@ -1,0 +1,208 @@
+#include "protocol/model/mesh/mesh_rights.hpp"
+
+#include "protocol/model/filter/filter_json.hpp"
+#include "protocol/model/acl/permitted.hpp"
+
+#include <algorithm>
+
+namespace praetor::model {
+namespace {
+
+bool may_read_name(const authorizer& who, resource what,
+                   const std::string& name) {
+  return who.allows(what, name, access::read);
+}
+
+status may_read(const authorizer& who, entry_kind kind,
+                const std::string& name) {
+  switch (kind) {
+  case entry_kind::exported_services:
+  case entry_kind::file_system_certificate:
+  case entry_kind::http_route:
+  case entry_kind::inline_certificate: // with its private key
+  case entry_kind::tcp_route:
+    return require(who, resource::mesh, access::read);
+  case entry_kind::jwt_provider: // sidecars verify JWTs with it
+    return who.allows_any_service_write()
+               ? status()
+               : require(who, resource::mesh, access::read);
+  case entry_kind::proxy_defaults:
+  case entry_kind::mesh:
+    return {};
+  default:
+    return require(who, resource::service, name, access::read);
+  }
+}
+
+// Whether the query wants intentions as service-intentions entries. An entry
+// belongs to its destination: a source alone must not see a part of it.
+bool wants_entries(const read_query& query) {
+  return query.option("form") == "entries";
+}
+
+// Whether the entry gives proxies a script, a module or raw Envoy settings.
+bool injects_code(const config_entry& entry) {
+  auto& json = entry.later.json;
+  for (auto* place : {"Defaults", "Overrides"})
+    for (auto* field : {"EnvoyListenerJSON", "EnvoyClusterJSON"})
+      if (json_has_text(json, {"UpstreamConfig", place, field}))
+        return true;
+  return json_any(json, {"EnvoyExtensions", "Name"}, "", [](auto& name) {
+    return equal_folded(name, "builtin/lua") ||
+           equal_folded(name, "builtin/wasm");
+  });
+}
+
+// "kind/name"
+status may_read_entry(const authorizer& who, const std::string& key) {
+  auto slash = std::min(key.find('/'), key.size());
+  auto kind = entry_kind_named(key.substr(0, slash));
+  if (!kind)
+    return {};
+  return may_read(who, *kind, key.substr(std::min(slash + 1, key.size())));
+}
+
+// Whether a connection is allowed may be asked with the right to read the
+// service. Which intentions match it needs the right to read intentions.
+status may_match(const authorizer& who, const read_query& query) {
+  auto& all = query.options;
+  bool decides = std::any_of(all.begin(), all.end(),
+                             [](auto& one) { return one.first == "source"; });
+  auto what = decides ? resource::service : resource::intention;
+  for (auto& [option, value] : all)
+    if (option == "name")
+      if (auto ok = require(who, what, parse_end(value).name, access::read);
+          !ok)
+        return ok;
+  return {};
+}
+
+struct by_mesh_rights {
+  const authorizer& who;
+  const read_query& query;
+
+  void operator()(config_entry_list& list) const {
+    std::erase_if(list, [&](auto& one) { return !may_see(who, *one); });
+  }
+  void operator()(gateway_link_list& list) const {
+    std::erase_if(list, [&](auto& one) {
+      return !may_read_name(who, resource::service, one.service);
+    });
+    for (auto& one : list)
+      permitted(who, one.instances);
+  }
+  void operator()(intention_list& list) const {
+    bool as_entries = wants_entries(query);
+    std::erase_if(list, [&](auto& one) {
+      return as_entries ? !may_read_name(who, resource::intention,
+                                         one->destination.name)
+                        : !may_see(who, *one);
+    });
+  }
+  // `may_ask_mesh` has checked the right to see all of these.
+  void operator()(intention_matches&) const {}
+  void operator()(result<compiled_chain>&) const {}
+  void operator()(mesh_authority_ptr&) const {}
+  void operator()(exported_services&) const {}
+};
+
+} // namespace
+
+bool may_see(const authorizer& who, const config_entry& entry) {
+  return static_cast<bool>(may_read(who, kind_of(entry), entry.name));
+}
+
+bool may_see(const authorizer& who, const intention& record) {
+  return may_read_name(who, resource::intention, record.destination.name) ||
+         may_read_name(who, resource::intention, record.source.name);
+}
+
+status may_ask_mesh(const authorizer& who, const read_query& query) {
+  switch (query.kind) {
+  case query_kind::config_entry:
+    return may_read_entry(who, query.name);
+  case query_kind::intentions: {
+    auto& destination = query.option("destination");
+    if (!wants_entries(query) || destination.empty())
+      return {};
+    return require(who, resource::intention, parse_end(destination).name,
+                   access::read);
+  }
+  case query_kind::intention_match:
+    return may_match(who, query);
+  case query_kind::gateway_dump:
+    if (query.name.empty())
+      return {};
+    [[fallthrough]];
+  case query_kind::gateway_services:
+  case query_kind::discovery_chain:
+    return require(who, resource::service, query.name, access::read);
+  case query_kind::mesh_authority:
+    // They may contain a private key.
+    return query.name == authority_settings
+               ? require(who, resource::operators, access::write)
+               : status();
+  case query_kind::exported_services:
+    return require(who, resource::mesh, access::read);
+  default:
+    return {}; // `permitted_mesh` filters the answer
+  }
+}
+
+result<mesh_answer_ptr> permitted_mesh(const authorizer& who,
+                                       const mesh_answer_ptr& answer,
+                                       const read_query& query) {
+  PRAETOR_ASSERT(answer);
+  auto shown = std::make_shared<mesh_answer>(*answer);
+  std::visit(by_mesh_rights{who, query}, shown->what);
+  auto* found = std::get_if<intention_list>(&shown->what);
+  bool is_hidden = query.kind == query_kind::intention && found->empty() &&
+                   !std::get<intention_list>(answer->what).empty();
+  if (is_hidden)
+    return lacks_permission(who, resource::intention, access::read,
+                            "the source or the destination of this intention");
+  return mesh_answer_ptr(std::move(shown));
+}
+
+status may_change(const authorizer& who, entry_kind kind,
+                  const std::string& name) {
+  switch (kind) {
+  case entry_kind::proxy_defaults:
+  case entry_kind::ingress_gateway:
+  case entry_kind::terminating_gateway:
+  case entry_kind::exported_services:
+  case entry_kind::api_gateway:
+  case entry_kind::file_system_certificate:
+  case entry_kind::http_route:
+  case entry_kind::inline_certificate:
+  case entry_kind::jwt_provider:
+  case entry_kind::mesh:
+  case entry_kind::tcp_route:
+    return require(who, resource::mesh, access::write);
+  default:
+    return require(who, resource::service, name, access::write);
+  }
+}
+
+status may_change(const authorizer& who, const config_entry& entry) {
+  auto kind = kind_of(entry);
+  if (auto ok = may_change(who, kind, entry.name); !ok)
+    return ok;
+  if (kind == entry_kind::service_defaults && injects_code(entry))
+    if (auto ok = require(who, resource::mesh, access::write); !ok)
+      return ok;
+  if (kind == entry_kind::ingress_gateway)
+    return {};
+  for (auto& service : related_services(entry))
+    if (!equal_folded(service, entry.name))
+      if (auto ok = require(who, resource::service, service, access::read); !ok)
+        return ok;
+  return {};
+}
+
+status may_change(const authorizer& who, const intention& what) {
+  return require(who, resource::intention, what.destination.name,
+                 access::write);
+}
+
+} // namespace praetor::model

@@ -1,0 +1,104 @@
+#include "actors/backup/backup_keeper.hpp"
+
+#include "actors/backup/snapshot_archiver.hpp"
+#include "storage/disk/simulated_disk.hpp"
+#include "tests/support/stand_ins.hpp"
+
+#include <doctest/doctest.h>
+
+namespace praetor::actors {
+namespace backup_keeper_test {
+
+using namespace std::chrono_literals;
+
+struct keeper_fixture {
+  tests::actor_world world;
+  tests::fake_raft raft{world};
+  std::shared_ptr<backup_folder> folder = make_folder();
+  storage::simulated_disk& disk =
+      static_cast<storage::simulated_disk&>(*folder->disk);
+  std::shared_ptr<backup_reports> reports = no_backups();
+  backup_keeper_actor keeper = spawn_keeper();
+
+  static std::shared_ptr<backup_folder> make_folder() {
+    auto made = std::make_shared<backup_folder>();
+    made->disk = std::make_unique<storage::simulated_disk>();
+    made->path = "b";
+    made->retain = 2;
+    return made;
+  }
+  wall_ns wall() const { return world.time.now().time_since_epoch().count(); }
+  backup_keeper_actor spawn_keeper() {
+    REQUIRE(disk.create_directory("b").has_value());
+    raft.set_key("a", "v");
+    leadership now;
+    now.leader_known = now.is_leader = true;
+    raft.readers->set_leadership(now);
+    auto archiving = std::make_shared<snapshot_archiver_parts>();
+    archiving->cluster = raft.gate();
+    archiving->wall_clock = [this] { return wall() / 1'000'000; };
+    archiving->make_id = [] { return std::string("id"); };
+    auto made = std::make_shared<backup_keeper_parts>();
+    made->cluster = world.stand_in<cluster_client_actor>([](auto*) {
+      return caf::message_handler{
+          [](at::read, read_mode) { return read_index_reply{}; }};
+    });
+    made->archiver = world.spawn(snapshot_archiver, std::move(archiving));
+    made->writer = world.spawn(backup_writer, folder);
+    made->readers = raft.readers;
+    made->reports = reports;
+    made->time = &world.time;
+    made->interval = 1h;
+    made->folder = "b";
+    made->wall = [this] { return wall(); };
+    return world.spawn(backup_keeper, std::move(made));
+  }
+  std::size_t backups() { return disk.list("b")->size(); }
+};
+
+TEST_CASE_FIXTURE(keeper_fixture, "only a leader makes backups, on schedule") {
+  world.pass(3h);
+  CHECK(backups() == 0);
+  world.tell(keeper, at::lead::value, true);
+  world.pass(1s);
+  CHECK(backups() == 1);
+  CHECK(reports->load()->last_file.starts_with("b/consul-"));
+  world.pass(59min);
+  CHECK(backups() == 1);
+  world.pass(2min);
+  CHECK(backups() == 2);
+  world.pass(3h);
+  CHECK(backups() == 2); // the older ones went
+  world.tell(keeper, at::lead::value, false);
+  auto newest = disk.list("b")->back();
+  world.pass(3h);
+  CHECK(disk.list("b")->back() == newest);
+  CHECK_FALSE(reports->load()->last);
+}
+
+TEST_CASE_FIXTURE(keeper_fixture, "the next leader goes on with the schedule") {
+  world.tell(keeper, at::lead::value, true);
+  world.pass(30min);
+  world.tell(keeper, at::lead::value, false);
+  world.tell(keeper, at::lead::value, true);
+  CHECK(reports->load()->last);
+  world.pass(29min);
+  CHECK(backups() == 1);
+  world.pass(2min);
+  CHECK(backups() == 2);
+}
+
+TEST_CASE_FIXTURE(keeper_fixture, "a failure is told, and tried again soon") {
+  disk.set_room(10);
+  world.tell(keeper, at::lead::value, true);
+  world.pass(1s);
+  CHECK(backups() == 0);
+  CHECK(reports->load()->failure != "");
+  disk.set_room({});
+  world.pass(backup_retry);
+  CHECK(backups() == 1);
+  CHECK(reports->load()->failure == "");
+}
+
+} // namespace backup_keeper_test
+} // namespace praetor::actors

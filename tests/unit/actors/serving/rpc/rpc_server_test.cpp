@@ -1,0 +1,349 @@
+#include "actors/serving/rpc/server_client.hpp"
+
+#include "tests/unit/actors/portal_world.hpp"
+
+#include <doctest/doctest.h>
+
+namespace praetor::actors {
+namespace rpc_server_test {
+
+using namespace std::chrono_literals;
+
+TEST_CASE_FIXTURE(
+    rpc_server_fixture,
+    "a portal answers another agent's client as a session would") {
+  auto put = ask("PUT", "/v1/kv/a", "1");
+  REQUIRE(put->value);
+  CHECK(put->value->status == 200);
+  CHECK(put->value->body == "true");
+  CHECK(!put->value->is_read);
+  auto got = ask("GET", "/v1/kv/a?raw");
+  REQUIRE(got->value);
+  CHECK(got->value->body == "1");
+  CHECK(got->value->is_read);
+  CHECK(got->value->source.index == 1);
+  CHECK(got->value->source.leader_known);
+}
+
+TEST_CASE_FIXTURE(rpc_server_fixture, "a reply that is too long for a frame "
+                                      "comes in parts") {
+  // In JSON, each value is longer by a third.
+  constexpr std::size_t values = 20;
+  for (std::size_t i = 0; i < values; ++i)
+    raft.set_key("k/" + std::to_string(i), std::string(512u << 10, 'x'));
+  auto whole = *ask("GET", "/v1/kv/k/?recurse")->value;
+  CHECK(whole.body.size() > whole_body_bytes_max);
+  remote_request asked{
+      2, "web1", "GET", "/v1/kv/k/?recurse", {{takes_parts_header, "1"}}, {}};
+  auto first = *world.ask<remote_reply>(there, at::call::value, asked)->value;
+  CHECK(first.body.size() == body_part_bytes);
+  std::optional<remote_reply> got;
+  auto client = world.stand_in<state_listener_actor>(
+      [](auto*) { return caf::message_handler{}; });
+  auto* self = caf::actor_cast<caf::scheduled_actor*>(client);
+  auto complete = [&] {
+    world.inside(client, [&] {
+      complete_reply(self, there, first, [&](auto& all) { got = all; });
+    });
+  };
+  complete();
+  REQUIRE(got);
+  CHECK(got->body == whole.body);
+  CHECK(got->headers.size() == whole.headers.size());
+  complete(); // all of it was fetched
+  CHECK(got->failure.code == errc::unavailable);
+  first = *world.ask<remote_reply>(there, at::call::value, asked)->value;
+  world.pass(rest_kept_for + rest_kept_for);
+  CHECK(world.time.timers() == 0);
+  complete();
+  CHECK(got->failure.code == errc::unavailable);
+}
+
+TEST_CASE_FIXTURE(rpc_server_fixture,
+                  "a portal holds a blocking query until the "
+                  "answer changes") {
+  raft.set_key("a", "1");
+  auto waiting = ask("GET", "/v1/kv/a?index=1", {}, 7);
+  CHECK(waiting->pending());
+  raft.set_key("a", "2");
+  REQUIRE(waiting->value);
+  CHECK(waiting->value->source.index == 2);
+}
+
+TEST_CASE_FIXTURE(rpc_server_fixture,
+                  "a session that another agent asks for is of "
+                  "its node") {
+  auto node = tests::register_node("web1");
+  auto& alive = node.checks.emplace_back();
+  alive.id = "serfHealth";
+  alive.status = "passing";
+  raft.put(node);
+  auto made = ask("PUT", "/v1/session/create", "{}");
+  REQUIRE(made->value);
+  CHECK(made->value->status == 200);
+  REQUIRE(raft.state().catalog.sessions().size() == 1);
+  CHECK(raft.state().catalog.sessions().front()->node == "web1");
+}
+
+TEST_CASE_FIXTURE(rpc_server_fixture,
+                  "nothing ends exactly while a server cannot know") {
+  raft.readers->set_older_servers(true);
+  for (auto* target : {"/v1/kv/a?ttl=30s", "/v1/kv/a?renew"})
+    CHECK(ask("PUT", target)->value->status == 503);
+  auto session =
+      ask("PUT", "/v1/session/create", R"({"TTL":"10s","ExactTTL":true})");
+  CHECK(session->value->status == 503);
+  CHECK(session->value->body.ends_with("upgrade all servers first"));
+  CHECK(raft.commands.empty());
+  CHECK(ask("PUT", "/v1/kv/a")->value->status == 200);
+  raft.readers->set_older_servers(false);
+  CHECK(ask("PUT", "/v1/kv/a?ttl=30s")->value->body == "true");
+}
+
+TEST_CASE_FIXTURE(rpc_server_fixture,
+                  "a portal forgets a query that nobody waits for") {
+  raft.set_key("a", "1");
+  auto waiting = ask("GET", "/v1/kv/a?index=1", {}, 7);
+  CHECK(waiting->pending());
+  world.tell(there, at::unwatch::value, std::uint64_t{7});
+  REQUIRE(waiting->value);
+  CHECK(waiting->value->status == 500);
+  world.tell(there, at::unwatch::value, std::uint64_t{7}); // harmless
+}
+
+TEST_CASE_FIXTURE(rpc_server_fixture,
+                  "a write that waits for a leader can be withdrawn") {
+  caf::typed_response_promise<read_index_reply> leader_wait;
+  serving.cluster =
+      world.stand_in<cluster_client_actor>([&](caf::event_based_actor* self) {
+        return caf::message_handler{[&, self](at::read, read_mode) {
+          return leader_wait = self->make_response_promise<read_index_reply>();
+        }};
+      });
+  auto gateway = serving.cluster;
+  raft.readers->set_leadership({});
+  auto write = ask("PUT", "/v1/kv/a", "1", 7);
+  CHECK(write->pending());
+  bool is_withdrawn = false;
+  SUBCASE("withdrawn") {
+    is_withdrawn = true;
+    world.tell(there, at::unwatch::value, std::uint64_t{7});
+  }
+  SUBCASE("not withdrawn") {}
+  serving.cluster = raft.gate();
+  world.inside(gateway, [&] {
+    leader_wait.deliver(read_index_reply{{errc::ok, {}}, {}});
+  });
+  REQUIRE(write->value);
+  CHECK(write->value->failure.code ==
+        (is_withdrawn ? errc::no_leader : errc::ok));
+  CHECK(raft.commands.empty() == is_withdrawn);
+}
+
+TEST_CASE_FIXTURE(
+    rpc_server_fixture,
+    "a portal refuses what is no request or for the agent alone") {
+  CHECK(ask("GET", "no target")->value->status == 400);
+  CHECK(ask("GET", "/v1/agent/self")->value->status == 400);
+  CHECK(ask("GET", "/v1/agent/monitor")->value->status == 400);
+}
+
+TEST_CASE_FIXTURE(rpc_server_fixture,
+                  "a portal tells what the catalogue has of a "
+                  "node") {
+  auto command = tests::register_node("web1");
+  command.service.emplace();
+  command.service->id = command.service->name = "web";
+  raft.put(command);
+  auto found =
+      world.ask<node_slice>(there, at::sync::value, std::string("web1"));
+  REQUIRE(found->value);
+  CHECK(found->value->commands.size() == 2);
+  auto none =
+      world.ask<node_slice>(there, at::sync::value, std::string("web2"));
+  CHECK(none->value->commands.empty());
+}
+
+/// An agent without a state, one server that is gone and one that is not.
+struct client_fixture : rpc_server_fixture {
+  rpc_carrier carrier;
+  std::shared_ptr<published_state> own = std::make_shared<published_state>();
+  cluster_client_actor gate;
+  caf::error broken = caf::sec::cannot_connect_to_node;
+  int refused = 0;
+  std::shared_ptr<request_limit> limit = std::make_shared<request_limit>();
+
+  client_fixture() {
+    carrier.rpc_servers["good"] = caf::actor_cast<caf::actor>(there);
+    carrier.rpc_servers["gateway"] = caf::actor_cast<caf::actor>(raft.gate());
+    carrier.rpc_servers["bad"] = caf::actor_cast<caf::actor>(
+        world.stand_in<rpc_server_actor>([this](caf::event_based_actor*) {
+          return caf::message_handler{
+              [this](at::call,
+                     const remote_request&) -> caf::result<remote_reply> {
+                ++refused;
+                return broken;
+              }};
+        }));
+    auto parts = std::make_shared<server_client_parts>();
+    parts->readers = own;
+    parts->time = &world.time;
+    parts->carrier = &carrier;
+    parts->leader_wait = 1s;
+    parts->limit = limit;
+    gate = world.spawn(server_client, std::move(parts));
+  }
+  void know(std::initializer_list<const char*> addresses) {
+    server_list known;
+    for (auto* one : addresses) {
+      auto& made = known.servers.emplace_back();
+      made.id = made.address = one;
+    }
+    world.tell(gate, at::update::value, known);
+  }
+  tests::reply_ptr<remote_reply> call(std::string method, std::string target,
+                                      std::string body = {}) {
+    return world.ask<remote_reply>(gate, at::call::value,
+                                   remote_request{9,
+                                                  "web1",
+                                                  std::move(method),
+                                                  std::move(target),
+                                                  {},
+                                                  std::move(body)});
+  }
+};
+
+TEST_CASE_FIXTURE(client_fixture, "a client without servers says so at once") {
+  CHECK(call("GET", "/v1/kv/a")->value->failure.text ==
+        "No known Consul servers");
+  auto write = world.ask<model::outcome>(
+      gate, at::propose::value, tests::encoded(tests::set_operation("a", "1")));
+  CHECK(write->value->failure.code == errc::no_leader);
+}
+
+TEST_CASE_FIXTURE(client_fixture, "a client connects to the server that it "
+                                  "asks, and to no other") {
+  carrier.rpc_servers["better"] = carrier.rpc_servers["good"];
+  know({"good", "better"});
+  CHECK(carrier.reached.empty());
+  for (int i = 0; i < 3; ++i)
+    CHECK(call("GET", "/v1/kv/a")->value->status == 404);
+  CHECK(carrier.reached.size() == 1);
+}
+
+TEST_CASE_FIXTURE(client_fixture, "a client asks no more often than its limit "
+                                  "allows, which may change") {
+  know({"good"});
+  limit->burst = 2;
+  limit->rate = 1;
+  CHECK(call("GET", "/v1/kv/a")->value->status == 404);
+  CHECK(call("GET", "/v1/kv/a")->value->status == 404);
+  auto refused = call("GET", "/v1/kv/a");
+  CHECK(refused->value->status == 429);
+  CHECK(refused->value->body == "RPC rate limit exceeded");
+  auto write = world.ask<model::outcome>(
+      gate, at::propose::value, tests::encoded(tests::set_operation("a", "1")));
+  CHECK(write->value->failure.text == "RPC rate limit exceeded");
+  world.pass(1s);
+  CHECK(call("GET", "/v1/kv/a")->value->status == 404);
+  limit->rate = -1;
+  for (int i = 0; i < 5; ++i)
+    CHECK(call("GET", "/v1/kv/a")->value->status == 404);
+}
+
+TEST_CASE_FIXTURE(client_fixture, "a client's request goes to the next server "
+                                  "when one cannot be reached") {
+  know({"bad", "good"});
+  for (int i = 0; i < 4; ++i) {
+    auto done = call("PUT", "/v1/kv/a", "1");
+    world.pass(leader_retry * 2);
+    REQUIRE(done->value);
+    CHECK(done->value->body == "true");
+  }
+  CHECK(refused <= 1); // whoever failed is asked last
+}
+
+TEST_CASE_FIXTURE(client_fixture, "a client's write is not made twice when its "
+                                  "fate is unknown, a read is") {
+  broken = caf::sec::request_receiver_down;
+  know({"bad"});
+  auto write = call("PUT", "/v1/kv/a", "1");
+  REQUIRE(write->value);
+  CHECK(write->value->failure.code == errc::in_doubt);
+  CHECK(refused == 1);
+  auto read = call("GET", "/v1/kv/a");
+  CHECK(read->pending());
+  know({"bad", "good"});
+  world.pass(leader_retry * 4);
+  REQUIRE(read->value);
+  CHECK(read->value->status == 404);
+}
+
+TEST_CASE_FIXTURE(client_fixture, "a blocking query that outlives its server "
+                                  "goes to another one") {
+  caf::typed_response_promise<remote_reply> held;
+  auto lost =
+      world.stand_in<rpc_server_actor>([&](caf::event_based_actor* self) {
+        return caf::message_handler{
+            [&, self](at::call, const remote_request&) {
+              held = self->make_response_promise<remote_reply>();
+              return held;
+            },
+            [&](at::unwatch, std::uint64_t) {
+              if (held.pending())
+                held.deliver(caf::error(caf::sec::request_receiver_down));
+            }};
+      });
+  carrier.rpc_servers["bad"] = caf::actor_cast<caf::actor>(lost);
+  know({"bad"});
+  raft.set_key("a", "1");
+  auto read = call("GET", "/v1/kv/a?raw");
+  world.pass(1min); // far longer than a request waits for a server
+  CHECK(read->pending());
+  know({"bad", "good"});
+  // The lost one may be asked once more before it is asked last.
+  for (int i = 0; i < 3 && read->pending(); ++i) {
+    world.tell(lost, at::unwatch::value, std::uint64_t{9});
+    world.pass(leader_retry * 4);
+  }
+  REQUIRE(read->value);
+  CHECK(read->value->body == "1");
+}
+
+TEST_CASE_FIXTURE(client_fixture, "a client gives up when no server was "
+                                  "reached in time") {
+  know({"bad"});
+  auto write = call("PUT", "/v1/kv/a", "1");
+  CHECK(write->pending());
+  world.pass(2s);
+  REQUIRE(write->value);
+  CHECK(write->value->failure.code == errc::no_leader);
+}
+
+TEST_CASE_FIXTURE(client_fixture, "a client sees of the catalogue its own "
+                                  "node") {
+  auto command = tests::register_node("me");
+  command.service.emplace();
+  command.service->id = command.service->name = "web";
+  raft.put(command);
+  raft.put(tests::register_node("other"));
+  know({"good"});
+  auto done = world.ask<error>(gate, at::sync::value, std::string("me"));
+  REQUIRE(done->value);
+  CHECK(done->value->code == errc::ok);
+  CHECK(own->newest().shared()->catalog.service("me", "web"));
+  CHECK(!own->newest().shared()->catalog.node("other"));
+}
+
+TEST_CASE_FIXTURE(client_fixture, "who listens at a client hears whether there "
+                                  "are servers") {
+  std::vector<bool> heard;
+  world.tell(gate, at::subscribe::value,
+             tests::record_leadership(world, heard));
+  know({"good"});
+  know({});
+  CHECK(heard == std::vector<bool>{false, true, false});
+}
+
+} // namespace rpc_server_test
+} // namespace praetor::actors

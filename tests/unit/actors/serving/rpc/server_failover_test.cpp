@@ -1,0 +1,200 @@
+// A client agent leaves a server that does not respond, if another one does.
+
+#include "actors/raft/leader_requests.hpp"
+#include "actors/serving/rpc/server_client.hpp"
+
+#include "tests/support/actor_world.hpp"
+
+#include <doctest/doctest.h>
+
+namespace praetor::actors {
+namespace server_failover_test {
+
+using namespace std::chrono_literals;
+
+struct fake_server {
+  bool responds = true;
+  bool confirms_leader = true;
+  bool returns_withdrawn = false;
+  int requests = 0;
+  int probes = 0;
+  caf::typed_response_promise<remote_reply> held;
+  caf::actor actor;
+
+  caf::message_handler handlers(caf::event_based_actor* self) {
+    return {
+        [=, this](at::call, const remote_request&) {
+          ++requests;
+          held = self->make_response_promise<remote_reply>();
+          auto promise = held;
+          if (responds)
+            held.deliver(reply({errc::ok, {}}));
+          return promise;
+        },
+        [=, this](at::probe) {
+          ++probes;
+          auto promise = self->make_response_promise<read_index_reply>();
+          if (confirms_leader)
+            promise.deliver(read_index_reply{{errc::ok, {}}, {}});
+          return promise;
+        },
+        [this](at::unwatch, std::uint64_t) {
+          if (returns_withdrawn)
+            held.deliver(reply(no_leader()));
+        },
+    };
+  }
+
+  static remote_reply reply(error failure) {
+    remote_reply response;
+    response.status = failure.code == errc::ok ? 200 : 500;
+    response.failure = std::move(failure);
+    return response;
+  }
+};
+
+struct fake_servers final : io::carrier {
+  std::map<std::string, fake_server> by_address;
+
+  caf::actor reach(const std::string& address, caf::atom_value /*name*/,
+                   io::priority /*lane*/) override {
+    return by_address.at(address).actor;
+  }
+  void offer(caf::atom_value /*name*/, caf::actor /*actor*/) override {}
+  void start() override {}
+  void stop() override {}
+};
+
+remote_reply response_of(const tests::reply_ptr<remote_reply>& request) {
+  REQUIRE(request->value);
+  return request->value.value_or(remote_reply{});
+}
+
+/// A client agent and five servers, of which `current` has stopped responding.
+struct failover_fixture {
+  tests::actor_world world;
+  fake_servers servers;
+  cluster_client_actor gateway;
+  fake_server* current = nullptr;
+
+  failover_fixture() {
+    server_list known;
+    for (const auto* name : {"a", "b", "c", "d", "e"}) {
+      auto& server = servers.by_address[name];
+      server.actor = world.stand_in<caf::actor>(
+          [&server](auto* self) { return server.handlers(self); });
+      auto& record = known.servers.emplace_back();
+      record.id = record.address = name;
+      record.takes_agent_tokens = true;
+    }
+    auto parts = std::make_shared<server_client_parts>();
+    parts->readers = std::make_shared<published_state>();
+    parts->time = &world.time;
+    parts->carrier = &servers;
+    gateway = world.spawn(server_client, std::move(parts));
+    world.tell(gateway, at::update::value, known);
+    call("PUT");
+    for (auto& [name, server] : servers.by_address)
+      if (std::exchange(server.requests, 0) > 0)
+        current = &server;
+    current->responds = current->confirms_leader = false;
+  }
+
+  tests::reply_ptr<remote_reply> call(const char* method,
+                                      const char* target = "/v1/kv/a") {
+    return world.ask<remote_reply>(
+        gateway, at::call::value,
+        remote_request{9, "web1", method, target, {}, {}});
+  }
+
+  int elsewhere(int fake_server::*counter) {
+    int sum = 0;
+    for (auto& [name, server] : servers.by_address)
+      sum += &server == current ? 0 : server.*counter;
+    return sum;
+  }
+
+  void set_others_confirm(bool confirms) {
+    for (auto& [name, server] : servers.by_address)
+      server.confirms_leader = confirms && &server != current;
+  }
+};
+
+TEST_CASE_FIXTURE(failover_fixture, "a write at a lost server fails in time, "
+                                    "and the next goes to another server") {
+  auto write = call("PUT");
+  world.pass(lost_write_wait - leader_retry);
+  CHECK(write->pending());
+  world.pass(3 * leader_retry);
+  CHECK(response_of(write).failure.code == errc::in_doubt);
+  CHECK(elsewhere(&fake_server::requests) == 0);
+  CHECK(response_of(call("PUT")).status == 200);
+}
+
+TEST_CASE_FIXTURE(failover_fixture, "what is safe to repeat succeeds at "
+                                    "another server") {
+  tests::reply_ptr<remote_reply> response;
+  SUBCASE("a read") {
+    response = call("GET");
+  }
+  SUBCASE("a session renewal") {
+    response = call("PUT", "/v1/session/renew/1");
+  }
+  SUBCASE("a write that a server without a leader returns") {
+    current->returns_withdrawn = true;
+    response = call("PUT");
+  }
+  world.pass(500ms);
+  CHECK(response_of(response).status == 200);
+  CHECK(elsewhere(&fake_server::requests) == 1);
+}
+
+TEST_CASE_FIXTURE(failover_fixture,
+                  "a slow write stays with a server that has a leader") {
+  current->confirms_leader = true;
+  auto write = call("PUT");
+  world.pass(5s);
+  CHECK(write->pending());
+  CHECK(elsewhere(&fake_server::probes) == 0);
+  current->confirms_leader = false;
+  world.pass(1s);
+  CHECK(write->value);
+}
+
+TEST_CASE_FIXTURE(failover_fixture,
+                  "on a slow network, a write is presumed lost later") {
+  for (int i = 0; i < 100; ++i) {
+    call("PUT");
+    world.pass(100ms);
+    world.inside(current->actor, [this] {
+      current->held.deliver(fake_server::reply({errc::ok, {}}));
+    });
+  }
+  auto write = call("PUT");
+  world.pass(2 * lost_write_wait);
+  CHECK(write->pending());
+  world.pass(2 * lost_write_wait);
+  CHECK(write->value);
+}
+
+TEST_CASE_FIXTURE(failover_fixture,
+                  "a write waits while no server has a leader") {
+  set_others_confirm(false);
+  auto write = call("PUT");
+  world.pass(3s);
+  CHECK(write->pending());
+  set_others_confirm(true);
+  world.pass(2s);
+  CHECK(write->value);
+}
+
+TEST_CASE_FIXTURE(failover_fixture, "a blocking query causes no probe") {
+  auto query = call("GET", "/v1/kv/a?index=5");
+  world.pass(1min);
+  CHECK(query->pending());
+  CHECK(current->probes == 0);
+  CHECK(world.time.timers() == 0);
+}
+
+} // namespace server_failover_test
+} // namespace praetor::actors
