@@ -23,6 +23,11 @@ add_project_arguments(
     '--param=ggc-min-heapsize=1000000'),
   language: 'cpp')
 
+# Newer versions of Meson turn on the assertions of libstdc++. One of them fails
+# in CAF 0.17.6, which dereferences a null pointer to an empty tuple when it
+# starts an actor without arguments.
+add_project_arguments('-U_GLIBCXX_ASSERTIONS', language: 'cpp')
+
 # A node keeps its code in memory, so it carries none that nothing calls.
 if get_option('optimization') != '0'
   add_project_arguments('-ffunction-sections', '-fdata-sections',
@@ -35,13 +40,9 @@ endif
 is_instrumented = get_option('b_sanitize') != 'none'
 
 # The units of each library. They are written before every build, so a new
-# source has to be listed nowhere. Instrumented trees keep edited sources in
-# their rooms, where names may collide, as they will after the commit.
+# source has to be listed nowhere.
 write_units = find_program('scripts/units.py')
-unit_mode = is_instrumented ? [] : ['--apart']
-if get_option('unity') == 'off'
-  unit_mode = ['--each']
-endif
+unit_mode = get_option('unity') == 'off' ? ['--each'] : []
 unit_names = run_command(write_units, '--list', unit_mode,
   check: true).stdout().split()
 # Meson runs again when a file that it has read changes.
@@ -59,37 +60,12 @@ cold_options = hot_options
 if get_option('optimization') != '0'
   cold_options += 'optimization=1'
 endif
-# The compiler lays the hot libraries out by a profile of scripts/train. A
-# function that has changed since, or is not in it, is compiled as usual.
-profile = meson.current_source_dir() / 'scripts/profile.gcda'
-trained = []
-counting_sources = []
-counting_links = []
-if get_option('profile') == 'generate'
-  trained = ['-fprofile-generate']
-  counting_sources = files('scripts/write_counts.cpp')
-  counting_links = trained + '-Wl,--wrap=_exit'
-elif (get_option('profile') == 'use' and get_option('optimization') == '2'
-    and not is_instrumented and cxx.get_id() == 'gcc'
-    and cxx.version().startswith('12.2'))
-  # With these two lines, a new profile has the libraries compiled anew.
-  fs.read(profile, encoding: 'latin-1')
-  trained = ['-DPROFILE_' + fs.hash(profile, 'md5')]
-  # ccache gives up when the second is spelled with -f.
-  trained += ['-fprofile-use', '--profile-partial-training',
-    '-fprofile-correction', '-Wno-missing-profile', '-Wno-coverage-mismatch',
-    # These come with a profile, and take long for little.
-    '-fno-unroll-loops', '-fno-peel-loops', '-fno-split-loops',
-    '-fno-unswitch-loops', '-fno-tracer', '-fno-ipa-cp-clone',
-    '-fno-gcse-after-reload', '-fno-predictive-commoning',
-    '-fvect-cost-model=very-cheap', '-fno-tree-loop-distribution']
-endif
 # Our code throws nothing. Cleaning up after each call that might would take a
 # fifth of the time to compile.
 no_exceptions = ['-fno-exceptions']
 # A folder has two libraries, which differ by these endings of their names.
 heats = {
-  '': {'args': no_exceptions + trained, 'options': hot_options},
+  '': {'args': no_exceptions, 'options': hot_options},
   '_cold': {'args': no_exceptions, 'options': cold_options},
 }
 

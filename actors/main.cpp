@@ -262,10 +262,9 @@ int run_agent(const arguments& args, const http::cli::product& self) {
   }
   if (!config)
     return fail_start(config.failure().text);
-  if (config->help_requested) {
-    std::cout << with_name(usage.str(), self.command);
-    return 0;
-  }
+  if (config->help_requested)
+    return http::cli::run({"agent", "-h"}, {std::cin, std::cout, std::cerr},
+                          self);
   if (auto ok = check_runnable(*config); !ok)
     return fail_start("Error starting agent: " + ok.failure().text);
   if (descriptors_max() < descriptors_min)

@@ -3,8 +3,7 @@ caf_core = declare_dependency(dependencies: [
   threads,
 ])
 caf_version = cxx.get_define('CAF_VERSION', prefix: '#include <caf/config.hpp>')
-assert(caf_version.to_int() >= 1706 and caf_version.to_int() < 1800,
-  'praetor needs CAF 0.17.6')
+assert(caf_version.to_int() == 1706, 'praetor needs CAF 0.17.6')
 caf_io = declare_dependency(dependencies: [
   cxx.find_library('caf_io', has_headers: ['caf/io/middleman.hpp']),
   caf_core,
@@ -39,7 +38,7 @@ foreach part : ['actors', 'sim']
   endforeach
 endforeach
 catching_lib = static_library('praetor_catching', units_of['catching'],
-  cpp_args: actors_args + trained, override_options: hot_options,
+  cpp_args: actors_args, override_options: hot_options,
   dependencies: actors_uses)
 actors_libs = libs['actors'] + catching_lib
 # Units begin with the prelude by themselves; tests get it here.
@@ -52,8 +51,7 @@ sim_dep = declare_dependency(link_with: libs['sim'], dependencies: actors_dep)
 # Its own `new` and `delete`, where no sanitizer brings them.
 allocation = is_instrumented ? [] : static_library('praetor_allocation',
   'allocation.cpp', override_options: hot_options, dependencies: protocol_dep)
-praetor_exe = executable('praetor', units_of['program'], counting_sources,
-  cpp_args: actors_args, link_args: counting_links,
+praetor_exe = executable('praetor', units_of['program'], cpp_args: actors_args,
   override_options: cold_options, link_whole: allocation,
   link_with: libs['sim'] + actors_libs, dependencies: actors_uses,
   install: true)

@@ -73,7 +73,7 @@ public:
   /// The ingress gateways of the service.
   virtual std::shared_ptr<const service_entries>
   ingress(std::string_view name) const;
-  /// `ip` is as dns::format_address() writes it.
+  /// `ip` is as format_address() writes it.
   virtual std::vector<std::shared_ptr<const model::node>>
   nodes_at(std::string_view ip) const = 0;
   /// Names of services with an instance that has this address of its own.

@@ -104,15 +104,21 @@ enum class write_reply : std::uint8_t {
   object, // {}
 };
 
-struct write_action {
-  model::command command;
+/// How to respond to a write. It is separate from the command, which can be
+/// large and is not retained while the write is being replicated.
+struct write_response_spec {
   write_reply reply = write_reply::boolean;
   bool pretty = false;
-  std::string session_id; // write_reply::session
-  bool tells_fence = false;
-  std::string token = {};
-  /// Answers in place of a reply, once what was written is there.
+  std::string session_id;   // the ID for `write_reply::session`
+  bool tells_fence = false; // an acquired lock returns its fencing token
+  /// If set, a successful write responds with the result of this read.
   std::shared_ptr<const read_action> shows = {};
+};
+
+struct write_action {
+  model::command command;
+  write_response_spec response = {};
+  std::string token = {};
 };
 
 /// Restores earlier versions of keys.

@@ -13,9 +13,9 @@ from collections.abc import Iterator
 from typing import Any
 
 INCLUDE = re.compile(r'^#include *["<](.*)[">]$', re.MULTILINE)
-# Clang-based tools reject GCC's options for optimization and profiles.
+# Clang-based tools reject GCC's options for optimization.
 PORTABLE_FLAG = re.compile(
-    r"-I|-isystem|-std=|-D(?!PROFILE_)|-W(all|extra|no-unused|no-missing-field)"
+    r"-I|-isystem|-std=|-D|-W(all|extra|no-unused|no-missing-field)"
     r"|-pthread$|-fno-exceptions$")
 
 

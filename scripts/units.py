@@ -1,29 +1,20 @@
 #!/usr/bin/env python3
 """Writes the units of scripts/units.txt, each a list of #include lines.
 
-    units.py --list          prints their names, LIBRARY-UNIT.cpp
-    units.py FOLDER          writes those that have changed, links the profile
-                             and lists the sources in compile_commands.json
-    units.py FOLDER --apart  and gives edited sources units of their own
+    units.py --list     prints their names, LIBRARY-UNIT.cpp
+    units.py DIRECTORY  writes those that have changed, and lists the sources
+                        in compile_commands.json
 
-With --each after --list or FOLDER, every source has a unit of its own.
-
-An edited source is one that differs from the last commit. Its first build
-compiles its room once more without it; every later one compiles it alone.
+With --each as the second argument, every source has a unit of its own.
 """
 
 import fnmatch
-import json
 import pathlib
-import subprocess
 import sys
 
 from compile_database import list_sources
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-PROFILE = ROOT / "scripts/profile.gcda"
-# Of one library. The sources of a wider change stay in their rooms.
-APART_MAX = 4
 
 # The header that comes first in the units of a folder.
 PRELUDES = {"actors": "actors/runtime/caf/caf_prelude.hpp"}
@@ -60,32 +51,6 @@ def sort_sources(patterns: list[tuple[str, str]]) -> Units:
     return units
 
 
-def edited_sources() -> set[str]:
-    """Empty where the tree is no checkout, or git is missing."""
-    try:
-        told = subprocess.run(
-            ["git", "diff", "--name-only", "--relative", "-z", "HEAD"],
-            cwd=ROOT, capture_output=True, text=True, check=True)
-    except (OSError, subprocess.CalledProcessError):
-        return set()
-    return set(told.stdout.split("\0"))
-
-
-def set_apart(units: Units, edited: set[str]) -> Units:
-    """The same sources, with APART_MAX further units for each library."""
-    found = dict(units)
-    for library in dict.fromkeys(map(library_of, units)):
-        own = [unit for unit in units if library_of(unit) == library]
-        apart = [one for unit in own for one in units[unit] if one in edited]
-        if len(apart) > APART_MAX:
-            apart = []
-        for unit in own:
-            found[unit] = [one for one in units[unit] if one not in apart]
-        for place in range(APART_MAX):
-            found[f"{library}-edited{place}.cpp"] = apart[place:place + 1]
-    return found
-
-
 def one_by_one(units: Units) -> Units:
     return {f"{library_of(unit)}-{source.replace('/', '-')}": [source]
             for unit, sources in units.items() for source in sources}
@@ -102,35 +67,16 @@ def write(units: Units, folder: pathlib.Path) -> None:
             path.write_text(text)
 
 
-def link_profile(folder: pathlib.Path) -> None:
-    """The compiler looks for its profile beside each object file."""
-    steps = folder / "compile_commands.json"
-    for step in json.loads(steps.read_text()) if steps.exists() else []:
-        if "command" not in step:  # an entry for editors
-            continue
-        link = (folder / step["output"]).with_suffix(".gcda")
-        if link.is_symlink():  # a counting program would write through it
-            link.unlink()
-        if "-fprofile-use" in step["command"]:
-            link.parent.mkdir(parents=True, exist_ok=True)
-            link.unlink(missing_ok=True)
-            link.symlink_to(PROFILE)
-
-
 def main(arguments: list[str]) -> None:
-    if not arguments or arguments[1:] not in ([], ["--apart"], ["--each"]):
+    if not arguments or arguments[1:] not in ([], ["--each"]):
         sys.exit(__doc__)
     units = sort_sources(read_patterns())
     if "--each" in arguments:
         units = one_by_one(units)
-    else:
-        edited = edited_sources() if "--apart" in arguments else set()
-        units = set_apart(units, edited)
     if arguments[0] == "--list":
         print(*units)
     else:
         write(units, pathlib.Path(arguments[0]))
-        link_profile(pathlib.Path(arguments[0]))
         list_sources(pathlib.Path(arguments[0]), ROOT)
 
 

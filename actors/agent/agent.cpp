@@ -1,15 +1,11 @@
-// The agent answers what only it can. Its core decides what becomes of its
-// services and checks; here that is carried out.
-
 #include "actors/agent/agent.hpp"
 
 #include "actors/acl/agent_access.hpp"
-#include "actors/agent/mesh.hpp"
-#include "actors/agent/orders.hpp"
 #include "actors/agent/sidecar.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/runnable.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "http/records/agent/services.hpp"
 #include "http/records/proxies.hpp"
 #include "http/replies.hpp"
 
@@ -174,7 +170,7 @@ struct call_handler {
       return answer_now(self, error_reply(503, "the agent is shutting down"));
     auto checker = state().checkers.find(asked.id);
     PRAETOR_ASSERT(checker != state().checkers.end());
-    state().core.on_renewal(asked.id, state().parts->wall_ms());
+    state().core.on_renewal(asked.id, state().context->wall_ms());
     carry_out(self);
     auto promise = answer_later(self);
     auto whose = answer_when_settled(promise);
@@ -219,73 +215,40 @@ struct call_handler {
   }
 
   agent_reply operator()(const http::agent::list_services& asked) {
-    return answer_now(self,
-                      render_services(state(), asked.filter, pretty, who));
+    return answer_now(self, http::render_local_services(
+                                state().local, asked.filter, who, pretty));
   }
   agent_reply operator()(const http::agent::list_checks& asked) {
-    return answer_now(self, render_checks(state(), asked.filter, pretty, who));
+    return answer_now(self, http::render_local_checks(
+                                state().local, asked.filter, who, pretty));
   }
 
   agent_reply operator()(const http::agent::get_service& asked) {
-    auto& parts = *state().parts;
-    if (asked.hash.empty() || content_hash(state(), asked.id) != asked.hash)
-      return answer_now(self, render_service(state(), asked.id, pretty));
-    auto promise = answer_later(self);
-    auto ticket = state().next_ticket++;
-    auto timer =
-        parts.time->remind(self, asked.wait, at::expire::value, ticket);
-    state().watchers.emplace(
-        ticket, agent_state::hash_watcher{promise, asked, pretty, timer});
-    return promise;
+    return get_local_service(self, asked, pretty);
   }
 
   agent_reply operator()(const http::agent::health_by_id& asked) {
-    return answer_now(self, render_health(state(), asked, pretty));
+    return answer_now(self,
+                      http::render_local_health(state().local, asked, pretty));
   }
   agent_reply operator()(const http::agent::health_by_name& asked) {
-    return answer_now(self, render_health(state(), asked, pretty));
+    return answer_now(self,
+                      http::render_local_health(state().local, asked, pretty));
   }
-  agent_reply operator()(const http::agent::self&) {
-    return show_self(self, pretty);
-  }
-  agent_reply operator()(const http::agent::members& asked) {
-    return show_members(self, asked, pretty, who);
-  }
-  agent_reply operator()(const http::agent::force_leave& asked) {
-    return force_leave(self, asked);
-  }
-  agent_reply operator()(const http::agent::metrics& asked) {
-    return answer_now(self, render_metrics(state(), asked, pretty));
-  }
-  agent_reply operator()(const http::agent::profile& asked) {
-    return show_profile(self, asked);
-  }
-  agent_reply operator()(const http::agent::host&) {
-    return answer_now(self, render_host(pretty));
+  agent_reply operator()(const http::agent::list_proxies&) {
+    return answer_now(self, list_local_proxies(state(), pretty));
   }
 
   agent_reply operator()(const http::agent::reload&) {
-    auto ok = state().parts->on_reload();
+    auto ok = state().context->on_reload();
     return answer_now(self, ok ? http::empty_reply(200)
                                : error_reply(500, ok.failure().text));
   }
   agent_reply operator()(const http::agent::leave&) {
     auto promise = answer_later(self);
     state().leavers.push_back(promise);
-    state().parts->on_leave();
+    state().context->on_leave();
     return promise;
-  }
-  agent_reply operator()(const http::agent::join& asked) {
-    return join_members(self, asked);
-  }
-  agent_reply operator()(const http::agent::keyring& asked) {
-    return change_keyring(self, asked, pretty, token);
-  }
-  agent_reply operator()(const http::agent::fire_event& asked) {
-    return fire_event(self, asked, pretty);
-  }
-  agent_reply operator()(const http::agent::list_events& asked) {
-    return list_events(self, asked, pretty, who);
   }
   agent_reply operator()(const http::agent::set_token& asked) {
     return set_token(self, asked);
@@ -293,37 +256,7 @@ struct call_handler {
   agent_reply operator()(const http::agent::told& asked) {
     return answer_now(self, asked.answer);
   }
-  agent_reply operator()(const http::agent::datacenter_coordinates&) {
-    return show_datacenters(self, pretty);
-  }
-  agent_reply operator()(const http::agent::leaf_certificate& asked) {
-    return give_leaf(self, asked, pretty);
-  }
-  agent_reply operator()(const http::agent::authorize& asked) {
-    return authorize(self, asked, pretty);
-  }
-  agent_reply operator()(const http::agent::set_authority& asked) {
-    return set_authority(self, asked);
-  }
-  agent_reply operator()(const http::agent::sign_intermediate& asked) {
-    return sign_intermediate(self, asked);
-  }
-  agent_reply operator()(const http::agent::server_health& asked) {
-    return report_servers(self, asked.form, pretty, token);
-  }
-  agent_reply operator()(const http::agent::list_watchers& asked) {
-    return report_watchers(self, asked, pretty, token);
-  }
-  agent_reply operator()(const http::agent::list_proxies& asked) {
-    return report_proxies(self, asked, pretty);
-  }
-  agent_reply operator()(const http::agent::order& asked) {
-    return give_order(self, asked);
-  }
-  agent_reply operator()(const http::agent::order_step& asked) {
-    return answer_now(self, take_step(self, asked));
-  }
-  // The session carries out the others itself.
+  // The components or the HTTP session serve all other requests.
   template <class Other>
   agent_reply operator()(const Other&) {
     return answer_now(
@@ -337,36 +270,42 @@ void on_retire(agent_ptr self, const std::string& service) {
   on_change(self);
 }
 
-void on_expire(agent_ptr self, std::uint64_t ticket) {
-  if (ticket == self->state.gauges_ticket)
-    return send_gauges(self);
+// The only entry point of API requests, and thus the only ACL check.
+agent_reply on_api_request(agent_ptr self, const http::agent_action& action) {
+  auto& state = self->state;
+  call_handler handler{self, action.pretty, action.who, action.token};
+  if (auto denial = handler.refused(action.request))
+    return answer_now(self, denial);
+  if (auto reply = state.components.route(action))
+    return *reply;
+  state.core.act_for(action.by);
+  auto reply = std::visit(handler, action.request);
+  state.core.act_for({});
+  return reply;
+}
+
+void on_alias_pause_end(agent_ptr self, std::uint64_t ticket) {
   if (self->state.core.on_pause_end(ticket))
-    return carry_out(self);
-  if (end_event_wait(self, ticket) || end_mesh_wait(self, ticket) ||
-      end_order_wait(self, ticket))
-    return;
-  auto found = self->state.watchers.find(ticket);
-  if (found == self->state.watchers.end())
-    return;
-  auto watcher = std::move(found->second);
-  self->state.watchers.erase(found);
-  watcher.promise.deliver(
-      render_service(self->state, watcher.asked.id, watcher.pretty));
+    carry_out(self);
+}
+
+void on_defaults_poll(agent_ptr self) {
+  self->state.defaults.is_poll_scheduled = false;
+  follow_defaults(self);
 }
 
 // One such timer at a time.
 void sync_later(agent_ptr self, span delay) {
-  auto& time = *self->state.parts->time;
+  auto& time = *self->state.context->time;
   time.cancel(self->state.next_sync);
   self->state.next_sync = time.remind(self, delay, at::sync::value);
 }
 
 void on_lead(agent_ptr self, bool has_leader) {
   self->state.core.on_leader(has_leader);
-  if (has_leader) {
+  if (has_leader)
     propose_defaults(self);
-    begin_mesh(self);
-  }
+  self->state.components.on_leader(has_leader);
   carry_out(self);
 }
 
@@ -378,7 +317,7 @@ void on_sync(agent_ptr self) {
 
 void perform(agent_ptr self, const agent::output& out) {
   auto& state = self->state;
-  auto& time = *state.parts->time;
+  auto& time = *state.context->time;
   for (auto& line : out.warnings)
     log::warn("agent: {}", line);
   for (auto& id : out.stop)
@@ -386,7 +325,7 @@ void perform(agent_ptr self, const agent::output& out) {
   for (auto& id : out.start)
     start_checker(self, id);
   for (auto ticket : out.unlook)
-    self->send(state.parts->cluster, at::unwatch::value, ticket);
+    self->send(state.context->cluster, at::unwatch::value, ticket);
   for (auto& one : out.looks)
     look(self, one);
   for (auto& one : out.pauses)
@@ -405,13 +344,13 @@ void perform(agent_ptr self, const agent::output& out) {
     time.remind(self, agent::expiry_interval, at::flush::value);
 }
 
-agent::settings settings_of(const agent_parts& parts) {
+agent::settings settings_of(const agent_context& context) {
   agent::settings chosen;
-  chosen.node = parts.facts->node;
-  chosen.has_access_control = parts.access != nullptr;
-  chosen.keeps_files = static_cast<bool>(parts.store);
-  chosen.update_interval = parts.facts->config.checks_policy.update_interval;
-  chosen.scripts = script_permit_of(parts.facts->config);
+  chosen.node = context.info->node;
+  chosen.has_access_control = context.access != nullptr;
+  chosen.keeps_files = static_cast<bool>(context.store);
+  chosen.update_interval = context.config().checks_policy.update_interval;
+  chosen.scripts = script_permit_of(context.config());
   return chosen;
 }
 
@@ -431,35 +370,24 @@ void carry_out(agent_ptr self) {
 void on_change(agent_ptr self) {
   follow_defaults(self);
   expose_checks(self);
-  answer_hash_watchers(self);
+  wake_service_queries(self->state);
   carry_out(self);
 }
 
-agent_actor::behavior_type agent(agent_ptr self,
-                                 std::shared_ptr<agent_parts> parts) {
+agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context) {
+  PRAETOR_ASSERT(context->lan);
   auto& state = self->state;
-  state.parts = std::move(parts);
-  state.chance = prng(state.parts->seed);
-  state.core = agent::core(settings_of(*state.parts), state.parts->seed + 1);
-  state.core.set_tokens(tokens_of(*state.parts));
-  state.mesh = std::make_shared<agent_mesh>();
-  PRAETOR_ASSERT(state.parts->lan);
-  self->send(state.parts->lan, at::subscribe::value,
-             caf::actor_cast<gossip_listener_actor>(self));
-  if (!state.parts->facts->config.disable_coordinates)
-    tell_place_later(self, 0);
-  follow_primary(self);
+  state.context = std::move(context);
+  auto seed = state.context->seed;
+  state.node = state.context->info->node;
+  state.rng = prng(seed);
+  state.core = agent::core(settings_of(*state.context), seed + 1);
+  state.core.set_tokens(tokens_of(*state.context));
+  state.components = agent_components(self, state.context, state.rng.next());
   on_sync(self);
-  send_gauges(self);
   return {
-      [=](at::call, const http::agent_action& asked) {
-        call_handler to{self, asked.pretty, asked.who, asked.token};
-        if (auto no = to.refused(asked.request))
-          return answer_now(self, no);
-        self->state.core.act_for(asked.by);
-        auto reply = std::visit(to, asked.request);
-        self->state.core.act_for({});
-        return reply;
+      [=](at::call, const http::agent_action& action) {
+        return on_api_request(self, action);
       },
       [=](at::report, const check_report& news) { on_report(self, news); },
       [=](at::retire, const std::string& id) { on_retire(self, id); },
@@ -467,8 +395,10 @@ agent_actor::behavior_type agent(agent_ptr self,
         return take_definitions(self, wanted);
       },
       [=](at::lead, bool has_leader) { on_lead(self, has_leader); },
-      [=](at::report, const pool_event& news) { on_news(self, news); },
-      [=](at::tick) { tell_place(self); },
+      [=](at::summary) { return summarize(self->state); },
+      [=](at::is_target, const model::user_event& event) {
+        return is_event_target(self->state, event);
+      },
       [=](at::sync) { on_sync(self); },
       [=](at::leave) {
         for (auto& one : std::exchange(self->state.leavers, {}))
@@ -490,7 +420,13 @@ agent_actor::behavior_type agent(agent_ptr self,
         self->state.core.save_expiries();
         carry_out(self);
       },
-      [=](at::expire, std::uint64_t ticket) { on_expire(self, ticket); },
+      [=](at::expire, std::uint64_t ticket) {
+        on_alias_pause_end(self, ticket);
+      },
+      [=](at::timeout, std::uint64_t ticket) {
+        on_service_query_timeout(self->state, ticket);
+      },
+      [=](at::defaults) { on_defaults_poll(self); },
   };
 }
 

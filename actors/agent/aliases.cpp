@@ -14,8 +14,8 @@ namespace {
 
 // An alias repeats the output of other checks, so its token must read them.
 agent::sight look_here(const agent_state& state, const agent::look& wanted) {
-  auto newest = state.parts->readers->newest();
-  auto* access = state.parts->access;
+  auto newest = state.context->published->state.newest();
+  auto* access = state.context->access;
   auto who =
       access ? access->rights_of(wanted.token, *newest) : model::rights();
   if (!who)
@@ -58,7 +58,7 @@ void ask_server(agent_ptr self, const agent::look& wanted) {
     self->state.core.on_seen(ticket, std::move(seen));
     carry_out(self);
   };
-  request(self, state.parts->cluster, at::call::value, std::move(asked))
+  request(self, state.context->cluster, at::call::value, std::move(asked))
       .then([done](const remote_reply& given) { done(sight_of(given)); },
             [done](caf::error&) { done({}); });
 }
@@ -66,10 +66,10 @@ void ask_server(agent_ptr self, const agent::look& wanted) {
 } // namespace
 
 void look(agent_ptr self, const agent::look& asked) {
-  auto& parts = *self->state.parts;
-  if (!parts.facts->config.server)
+  auto& context = *self->state.context;
+  if (!context.config().server)
     return ask_server(self, asked);
-  ask_rights(self, {parts.access, parts.cluster, parts.datacenters},
+  ask_rights(self, {context.access, context.cluster, context.datacenters},
              asked.token, [=] {
                auto& state = self->state;
                state.core.on_seen(asked.ticket, look_here(state, asked));

@@ -2,7 +2,6 @@
 
 #include "actors/agent/agent.hpp"
 
-#include "actors/agent/mesh.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/runnable.hpp"
 
@@ -19,7 +18,7 @@ std::string check_fault(const model::check_definition& definition) {
 }
 
 health::limits check_limits(const agent_state& state) {
-  auto& policy = state.parts->facts->config.checks_policy;
+  auto& policy = state.context->config().checks_policy;
   return {policy.output_max_size, {policy.flap_limit, policy.flap_window}};
 }
 
@@ -36,9 +35,9 @@ namespace {
 const std::shared_ptr<const checker_means>& means_of_checkers(agent_ptr self) {
   auto& state = self->state;
   if (!state.means) {
-    auto& parts = *state.parts;
+    auto& context = *state.context;
     state.means = std::make_shared<const checker_means>(checker_means{
-        self, parts.time, parts.start_probe, check_limits(state)});
+        self, context.time, context.start_probe, check_limits(state)});
   }
   return state.means;
 }
@@ -62,9 +61,10 @@ void start_checker(agent_ptr self, const std::string& id) {
   auto& status = found->second.record.status;
   made.status = model::check_status::is_known(status) ? status : "";
   made.output = found->second.record.output;
-  made.seed = state.chance.next();
-  state.checkers.emplace(id, io::spawn_small(self->system(), state.parts->where,
-                                             health_checker, made));
+  made.seed = state.rng.next();
+  state.checkers.emplace(id,
+                         io::spawn_small(self->system(), state.context->loop,
+                                         health_checker, made));
 }
 
 void on_report(agent_ptr self, const check_report& news) {

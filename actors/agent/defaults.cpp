@@ -1,122 +1,134 @@
-// What configuration entries add to the proxies that this agent has. A server
-// sees the entries itself; a client asks one, and waits there for a change.
+// Merges the defaults of configuration entries into the local proxies.
 
-#include "actors/agent/mesh.hpp"
+#include "actors/agent/agent.hpp"
+
+#include "actors/agent/mesh/authority.hpp"
 #include "actors/base/log_line.hpp"
-
-#include "actors/runtime/caf/ask.hpp"
 #include "http/json/read.hpp"
 #include "http/records/central_config.hpp"
-#include "protocol/model/query.hpp"
+#include "http/records/decode_mesh.hpp"
+#include "protocol/model/mesh/discovery_chain.hpp"
 #include "storage/state/mesh_table.hpp"
 
 namespace praetor::actors {
 namespace {
 
-void add_defaults(agent_ptr self, const model::entry_source& entries) {
+// A view of the entries that a client agent has fetched from a server.
+class fetched_entry_source final : public model::entry_source {
+public:
+  explicit fetched_entry_source(const model::config_entry_list& entries)
+      : entries_(entries) {}
+
+  model::config_entry_ptr find(model::entry_kind kind,
+                               std::string_view name) const override {
+    for (auto& entry : entries_)
+      if (kind_of(*entry) == kind && model::equal_folded(entry->name, name))
+        return entry;
+    return nullptr;
+  }
+
+  model::config_entry_list list(model::entry_kind kind) const override {
+    auto matches = entries_;
+    std::erase_if(matches,
+                  [&](auto& entry) { return kind_of(*entry) != kind; });
+    return matches;
+  }
+
+private:
+  const model::config_entry_list& entries_;
+};
+
+bool needs_defaults(const agent_state& state) {
+  return state.context->config().central_service_config &&
+         std::ranges::any_of(state.local.services, [](auto& entry) {
+           return http::takes_defaults(entry.second.definition.service);
+         });
+}
+
+void merge_defaults(agent_ptr self, const model::entry_source& entries) {
   bool changed = false;
   for (auto& id : self->state.local.proxies) {
-    auto& one = self->state.local.services.at(id);
-    if (!http::takes_defaults(one.definition.service))
+    auto& registration = self->state.local.services.at(id);
+    if (!http::takes_defaults(registration.definition.service))
       continue;
-    auto service = one.definition.service;
-    if (one.own_proxy)
-      service.proxy = *one.own_proxy;
+    auto service = registration.definition.service;
+    if (registration.own_proxy)
+      service.proxy = *registration.own_proxy;
     if (self->state.core.merge_proxy(id, http::with_defaults(service, entries)))
       changed = true;
   }
   if (!changed)
     return;
   expose_checks(self);
-  answer_hash_watchers(self);
+  wake_service_queries(self->state);
   carry_out(self);
 }
 
-model::config_entry_list read_entries(std::string_view body) {
-  model::config_entry_list found;
-  auto all = http::parse_json(body);
-  if (!all || !all->is_array())
-    return found;
-  for (auto& one : all->get_array())
-    if (auto entry = http::read_config_entry(http::canonical_json(one)))
-      found.push_back(
+model::config_entry_list parse_config_entries(std::string_view body) {
+  model::config_entry_list entries;
+  auto json = http::parse_json(body);
+  if (!json || !json->is_array())
+    return entries;
+  for (auto& element : json->get_array())
+    if (auto entry = http::read_config_entry(http::canonical_json(element)))
+      entries.push_back(
           std::make_shared<const model::config_entry>(*std::move(entry)));
-  return found;
+  return entries;
 }
 
-void on_told(agent_ptr self, const remote_reply& given) {
-  auto& mesh = *self->state.mesh;
-  mesh.question = 0;
-  if (given.failure.code != errc::ok || given.status != 200) {
-    // Asked again with the next registration or comparison.
-    log::debug("agent: failed to fetch the configuration entries for proxy "
-               "defaults: {}",
-               given.failure.text);
-    return;
-  }
-  mesh.told_index = given.source.index;
-  mesh.told = std::make_shared<told_entries>(read_entries(given.body));
-  follow_defaults(self);
+// The next registration or anti-entropy run repeats the query.
+void on_entries_query_failure(agent_ptr self, const std::string& reason) {
+  self->state.defaults.is_query_pending = false;
+  log::debug("agent: failed to fetch the configuration entries for proxy "
+             "defaults: {}",
+             reason);
 }
 
-void ask_server(agent_ptr self) {
+void query_config_entries(agent_ptr self) {
   auto& state = self->state;
-  auto& mesh = *state.mesh;
-  if (mesh.question != 0)
+  if (std::exchange(state.defaults.is_query_pending, true))
     return;
-  remote_request asked;
-  asked.ticket = mesh.question = state.chance.next();
-  asked.node = state.local.node;
-  asked.method = "GET";
-  asked.target = "/v1/config/?index=" + std::to_string(mesh.told_index);
-  request(self, state.parts->cluster, at::call::value, std::move(asked))
-      .then([=](const remote_reply& given) { on_told(self, given); },
-            [=](caf::error&) {
-              remote_reply failed;
-              failed.failure =
-                  fail(errc::no_leader, "the agent's RPC client has stopped");
-              on_told(self, failed);
-            });
+  remote_request query;
+  query.ticket = state.rng.next();
+  query.node = state.local.node;
+  query.method = "GET";
+  query.target =
+      "/v1/config/?index=" + std::to_string(state.defaults.fetched_index);
+  request(self, state.context->cluster, at::call::value, std::move(query))
+      .then(
+          [self](const remote_reply& reply) {
+            if (reply.failure.code != errc::ok || reply.status != 200)
+              return on_entries_query_failure(self, reply.failure.text);
+            auto& defaults = self->state.defaults;
+            defaults.is_query_pending = false;
+            defaults.fetched_index = reply.source.index;
+            defaults.fetched_entries = parse_config_entries(reply.body);
+            follow_defaults(self);
+          },
+          [self](caf::error&) {
+            on_entries_query_failure(self,
+                                     "the agent's RPC client has stopped");
+          });
 }
 
 } // namespace
 
-model::config_entry_ptr told_entries::find(model::entry_kind kind,
-                                           std::string_view name) const {
-  for (auto& one : all_)
-    if (kind_of(*one) == kind && model::equal_folded(one->name, name))
-      return one;
-  return nullptr;
-}
-
-model::config_entry_list told_entries::list(model::entry_kind kind) const {
-  auto found = all_;
-  std::erase_if(found, [&](auto& one) { return kind_of(*one) != kind; });
-  return found;
-}
-
-bool needs_defaults(const agent_state& state) {
-  if (!state.parts->facts->config.central_service_config)
-    return false;
-  auto& all = state.local.services;
-  return std::any_of(all.begin(), all.end(), [](auto& one) {
-    return http::takes_defaults(one.second.definition.service);
-  });
-}
-
 void follow_defaults(agent_ptr self) {
   auto& state = self->state;
+  auto& context = *state.context;
   if (!needs_defaults(state))
     return;
-  if (state.parts->facts->config.server) {
-    auto newest = state.parts->readers->newest();
-    add_defaults(self, storage::mesh_of(*newest));
-    look_at_mesh_later(self);
+  if (context.config().server) {
+    auto snapshot = context.published->state.newest();
+    merge_defaults(self, storage::mesh_of(*snapshot));
+    if (!std::exchange(state.defaults.is_poll_scheduled, true))
+      context.time->remind(self, next_mesh_poll_delay(context),
+                           at::defaults::value);
     return;
   }
-  if (state.mesh->told)
-    add_defaults(self, *state.mesh->told);
-  ask_server(self);
+  if (auto& entries = state.defaults.fetched_entries)
+    merge_defaults(self, fetched_entry_source(*entries));
+  query_config_entries(self);
 }
 
 } // namespace praetor::actors

@@ -1,7 +1,7 @@
 // Checks of a service that only its sidecar can reach. The sidecar opens a port
 // for the path of each, and the agent probes there.
 
-#include "actors/agent/mesh.hpp"
+#include "actors/agent/agent.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/node_settings.hpp"
 #include "http/json/members.hpp"
@@ -55,7 +55,7 @@ std::map<std::string, exposed_check> wanted_checks(const agent_state& state) {
   std::map<std::string, exposed_check> out;
   if (sidecars.empty())
     return out;
-  auto& own = state.parts->facts->config.addresses.advertise;
+  auto& own = state.context->config().addresses.advertise;
   for (auto& [id, one] : state.local.checks)
     if (auto found = sidecars.find(one.record.service_id);
         found != sidecars.end() &&
@@ -73,8 +73,8 @@ std::map<std::string, exposed_check> wanted_checks(const agent_state& state) {
 
 void expose_checks(agent_ptr self) {
   auto& state = self->state;
-  auto& ports = state.parts->facts->config.ports;
-  auto& now = state.mesh->exposed;
+  auto& ports = state.context->config().ports;
+  auto& now = state.exposed_checks;
   auto before = std::exchange(now, {});
   std::set<int> taken;
   for (auto& [id, one] : before)
@@ -103,8 +103,8 @@ void expose_checks(agent_ptr self) {
 model::packed_definition as_probed(const agent_state& state,
                                    const std::string& id) {
   auto& given = state.local.checks.at(id).definition;
-  auto found = state.mesh->exposed.find(id);
-  if (found == state.mesh->exposed.end())
+  auto found = state.exposed_checks.find(id);
+  if (found == state.exposed_checks.end())
     return given;
   auto check = given.open();
   auto target = split_target(check);
@@ -122,7 +122,7 @@ model::packed_definition as_probed(const agent_state& state,
 
 model::service with_exposed_checks(const agent_state& state,
                                    model::service proxy) {
-  for (auto& [id, one] : state.mesh->exposed) {
+  for (auto& [id, one] : state.exposed_checks) {
     if (one.proxy != proxy.id)
       continue;
     auto all = http::parse_json(proxy.proxy->expose_json);

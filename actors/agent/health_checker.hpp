@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
+#include "actors/messages/interfaces.hpp"
 #include "actors/probes/probe.hpp"
 #include "actors/runtime/caf/small_actor.hpp"
-#include "actors/messages/interfaces.hpp"
 #include "protocol/health/check.hpp"
 #include "protocol/model/packed_definition.hpp"
 

@@ -10,8 +10,8 @@
 //
 // and is written aside and renamed, so that at every moment it is whole.
 
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/runtime/loop.hpp"
 #include "storage/disk/disk.hpp"
 
 namespace praetor::actors {

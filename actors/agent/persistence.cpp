@@ -29,7 +29,7 @@ private:
       self->state.core.on_saved(whose, fault);
       carry_out(self);
     };
-    request(self, self->state.parts->store, what...)
+    request(self, self->state.context->store, what...)
         .then(done, [done](caf::error&) {
           done("Failed to persist: the state file writer did not respond");
         });

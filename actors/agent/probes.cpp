@@ -1,7 +1,7 @@
 #include "actors/agent/probes.hpp"
 
-#include "actors/probes/process.hpp"
 #include "actors/net/tls_trust.hpp"
+#include "actors/probes/process.hpp"
 #include "actors/probes/udp_probe.hpp"
 #include "actors/probes/unit_probe.hpp"
 

@@ -19,10 +19,8 @@ status take_services(agent_ptr self, const local_definitions& wanted) {
 
 bool take_definitions(agent_ptr self, const local_definitions& wanted) {
   auto& state = self->state;
-  if (wanted.node && *wanted.node != state.parts->facts->node) {
-    auto facts = std::make_shared<agent_facts>(*state.parts->facts);
-    facts->node = *wanted.node;
-    state.parts->facts = std::move(facts);
+  if (wanted.node && *wanted.node != state.node) {
+    state.node = *wanted.node;
     state.core.set_node(*wanted.node);
   }
   state.core.discard_outputs(wanted.discard_check_output);
@@ -34,7 +32,7 @@ bool take_definitions(agent_ptr self, const local_definitions& wanted) {
   // What was kept must be here before the first comparison with the
   // catalogue, which would otherwise lose it.
   state.core.restore(wanted.kept, {check_fault, http::stored_proxy_fault},
-                     state.parts->wall_ms());
+                     state.context->wall_ms());
   if (taken)
     state.core.compare();
   on_change(self);

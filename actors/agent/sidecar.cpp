@@ -1,8 +1,8 @@
 #include "actors/agent/sidecar.hpp"
 
 #include "http/records/decode.hpp"
-#include "protocol/model/metadata.hpp"
 #include "protocol/model/mesh/sidecar.hpp"
+#include "protocol/model/metadata.hpp"
 
 namespace praetor::actors {
 
@@ -11,7 +11,7 @@ result<optional_definition> sidecar_of(const agent_state& state,
   auto given = read_sidecar(owner);
   if (!given || !*given)
     return given;
-  auto& ports = state.parts->facts->config.ports;
+  auto& ports = state.context->config().ports;
   auto made =
       model::make_sidecar(owner, **std::move(given),
                           {ports.sidecar_min, ports.sidecar_max}, state.local);
@@ -39,7 +39,7 @@ with_sidecars(const agent_state& state,
   // Ports that this reload gives away are taken for those after it.
   auto known = state.local;
   auto count = services.size();
-  auto& ports = state.parts->facts->config.ports;
+  auto& ports = state.context->config().ports;
   for (std::size_t i = 0; i < count; ++i) {
     auto given = read_sidecar(services[i]);
     if (!given)

@@ -23,8 +23,8 @@ void send(agent_ptr self, const model::command& command, std::string what,
   auto bytes = std::make_shared<const std::string>(
       when ? model::encode(when, command) : model::encode(command));
   auto credentials = std::make_shared<const agent_credentials>(
-      agent_credentials{token, own_token(self->state)});
-  request(self, self->state.parts->cluster, at::propose::value,
+      agent_credentials{token, self->state.context->agent_token()});
+  request(self, self->state.context->cluster, at::propose::value,
           proposal{std::move(bytes), {}, std::move(credentials)})
       .then(
           [what, done](const model::outcome& outcome) {
@@ -47,9 +47,9 @@ void send(agent_ptr self, const model::command& command, std::string what,
 // server, unless that runs an earlier release.
 bool is_blocked(const agent_state& state, const model::command& command,
                 const std::string& token) {
-  auto& parts = *state.parts;
-  auto newest = parts.readers->newest();
-  auto who = parts.access->rights_of(token, *newest);
+  auto& context = *state.context;
+  auto newest = context.published->state.newest();
+  auto who = context.access->rights_of(token, *newest);
   if (!who)
     return true;
   // The core sends what leaves the node as it is when the servers know the
@@ -63,25 +63,26 @@ bool is_blocked(const agent_state& state, const model::command& command,
 // A change that no client has asked for is the agent's own, made with `token`.
 model::stamp stamp_of_change(const agent_state& state, model::author by,
                              const std::string& token) {
-  auto& parts = *state.parts;
-  if (!parts.wall || parts.readers->has_older_servers())
+  auto& context = *state.context;
+  if (!context.journal_time || context.published->gossip.has_older_servers())
     return {};
   if (by.node.empty()) {
     by.node = state.local.node;
-    auto newest = parts.readers->newest();
-    if (parts.access)
-      by.accessor = parts.access->accessor_of(token, *newest);
+    auto newest = context.published->state.newest();
+    if (context.access)
+      by.accessor = context.access->accessor_of(token, *newest);
   }
-  return {parts.wall(), std::make_shared<const model::author>(std::move(by))};
+  return {context.journal_time(),
+          std::make_shared<const model::author>(std::move(by))};
 }
 
 void repair(agent_ptr self) {
   auto& state = self->state;
-  auto& parts = *state.parts;
-  auto newest = parts.readers->newest();
+  auto& context = *state.context;
+  auto newest = context.published->state.newest();
   state.core.on_catalog(
-      storage::repairs_of(state.local, parts.facts->node, newest->catalog),
-      parts.time->now());
+      storage::repairs_of(state.local, state.node, newest->catalog),
+      context.time->now());
   carry_out(self);
 }
 
@@ -102,9 +103,9 @@ void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
   auto done = [=](bool is_denied) {
     // The token of a registration may be gone by the time of its removal, and
     // the agent token's node:write permits every removal from the node.
-    if (is_denied && token != own_token(self->state) &&
+    if (is_denied && token != self->state.context->agent_token() &&
         std::holds_alternative<model::catalog_deregister>(sync->command))
-      return send_with(self, sync, own_token(self->state));
+      return send_with(self, sync, self->state.context->agent_token());
     if (is_denied)
       note_blocked(self->state, sync->text);
     finish(self, *sync);
@@ -113,11 +114,11 @@ void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
     send(self, sync->command, sync->text, done,
          stamp_of_change(self->state, sync->by, token), token);
   };
-  auto& parts = *self->state.parts;
-  if (!parts.access)
+  auto& context = *self->state.context;
+  if (!context.access)
     return send_now();
-  ask_rights(self, {parts.access, parts.cluster, parts.datacenters}, token,
-             [=] {
+  ask_rights(self, {context.access, context.cluster, context.datacenters},
+             token, [=] {
                if (is_blocked(self->state, sync->command, token))
                  return done(true);
                send_now();
@@ -132,7 +133,7 @@ void propose(agent_ptr self, const agent::proposal& what) {
       std::visit([](auto& one) { return model::command(one); }, what.command),
       what.text, what.by});
   // The leader takes out a node that leaves, which this would bring back.
-  if (self->state.parts->readers->is_leaving() &&
+  if (self->state.context->published->shutdown.is_leaving() &&
       std::holds_alternative<model::catalog_register>(sync->command))
     return finish(self, *sync);
   send_with(self, sync, what.token);
@@ -147,9 +148,9 @@ void compare(agent_ptr self) {
   };
   auto& state = self->state;
   state.blocked.clear();
-  if (state.parts->readers->enforces_agent_tokens())
+  if (state.context->published->gossip.enforces_agent_tokens())
     state.core.expect_access_control();
-  request(self, state.parts->cluster, at::sync::value, state.local.node)
+  request(self, state.context->cluster, at::sync::value, state.local.node)
       .then(done, [](caf::error&) {
         log::warn("agent.anti_entropy: failed to read the catalog: no server "
                   "responded");
@@ -158,11 +159,11 @@ void compare(agent_ptr self) {
 
 void propose_defaults(agent_ptr self) {
   auto& state = self->state;
-  auto& facts = *state.parts->facts;
-  auto newest = state.parts->readers->newest();
-  if (!facts.config.server || newest->autopilot)
+  auto& config = state.context->config();
+  auto newest = state.context->published->state.newest();
+  if (!config.server || newest->autopilot)
     return;
-  auto& wanted = facts.config.autopilot;
+  auto& wanted = config.autopilot;
   model::autopilot_set first;
   first.only_if = model::autopilot_set::condition::absent;
   first.config.cleanup_dead_servers = wanted.cleanup_dead_servers;

@@ -8,23 +8,18 @@
 
 namespace praetor::actors {
 
-std::string own_token(const agent_state& state) {
-  auto& tokens = state.parts->tokens;
-  return tokens ? agent_secret(*tokens->now()) : std::string();
-}
-
-agent::tokens tokens_of(const agent_parts& parts) {
-  if (!parts.tokens)
+agent::tokens tokens_of(const agent_context& context) {
+  if (!context.tokens)
     return {};
-  auto now = parts.tokens->now();
+  auto now = context.tokens->now();
   return {now->user, agent_secret(*now), now->files};
 }
 
 agent_reply set_token(agent_ptr self, const http::agent::set_token& asked) {
   using kind = http::agent::set_token::kind;
-  auto& parts = *self->state.parts;
-  PRAETOR_ASSERT(parts.tokens);
-  auto next = *parts.tokens->now();
+  auto& context = *self->state.context;
+  PRAETOR_ASSERT(context.tokens);
+  auto next = *context.tokens->now();
   switch (asked.which) {
   case kind::user:
     next.user = asked.secret;
@@ -45,11 +40,11 @@ agent_reply set_token(agent_ptr self, const http::agent::set_token& asked) {
     next.dns = asked.secret;
     break;
   }
-  parts.tokens->set(next);
-  self->state.core.set_tokens(tokens_of(parts));
+  context.tokens->set(next);
+  self->state.core.set_tokens(tokens_of(context));
   log::info("agent: Updated agent's ACL token");
   auto done = answer_later(self);
-  auto& config = parts.facts->config;
+  auto& config = context.config();
   auto kept = config.acl.enable_token_persistence && !config.data_dir.empty()
                   ? save_tokens(config.data_dir, next)
                   : status();

@@ -2,8 +2,9 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/sender.hpp"
-#include "http/cli/text.hpp"
 #include "http/client/client.hpp"
+#include "http/json/format.hpp"
+#include "http/json/read.hpp"
 
 #include <boost/json.hpp>
 namespace praetor::actors {
@@ -80,14 +81,18 @@ void on_answer(watch_runner_ptr self, const own_api::answer& got) {
                   got.body + ")");
   json::value data;
   if (!is_absent) {
-    auto parsed = http::cli::parse_json(got.body);
-    if (!parsed)
-      return on_watch_failure(self, parsed.failure().text);
-    data = http::data_of(what, *parsed);
+    // http::parse_json has a size limit that a large key prefix may exceed.
+    json::error_code error;
+    json::parse_options options;
+    options.max_depth = http::json_depth_max;
+    auto parsed = json::parse(got.body, error, {}, options);
+    if (error)
+      return on_watch_failure(self, "invalid JSON: " + error.message());
+    data = http::data_of(what, parsed);
   }
   state.failures = 0;
   state.index = got.index;
-  auto text = http::cli::compact(data);
+  auto text = http::compact(data);
   // The index moves for other data too; only a change is worth a run.
   // An answer without an index would come at once again.
   bool waits = !state.index.empty() && state.index != "0";

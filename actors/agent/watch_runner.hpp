@@ -6,9 +6,9 @@
 
 #include "actors/base/clock.hpp"
 #include "actors/config/watch_definition.hpp"
-#include "actors/runtime/loop.hpp"
-#include "actors/probes/probe.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/probes/probe.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/serving/http/own_api.hpp"
 
 #include <functional>

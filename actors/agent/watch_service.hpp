@@ -5,7 +5,7 @@
 
 #include "actors/agent/probes.hpp"
 #include "actors/agent/watch_runner.hpp"
-#include "actors/serving/http_session.hpp"
+#include "actors/serving/http/http_session.hpp"
 
 #include <vector>
 

@@ -75,10 +75,10 @@ void archive(backup_keeper_ptr self, const read_index_reply& fresh) {
   auto& state = self->state;
   if (fresh.failure.code != errc::ok)
     return fail_backup(self, fresh.failure.text);
-  auto leads = state.readers->who_leads();
+  auto leads = state.readers->raft.current_leadership();
   if (!leads->is_leader)
     return fail_backup(self, "this server is no longer the leader");
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   ask<http::rendered_ptr>(
       self,
       request(self, state.archiver, at::save::value,

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "actors/base/wall_clock.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/backup/backup_report.hpp"
 #include "actors/backup/backup_writer.hpp"
+#include "actors/base/wall_clock.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/server/server.hpp"
 
 namespace praetor::actors {
@@ -23,7 +23,7 @@ struct backup_keeper_parts {
   cluster_client_actor cluster;
   snapshot_archiver_actor archiver;
   backup_writer_actor writer;
-  std::shared_ptr<published_state> readers;
+  std::shared_ptr<shared_state> readers;
   std::shared_ptr<backup_reports> reports;
   clock* time = nullptr;
   span interval{};

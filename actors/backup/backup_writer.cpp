@@ -1,7 +1,7 @@
 #include "actors/backup/backup_writer.hpp"
 
-#include "actors/base/log_line.hpp"
 #include "actors/backup/state_archive.hpp"
+#include "actors/base/log_line.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -1,8 +1,8 @@
 #include "actors/backup/restore_parts.hpp"
 
+#include "actors/backup/state_archive.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
-#include "actors/backup/state_archive.hpp"
 #include "http/json/write.hpp"
 #include "http/replies.hpp"
 #include "storage/state/partial_restore.hpp"

@@ -4,12 +4,12 @@
 
 #include "actors/backup/snapshot_archiver.hpp"
 
-#include "actors/base/log_line.hpp"
-#include "actors/base/wall_clock.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/backup/restore_keys.hpp"
 #include "actors/backup/restore_parts.hpp"
 #include "actors/backup/state_archive.hpp"
+#include "actors/base/log_line.hpp"
+#include "actors/base/wall_clock.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "http/replies.hpp"
 
 #include <caf/actor_system.hpp>

@@ -7,9 +7,9 @@
 #include "actors/base/log_line.hpp"
 #include "actors/certificates/signer.hpp"
 #include "actors/runtime/caf/ask.hpp"
-#include "http/pki/agent_certificates.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
+#include "http/pki/agent_certificates.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -2,9 +2,9 @@
 
 #include "actors/acl/access.hpp"
 #include "actors/config/tls_files.hpp"
-#include "actors/transport/carrier.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/certificate_interfaces.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/transport/carrier.hpp"
 #include "protocol/base/prng.hpp"
 
 namespace praetor::actors {

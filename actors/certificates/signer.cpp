@@ -51,7 +51,7 @@ status check(const certificate_signer_state& state,
                                     "\" is reserved for servers");
   if (!state.rights.access)
     return {};
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   auto who = state.rights.access->rights_of(asked.token, *newest);
   if (!who)
     return who.failure();
@@ -65,7 +65,7 @@ certificate_reply sign(certificate_signer_ptr self,
   auto& state = self->state;
   if (auto ok = check(state, asked); !ok)
     return refused(ok.failure());
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   auto authority = storage::mesh_of(*newest).authority();
   auto* root = authority ? authority->active() : nullptr;
   if (!root)
@@ -113,7 +113,7 @@ certificate_signer(certificate_signer_ptr self,
   static_cast<certificate_signer_parts&>(state) = std::move(*parts);
   PRAETOR_ASSERT(state.readers && state.time);
   PRAETOR_ASSERT(state.use && state.own && state.seconds);
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   follow_roots(self, *newest);
   // CAF would print each unknown message that a stranger sends.
   self->set_default_handler(caf::drop);

@@ -2,8 +2,8 @@
 
 #include "actors/acl/ask_rights.hpp"
 #include "actors/config/tls_files.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/certificate_interfaces.hpp"
+#include "actors/runtime/loop.hpp"
 #include "protocol/base/token_bucket.hpp"
 #include "protocol/model/mesh/mesh_authority.hpp"
 
@@ -20,7 +20,7 @@ struct certificate_signer_parts {
   certificate_signer_parts() = default;
   std::string datacenter;
   std::string domain;
-  std::shared_ptr<published_state> readers;
+  std::shared_ptr<shared_state> readers;
   rights_source rights; // empty without access control
   clock* time = nullptr;
   std::function<std::int64_t()> seconds; // since 1970

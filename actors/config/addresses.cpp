@@ -1,11 +1,9 @@
 #include "actors/config/addresses.hpp"
 
-#include "actors/config/ip_network.hpp"
 #include "actors/config/template.hpp"
 
-#include "protocol/base/assert.hpp"
+#include "protocol/base/ip_address.hpp"
 
-#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netinet/in.h>
@@ -27,35 +25,10 @@ namespace {
 
 using interfaces_view = const std::vector<interface_address>&;
 
-struct ip_bytes {
-  std::array<unsigned char, 16> bytes{};
-  bool is_v4 = false;
-};
-
-std::optional<ip_bytes> to_bytes(std::string_view text) {
-  std::string copy(text);
-  ip_bytes out;
-  if (inet_pton(AF_INET, copy.c_str(), out.bytes.data()) == 1) {
-    out.is_v4 = true;
-    return out;
-  }
-  if (inet_pton(AF_INET6, copy.c_str(), out.bytes.data()) == 1)
-    return out;
-  return {};
-}
-
-std::string to_text(const ip_bytes& ip) {
-  char text[INET6_ADDRSTRLEN];
-  auto done = inet_ntop(ip.is_v4 ? AF_INET : AF_INET6, ip.bytes.data(), text,
-                        sizeof text);
-  PRAETOR_ASSERT(done != nullptr);
-  return text;
-}
-
 /// Only the machine itself, or only the next cable, reaches these.
-bool is_local_only(const ip_bytes& ip) {
+bool is_local_only(const ip_address& ip) {
   auto& b = ip.bytes;
-  if (ip.is_v4)
+  if (ip.is_v4())
     return b[0] == 127 || (b[0] == 169 && b[1] == 254);
   bool is_link_local = b[0] == 0xFE && (b[1] & 0xC0) == 0x80;
   bool is_loopback =
@@ -217,7 +190,7 @@ private:
     for (auto& one : interfaces_)
       if ((one.flags & IFF_UP) != 0 && is_ipv4(one.address) == is_v4 &&
           is_private_address(one.address) == is_v4 &&
-          !is_local_only(*to_bytes(one.address)))
+          !is_local_only(*parse_ip_address(one.address)))
         fit.push_back(one.address);
     if (fit.empty() && is_v4)
       fit = local_addresses();
@@ -242,7 +215,7 @@ private:
     std::vector<std::string> found;
     for (auto& one : interfaces_)
       if ((one.flags & IFF_UP) != 0 && is_ipv4(one.address) &&
-          is_local_only(*to_bytes(one.address)) &&
+          is_local_only(*parse_ip_address(one.address)) &&
           ((one.flags & IFF_LOOPBACK) != 0) == is_alone)
         found.push_back(one.address);
     return found;
@@ -321,21 +294,22 @@ std::vector<interface_address> read_interfaces() {
   for (auto at = first; at != nullptr; at = at->ifa_next) {
     if (at->ifa_addr == nullptr)
       continue;
-    ip_bytes ip;
+    ip_address ip;
     if (at->ifa_addr->sa_family == AF_INET) {
-      ip.is_v4 = true;
       sockaddr_in v4;
       std::memcpy(&v4, at->ifa_addr, sizeof v4);
       std::memcpy(ip.bytes.data(), &v4.sin_addr, 4);
     } else if (at->ifa_addr->sa_family == AF_INET6) {
+      ip.size = ip_address::v6_size;
       sockaddr_in6 v6;
       std::memcpy(&v6, at->ifa_addr, sizeof v6);
       std::memcpy(ip.bytes.data(), &v6.sin6_addr, 16);
     } else {
       continue;
     }
-    found.push_back({at->ifa_name, to_text(ip), mask_bits(at->ifa_netmask),
-                     at->ifa_flags, by_default == at->ifa_name});
+    found.push_back({at->ifa_name, format_address(ip),
+                     mask_bits(at->ifa_netmask), at->ifa_flags,
+                     by_default == at->ifa_name});
   }
   // The system lists all IPv4 addresses first; people think by interface.
   std::map<std::string, unsigned> places;
@@ -349,27 +323,27 @@ std::vector<interface_address> read_interfaces() {
 }
 
 std::optional<std::string> parse_ip(std::string_view text) {
-  auto ip = to_bytes(text);
-  return ip ? std::optional(to_text(*ip)) : std::nullopt;
+  auto ip = parse_ip_address(text);
+  return ip ? std::optional(format_address(*ip)) : std::nullopt;
 }
 
 bool is_ipv4(std::string_view address) {
-  auto ip = to_bytes(address);
-  return ip && ip->is_v4;
+  auto ip = parse_ip_address(address);
+  return ip && ip->is_v4();
 }
 
 bool is_any_address(std::string_view address) {
-  auto ip = to_bytes(address);
+  auto ip = parse_ip_address(address);
   return ip && std::all_of(ip->bytes.begin(), ip->bytes.end(),
                            [](unsigned char x) { return x == 0; });
 }
 
 bool is_private_address(std::string_view address) {
-  auto ip = to_bytes(address);
+  auto ip = parse_ip_address(address);
   if (!ip)
     return false;
   auto& b = ip->bytes;
-  if (!ip->is_v4)
+  if (!ip->is_v4())
     return (b[0] & 0xFE) == 0xFC;
   // RFC 6598 shares 100.64/10 among a provider's customers; the rest are the
   // blocks for documentation and tests, which nobody routes either.
@@ -378,10 +352,6 @@ bool is_private_address(std::string_view address) {
          (b[0] == 192 && b[1] == 0 && b[2] == 2) ||
          (b[0] == 198 && b[1] == 51 && b[2] == 100) ||
          (b[0] == 203 && b[1] == 0 && b[2] == 113);
-}
-
-bool is_cidr(std::string_view text) {
-  return text.find('/') != text.npos && parse_network(text);
 }
 
 status resolve_addresses(config_draft& draft, interfaces_view interfaces) {

@@ -42,9 +42,6 @@ bool is_any_address(std::string_view address);
 /// RFC 1918 for IPv4, RFC 4193 for IPv6.
 bool is_private_address(std::string_view address);
 
-/// True for "10.0.0.0/8" and its like.
-bool is_cidr(std::string_view text);
-
 /// Fills `config.addresses` from `addresses`. A plain error ends everything;
 /// lesser ones join the draft's `bad_values`.
 status resolve_addresses(config_draft& draft,

@@ -2,17 +2,18 @@
 // mistakes in a file, the same one is told first.
 
 #include "actors/config/addresses.hpp"
+#include "actors/config/loop_plan.hpp"
 
 #include "actors/config/draft.hpp"
-#include "actors/config/ip_network.hpp"
 #include "actors/config/node_settings.hpp"
-#include "http/pki/mesh_certificates.hpp"
 #include "http/json/base64.hpp"
+#include "http/pki/mesh_certificates.hpp"
 #include "http/records/decode_mesh.hpp"
 #include "http/records/mesh_checks.hpp"
 #include "http/records/proxies.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/ip_network.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/health/check.hpp"
 #include "protocol/model/metadata.hpp"
@@ -58,13 +59,18 @@ status check_early(const config_draft& draft) {
   if (multiplier < 1 || multiplier > 10)
     return bad_input("performance.raft_multiplier cannot be " +
                      std::to_string(multiplier) + ". Must be between 1 and 10");
+  if (int loops = config.performance.event_loops;
+      loops < 0 || loops > event_loops_max)
+    return bad_input("performance.event_loops cannot be " +
+                     std::to_string(loops) + ". Must be between 0 and " +
+                     std::to_string(event_loops_max));
   for (auto& [name, cidrs] :
        {std::pair("serf_lan", &config.serf_lan_allowed_cidrs),
         std::pair("serf_wan", &config.serf_wan_allowed_cidrs),
         std::pair("check", &config.checks_policy.allowed_cidrs)}) {
     std::vector<std::string> errors;
     for (auto& cidr : *cidrs)
-      if (!is_cidr(cidr))
+      if (!parse_cidr(cidr))
         errors.push_back("invalid cidr: " + cidr);
     if (!errors.empty())
       return bad_input(std::string(name) +
@@ -273,7 +279,7 @@ status check_authority(const connect_settings& connect) {
 // Left out rather than refused, as in Consul.
 void drop_bad_names(agent_config& config) {
   std::erase_if(config.tls.auto_encrypt_ip_san, [&](const std::string& one) {
-    bool is_address = one.find('/') == one.npos && parse_network(one);
+    bool is_address = parse_ip_address(one).has_value();
     if (!is_address)
       config.warnings.push_back("Cannot parse ip \"" + one +
                                 "\" from AutoEncrypt.IPSAN");

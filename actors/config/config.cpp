@@ -134,7 +134,6 @@ result<agent_config> read_config(const std::vector<std::string>& args,
     return flags.failure();
   }
   if (flags->help_requested) {
-    write_agent_usage(help);
     agent_config config;
     config.help_requested = true;
     return config;

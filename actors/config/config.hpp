@@ -154,7 +154,9 @@ struct performance_settings {
   /// How long a server that has left answers on; 0: the others ask another
   /// server at once.
   span leave_drain_time{};
-  span rpc_hold_timeout = 7s; // longer than an election usually takes
+  span rpc_hold_timeout = 7s;       // longer than an election usually takes
+  int event_loops = 0;              // 0: one per core
+  std::optional<bool> busy_polling; // unset: if there is CPU time to spare
   friend bool operator==(const performance_settings&,
                          const performance_settings&) = default;
 };
@@ -426,7 +428,7 @@ struct agent_config {
   // What came of reading.
   std::vector<std::string> warnings;   // to be logged, in this order
   std::vector<std::string> files_read; // in the order of merging
-  bool help_requested = false; // -h: the usage was written, do not start
+  bool help_requested = false; // -h: print the usage, do not start
 
   backup_settings backups;
   journal_settings journal;
@@ -435,7 +437,7 @@ struct agent_config {
 };
 
 /// The configuration that the words after "agent" ask for. `help` receives
-/// the usage for -h, and a pointer to -h after a bad flag. An error of code
+/// a line that refers to -h after an invalid flag. An error of code
 /// `unsupported` is a bad flag and is printed as it is; any other follows
 /// "==> ". Files are read, interfaces and the host's name are looked up.
 result<agent_config> load_config(const std::vector<std::string>& args,

@@ -1,5 +1,6 @@
 #include "actors/config/container.hpp"
 
+#include "actors/config/loop_plan.hpp"
 #include "actors/config/otel_variables.hpp"
 
 namespace praetor::actors {
@@ -11,6 +12,22 @@ std::string address_of(const std::string& network) {
   for (char c : network)
     quoted += c == '"' || c == '\\' ? std::string{'\\', c} : std::string{c};
   return "{{ GetInterfaceIP \"" + quoted + "\" }}";
+}
+
+// These are read before the files, so a file overrides them.
+void add_performance_defaults(agent_flags& flags,
+                              const variable_source& environment) {
+  boost::json::object settings;
+  if (int loops = parse_event_loops(environment("PRAETOR_LOOPS"))) {
+    settings["event_loops"] = loops;
+    flags.variables["performance.event_loops"] = "PRAETOR_LOOPS";
+  }
+  if (auto polling = environment("PRAETOR_POLL"); !polling.empty()) {
+    settings["busy_polling"] = polling != "0";
+    flags.variables["performance.busy_polling"] = "PRAETOR_POLL";
+  }
+  if (!settings.empty())
+    flags.lists["performance"] = std::move(settings);
 }
 
 } // namespace
@@ -39,6 +56,7 @@ void add_container_settings(agent_flags& flags, const variable_source& value) {
   if (!flags.dev_mode)
     add("data_dir", value("PRAETOR_DATA_DIR"), "PRAETOR_DATA_DIR");
   flags.local_config = either("LOCAL_CONFIG").second;
+  add_performance_defaults(flags, value);
   add_otel_settings(flags, value);
 }
 

@@ -9,6 +9,7 @@
 #include "actors/config/tls_files.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/ip_network.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -363,7 +364,7 @@ status finish_config(config_draft& draft) {
   check_port(draft, "serf_lan", ports.serf_lan);
   check_port(draft, "serf_wan", ports.serf_wan);
   for (auto& cidr : config.http.allow_write_from)
-    if (!is_cidr(cidr))
+    if (!parse_cidr(cidr))
       draft.bad_values.push_back("allow_write_http_from: invalid cidr: " +
                                  cidr);
   for (auto& host : config.http.allowed_hosts)

@@ -1,6 +1,5 @@
 #include "actors/config/node_settings.hpp"
 
-#include "actors/base/host_limits.hpp"
 #include "actors/base/random.hpp"
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
@@ -24,21 +23,6 @@ std::string without_final_dot(std::string name) {
 }
 
 } // namespace
-
-loop_plan plan_loops() {
-  auto cores = usable_cores();
-  loop_plan plan;
-  plan.count = std::min(cores, loops_max);
-  plan.for_few = std::clamp(cores - 1, 1u, plan.count);
-  if (auto* text = std::getenv("PRAETOR_LOOPS"))
-    plan.for_few = plan.count =
-        std::clamp(static_cast<unsigned>(std::atoi(text)), 1u, loops_max);
-  // Polling would use up a quota.
-  plan.polls = cores > 1 && !has_cpu_quota();
-  if (auto* text = std::getenv("PRAETOR_POLL"))
-    plan.polls = std::string_view(text) != "0";
-  return plan;
-}
 
 dns::settings make_dns_settings(const agent_config& config,
                                 const std::string& node_name) {

@@ -14,19 +14,6 @@ namespace praetor::actors {
 inline constexpr int default_lan_port = 8301;
 inline constexpr int default_wan_port = 8302;
 
-/// Loop threads at most, until more are measured to help.
-inline constexpr unsigned loops_max = 4;
-
-/// The loops that serve clients, by the machine and the environment.
-struct loop_plan {
-  unsigned count = 1;
-  /// Those that serve HTTP while there are few connections. They leave a core
-  /// to the core loop and the log writer.
-  unsigned for_few = 1;
-  bool polls = false; // as `io::loop::start` has it
-};
-loop_plan plan_loops();
-
 /// Whether this agent denies a connection that no intention matches.
 bool intentions_deny_by_default(const agent_config& config);
 

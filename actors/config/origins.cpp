@@ -1,7 +1,7 @@
 #include "actors/config/origins.hpp"
 
 #include "actors/config/settings.hpp"
-#include "http/cli/text.hpp"
+#include "http/text_layout.hpp"
 #include "protocol/hcl/hcl_lexer.hpp"
 
 #include <algorithm>
@@ -117,15 +117,16 @@ void setting_origins::note(const config_draft& draft,
                            const agent_flags& flags) {
   for (auto* one : just_named(draft)) {
     auto variable = flags.variables.find(std::string(one->key));
-    add(*one, variable == flags.variables.end() ? flag_for(one->key)
-                                                : variable->second);
+    add(*one, variable == flags.variables.end()
+                  ? http::cli::agent_flag_for(one->key)
+                  : variable->second);
   }
 }
 
 std::string setting_origins::explain(config_draft& finished) const {
   finished.leave_on_terminate = finished.config.leave_on_terminate;
   finished.skip_leave_on_interrupt = finished.config.skip_leave_on_interrupt;
-  std::map<std::string_view, http::cli::row> lines; // by key
+  std::map<std::string_view, http::row> lines; // by key
   std::set<std::string_view> told;
   for (auto* one : all_settings()) {
     if (!one->has_effect || !told.insert(place_of(*one)).second)
@@ -143,10 +144,10 @@ std::string setting_origins::explain(config_draft& finished) const {
                         set == origins_.end() ? preset_of(named, finished)
                                               : set->second.places};
   }
-  std::vector<http::cli::row> rows;
+  std::vector<http::row> rows;
   for (auto& [key, line] : lines)
     rows.push_back(std::move(line));
-  return http::cli::tabbed(rows, 2);
+  return http::tabbed(rows, 2);
 }
 
 } // namespace praetor::actors

@@ -1,7 +1,7 @@
 #include "actors/config/reference.hpp"
 
 #include "actors/config/settings.hpp"
-#include "http/cli/flags.hpp"
+#include "http/text_layout.hpp"
 #include "protocol/base/suggestion.hpp"
 
 #include <algorithm>
@@ -68,7 +68,7 @@ std::string describe(const setting& one) {
     text += ", default " + usual;
   if (one.has_effect)
     text += one.is_reloadable ? ", reloadable" : ", needs a restart";
-  return text + ")\n" + http::cli::wrapped(sentence(one), 4, 78);
+  return text + ")\n" + http::wrapped(sentence(one), 4, 78);
 }
 
 } // namespace

@@ -93,11 +93,10 @@ constexpr documented_variable documented_variables[] = {
      "Sets `client_addr` to the address of this network interface, unless "
      "`-client` is used."},
     {"`PRAETOR_LOOPS`",
-     "Number of threads that serve client connections, from 1 to 4. Defaults "
-     "to the number of usable cores, at most 4."},
+     "Default for `performance.event_loops`. It also sets the number of "
+     "threads of `praetor connect proxy`."},
     {"`PRAETOR_POLL`",
-     "`0` disables busy polling, and `1` enables it. By default it is enabled "
-     "if there are several cores and no CPU quota."},
+     "Default for `performance.busy_polling`: `0` is false and `1` is true."},
     {"`OTEL_EXPORTER_OTLP_ENDPOINT`, `OTEL_EXPORTER_OTLP_HEADERS`, "
      "`OTEL_SERVICE_NAME`",
      "Defaults for `telemetry.otlp_endpoint`, `telemetry.otlp_headers` and "

@@ -1,17 +1,13 @@
-#include "actors/config/ip_network.hpp"
-
-#include <arpa/inet.h>
+#include "actors/config/rfc_networks.hpp"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 
 namespace praetor::actors {
 namespace {
 
 using networks = std::span<const std::string_view>;
 
-// The lists that Consul's templates know (go-sockaddr), RFC by RFC.
+// The lists of go-sockaddr, the library behind Consul's address templates.
 constexpr std::string_view rfc_919[] = {"255.255.255.255/32"};
 constexpr std::string_view rfc_1112[] = {"224.0.0.0/4"};
 constexpr std::string_view rfc_1122[] = {"0.0.0.0/8", "127.0.0.0/8"};
@@ -61,7 +57,7 @@ constexpr std::string_view not_forwardable[] = {
 
 struct rfc {
   int number;
-  networks set_apart;
+  networks reserved;
 };
 constexpr rfc rfcs[] = {
     {rfc_not_forwardable, not_forwardable},
@@ -97,71 +93,17 @@ constexpr rfc rfcs[] = {
 
 } // namespace
 
-uint128 ip_network::host_mask() const {
-  // A shift by the whole width is undefined.
-  if (bits <= 0)
-    return width == 32 ? uint128(0xFFFFFFFF) : ~uint128(0);
-  return (uint128(1) << (width - bits)) - 1;
-}
-
-bool ip_network::contains(const ip_network& other) const {
-  return width == other.width && first() <= other.first() &&
-         last() >= other.last();
-}
-
-std::string ip_network::show(uint128 other) const {
-  std::array<unsigned char, 16> bytes{};
-  auto size = static_cast<std::size_t>(width / 8);
-  for (std::size_t i = size; i-- > 0; other >>= 8)
-    bytes[i] = static_cast<unsigned char>(other & 0xFF);
-  char text[INET6_ADDRSTRLEN];
-  inet_ntop(is_v4() ? AF_INET : AF_INET6, bytes.data(), text, sizeof text);
-  return text;
-}
-
-std::string ip_network::address() const {
-  return show(value);
-}
-
-std::string ip_network::text() const {
-  return bits == width ? address() : address() + "/" + std::to_string(bits);
-}
-
-std::optional<ip_network> parse_network(std::string_view text) {
-  auto slash = text.find('/');
-  std::string address(text.substr(0, slash));
-  std::array<unsigned char, 16> bytes{};
-  ip_network found;
-  if (inet_pton(AF_INET, address.c_str(), bytes.data()) != 1) {
-    if (inet_pton(AF_INET6, address.c_str(), bytes.data()) != 1)
-      return {};
-    found.width = found.bits = 128;
-  }
-  for (int i = 0; i < found.width / 8; ++i)
-    found.value = found.value << 8 | bytes[static_cast<std::size_t>(i)];
-  if (slash == text.npos)
-    return found;
-  auto digits = text.substr(slash + 1);
-  auto* end = digits.data() + digits.size();
-  auto [stop, why] = std::from_chars(digits.data(), end, found.bits);
-  if (why != std::errc() || stop != end || found.bits < 0 ||
-      found.bits > found.width)
-    return {};
-  return found;
-}
-
 std::span<const std::string_view> networks_of_rfc(int number) {
-  for (auto& one : rfcs)
-    if (one.number == number)
-      return one.set_apart;
+  for (const auto& entry : rfcs)
+    if (entry.number == number)
+      return entry.reserved;
   return {};
 }
 
 bool is_in_rfc(const ip_network& network, int number) {
-  auto all = networks_of_rfc(number);
-  return std::any_of(all.begin(), all.end(), [&](std::string_view text) {
-    auto one = parse_network(text);
-    return one && one->contains(network);
+  return std::ranges::any_of(networks_of_rfc(number), [&](auto cidr) {
+    auto reserved = parse_cidr(cidr);
+    return reserved && reserved->contains(network);
   });
 }
 

@@ -5,8 +5,8 @@
 #include "protocol/health/check.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/local_state.hpp"
-#include "protocol/model/metadata.hpp"
 #include "protocol/model/mesh/sidecar.hpp"
+#include "protocol/model/metadata.hpp"
 
 #include <algorithm>
 

@@ -198,6 +198,13 @@ constexpr setting node_table[] = {
           "Transport for RPC between agents: \"link\", or \"basp\" (the "
           "protocol of the C++ Actor Framework, without TLS)."),
 
+    FIXED("performance.busy_polling", config.performance.busy_polling,
+          "Whether a busy thread polls for up to 0.3ms before it sleeps, which "
+          "lowers latency and costs CPU time. By default it does if there are "
+          "several cores and no CPU quota."),
+    FIXED("performance.event_loops", config.performance.event_loops,
+          "Number of threads that serve clients, from 1 to 4. 0 means one per "
+          "usable core, up to 4."),
     FIXED("performance.leave_drain_time", config.performance.leave_drain_time,
           "Time for which a server continues to serve requests after it has "
           "left the cluster."),

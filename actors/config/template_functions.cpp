@@ -1,6 +1,7 @@
 #include "actors/config/template_functions.hpp"
 
 #include "actors/config/reader.hpp"
+#include "actors/config/rfc_networks.hpp"
 #include "actors/config/template_attributes.hpp"
 #include "http/pattern.hpp"
 
@@ -61,7 +62,7 @@ predicate flag_test(const std::string& flag) {
   auto within = [](std::vector<std::string_view> networks) {
     return [networks](const template_address& one) {
       return std::any_of(networks.begin(), networks.end(), [&](auto text) {
-        return parse_network(text)->contains(one.at);
+        return parse_cidr(text)->contains(one.at);
       });
     };
   };
@@ -101,7 +102,7 @@ result<predicate> one_test(const std::string& by, const std::string& value) {
     return bad_input("unknown interface flag: \"" + value + "\"");
   }
   if (by == "network") {
-    auto network = parse_network(value);
+    auto network = parse_cidr_or_address(value);
     if (!network)
       return bad_input("unable to create an IP address from \"" + value + "\"");
     return predicate(
@@ -122,7 +123,7 @@ result<predicate> one_test(const std::string& by, const std::string& value) {
   if (type != "ip" && type != "ipv4" && type != "ipv6" && type != "unix")
     return bad_input("unsupported type \"" + value + "\"");
   return predicate([type](auto& one) {
-    return type == "ip" || type == (one.at.is_v4() ? "ipv4" : "ipv6");
+    return type == "ip" || type == (one.at.address.is_v4() ? "ipv4" : "ipv6");
   });
 }
 
@@ -132,7 +133,8 @@ result<predicate> single_test(const std::string& by, const std::string& value) {
     auto bits = whole_number(value, "size");
     if (!bits)
       return bits.failure();
-    return predicate([bits = *bits](auto& one) { return one.at.bits == bits; });
+    return predicate(
+        [bits = *bits](auto& one) { return one.at.prefix_length == bits; });
   }
   auto compiled = http::compile_pattern(value);
   if (!compiled)
@@ -140,7 +142,7 @@ result<predicate> single_test(const std::string& by, const std::string& value) {
                      "\": " + compiled.failure().text);
   return predicate([by, pattern = *std::move(compiled)](auto& one) {
     return pattern->matches(by == "name"      ? one.from.interface
-                          : by == "address" ? one.at.text()
+                          : by == "address" ? format_network(one.at)
                                             : std::string("0"));
   });
 }
@@ -187,8 +189,9 @@ result<template_value> exclude(const arguments& given, template_list all) {
 int compare(const std::string& by, const template_address& a,
             const template_address& b) {
   auto order = [](auto x, auto y) { return x < y ? -1 : y < x ? 1 : 0; };
+  bool is_same_family = a.at.address.size == b.at.address.size;
   if (by == "address")
-    return a.at.width == b.at.width ? order(a.at.value, b.at.value) : 0;
+    return is_same_family ? order(a.at.address.bytes, b.at.address.bytes) : 0;
   if (by == "default")
     return order(!a.from.has_default_route, !b.from.has_default_route);
   if (by == "name")
@@ -196,8 +199,10 @@ int compare(const std::string& by, const template_address& a,
   if (by == "private")
     return order(!is_private(a), !is_private(b));
   if (by == "size") // larger networks first
-    return a.at.width == b.at.width ? order(a.at.bits, b.at.bits) : 0;
-  return by == "type" ? order(a.at.width, b.at.width) : 0; // ports are all 0
+    return is_same_family ? order(a.at.prefix_length, b.at.prefix_length) : 0;
+  if (by == "type")
+    return order(a.at.address.size, b.at.address.size);
+  return 0; // ports are all 0
 }
 
 result<template_value> sorted(const arguments& given, template_list all) {
@@ -372,9 +377,9 @@ constexpr function functions[] = {
 template_list make_template_list(const std::vector<interface_address>& all) {
   template_list made;
   for (auto& one : all)
-    if (auto at = parse_network(one.address)) {
+    if (auto at = parse_cidr_or_address(one.address)) {
       if (one.mask_bits >= 0)
-        at->bits = one.mask_bits;
+        at->prefix_length = one.mask_bits;
       made.push_back({one, *at});
     }
   return made;

@@ -5,7 +5,7 @@
 // sort and show them.
 
 #include "actors/config/addresses.hpp"
-#include "actors/config/ip_network.hpp"
+#include "protocol/base/ip_network.hpp"
 
 #include <variant>
 

@@ -1,8 +1,8 @@
 #include "actors/dns/dns_responder.hpp"
 
 #include "actors/acl/ask_rights.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/dns/dns_permitted.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/prepared_queries.hpp"
 #include "dns/address.hpp"
 #include "dns/name.hpp"
@@ -76,7 +76,7 @@ dns_view::nodes_at(std::string_view ip) const {
   std::vector<std::shared_ptr<const model::node>> found;
   for (auto& one : state_->catalog.nodes()) {
     auto address = dns::parse_address(one->address);
-    if (address && dns::format_address(*address) == ip)
+    if (address && format_address(*address) == ip)
       found.push_back(one);
   }
   return found;
@@ -88,7 +88,7 @@ std::vector<std::string> dns_view::services_at(std::string_view ip) const {
   for (auto& node : catalog.nodes())
     for (auto& one : catalog.services_of_node(node->name)) {
       auto address = dns::parse_address(one->address);
-      if (address && dns::format_address(*address) == ip)
+      if (address && format_address(*address) == ip)
         found.push_back(one->name);
     }
   return found;
@@ -96,12 +96,12 @@ std::vector<std::string> dns_view::services_at(std::string_view ip) const {
 
 bool dns_view::has_leader() const {
   was_asked_ = true;
-  return memory_.source().had_leader();
+  return memory_.source().raft.had_leader();
 }
 
 bool dns_view::has_datacenter(std::string_view name) const {
   was_asked_ = true; // an agent without a state knows only its own
-  auto all = memory_.source().datacenters();
+  auto all = memory_.source().gossip.datacenters();
   return std::any_of(all->begin(), all->end(), [&](auto& one) {
     return dns::equal_ignoring_case(one, name);
   });
@@ -382,11 +382,11 @@ bool is_too_old(const dns_responder_state& state, const held_state& now) {
     return !allows_stale;
   auto& source = state.memory->source();
   auto time = help.time->now();
-  if (!source.answers_stale_reads())
+  if (!source.can_serve_stale_reads())
     return true;
-  if (allows_stale && time - source.last_contact() <= wanted.max_stale)
+  if (allows_stale && time - source.raft.last_contact() <= wanted.max_stale)
     return false;
-  return !source.lease_covers(time, now->applied);
+  return !source.raft.lease_covers(time, now->applied);
 }
 
 void reply_to(dns_responder_ptr self, const dns_question& question,
@@ -427,7 +427,7 @@ void reply_to(dns_responder_ptr self, const dns_question& question,
       return catch_up(self, question);
     if (state.help.servers)
       return ask_server(self, state.help.servers, question);
-    if (state.help.cluster && state.memory->source().falls_behind())
+    if (state.help.cluster && state.memory->source().is_lagging_follower())
       return ask_server(self, state.help.cluster, question);
   }
   if (is_reply)
@@ -452,10 +452,10 @@ void on_question(dns_responder_ptr self, const dns_question& question) {
 dns_responder_actor::behavior_type
 dns_responder(dns_responder_ptr self,
               std::shared_ptr<const dns::settings> rules,
-              std::shared_ptr<published_state> readers, std::uint64_t seed,
+              std::shared_ptr<shared_state> readers, std::uint64_t seed,
               dns_helpers help) {
   self->state.rules = std::move(rules);
-  self->state.memory = std::make_unique<dns_memory>(std::move(readers), [] {
+  self->state.memory = std::make_unique<dns_memory>(readers, [] {
     return static_cast<std::uint32_t>(std::time(nullptr));
   });
   self->state.chance = prng(seed);

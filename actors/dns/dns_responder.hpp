@@ -2,11 +2,11 @@
 
 #include "actors/acl/access.hpp"
 #include "actors/base/clock.hpp"
-#include "actors/runtime/loop.hpp"
-#include "actors/messages/dns_recursors.hpp"
-#include "actors/messages/remote_interfaces.hpp"
 #include "actors/dns/dns_cache.hpp"
 #include "actors/dns/dns_times.hpp"
+#include "actors/messages/dns_recursors.hpp"
+#include "actors/messages/remote_interfaces.hpp"
+#include "actors/runtime/loop.hpp"
 #include "dns/answer.hpp"
 
 #include <unordered_map>
@@ -21,12 +21,13 @@ inline constexpr std::size_t dns_services_kept_max = 4096;
 /// not change.
 class dns_memory {
 public:
-  dns_memory(std::shared_ptr<const published_state> from,
+  dns_memory(const std::shared_ptr<shared_state>& shared,
              std::function<std::uint32_t()> now)
-      : reader_(std::move(from)), now_(std::move(now)) {}
+      : shared_(shared), reader_(published_state_of(shared)),
+        now_(std::move(now)) {}
 
   held_state newest() { return reader_.newest(); }
-  const published_state& source() const { return reader_.source(); }
+  const shared_state& source() const { return *shared_; }
   std::uint32_t now() const { return now_(); }
   /// All instances that the state has of the service; null when none.
   std::shared_ptr<const dns::service_entries>
@@ -44,6 +45,7 @@ private:
     }
   };
 
+  std::shared_ptr<const shared_state> shared_;
   state_reader reader_;
   std::unordered_map<std::string, kept, text_hash, std::equal_to<>> services_;
   std::function<std::uint32_t()> now_;
@@ -129,7 +131,7 @@ using dns_responder_ptr =
 dns_responder_actor::behavior_type
 dns_responder(dns_responder_ptr self,
               std::shared_ptr<const dns::settings> rules,
-              std::shared_ptr<published_state> readers, std::uint64_t seed,
+              std::shared_ptr<shared_state> readers, std::uint64_t seed,
               dns_helpers help);
 
 } // namespace praetor::actors

@@ -21,9 +21,11 @@ std::shared_ptr<const dns_freshness> freshness_of(const agent_config& config) {
 
 } // namespace
 
-dns_responder_actor spawn_dns_responder(
-    caf::actor_system& system, io::loop& where, const agent_config& config,
-    std::shared_ptr<published_state> readers, dns_helpers help) {
+dns_responder_actor spawn_dns_responder(caf::actor_system& system,
+                                        io::loop& where,
+                                        const agent_config& config,
+                                        std::shared_ptr<shared_state> readers,
+                                        dns_helpers help) {
   help.time = &where;
   help.freshness = freshness_of(config);
   return io::spawn_main(system, &where, dns_responder, rules_of(config),
@@ -32,7 +34,7 @@ dns_responder_actor spawn_dns_responder(
 
 void dns_service::spawn(caf::actor_system& system, io::loop& where,
                         const agent_config& config,
-                        std::shared_ptr<published_state> readers,
+                        std::shared_ptr<shared_state> readers,
                         dns_helpers help) {
   on = &where;
   recursors = std::make_shared<io::dns_upstream>(where);

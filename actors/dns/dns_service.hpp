@@ -3,15 +3,16 @@
 // DNS on one loop: the responder, and the recursors that it asks.
 
 #include "actors/config/config.hpp"
-#include "actors/net/dns_upstream.hpp"
 #include "actors/dns/dns_responder.hpp"
+#include "actors/net/dns_upstream.hpp"
 
 namespace praetor::actors {
 
-dns_responder_actor
-spawn_dns_responder(caf::actor_system& system, io::loop& where,
-                    const agent_config& config,
-                    std::shared_ptr<published_state> readers, dns_helpers help);
+dns_responder_actor spawn_dns_responder(caf::actor_system& system,
+                                        io::loop& where,
+                                        const agent_config& config,
+                                        std::shared_ptr<shared_state> readers,
+                                        dns_helpers help);
 
 struct dns_service {
   dns_responder_actor responder;
@@ -21,8 +22,8 @@ struct dns_service {
   io::loop* on = nullptr;
 
   void spawn(caf::actor_system& system, io::loop& where,
-             const agent_config& config,
-             std::shared_ptr<published_state> readers, dns_helpers help);
+             const agent_config& config, std::shared_ptr<shared_state> readers,
+             dns_helpers help);
   /// New rules; the next question is answered by them.
   void configure(const agent_config& config);
 };

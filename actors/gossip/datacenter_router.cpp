@@ -57,7 +57,7 @@ void sort_by_distance(datacenter_router_ptr self) {
             auto& state = self->state;
             auto names = datacenters_by_distance(*pool, state.datacenter);
             names.insert(names.begin(), state.datacenter);
-            state.readers->set_datacenters(std::move(names));
+            state.readers->gossip.set_datacenters(std::move(names));
           },
           [](caf::error&) {
             // The prober has stopped because the node is shutting down.
@@ -215,7 +215,7 @@ std::vector<std::string> wanted_order(const datacenter_router_state& state,
     if (is_new && state.ways.contains(name))
       order.push_back(name);
   };
-  auto all = state.readers->datacenters(); // ours first
+  auto all = state.readers->gossip.datacenters(); // ours first
   auto nearest = static_cast<std::size_t>(std::max(0, wanted.nearest_n));
   for (std::size_t i = 1; i < all->size() && order.size() < nearest; ++i)
     add((*all)[i]);

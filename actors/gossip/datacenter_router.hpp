@@ -21,8 +21,8 @@ struct datacenter_router_parts {
   pool_join wanted;        // WAN addresses to join
   /// Servers of other datacenters that were known before the restart.
   std::vector<std::string> remembered;
-  std::shared_ptr<published_state> readers; // where the datacenters' names are
-                                            // published
+  std::shared_ptr<shared_state> readers; // where the datacenters' names are
+                                         // published
   clock* time = nullptr;
   /// Makes the client of one datacenter, which is then sent the list of its
   /// servers.

@@ -2,8 +2,8 @@
 
 // The sockets of one gossip pool on libuv: UDP and TCP on the same port.
 
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/gossip_port.hpp"
+#include "actors/runtime/loop.hpp"
 
 namespace praetor::actors::io {
 

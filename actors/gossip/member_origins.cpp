@@ -4,8 +4,8 @@
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/member_reconciler.hpp"
 #include "actors/gossip/member_tags.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/peer.hpp"
+#include "actors/runtime/caf/ask.hpp"
 
 #include <algorithm>
 

@@ -117,7 +117,7 @@ void reconcile(member_reconciler_ptr self, const std::string& name) {
   // This node leads, so it lives, whatever gossip still says of its last run.
   if (name == state.node_name && found->second.status != member_status::alive)
     return;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   for (auto& command :
        storage::to_show(newest->catalog, view_of(state, found->second)))
     propose(self, command, name);
@@ -140,7 +140,7 @@ void reconcile_unlisted(member_reconciler_ptr self) {
   auto& state = self->state;
   if (!state.leads)
     return;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   for (auto& view : age_unlisted(state))
     for (auto& command : storage::to_show(newest->catalog, view))
       propose(self, command, view.name, true);
@@ -253,7 +253,7 @@ void decide(member_reconciler_ptr self, const cluster_view& view) {
   for (auto& one : view.servers)
     known.push_back({one.id, one.votes, one.id == state.id, one.healthy,
                      one.stable_for, one.name});
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   drop_failed_removals(self, view, newest->catalog);
   auto rules = rules_of(*newest);
   auto seen = seen_servers(state, newest->catalog);
@@ -359,7 +359,7 @@ void rejoin(member_reconciler_ptr self) {
 void tell_own(member_reconciler_ptr self) {
   auto& state = self->state;
   std::map<std::string, std::string> now = {
-      {disk_tag, state.readers->is_disk_nearly_full() ? "nearly full" : ""},
+      {disk_tag, state.readers->disk.is_nearly_full() ? "nearly full" : ""},
       {gossip::agent_tokens_tag, to_text(state.agent_tokens)},
       {feature_tag, gossip::encode_since(state.upgrade.since())}};
   auto own = state.members.find(state.node_name);

@@ -3,9 +3,9 @@
 #include "actors/base/clock.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/gossip/pool_join.hpp"
-#include "actors/transport/carrier.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/certificate_interfaces.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/transport/carrier.hpp"
 #include "protocol/gossip/agent_tokens.hpp"
 #include "protocol/gossip/features.hpp"
 #include "protocol/raft/origin.hpp"
@@ -61,7 +61,7 @@ struct member_reconciler_parts {
   gossip_prober_actor prober;          // none: no other nodes
   pool_join wanted;                    // LAN addresses to join
   std::vector<std::string> remembered; // addresses known before the restart
-  std::shared_ptr<published_state> readers;
+  std::shared_ptr<shared_state> readers;
   clock* time = nullptr;
   io::carrier* carrier = nullptr; // none: all servers are of this cluster
   /// Since when all servers know what is new; `keep_since` saves it.

@@ -8,8 +8,8 @@
 //     ...   the members (protocol/model/known_members.cpp)
 //     u32   CRC-32C of all before it
 
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
+#include "actors/runtime/loop.hpp"
 #include "protocol/model/known_members.hpp"
 #include "storage/disk/disk.hpp"
 

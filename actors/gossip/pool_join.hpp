@@ -5,8 +5,8 @@
 
 #include "actors/base/clock.hpp"
 #include "actors/base/log_line.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
+#include "actors/runtime/caf/ask.hpp"
 
 #include <algorithm>
 #include <functional>

@@ -2,9 +2,9 @@
 
 #include "actors/base/clock.hpp"
 #include "actors/gossip/seal.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/messages/gossip_port.hpp"
+#include "actors/runtime/loop.hpp"
 #include "protocol/gossip/core.hpp"
 
 namespace praetor::actors {

@@ -1,7 +1,6 @@
 #include "actors/gossip/service.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/base/networks.hpp"
 #include "actors/base/random.hpp"
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
@@ -10,6 +9,7 @@
 #include "actors/gossip/token_mode_file.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "http/json/read.hpp"
+#include "protocol/base/ip_network.hpp"
 #include "storage/disk/posix_disk.hpp"
 
 #include <caf/scoped_actor.hpp>
@@ -303,7 +303,7 @@ void gossip_service::spawn_router(caf::actor_system& system, io::loop& on,
   parts->make_way = [&system, &on, carrier,
                      wait = config.performance.rpc_hold_timeout] {
     auto made = std::make_shared<server_client_parts>();
-    made->readers = std::make_shared<published_state>(); // unused
+    made->readers = std::make_shared<shared_state>(); // unused
     made->time = &on;
     made->carrier = carrier;
     made->leader_wait = wait;
@@ -352,13 +352,13 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
   parts->has_acls = config.acl.enabled;
   parts->agent_tokens = agent_tokens_;
   parts->save_agent_tokens = std::bind_front(save_token_mode, config.data_dir);
-  core.readers->set_enforces_agent_tokens(config.server && config.acl.enabled &&
-                                          agent_tokens_ !=
-                                              gossip::token_mode::optional);
+  core.readers->gossip.set_enforces_agent_tokens(
+      config.server && config.acl.enabled &&
+      agent_tokens_ != gossip::token_mode::optional);
   // Until the members are known.
-  core.readers->set_older_servers(has_history ||
-                                  knows_since_ != gossip::known_ever);
-  core.readers->set_datacenters({config.datacenter});
+  core.readers->gossip.set_older_servers(has_history ||
+                                         knows_since_ != gossip::known_ever);
+  core.readers->gossip.set_datacenters({config.datacenter});
   parts->prober = lan =
       io::spawn_main(system, &on, gossip_prober, std::move(made_));
   auto& join = config.join;

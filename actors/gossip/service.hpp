@@ -5,10 +5,10 @@
 
 #include "actors/config/config.hpp"
 #include "actors/gossip/datacenter_router.hpp"
+#include "actors/gossip/gossip_sockets.hpp"
 #include "actors/gossip/member_reconciler.hpp"
 #include "actors/gossip/member_recorder.hpp"
 #include "actors/gossip/prober.hpp"
-#include "actors/gossip/gossip_sockets.hpp"
 #include "actors/server/server.hpp"
 
 namespace praetor::actors {

@@ -26,7 +26,7 @@ bool all_members_send(const member_reconciler_state& state) {
 
 gossip::token_census take_census(const member_reconciler_state& state) {
   gossip::token_census census;
-  auto leadership = state.readers->who_leads();
+  auto leadership = state.readers->raft.current_leadership();
   if (!leadership->leader_known || leadership->peer_addresses.empty())
     return census;
   std::set<std::string> unmatched(leadership->peer_addresses.begin(),
@@ -51,8 +51,8 @@ void follow_servers(member_reconciler_state& state) {
     modes.push_back(token_mode_of(member));
     has_acls = has_acls || tag(member, "acls") == "1";
   }
-  state.readers->set_enforces_agent_tokens(has_acls &&
-                                           gossip::requires_tokens(modes));
+  state.readers->gossip.set_enforces_agent_tokens(
+      has_acls && gossip::requires_tokens(modes));
 }
 
 } // namespace
@@ -63,7 +63,7 @@ void follow_token_mode(member_reconciler_state& state) {
   auto before = state.agent_tokens;
   if (before != token_mode::required)
     state.agent_tokens = next_token_mode(before, take_census(state));
-  state.readers->set_enforces_agent_tokens(
+  state.readers->gossip.set_enforces_agent_tokens(
       state.has_acls && state.agent_tokens != token_mode::optional);
   if (state.agent_tokens == before)
     return;

@@ -11,13 +11,13 @@ void find_unlisted(member_reconciler_state& state) {
   std::vector<std::string> members{model::fold(state.node_name)};
   for (auto& [name, member] : state.members)
     members.push_back(model::fold(name));
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   for (auto& name : storage::unlisted_nodes(newest->catalog, members))
     state.unlisted.try_emplace(model::fold(name));
 }
 
 std::vector<storage::member_view> age_unlisted(member_reconciler_state& state) {
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   auto& catalog = newest->catalog;
   std::erase_if(state.unlisted, [&](auto& entry) {
     return !catalog.check(entry.first, storage::alive_check);

@@ -15,7 +15,7 @@ void follow_upgrade(member_reconciler_ptr self) {
   for (auto& [name, one] : state.server_members)
     if (one.status != gossip::member_status::left)
       servers[name] = gossip::unpack_tags(one.tags).value_or(gossip::tag_map());
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   bool has_way_back =
       !newest->autopilot || !newest->autopilot->disable_upgrade_migration;
   auto now = static_cast<std::int64_t>(state.wall_ms() / 1000);
@@ -25,7 +25,7 @@ void follow_upgrade(member_reconciler_ptr self) {
   servers[state.node_name][feature.tag] =
       gossip::encode_since(state.upgrade.since());
   auto use = use_of(feature, servers, has_way_back);
-  state.readers->set_older_servers(!use.is_on(now));
+  state.readers->gossip.set_older_servers(!use.is_on(now));
 }
 
 } // namespace praetor::actors

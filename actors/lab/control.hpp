@@ -3,9 +3,9 @@
 // A lab's own HTTP API, /v1/lab/: it plays steps of stories, tells the state of
 // the nodes, and streams the messages between them.
 
-#include "actors/net/sockets.hpp"
 #include "actors/lab/cluster.hpp"
 #include "actors/lab/plain_socket.hpp"
+#include "actors/net/sockets.hpp"
 #include "actors/sim/scenario/play.hpp"
 #include "http/connection.hpp"
 

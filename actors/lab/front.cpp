@@ -1,10 +1,10 @@
 #include "actors/lab/front.hpp"
 
+#include "actors/backup/snapshot_archiver.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/net/dns_sockets.hpp"
-#include "actors/backup/snapshot_archiver.hpp"
 #include "actors/dns/dns_responder.hpp"
+#include "actors/net/dns_sockets.hpp"
 #include "actors/sim/faults/interceptor.hpp"
 
 #include <caf/send.hpp>
@@ -51,7 +51,7 @@ void front::post(sim::timeline::work what) {
 }
 
 void front::complete(serving_parts& with,
-                     std::shared_ptr<published_state> readers) {
+                     std::shared_ptr<shared_state> readers) {
   auto context = make_node_context(config_);
   context.wall_time = wall_;
   with.node_context = std::make_shared<const http::node_context>(context);
@@ -64,13 +64,12 @@ void front::complete(serving_parts& with,
     actors_.push_back(
         caf::actor_cast<caf::weak_actor_ptr>(with.snapshot_archiver));
   } else {
-    cache_ = std::make_unique<response_cache>(std::move(readers));
+    cache_ = std::make_unique<response_cache>(readers);
     with.readers = cache_.get();
   }
 }
 
-void front::open(serving_parts& with,
-                 std::shared_ptr<published_state> readers) {
+void front::open(serving_parts& with, std::shared_ptr<shared_state> readers) {
   complete(with, readers);
   static_cast<serving_parts&>(services_) = with;
   services_.bounds = make_bounds(config_);

@@ -4,9 +4,9 @@
 // and get what arrives as events of the simulation, so a node that is paused
 // answers nothing and one that is down refuses connections.
 
-#include "actors/net/sockets.hpp"
 #include "actors/lab/pacer.hpp"
-#include "actors/serving/http_session.hpp"
+#include "actors/net/sockets.hpp"
+#include "actors/serving/http/http_session.hpp"
 #include "actors/sim/network.hpp"
 
 namespace praetor::actors::lab {
@@ -19,7 +19,7 @@ public:
   /// Binds the port for datagrams, which stays open through all lives.
   status bind();
   /// The node begins a life. Completes what it serves with.
-  void open(serving_parts& with, std::shared_ptr<published_state> readers);
+  void open(serving_parts& with, std::shared_ptr<shared_state> readers);
   void close();
 
   /// Does the work as an event of this node's present life.
@@ -29,7 +29,7 @@ public:
   const http_services& services() const { return services_; }
 
 private:
-  void complete(serving_parts& with, std::shared_ptr<published_state> readers);
+  void complete(serving_parts& with, std::shared_ptr<shared_state> readers);
   void listen(int port, io::listener::accepted on_socket);
   void begin_session(int socket, std::string peer);
 

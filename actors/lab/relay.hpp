@@ -4,9 +4,9 @@
 // the others its public one, where the relay listens instead. The relay splits
 // what passes into messages, and the simulator's network decides their fate.
 
-#include "actors/net/sockets.hpp"
 #include "actors/lab/layout.hpp"
 #include "actors/lab/pacer.hpp"
+#include "actors/net/sockets.hpp"
 #include "actors/sim/network.hpp"
 
 namespace praetor::actors::lab {

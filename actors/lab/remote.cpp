@@ -90,7 +90,7 @@ std::string table_of_nodes(const std::string& json) {
       row.push_back(http::cli::text_of(one, column));
     rows.push_back(std::move(row));
   }
-  return http::cli::columns(rows);
+  return http::columns(rows);
 }
 
 int remote_command(const std::vector<std::string>& arguments,

@@ -53,7 +53,7 @@ public:
                                                 configs_[i], wall_of(i)));
     auto& rules = world_.member_rules();
     rules.gossip = gossip::lan_settings();
-    rules.equip = [this](std::size_t i, agent_parts& to) { equip(i, to); };
+    rules.equip = [this](std::size_t i, agent_context& to) { equip(i, to); };
     rules.on_start = [this](std::size_t i, auto& with, auto readers) {
       fronts_[i]->open(with, std::move(readers));
     };
@@ -120,11 +120,11 @@ private:
   }
 
   // Checks call the user's real programs.
-  void equip(std::size_t node, agent_parts& to) {
+  void equip(std::size_t node, agent_context& to) {
     auto& own = *fronts_[node];
-    to.wall = wall_of(node);
-    to.wall_ms = [wall = to.wall] { return wall() / 1'000'000; };
-    to.watches = [&own] { return std::vector{own.services().watches}; };
+    to.journal_time = wall_of(node);
+    to.wall_ms = [wall = to.journal_time] { return wall() / 1'000'000; };
+    to.query_actors = [&own] { return std::vector{own.services().watches}; };
     to.start_probe = [this, &own](auto& wanted, auto& rules, auto done) {
       return probes_.start(wanted, rules, [&own, done](auto found) {
         own.post([done, found] { done(found); });

@@ -223,7 +223,7 @@ void propose(acl_copier_ptr self, std::size_t which,
     return done();
   // Servers of the first release could not do the same: the lists are compared
   // again until there is none.
-  if (self->state.readers->has_older_servers() &&
+  if (self->state.readers->gossip.has_older_servers() &&
       model::is_of_later_release((*all)[next])) {
     self->state.copies[which].index = 0;
     return propose(self, which, all, next + 1, done);
@@ -278,7 +278,7 @@ void on_record(acl_copier_ptr self, std::size_t which,
   };
   if (!why.empty())
     return refuse(given.status == 403, why);
-  auto newest = self->state.readers->newest();
+  auto newest = self->state.readers->state.newest();
   auto found = which == policies ? read_policy(newest->acl, given.body)
                : which == roles  ? read_role(newest->acl, given.body)
                                  : read_token(newest->acl, given.body);
@@ -314,7 +314,7 @@ void on_list(acl_copier_ptr self, std::size_t which,
   if (given.source.index != 0 && copy.index == given.source.index)
     return pause(self, which, acl_copy_pause); // nothing is new
   copy.index = given.source.index;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   std::set<std::string> theirs;
   for (auto& each : value->get_array()) {
     auto* one = each.if_object();
@@ -390,7 +390,7 @@ acl_copier(acl_copier_ptr self, std::shared_ptr<acl_copier_parts> parts) {
       [=](at::report, bool may_ask) {
         auto& state = self->state;
         auto promise = self->make_response_promise<http::acl_replication>();
-        auto leader = state.readers->who_leads()->leader_address;
+        auto leader = state.readers->raft.current_leadership()->leader_address;
         if (state.leads || !may_ask || leader.empty() || !state.carrier) {
           promise.deliver(describe(state));
           return promise;

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "actors/acl/access.hpp"
-#include "actors/transport/carrier.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/acl_interfaces.hpp"
 #include "actors/messages/remote_interfaces.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/transport/carrier.hpp"
 #include "protocol/base/prng.hpp"
 
 #include <array>
@@ -25,7 +25,7 @@ struct acl_copier_parts {
   std::string primary;
   cluster_client_actor cluster;
   datacenters_actor datacenters;
-  std::shared_ptr<published_state> readers;
+  std::shared_ptr<shared_state> readers;
   std::shared_ptr<token_store> tokens;
   io::carrier* carrier = nullptr;
   clock* time = nullptr;

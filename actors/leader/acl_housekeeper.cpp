@@ -4,8 +4,6 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 
-#include <caf/send.hpp>
-
 #include "actors/base/log_line.hpp"
 
 namespace praetor::actors {
@@ -44,14 +42,14 @@ void look(acl_housekeeper_ptr self) {
   auto& state = self->state;
   if (!state.leads || state.proposes)
     return;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   auto now = state.wall();
   if (!has_begun(state, newest->acl)) {
     log::info("agent.server: initializing acls");
     propose(self, {model::acl_begin{state.master_secret, state.master_accessor,
                                     now}});
   } else if (!newest->acl.policy(model::read_only_policy_id) &&
-             !state.readers->has_older_servers()) {
+             !state.readers->gossip.has_older_servers()) {
     // Clusters that an earlier release began get it as well.
     propose(self,
             {model::put_policy(
@@ -86,19 +84,6 @@ acl_housekeeper(acl_housekeeper_ptr self,
       },
       [=](at::tick) { tick(self); },
   };
-}
-
-void spawn_acl_housekeeper(caf::actor_system& system, io::loop& on,
-                           const agent_config& config, const server& core) {
-  auto made = std::make_shared<acl_housekeeper_parts>();
-  made->cluster = core.cluster;
-  made->readers = core.readers;
-  made->time = &on;
-  made->master_secret = config.acl.master_token;
-  made->master_accessor = make_uuid();
-  auto keeper = io::spawn_main(system, &on, acl_housekeeper, std::move(made));
-  caf::anon_send(core.raft, at::subscribe::value,
-                 caf::actor_cast<leadership_listener_actor>(keeper));
 }
 
 } // namespace praetor::actors

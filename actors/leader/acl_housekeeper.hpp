@@ -1,8 +1,9 @@
 #pragma once
 
 #include "actors/acl/access.hpp"
+#include "actors/messages/interfaces.hpp"
+#include "actors/messages/shared_state.hpp"
 #include "actors/runtime/loop.hpp"
-#include "actors/server/server.hpp"
 
 namespace praetor::actors {
 
@@ -19,7 +20,7 @@ using acl_housekeeper_actor = caf::typed_actor<
 struct acl_housekeeper_parts {
   acl_housekeeper_parts() = default;
   cluster_client_actor cluster;
-  std::shared_ptr<published_state> readers;
+  std::shared_ptr<shared_state> readers;
   clock* time = nullptr;
   std::string master_secret; // from the configuration; empty: none
   std::string master_accessor;
@@ -43,10 +44,6 @@ using acl_housekeeper_ptr =
 acl_housekeeper_actor::behavior_type
 acl_housekeeper(acl_housekeeper_ptr self,
                 std::shared_ptr<acl_housekeeper_parts> parts);
-
-/// Spawns one on a server's loop and subscribes it to changes of leadership.
-void spawn_acl_housekeeper(caf::actor_system& system, io::loop& on,
-                           const agent_config& config, const server& core);
 
 } // namespace praetor::actors
 

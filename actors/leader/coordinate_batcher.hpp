@@ -1,8 +1,8 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/runtime/loop.hpp"
 
 namespace praetor::actors {
 

@@ -1,9 +1,9 @@
 #include "actors/leader/session_expirer.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/runtime/caf/ask.hpp"
-#include "actors/raft/leader_requests.hpp"
 #include "actors/leader/time_limits.hpp"
+#include "actors/raft/leader_requests.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/duration.hpp"
 #include "storage/state/reaping.hpp"
 
@@ -215,7 +215,7 @@ void reject_renewal(session_expirer_ptr self, const session_id& id,
       failure = unknown_session(id);
     else if (failure.code == errc::in_doubt)
       failure = no_leader();
-    auto newest = self->state.readers->newest();
+    auto newest = self->state.readers->state.newest();
     promise.deliver(read_index_reply{std::move(failure), {newest->applied}});
   });
 }
@@ -227,7 +227,7 @@ void renew_as_leader(session_expirer_ptr self, const session_id& id,
   };
   if (!self->state.leads)
     return answer(no_leader(), 0);
-  auto newest = self->state.readers->newest();
+  auto newest = self->state.readers->state.newest();
   auto session = newest->catalog.session(id);
   if (!session)
     return answer(unknown_session(id), newest->applied);
@@ -261,9 +261,9 @@ void lead(session_expirer_ptr self, bool leads) {
   if (std::exchange(state.leads, leads) != leads) {
     state.expiring.clear();
     if (leads)
-      state.ttl_time.lead({state.readers->who_leads()->in_term});
+      state.ttl_time.lead({state.readers->raft.current_leadership()->in_term});
     // A new leader cannot know when sessions were last renewed.
-    auto newest = state.readers->newest();
+    auto newest = state.readers->state.newest();
     arm_all(self, *newest);
   }
   // A server that has just joined needs the time before it may lead.
@@ -276,10 +276,10 @@ void lead(session_expirer_ptr self, bool leads) {
 void reap_upto(session_expirer_ptr self, modify_index ripe,
                modify_index reaped = 0) {
   auto& state = self->state;
-  auto most = state.readers->has_older_servers()
+  auto most = state.readers->gossip.has_older_servers()
                   ? std::numeric_limits<std::size_t>::max()
                   : tombstones_per_step;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   auto upto = storage::next_reaping(*newest, ripe, most);
   if (state.leads && upto > reaped)
     propose_quietly(self, model::reap_tombstones{upto}, "reap tombstones",
@@ -301,7 +301,7 @@ void reap_tombstones(session_expirer_ptr self, const storage::state& newest) {
 
 void tick(session_expirer_ptr self) {
   auto& state = self->state;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   reap_tombstones(self, *newest);
   auto now = state.time->now();
   std::erase_if(state.delayed, [&](auto& one) { return one.second <= now; });
@@ -312,7 +312,7 @@ void tick(session_expirer_ptr self) {
 
 session_expirer_actor::behavior_type
 session_expirer(session_expirer_ptr self, raft_peer_actor raft,
-                std::shared_ptr<published_state> readers, clock* time,
+                std::shared_ptr<shared_state> readers, clock* time,
                 std::function<wall_ns()> wall, std::string ttl_clock_path,
                 log_index last) {
   self->state.raft = std::move(raft);

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/raft/ttl_clock_file.hpp"
+#include "actors/runtime/loop.hpp"
 
 #include <deque>
 #include <set>
@@ -31,7 +31,7 @@ struct session_expirer_state {
   static inline const char* name = "session_expirer";
 
   raft_peer_actor raft;
-  std::shared_ptr<const published_state> readers;
+  std::shared_ptr<const shared_state> readers;
   clock* time = nullptr;
   bool leads = false;
   struct expiry {
@@ -63,7 +63,7 @@ using session_expirer_ptr =
 /// `last` is the index at which the log ended when the server started.
 session_expirer_actor::behavior_type
 session_expirer(session_expirer_ptr self, raft_peer_actor raft,
-                std::shared_ptr<published_state> readers, clock* time,
+                std::shared_ptr<shared_state> readers, clock* time,
                 std::function<wall_ns()> wall, std::string ttl_clock_path,
                 log_index last);
 

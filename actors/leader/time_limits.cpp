@@ -82,7 +82,7 @@ void on_refused(session_expirer_ptr self) {
   if (!state.leads)
     return;
   log::warn("agent.sessions: failed to commit the expiry of keys or sessions");
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   state.next_end = first_end(*newest); // so that nothing brings it forward
   remind_at(self, end_retry);
 }
@@ -118,7 +118,7 @@ void follow_ttl_clock(session_expirer_state& state,
 
 proposal with_time(session_expirer_state& state,
                    model::logged_command command) {
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   if (state.ttls_pending == 0 && !first_end(*newest))
     state.ttl_time.align(state.time->now(), system_time(state));
   model::begin_time_at(command.what, publish_time(state));
@@ -147,7 +147,7 @@ void end_overdue(session_expirer_ptr self) {
   state.next_end.reset();
   if (!state.leads || state.is_ending)
     return;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   auto ends = ends_until(*newest, time_now(state));
   bool owes_reading =
       state.time->now() >= state.reading_due && first_end(*newest);
@@ -174,7 +174,7 @@ void renew_exactly(session_expirer_ptr self, const session_id& id,
   request(self, self->state.raft, at::propose::value, to_proposal(command))
       .then(
           [=](const model::outcome& done) mutable {
-            auto newest = self->state.readers->newest();
+            auto newest = self->state.readers->state.newest();
             promise.deliver(read_index_reply{done.failure, {newest->applied}});
           },
           [=](caf::error& why) mutable { promise.deliver(std::move(why)); });

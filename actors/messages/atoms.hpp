@@ -2,6 +2,10 @@
 
 // The first word of each message, which names a request or an event.
 
+#ifndef PRAETOR_CAF_PRELUDE
+#error "compile this source with -include actors/runtime/caf/caf_prelude.hpp"
+#endif
+
 #include <caf/atom.hpp>
 
 namespace praetor::actors {
@@ -50,6 +54,13 @@ using leave = caf::atom_constant<caf::atom("leave")>;
 using fire = caf::atom_constant<caf::atom("fire")>;
 using keys = caf::atom_constant<caf::atom("keys")>;
 using execute = caf::atom_constant<caf::atom("execute")>;
+using summary = caf::atom_constant<caf::atom("summary")>;
+using is_target = caf::atom_constant<caf::atom("is_target")>;
+using timeout = caf::atom_constant<caf::atom("timeout")>;
+using defaults = caf::atom_constant<caf::atom("defaults")>;
+using coordinate = caf::atom_constant<caf::atom("coordinate")>;
+using event_time = caf::atom_constant<caf::atom("event_time")>;
+using announce = caf::atom_constant<caf::atom("announce")>;
 } // namespace at
 
 } // namespace praetor::actors

@@ -9,10 +9,10 @@
 #include "actors/messages/cluster_view.hpp"
 #include "actors/messages/news_interfaces.hpp"
 #include "actors/messages/proposal.hpp"
-#include "actors/messages/published_state.hpp"
 #include "actors/messages/read_interfaces.hpp"
 #include "actors/messages/remote.hpp"
 #include "actors/messages/server_list.hpp"
+#include "actors/messages/shared_state.hpp"
 #include "actors/messages/state_interfaces.hpp"
 #include "actors/messages/watcher_list.hpp"
 #include "dns/answer.hpp"
@@ -295,6 +295,19 @@ using session_expirer_actor = caf::typed_actor<
 
 // -- the agent's own ----------------------------------------------------------
 
+/// A snapshot of the agent's registrations. Local.
+struct local_summary {
+  model::node node; // this node's record, as of the last reload
+  std::vector<std::string> service_ids; // sorted
+  bool has_proxies = false;
+  std::size_t checks = 0;
+  std::size_t ttl_checks = 0;
+  std::size_t passing_checks = 0;
+  std::size_t warning_checks = 0;
+  std::size_t critical_checks = 0;
+  std::size_t acl_blocked_records = 0; // that anti-entropy may not sync
+};
+
 using agent_actor = caf::typed_actor<
     /// Executes an action that only this agent can. Local.
     caf::replies_to<at::call, http::agent_action>::with<http::rendered_ptr>,
@@ -304,9 +317,11 @@ using agent_actor = caf::typed_actor<
     caf::reacts_to<at::retire, std::string>,
     /// The definitions of the reloaded configuration files. Local.
     caf::replies_to<at::reload, local_definitions>::with<bool>,
-    caf::reacts_to<at::lead, bool>, caf::reacts_to<at::report, pool_event>,
-    /// Report this node's network coordinate.
-    caf::reacts_to<at::tick>,
+    caf::reacts_to<at::lead, bool>,
+    /// For the agent's components. Local.
+    caf::replies_to<at::summary>::with<local_summary>,
+    /// Whether the event's filters match this node and its services. Local.
+    caf::replies_to<at::is_target, model::user_event>::with<bool>,
     /// Anti-entropy: compare with the catalogue and repair it.
     caf::reacts_to<at::sync>,
     /// The node has left the cluster: answers the clients who asked for that.
@@ -315,8 +330,12 @@ using agent_actor = caf::typed_actor<
     caf::reacts_to<at::flush>,
     /// Stop all checkers and their probes, then answer.
     caf::replies_to<at::stop>::with<bool>,
-    /// A client's wait for a change of a service is over.
-    caf::reacts_to<at::expire, std::uint64_t>>;
+    /// Timer: the pause between two queries of an alias check is over.
+    caf::reacts_to<at::expire, std::uint64_t>,
+    /// Timer: a blocking query on a local service has timed out.
+    caf::reacts_to<at::timeout, std::uint64_t>,
+    /// Timer: poll the configuration entries for new proxy defaults.
+    caf::reacts_to<at::defaults>>;
 
 /// Saves to disk what was registered over the agent's API. Handles one request
 /// after the other and answers once it is durable: with an empty text, or with
@@ -430,6 +449,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::raft::snapshot_chunk)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::http::agent_action)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::http::agent::profile)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::local_definitions)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::local_summary)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::user_event)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::service_definition)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::kept_check)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::kept_expiries)

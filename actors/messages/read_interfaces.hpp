@@ -3,7 +3,7 @@
 // The typed handle of the actor that makes those answers which take long.
 
 #include "actors/messages/atoms.hpp"
-#include "actors/messages/published_state.hpp"
+#include "actors/messages/shared_state.hpp"
 #include "http/action.hpp"
 #include "http/records/render.hpp"
 #include "protocol/model/acl/permitted.hpp"

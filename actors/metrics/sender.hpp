@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/metrics/datagram_sender.hpp"
 #include "actors/messages/atoms.hpp"
+#include "actors/metrics/datagram_sender.hpp"
 #include "actors/metrics/statsd.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>

@@ -3,10 +3,10 @@
 // Sends the spans of slow requests to a collector by OTLP over HTTP, in
 // batches, one at a time.
 
-#include "actors/probes/http_probe.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/atoms.hpp"
 #include "actors/metrics/traces.hpp"
+#include "actors/probes/http_probe.hpp"
+#include "actors/runtime/loop.hpp"
 #include "http/json/otlp.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>

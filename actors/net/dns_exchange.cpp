@@ -1,8 +1,8 @@
 #include "actors/net/dns_exchange.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/probes/probe.hpp"
 #include "actors/net/read_buffer.hpp"
+#include "actors/runtime/timer_units.hpp"
 #include "dns/recursion.hpp"
 #include "protocol/health/wording.hpp"
 

@@ -109,7 +109,7 @@ std::unique_ptr<local_files>& files_of_thread() {
   return files;
 }
 
-sockaddr_storage with_port(const dns::ip_address& address, int port) {
+sockaddr_storage with_port(const ip_address& address, int port) {
   PRAETOR_ASSERT(address.size == 4 || address.size == 16);
   sockaddr_storage out{};
   auto bytes = address.bytes.data();
@@ -128,7 +128,7 @@ sockaddr_storage with_port(const dns::ip_address& address, int port) {
 }
 
 // The names that need no name server.
-std::vector<dns::ip_address> find_locally(const std::string& host) {
+std::vector<ip_address> find_locally(const std::string& host) {
   if (auto* known = files_of_thread()->hosts().find(host))
     return *known;
   if (dns::is_localhost(host))
@@ -249,7 +249,7 @@ private:
   std::vector<std::string> names_;
   std::size_t next_ = 0;
   std::shared_ptr<dns_exchange> asking_;
-  std::vector<dns::ip_address> found_;
+  std::vector<ip_address> found_;
   std::string failure_; // the first
   bool is_over_ = false;
 };

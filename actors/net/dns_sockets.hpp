@@ -2,8 +2,8 @@
 
 // Serves DNS clients over UDP and TCP (RFC 1035, section 4.2) on a libuv loop.
 
-#include "actors/net/sockets.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/net/sockets.hpp"
 
 namespace praetor::actors::io {
 

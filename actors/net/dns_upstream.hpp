@@ -3,9 +3,9 @@
 // Forwards DNS queries to the configured recursors, over the transport that the
 // client used.
 
+#include "actors/messages/dns_recursors.hpp"
 #include "actors/net/dns_resolver.hpp"
 #include "actors/runtime/loop.hpp"
-#include "actors/messages/dns_recursors.hpp"
 
 #include <memory>
 

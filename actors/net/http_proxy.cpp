@@ -1,8 +1,8 @@
 #include "actors/net/http_proxy.hpp"
 
 #include "actors/base/environment.hpp"
-#include "actors/base/networks.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/ip_network.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <sstream>
@@ -19,7 +19,7 @@ std::string proxy_variable(const char* name, const char* lower_case_name) {
 // ".domain" for the subdomains alone. Addresses and domains may have a port.
 bool matches_no_proxy(std::string entry, const std::string& host,
                       const std::string& port) {
-  if (entry == "*" || actors::network_list({entry}).contains(host))
+  if (entry == "*" || network_list({entry}).contains(host))
     return true;
   if (auto parts = health::split_host_port(entry)) {
     if (parts->port != port)
@@ -41,7 +41,7 @@ bool matches_no_proxy(std::string entry, const std::string& host,
 std::string proxy_from_environment(bool is_https, const std::string& host,
                                    const std::string& port) {
   if (equals_ignoring_case(host, "localhost") ||
-      actors::network_list({"127.0.0.0/8", "::1/128"}).contains(host))
+      network_list({"127.0.0.0/8", "::1/128"}).contains(host))
     return {};
   std::istringstream exempt(proxy_variable("NO_PROXY", "no_proxy"));
   for (std::string entry; std::getline(exempt, entry, ',');)

@@ -3,7 +3,7 @@
 // What the agent allows its probes, and by which certificates they and their
 // targets know each other.
 
-#include "actors/base/networks.hpp"
+#include "protocol/base/ip_network.hpp"
 
 #include <sys/socket.h>
 
@@ -14,7 +14,7 @@ namespace praetor::io {
 
 struct probe_rules {
   /// The networks that probes may call; empty: all.
-  actors::network_list allowed{{}};
+  network_list allowed;
   /// Whether a redirect may lead to another host or port.
   bool redirect_other_hosts = false;
 

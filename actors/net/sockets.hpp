@@ -4,10 +4,10 @@
 // loop, and its connections are spread over all loops; a stream lives on the
 // loop of its session.
 
-#include "actors/net/byte_stream.hpp"
-#include "actors/runtime/loop.hpp"
-#include "actors/net/tls_server.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/net/byte_stream.hpp"
+#include "actors/net/tls_server.hpp"
+#include "actors/runtime/loop.hpp"
 
 #include <map>
 #include <mutex>

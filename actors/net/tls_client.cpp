@@ -2,13 +2,12 @@
 
 #include "actors/net/tls_trust.hpp"
 #include "protocol/base/assert.hpp"
+#include "protocol/base/ip_address.hpp"
 #include "protocol/health/wording.hpp"
 
-#include <arpa/inet.h>
 #include <openssl/x509v3.h>
 #include <uv.h>
 
-#include <array>
 #include <utility>
 
 namespace praetor::io {
@@ -16,12 +15,6 @@ namespace {
 
 /// The longest name of a protocol in ALPN (RFC 7301, section 3.1), in bytes.
 constexpr std::size_t protocol_bytes_max = 255;
-
-bool is_number(const std::string& host) {
-  std::array<unsigned char, 16> unused{};
-  return inet_pton(AF_INET, host.c_str(), unused.data()) == 1 ||
-         inet_pton(AF_INET6, host.c_str(), unused.data()) == 1;
-}
 
 status use_client_certificate(SSL& ssl, const probe_rules& rules) {
   if (rules.cert_file.empty())
@@ -97,7 +90,7 @@ tls_client::tls_client(tls_context& with, const tls_options& wanted,
 
 void tls_client::name_peer(SSL& ssl, const tls_options& wanted) {
   auto* rules = SSL_get0_param(&ssl);
-  bool number = is_number(host_);
+  bool number = parse_ip_address(host_).has_value();
   // This extension carries names only, no addresses (RFC 6066, section 3).
   if (!number && !host_.empty())
     SSL_set_tlsext_host_name(&ssl, host_.c_str());

@@ -3,11 +3,31 @@
 #include "actors/acl/tokens_file.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/probes/http_probe.hpp"
 #include "actors/leader/acl_housekeeper.hpp"
+#include "actors/probes/http_probe.hpp"
 #include "actors/serving/api_caller.hpp"
 
+#include <caf/send.hpp>
+
 namespace praetor::actors {
+namespace {
+
+// Subscribes the actor to changes of leadership, since only a leader runs it.
+void spawn_acl_housekeeper(caf::actor_system& system, io::loop& on,
+                           const agent_config& config, const server& core) {
+  auto parts = std::make_shared<acl_housekeeper_parts>();
+  parts->cluster = core.cluster;
+  parts->readers = core.readers;
+  parts->time = &on;
+  parts->master_secret = config.acl.master_token;
+  parts->master_accessor = make_uuid();
+  auto housekeeper =
+      io::spawn_main(system, &on, acl_housekeeper, std::move(parts));
+  caf::anon_send(core.raft, at::subscribe::value,
+                 caf::actor_cast<leadership_listener_actor>(housekeeper));
+}
+
+} // namespace
 
 // Auth methods are the operators' own: they may name services that checks may
 // not call.
@@ -61,7 +81,7 @@ void node_access::spawn(caf::actor_system& system,
   auto rules = make_access_rules(config);
   if (copies_acl(config))
     // Copied with the rules: each loop has a reader of its own.
-    rules.has_copy = [reader = state_reader(core.readers)](
+    rules.has_copy = [reader = state_reader(published_state_of(core.readers))](
                          const std::string& secret) mutable {
       auto newest = reader.newest();
       std::string_view wanted = secret;

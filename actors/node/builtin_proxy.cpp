@@ -1,12 +1,14 @@
 #include "actors/node/builtin_proxy.hpp"
 
+#include "actors/base/environment.hpp"
 #include "actors/base/log.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
+#include "actors/config/loop_plan.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/net/sockets.hpp"
-#include "actors/proxies/tunnel.hpp"
 #include "actors/node/system_config.hpp"
+#include "actors/proxies/tunnel.hpp"
 #include "http/cli/connect/proxy_engine.hpp"
 
 #include <csignal>
@@ -18,7 +20,11 @@ namespace {
 class builtin_proxy final : public http::cli::proxy_engine {
 public:
   builtin_proxy() {
-    for (auto left = plan_loops().count; left > 0; --left)
+    performance_settings settings;
+    settings.event_loops =
+        parse_event_loops(environment_variable("PRAETOR_LOOPS"));
+    auto plan = plan_loops(settings, process_cpu_budget());
+    for (auto left = plan.count; left > 0; --left)
       workers_.push_back(std::make_unique<worker>(system_));
     for (auto& one : workers_)
       one->loop.start();

@@ -3,12 +3,12 @@
 #include "actors/base/random.hpp"
 #include "actors/certificates/signer.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/transport/basp.hpp"
-#include "actors/transport/link.hpp"
 #include "actors/leader/acl_copier.hpp"
 #include "actors/raft/bootstrapper.hpp"
 #include "actors/raft/leader_client.hpp"
 #include "actors/raft/peer.hpp"
+#include "actors/transport/basp.hpp"
+#include "actors/transport/link.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
 namespace praetor::actors {

@@ -4,10 +4,10 @@
 // what those may have a server's leader client do.
 
 #include "actors/config/config.hpp"
+#include "actors/messages/remote_interfaces.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/transport/carrier.hpp"
 #include "actors/transport/link_tls.hpp"
-#include "actors/runtime/loop.hpp"
-#include "actors/messages/remote_interfaces.hpp"
 #include "protocol/base/result.hpp"
 
 #include <memory>

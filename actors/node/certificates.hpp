@@ -5,8 +5,8 @@
 
 #include "actors/config/config.hpp"
 #include "actors/config/tls_files.hpp"
-#include "actors/transport/link_tls.hpp"
 #include "actors/serving/http/http_service.hpp"
+#include "actors/transport/link_tls.hpp"
 
 #include <memory>
 #include <mutex>

@@ -33,7 +33,7 @@ constexpr span removal_pause = std::chrono::milliseconds(50);
 // Who stops on purpose makes another lead first: that takes milliseconds, and
 // noticing that a leader is gone takes an election timeout.
 void node::parts::hand_over() {
-  if (!core.raft || !core.readers->who_leads()->is_leader)
+  if (!core.raft || !core.readers->raft.current_leadership()->is_leader)
     return;
   caf::scoped_actor self(system);
   bool taken = false;
@@ -56,21 +56,24 @@ void node::parts::hand_over() {
 }
 
 void node::parts::drain() {
-  if (!core.raft || core.readers->who_leads()->peer_addresses.size() < 2)
+  if (!core.raft ||
+      core.readers->raft.current_leadership()->peer_addresses.size() < 2)
     return;
-  core.readers->set_draining();
+  core.readers->shutdown.set_draining();
   caf::scoped_actor self(system);
   auto until = io::steady_now() + drain_max;
   for (span quiet{}; quiet < drain_quiet && io::steady_now() < until;) {
     self->receive(caf::after(drain_pause) >> [] {});
-    quiet = core.readers->has_remote_writes() ? span{} : quiet + drain_pause;
+    quiet = core.readers->shutdown.has_remote_writes() ? span{}
+                                                       : quiet + drain_pause;
   }
 }
 
 // The leader takes a server that has left out of Raft. Until then its vote may
 // be needed for just that: the last of two would never lead again.
 void node::parts::await_removal() {
-  auto know_others = core.readers->who_leads()->peer_addresses.size() > 1;
+  auto know_others =
+      core.readers->raft.current_leadership()->peer_addresses.size() > 1;
   if (!config.server || !know_others)
     return;
   caf::scoped_actor self(system);
@@ -96,7 +99,7 @@ void node::parts::await_removal() {
 
 void node::leave() {
   auto& parts = *parts_;
-  parts.core.readers->set_leaving();
+  parts.core.readers->shutdown.set_leaving();
   parts.hand_over();
   parts.gossip.leave(parts.system);
   caf::scoped_actor self(parts.system);

@@ -4,26 +4,26 @@
 #include "actors/node/node.hpp"
 
 #include "actors/acl/tokens_file.hpp"
+#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/snapshot_archiver.hpp"
 #include "actors/base/log_line.hpp"
-#include "actors/base/networks.hpp"
 #include "actors/base/random.hpp"
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/certificates/keeper.hpp"
 #include "actors/certificates/signer.hpp"
 #include "actors/config/node_settings.hpp"
-#include "actors/net/dns_sockets.hpp"
+#include "actors/leader/acl_copier.hpp"
 #include "actors/metrics/sender.hpp"
 #include "actors/metrics/trace_sender.hpp"
+#include "actors/net/dns_sockets.hpp"
 #include "actors/node/carrier.hpp"
 #include "actors/node/parts.hpp"
 #include "actors/offline/consul_folder.hpp"
-#include "actors/leader/acl_copier.hpp"
-#include "actors/backup/backup_keeper.hpp"
-#include "actors/backup/snapshot_archiver.hpp"
-#include "actors/serving/http/bind_order.hpp"
 #include "actors/serving/blocking_queries.hpp"
 #include "actors/serving/cache/long_reader.hpp"
+#include "actors/serving/http/bind_order.hpp"
+#include "protocol/base/ip_network.hpp"
 
 #include <caf/send.hpp>
 
@@ -180,8 +180,8 @@ void node::parts::spawn_bootstrapper() {
 
 void node::parts::spawn_agent(std::function<void()> on_leave,
                               std::function<status()> on_reload) {
-  auto made = std::make_shared<agent_parts>();
-  made->facts = facts;
+  auto made = std::make_shared<agent_context>();
+  made->info = facts;
   made->cluster = core.cluster;
   made->lan = gossip.lan;
   made->wan = gossip.wan;
@@ -189,13 +189,13 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
   made->coordinates = core.coordinates;
   if (kept_files)
     made->store = system.spawn<caf::detached>(local_store, kept_files);
-  made->readers = core.readers;
+  made->published = core.readers;
   made->access = access.on(0);
   made->tokens = access.tokens;
-  made->time = made->where = loops.front().get();
-  made->loops.push_back(core_loop.get());
+  made->time = made->loop = loops.front().get();
+  made->all_loops.push_back(core_loop.get());
   for (auto& one : loops)
-    made->loops.push_back(one.get());
+    made->all_loops.push_back(one.get());
   probes =
       std::make_unique<loop_probes>(*loops.front(), make_probe_rules(config));
   made->start_probe = [this](const model::check_definition& wanted,
@@ -203,14 +203,14 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
                              praetor::io::probe_callback done) {
     return probes->start(wanted, rules, std::move(done));
   };
-  made->measured = measured;
+  made->metrics = measured;
   made->seed = random_seed();
   made->backups = backups;
   made->carrier = carrier.get();
-  made->certificate_end = [this] { return certificates.end_of_files(); };
-  made->wall = wall_now;
+  made->certificate_expiry = [this] { return certificates.end_of_files(); };
+  made->journal_time = wall_now;
   made->proxies = proxies.board();
-  made->watches = [this] { return watches_of_loops(); };
+  made->query_actors = [this] { return watches_of_loops(); };
   made->on_leave = std::move(on_leave);
   made->on_reload = std::move(on_reload);
   own = io::spawn_main(system, loops.front().get(), agent, std::move(made));
@@ -220,7 +220,8 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
 
 void node::parts::spawn_lanes() {
   auto looks = make_node_context(config);
-  looks.bootstrap_reset = bootstrap_reset_of(config, core.readers);
+  looks.bootstrap_reset =
+      bootstrap_reset_of(config, published_state_of(core.readers));
   auto node_context =
       std::make_shared<const http::node_context>(std::move(looks));
   auto networks =
@@ -380,7 +381,7 @@ void node::start(std::function<void()> on_leave,
   // Definitions can be many, and the agent has them in a form of its own.
   auto services = std::exchange(parts.config.services, {});
   auto checks = std::exchange(parts.config.checks, {});
-  auto facts = std::make_shared<agent_facts>();
+  auto facts = std::make_shared<agent_info>();
   facts->config = parts.config;
   facts->version = api_version;
   facts->node = make_node_record(parts.config, parts.id);

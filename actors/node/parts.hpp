@@ -6,7 +6,9 @@
 #include "actors/agent/agent.hpp"
 #include "actors/agent/probes.hpp"
 #include "actors/agent/watch_service.hpp"
+#include "actors/config/loop_plan.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/dns/dns_service.hpp"
 #include "actors/gossip/service.hpp"
 #include "actors/node/access.hpp"
 #include "actors/node/certificates.hpp"
@@ -16,7 +18,6 @@
 #include "actors/proxies/service.hpp"
 #include "actors/raft/bootstrapper.hpp"
 #include "actors/server/server.hpp"
-#include "actors/dns/dns_service.hpp"
 #include "actors/serving/http/http_service.hpp"
 #include "actors/serving/rpc/rpc_server.hpp"
 #include "actors/serving/rpc/server_client.hpp"
@@ -49,7 +50,7 @@ public:
   // -- while it runs ----------------------------------------------------------
   system_config caf_config{config};
   caf::actor_system system{caf_config};
-  loop_plan plan = plan_loops();
+  loop_plan plan = plan_loops(config.performance, process_cpu_budget());
   /// Of Raft, gossip and the connections between nodes, which never queue
   /// behind clients.
   std::unique_ptr<io::loop> core_loop;
@@ -76,7 +77,7 @@ public:
       all.push_back(one->services.watches);
     return all;
   }
-  std::shared_ptr<const agent_facts> facts;
+  std::shared_ptr<const agent_info> facts;
   std::shared_ptr<metrics_registry> measured;
   std::shared_ptr<trace_log> traces;  // null: none are made
   caf::strong_actor_ptr trace_sender; // lives as long as somebody knows it

@@ -9,7 +9,7 @@ namespace praetor::actors {
 void node::parts::spawn_client() {
   auto* on = core_loop.get();
   auto made = std::make_shared<server_client_parts>();
-  core.readers = made->readers = std::make_shared<published_state>();
+  core.readers = made->readers = std::make_shared<shared_state>();
   made->time = on;
   made->carrier = carrier.get();
   made->leader_wait = config.performance.rpc_hold_timeout;

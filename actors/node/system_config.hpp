@@ -3,9 +3,9 @@
 // How CAF is set up in a node.
 
 #include "actors/config/config.hpp"
-#include "actors/transport/basp.hpp"
 #include "actors/messages/type_table.hpp"
 #include "actors/node/carrier.hpp"
+#include "actors/transport/basp.hpp"
 
 #include <caf/actor_system_config.hpp>
 

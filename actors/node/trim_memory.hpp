@@ -1,6 +1,6 @@
 #pragma once
 
-// What of this process need not be in memory.
+// Returns free heap memory to the operating system when the agent is idle.
 
 #include "protocol/base/time.hpp"
 
@@ -8,12 +8,7 @@
 
 namespace praetor::actors {
 
-/// Takes the code and constants that were mapped out of the process's resident
-/// set: most of it only the start needed, and what is used comes back from the
-/// page cache at once. Returns how many bytes were mapped so.
-std::size_t give_back_code();
-
-/// That, and what the heap has free.
+/// Returns the heap's free pages to the operating system.
 void give_back_memory();
 
 /// Decides when to give memory back: after the start, and whenever the process

@@ -4,8 +4,8 @@
 // to be woken becomes a timer. Only the probes that speak HTTP include this.
 
 #include "actors/net/dns_resolver.hpp"
-#include "actors/probes/http_probe.hpp"
 #include "actors/net/tls_trust.hpp"
+#include "actors/probes/http_probe.hpp"
 #include "http/client/curl.hpp"
 
 #include <set>

@@ -1,7 +1,7 @@
 #include "actors/probes/http_probe.hpp"
 
-#include "actors/probes/get_probe.hpp"
 #include "actors/net/http_proxy.hpp"
+#include "actors/probes/get_probe.hpp"
 
 #include <strings.h>
 #include <sys/socket.h>

@@ -5,8 +5,8 @@
 // Docker checks, which have the engine run something in a container. Each
 // request has a connection of its own.
 
-#include "actors/probes/probe.hpp"
 #include "actors/net/probe_rules.hpp"
+#include "actors/probes/probe.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <vector>

@@ -102,10 +102,4 @@ std::string_view output_tail::last() const {
   return all.size() > size_max_ ? all.substr(all.size() - size_max_) : all;
 }
 
-std::uint64_t to_milliseconds(span wanted) {
-  PRAETOR_ASSERT(wanted >= span{});
-  return static_cast<std::uint64_t>(
-      std::chrono::ceil<std::chrono::milliseconds>(wanted).count());
-}
-
 } // namespace praetor::io

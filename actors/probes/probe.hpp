@@ -5,6 +5,7 @@
 // the last of its handles; the `probe` that callers hold only cancels it.
 // Everything here is used on the loop's thread alone.
 
+#include "actors/runtime/timer_units.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/time.hpp"
 #include "protocol/health/check.hpp"
@@ -104,8 +105,5 @@ private:
   std::uint64_t total_ = 0;
   std::string bytes_;
 };
-
-/// At least `wanted`: libuv counts in milliseconds.
-std::uint64_t to_milliseconds(span wanted);
 
 } // namespace praetor::io

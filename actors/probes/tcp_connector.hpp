@@ -3,8 +3,8 @@
 // The half of a probe that makes a TCP connection: the addresses of a name
 // are tried in turn until one accepts it.
 
-#include "actors/probes/lookup.hpp"
 #include "actors/net/probe_rules.hpp"
+#include "actors/probes/lookup.hpp"
 
 namespace praetor::io {
 

@@ -3,8 +3,8 @@
 // TCP checks: connect, and where the check asks for it complete a TLS handshake
 // or an HTTP/2 ping.
 
-#include "actors/probes/probe.hpp"
 #include "actors/net/tls_client.hpp"
+#include "actors/probes/probe.hpp"
 
 #include <optional>
 

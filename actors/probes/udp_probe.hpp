@@ -2,8 +2,8 @@
 
 // UDP checks: fail if the target refuses a datagram.
 
-#include "actors/probes/probe.hpp"
 #include "actors/net/probe_rules.hpp"
+#include "actors/probes/probe.hpp"
 
 namespace praetor::io {
 

@@ -3,8 +3,8 @@
 // Follows questions to our own HTTP API for the proxies of one loop. Proxies
 // with the same token share a question, its blocking query and its answers.
 
-#include "actors/runtime/loop.hpp"
 #include "actors/proxies/log_quota.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/serving/http/own_api.hpp"
 #include "http/xds/inquiry.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "actors/messages/proxy_board.hpp"
 #include "actors/proxies/feeds.hpp"
-#include "actors/serving/http_session.hpp"
+#include "actors/serving/http/http_session.hpp"
 #include "http/grpc_connection.hpp"
 #include "http/xds/configure.hpp"
 #include "http/xds/conversation.hpp"

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
-#include "actors/transport/carrier.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/transport/carrier.hpp"
 
 #include <optional>
 

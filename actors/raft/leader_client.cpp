@@ -4,9 +4,9 @@
 
 #include "actors/raft/leader_client.hpp"
 
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/leader_requests.hpp"
 #include "actors/raft/peer.hpp"
+#include "actors/runtime/caf/ask.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -15,7 +15,7 @@ namespace {
 template <class Handle>
 Handle leader(const leader_client_state& state, const Handle& ours,
               Handle leader_client_state::neighbour::*theirs) {
-  auto now = state.readers->who_leads();
+  auto now = state.readers->raft.current_leadership();
   if (now->leader.empty())
     return {};
   if (now->leader == state.self)
@@ -65,8 +65,8 @@ void on_write_failure(leader_client_ptr self, const write_ptr& job,
 // Of a write whose trace another server may add to.
 std::optional<tracing::write_origin> origin_of(const leader_client_state& state,
                                                const proposal& given) {
-  if (!given.followed || state.readers->has_older_servers() ||
-      state.readers->who_leads()->leader == state.self)
+  if (!given.followed || state.readers->gossip.has_older_servers() ||
+      state.readers->raft.current_leadership()->leader == state.self)
     return std::nullopt;
   return tracing::write_origin{given.followed->from,
                                state.time->now() - given.followed->began};
@@ -185,16 +185,16 @@ void grant(leader_client_ptr self, leader_client_state::reader one,
   auto& state = self->state;
   if (one.is_probe) {
     one.promise.deliver(
-        state.readers->is_disk_stalled()
+        state.readers->disk.is_stalled()
             ? read_index_reply{fail(errc::unavailable, "stalled disk"), {}}
             : given);
     return;
   }
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   bool is_reached = newest->applied >= given.index.value;
   if (given.failure.code != errc::ok || is_reached) {
     if (given.failure.code == errc::ok)
-      state.readers->set_caught_up();
+      state.readers->raft.set_caught_up();
     one.promise.deliver(given);
     return;
   }
@@ -236,7 +236,7 @@ void send_reads(leader_client_ptr self, read_mode proof) {
   auto batch = std::make_shared<std::vector<leader_client_state::reader>>(
       std::move(asking));
   queue.asked = batch;
-  queue.leader = state.readers->who_leads()->leader;
+  queue.leader = state.readers->raft.current_leadership()->leader;
   auto finish = [=](const read_index_reply& given) {
     auto& queue = self->state.queues[static_cast<int>(proof)];
     if (queue.asked != batch)
@@ -271,7 +271,7 @@ read(leader_client_ptr self, read_mode proof, bool is_probe = false) {
 // long after there is another leader.
 void ask_next_leader(leader_client_ptr self) {
   auto& state = self->state;
-  auto now = state.readers->who_leads();
+  auto now = state.readers->raft.current_leadership();
   if (!now->leader_known)
     return;
   for (auto proof : {read_mode::lease, read_mode::quorum}) {
@@ -362,7 +362,7 @@ void catch_up(leader_client_ptr self, modify_index applied) {
     auto one = std::move(behind.begin()->second);
     auto index = behind.begin()->first;
     behind.erase(behind.begin());
-    self->state.readers->set_caught_up();
+    self->state.readers->raft.set_caught_up();
     one.promise.deliver(read_index_reply{{errc::ok, {}}, {index}});
   }
 }
@@ -379,7 +379,7 @@ void try_held(leader_client_ptr self) {
 void tick(leader_client_ptr self) {
   auto& state = self->state;
   state.tick_is_due = false;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   catch_up(self, newest->applied);
   auto now = state.time->now();
   // Fails reads whose index our state did not reach in time.
@@ -392,7 +392,7 @@ void tick(leader_client_ptr self) {
     at = state.behind.erase(at);
   }
   auto is_over = [&](auto& one) { return now >= one.until; };
-  if (!state.readers->who_leads()->leader.empty() ||
+  if (!state.readers->raft.current_leadership()->leader.empty() ||
       std::ranges::any_of(state.held, is_over))
     try_held(self);
   abandon_lost_requests(self);
@@ -402,7 +402,7 @@ void tick(leader_client_ptr self) {
 
 void on_lead(leader_client_ptr self) {
   auto& state = self->state;
-  auto known = state.readers->who_leads()->leader_known;
+  auto known = state.readers->raft.current_leadership()->leader_known;
   if (std::exchange(state.leader_is_known, known) != known)
     for (auto& one : state.listeners)
       self->send(one, at::lead::value, known);

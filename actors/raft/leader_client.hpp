@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
-#include "actors/transport/carrier.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/remote_interfaces.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/transport/carrier.hpp"
 
 #include <deque>
 
@@ -36,7 +36,7 @@ struct leader_client_parts {
   node_id self;
   raft_peer_actor raft;
   session_expirer_actor sessions;
-  std::shared_ptr<published_state> readers;
+  std::shared_ptr<shared_state> readers;
   clock* time = nullptr;
   io::carrier* carrier = nullptr; // none: no other servers
   span leader_wait = leader_wait_default;

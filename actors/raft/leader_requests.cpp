@@ -16,7 +16,7 @@ bool never_left(const caf::error& why) {
 }
 
 instant wait_end(const leader_client_state& state) {
-  auto wait = state.readers->is_leaving()
+  auto wait = state.readers->shutdown.is_leaving()
                   ? std::min(leaving_wait, state.leader_wait)
                   : state.leader_wait;
   return state.time->now() + wait;
@@ -45,7 +45,7 @@ void hold(leader_client_ptr self, leader_client_state::waiting what) {
 // Serial number 0 stands for a request to this server, which is never lost.
 std::uint64_t track_request(leader_client_state& state,
                             std::function<void()> abandon) {
-  auto current = state.readers->who_leads();
+  auto current = state.readers->raft.current_leadership();
   if (current->leader == state.self)
     return 0;
   state.unanswered.emplace_hint(
@@ -64,7 +64,7 @@ bool settle_request(leader_client_state& state, std::uint64_t serial) {
 // leadership is alive, and will report the outcome.
 void abandon_lost_requests(leader_client_ptr self) {
   auto& state = self->state;
-  auto current = state.readers->who_leads();
+  auto current = state.readers->raft.current_leadership();
   if (!current->leader_known)
     return;
   std::vector<std::function<void()>> lost;
@@ -105,7 +105,8 @@ void refuse(caf::typed_response_promise<remote_packet>& whom, const error&) {
 }
 
 rpc_server_actor leading_rpc_server(leader_client_state& state) {
-  auto found = state.neighbours.find(state.readers->who_leads()->leader);
+  auto found =
+      state.neighbours.find(state.readers->raft.current_leadership()->leader);
   if (found == state.neighbours.end())
     return {};
   auto& there = found->second;

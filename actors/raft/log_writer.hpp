@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/runtime/loop.hpp"
 #include "storage/disk/hard_state.hpp"
 #include "storage/disk/wal.hpp"
 

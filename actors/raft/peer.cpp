@@ -6,9 +6,9 @@
 #include "actors/raft/peer.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/leader_requests.hpp"
 #include "actors/raft/log_writer.hpp"
+#include "actors/runtime/caf/ask.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -55,7 +55,7 @@ void announce(raft_peer_ptr self) {
            found != state.neighbours.end())
     now.leader_address = found->second.address;
   now.peer_addresses = addresses(state);
-  state.readers->set_leadership(std::move(now));
+  state.readers->update_leadership(std::move(now));
   for (auto& one : state.listeners)
     self->send(one, at::lead::value, state.leads);
 }
@@ -102,7 +102,7 @@ void on_caught_up(raft_peer_ptr self, term reached) {
     return;
   state.won.reset();
   state.leads = true;
-  state.readers->set_caught_up();
+  state.readers->raft.set_caught_up();
   log::info("agent.server: cluster leadership acquired: term={}",
             reached.value);
   say_leader(self, state.core->chosen().self);
@@ -134,12 +134,12 @@ void on_saved(raft_peer_ptr self, const saved& done, bool anew) {
   measure_save(self, done);
   if (std::exchange(state.is_disk_stalled, false)) {
     log::info("agent.raft: the stalled write to the Raft log completed");
-    state.readers->set_disk_stalled(false);
+    state.readers->disk.set_stalled(false);
   }
   if (std::exchange(state.refused_save, std::nullopt)) {
     log::info("agent.raft: the disk of the Raft log has free space again, "
               "accepting writes");
-    state.readers->set_disk_full(false);
+    state.readers->disk.set_full(false);
   }
   state.states_durable = std::max(state.states_durable, state.states_saving);
   if (done.upto.value > 0 && !anew)
@@ -162,7 +162,7 @@ void on_disk_full(raft_peer_ptr self, const caf::message& request) {
     log::error("agent.raft: the disk of the Raft log is full: writes are "
                "rejected until space is freed");
   state.refused_save = request;
-  state.readers->set_disk_full(true);
+  state.readers->disk.set_full(true);
   state.refused_due = state.time->now() + disk_full_retry;
   fail_waiting(self, "the disk of the Raft log is full; the write may still be "
                      "applied once space is freed");
@@ -263,7 +263,7 @@ void on_message(raft_peer_ptr self, Message& message) {
   auto now = state.time->now();
   if constexpr (std::is_same_v<Message, raft::append_entries>)
     if (message.in_term == state.core->current_term())
-      state.readers->set_contact(now);
+      state.readers->raft.set_last_contact(now);
   if constexpr (std::is_same_v<Message, raft::request_vote>)
     if (message.transfer)
       state.transfer_term = message.in_term;
@@ -373,7 +373,7 @@ void check_disk_stall(raft_peer_ptr self) {
   if (!std::exchange(state.is_disk_stalled, true)) {
     log::warn("agent.raft: a write to the Raft log is stalled; check the disk "
               "of the data directory");
-    state.readers->set_disk_stalled(true);
+    state.readers->disk.set_stalled(true);
   }
   if (!state.core->is_leader())
     fail_proposers(self, "leadership lost while committing log");
@@ -387,8 +387,8 @@ void stop_on(raft_peer_ptr self, const char* who, const caf::error& why) {
       self,
       "the server is shutting down: failed to write or apply the Raft log");
   state.leads = false;
-  state.readers->set_lease(std::nullopt, {});
-  state.readers->set_leadership({});
+  state.readers->raft.set_lease(std::nullopt, {});
+  state.readers->update_leadership({});
   for (auto& one : state.listeners)
     self->send(one, at::lead::value, false);
   self->quit(why);
@@ -398,7 +398,8 @@ void perform(raft_peer_ptr self) {
   auto& state = self->state;
   auto out = state.core->take_output();
   // Readers know of every commit before anybody else hears of it.
-  state.readers->set_lease(state.core->lease_end(), state.core->commit_index());
+  state.readers->raft.set_lease(state.core->lease_end(),
+                                state.core->commit_index());
   measure_output(self, out);
   if (out.save_state || !out.save.empty() || state.drop_upto.value > 0)
     save(self, out);

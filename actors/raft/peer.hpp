@@ -1,11 +1,11 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
-#include "actors/transport/carrier.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/metrics/traces.hpp"
 #include "actors/raft/snapshot_writer.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/transport/carrier.hpp"
 #include "protocol/raft/server_health.hpp"
 
 #include <deque>
@@ -73,7 +73,7 @@ struct raft_peer_parts {
   state_applier_actor keeper;       // applies
   snapshot_writer_actor snapshots;  // none: there are no snapshots
   snapshot_rules rules;
-  std::shared_ptr<published_state> readers;
+  std::shared_ptr<shared_state> readers;
   clock* time = nullptr;
   io::carrier* carrier = nullptr; // none: alone for ever
   std::string own_address;        // what we publish when we lead

@@ -1,9 +1,9 @@
 // What a Raft peer tells operators of the cluster, and how they change it.
 
 #include "actors/base/log_line.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/raft/peers_file.hpp"
+#include "actors/runtime/caf/ask.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -89,7 +89,7 @@ void observe_health(raft_peer_ptr self) {
   if (now < state.health_due)
     return;
   state.health_due = now + health_interval;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   state.health.observe(*state.core, limits_of(*newest), now);
   measure_cluster(self);
 }
@@ -107,9 +107,9 @@ void watch_disk(raft_peer_ptr self) {
           [=](const storage::disk_space& room) {
             look_again();
             auto& readers = *self->state.readers;
-            bool before = readers.is_disk_nearly_full();
+            bool before = readers.disk.is_nearly_full();
             bool now = storage::is_nearly_full(room, before);
-            readers.set_disk_space(room, now);
+            readers.disk.set_space(room, now);
             if (now && !before)
               log::warn("agent.raft: the disk of the Raft log is nearly full: "
                         "free_mb={} total_mb={}. When it is full, this server "

@@ -39,7 +39,7 @@ void append(raft_peer_ptr self, const proposal& given,
     return refuse(promise, fail(errc::unavailable,
                                 "the disk of the Raft log is full: writes are "
                                 "rejected until space is freed"));
-  bool has_journal = state.wall && !state.readers->has_older_servers();
+  bool has_journal = state.wall && !state.readers->gossip.has_older_servers();
   auto index =
       state.core->propose(has_journal ? model::stamped(given.data, state.wall())
                                       : model::unstamped(given.data));

@@ -49,9 +49,10 @@ bool note_roster(raft_peer_ptr self) {
     state.roster_noted = {}; // another leader may replace that entry
     state.roster_seen.reset();
   }
-  if (!state.leads || state.refused_save || state.readers->has_older_servers())
+  if (!state.leads || state.refused_save ||
+      state.readers->gossip.has_older_servers())
     return false;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   auto& journal = newest->journal;
   if (newest->applied < state.roster_noted.value ||
       (state.roster_seen && state.roster_seen == journal.shared_roster()))

@@ -3,8 +3,8 @@
 // follower's.
 
 #include "actors/base/log_line.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/peer.hpp"
+#include "actors/runtime/caf/ask.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -139,7 +139,7 @@ void snapshot_if_due(raft_peer_ptr self) {
   auto& state = self->state;
   if (!snapshot_is_due(state))
     return;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   log_index at{newest->applied};
   auto in_term = state.core->entries().term_at(at);
   bool is_news = at > state.snapshot_index ||

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/runtime/loop.hpp"
 #include "storage/disk/disk.hpp"
 #include "storage/disk/snapshot_transfer.hpp"
 #include "storage/state/codec.hpp"

@@ -75,14 +75,14 @@ server spawn_server(server_parts parts) {
   auto self = parts.recovered.core->chosen().self;
   auto last = parts.recovered.core->last_index();
   server made;
-  made.readers = std::make_shared<published_state>();
+  made.readers = std::make_shared<shared_state>();
   auto recovered = std::make_shared<storage::state>(*parts.recovered.state);
   recovered->journal.set_bounds(parts.remembered);
-  made.readers->publish(std::move(recovered));
+  made.readers->state.publish(std::move(recovered));
   for (std::size_t i = 0; i < storage::kv_shards_default; ++i)
     made.shards.push_back(io::spawn_main(system, parts.where, kv_shard));
   made.keeper = io::spawn_main(system, parts.where, state_applier, made.shards,
-                               made.readers);
+                               published_state_of(made.readers));
   spawn_writers(parts, made);
   if (parts.interpose)
     parts.interpose(made);

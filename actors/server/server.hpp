@@ -5,17 +5,17 @@
 // node runs them on an event loop, the simulator under CAF's test scheduler.
 
 #include "actors/leader/coordinate_batcher.hpp"
+#include "actors/leader/session_expirer.hpp"
 #include "actors/raft/leader_client.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/raft/recovery.hpp"
-#include "actors/leader/session_expirer.hpp"
 #include "actors/raft/state_applier.hpp"
 
 namespace praetor::actors {
 
 /// Handles of one server's actors. Each depends only on those above it.
 struct server {
-  std::shared_ptr<published_state> readers;
+  std::shared_ptr<shared_state> readers;
   std::vector<kv_shard_actor> shards;
   state_applier_actor keeper;
   log_writer_actor writer;

@@ -3,8 +3,8 @@
 // On servers: sends the requests by which auth methods check credentials, such
 // as reviews by Kubernetes, and returns the answers.
 
-#include "actors/runtime/loop.hpp"
 #include "actors/probes/probe.hpp"
+#include "actors/runtime/loop.hpp"
 #include "http/auth/key_cache.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>

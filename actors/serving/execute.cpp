@@ -59,13 +59,11 @@ bool is_for_leader(const http::action& what) {
          is_fresh(std::get_if<http::transaction_read>(&what));
 }
 
-bool is_known_elsewhere(const http::action& what,
-                        const published_state& source) {
+bool is_known_elsewhere(const http::action& what, const shared_state& source) {
   auto* asked = std::get_if<http::snapshot_action>(&what);
   if (asked == nullptr || asked->use != http::snapshot_use::tell_backups)
     return false;
-  auto leads = source.who_leads();
-  return leads->leader_known && !leads->is_leader;
+  return source.raft.current_leadership()->has_remote_leader();
 }
 
 } // namespace praetor::actors

@@ -45,8 +45,7 @@ bool is_for_others(const http::agent::request& asked);
 /// Whether Consul's servers would ask the leader. Only an error shows it.
 bool is_for_leader(const http::action& what);
 /// Whether the leader alone can tell, and another server leads.
-bool is_known_elsewhere(const http::action& what,
-                        const published_state& source);
+bool is_known_elsewhere(const http::action& what, const shared_state& source);
 
 /// Calls `act` when this node knows what the token allows. One that seems not
 /// to be there may only be new: then the state is made as new as the leader's.

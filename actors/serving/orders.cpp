@@ -24,7 +24,7 @@ http::write_action catalog_change(const node_order& what,
                                   const model::node& node,
                                   const model::service* instance) {
   http::write_action out;
-  out.reply = http::write_reply::nothing;
+  out.response.reply = http::write_reply::nothing;
   auto mark = model::maintenance_check(what.service_id, what.reason);
   if (what.verb == node_order::verb_of::deregister) {
     out.command = model::catalog_deregister{node.name, what.service_id, {}};
@@ -33,7 +33,7 @@ http::write_action catalog_change(const node_order& what,
     model::service_operation change{model::record_verb::cas, *instance};
     change.service.weights = what.weights;
     out.command = model::transaction{{model::operation(std::move(change))}};
-    out.reply = http::write_reply::transaction;
+    out.response.reply = http::write_reply::transaction;
   } else if (!what.enable) {
     out.command = model::catalog_deregister{node.name, {}, mark.id};
   } else {

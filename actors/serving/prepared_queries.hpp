@@ -3,8 +3,8 @@
 // Executes prepared queries, whoever asks: a client over HTTP or DNS, or a
 // server of another datacenter.
 
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/messages/remote_interfaces.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::actors {

@@ -3,8 +3,8 @@
 
 #include "actors/base/wall_clock.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/cluster_status.hpp"
 #include "actors/serving/execution.hpp"
-#include "actors/serving/render_cluster.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -79,7 +79,7 @@ void read(const open_request& to, const serving_parts& with, Action&& asked) {
 void send_archive(const open_request& to, const serving_parts& with,
                   const http::read_options& options, bool for_consul) {
   auto newest = with.readers->newest();
-  auto term = with.readers->source().who_leads()->in_term;
+  auto term = with.readers->source().raft.current_leadership()->in_term;
   auto done = [=, &with](const http::rendered_ptr& made) {
     auto what = with.readers->count(made);
     auto source = source_of(with, options, *what);
@@ -108,7 +108,7 @@ void install_parts(const open_request& to, const serving_parts& with,
   what.secret = std::move(asked.options.token);
   what.time = wall_now();
   what.pretty = asked.pretty;
-  what.has_older_servers = with.readers->source().has_older_servers();
+  what.has_older_servers = with.readers->source().gossip.has_older_servers();
   auto done = [to](const http::rendered_ptr& made) { to.answer(made); };
   request(to.actor(), with.snapshot_archiver, at::install::value,
           std::move(what))
@@ -121,7 +121,8 @@ void tell_backups(const open_request& to, const serving_parts& with,
   if (who && !who->allows(model::resource::operators, model::access::read))
     return refuse(to, lacks_permission(*who, model::resource::operators,
                                        model::access::read));
-  to.answer(render_backups(*with.backups->load(), wall_now(), pretty));
+  to.answer(http::render_backup_status(
+      describe_backups(*with.backups->load(), wall_now()), pretty));
 }
 
 } // namespace

@@ -56,7 +56,7 @@ void when_fresh(const open_request& to, const serving_parts& with,
     come_back(to, with);
     // The leader may have been lost while it was asked.
     if (given.failure.code == errc::ok ||
-        (is_stale && with.readers->source().answers_stale_reads()))
+        (is_stale && with.readers->source().can_serve_stale_reads()))
       act();
     else
       refuse(to, given.failure);
@@ -86,7 +86,8 @@ void when_known(const open_request& to, const serving_parts& with,
 
 bool is_trusted_agent(const serving_parts& with, const std::string& token) {
   return !with.access ||
-         (token.empty() && !with.readers->source().enforces_agent_tokens());
+         (token.empty() &&
+          !with.readers->source().gossip.enforces_agent_tokens());
 }
 
 model::author author_of(const open_request& to, const serving_parts& with,

@@ -2,8 +2,8 @@
 
 #include "actors/acl/agent_access.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/cluster_status.hpp"
 #include "actors/serving/execution.hpp"
-#include "actors/serving/render_cluster.hpp"
 #include "storage/state/member_catalog.hpp"
 
 namespace praetor::actors {
@@ -16,7 +16,8 @@ struct operator_service {
 
   void operator()(const http::agent::raft_configuration& x) const {
     ask_members(x.stale, [to = to, pretty = pretty](auto& seen, auto& state) {
-      to.answer(render_raft_configuration(seen, state, pretty));
+      to.answer(http::render_raft_configuration(describe_servers(seen, state),
+                                                pretty));
     });
   }
 
@@ -24,7 +25,8 @@ struct operator_service {
     ask_members(false, [to = to, form = x.form, pretty = pretty](auto& seen,
                                                                  auto& state) {
       auto wall = std::chrono::system_clock::now();
-      to.answer(render_server_health(seen, state, form, wall, pretty));
+      to.answer(http::render_cluster_health(assess_cluster(seen, state), form,
+                                            wall, pretty));
     });
   }
 

@@ -15,9 +15,9 @@ std::uint64_t last_contact_ms(const serving_parts& with,
                               const http::read_options& options) {
   auto& source = with.readers->source();
   if (options.level != http::consistency::stale ||
-      source.who_leads()->is_leader)
+      source.raft.current_leadership()->is_leader)
     return 0;
-  auto since = with.time->now() - source.last_contact();
+  auto since = with.time->now() - source.raft.last_contact();
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
 }
@@ -33,7 +33,7 @@ http::cache_use cache_use_of(const serving_parts& with,
 http::read_source source_of(const serving_parts& with,
                             const http::read_options& options,
                             const http::rendered& what) {
-  auto leads = with.readers->source().who_leads();
+  auto leads = with.readers->source().raft.current_leadership();
   http::read_source source;
   source.index = what.index > 0 ? what.index : 1;
   source.leader_known = leads->leader_known && what.index > 0;
@@ -54,13 +54,13 @@ http::read_source source_of(const serving_parts& with,
 bool is_fresh(const serving_parts& with, const http::read_options& options) {
   auto& source = with.readers->source();
   if (options.level == http::consistency::stale)
-    return source.answers_stale_reads();
+    return source.can_serve_stale_reads();
   auto now = with.time->now();
   auto newest = with.readers->newest();
   auto applied = newest->applied;
   return options.level == http::consistency::leader
-             ? source.lease_covers(now, applied)
-             : source.rules_alone(applied);
+             ? source.raft.lease_covers(now, applied)
+             : source.raft.permanent_lease_covers(applied);
 }
 
 bool tells_source(const http::read_action& asked, const http::rendered& what) {
@@ -230,11 +230,11 @@ const char* metric_of(const model::command& command) {
   return "operator.apply"; // the rarer ones together
 }
 
-http::rendered_ptr render_status(const published_state& source,
+http::rendered_ptr render_status(const shared_state& source,
                                  const http::agent::status& asked,
                                  bool pretty) {
-  auto leads = source.who_leads();
-  auto datacenters = source.datacenters();
+  auto leads = source.raft.current_leadership();
+  auto datacenters = source.gossip.datacenters();
   std::string body;
   http::json_writer json(body, pretty);
   if (asked.what == http::agent::status_of::leader) {

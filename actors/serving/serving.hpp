@@ -4,13 +4,13 @@
 // of where it comes from.
 
 #include "actors/acl/access.hpp"
+#include "actors/backup/backup_report.hpp"
 #include "actors/base/clock.hpp"
 #include "actors/messages/acl_interfaces.hpp"
 #include "actors/messages/remote_interfaces.hpp"
 #include "actors/metrics/traces.hpp"
-#include "actors/backup/backup_report.hpp"
-#include "actors/serving/prepared_queries.hpp"
 #include "actors/serving/cache/response_cache.hpp"
+#include "actors/serving/prepared_queries.hpp"
 
 #include <optional>
 
@@ -106,7 +106,7 @@ http::rendered_ptr refuse_agent(const http::agent_action& asked,
                                 const error& why);
 
 /// The answer to `/v1/status/...`.
-http::rendered_ptr render_status(const published_state& source,
+http::rendered_ptr render_status(const shared_state& source,
                                  const http::agent::status& what, bool pretty);
 
 } // namespace praetor::actors

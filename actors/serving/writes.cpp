@@ -37,7 +37,7 @@ status check_patterns(const model::command& command) {
 }
 
 status check_servers(const model::command& command,
-                     const published_state& known) {
+                     const gossip_status& known) {
   if (model::begins_time(command) && known.has_older_servers())
     return fail(errc::unavailable,
                 "key TTLs and ExactTTL are not available until 24 hours after "
@@ -163,7 +163,7 @@ struct acl_service {
 // The time and the client, for the journal; none if nobody could read it.
 model::stamp stamp_of(const open_request& to, const serving_parts& with,
                       const std::string& secret) {
-  if (!with.wall || with.readers->source().has_older_servers())
+  if (!with.wall || with.readers->source().gossip.has_older_servers())
     return {};
   return {with.wall(),
           std::make_shared<const model::author>(author_of(to, with, secret))};
@@ -182,7 +182,7 @@ std::shared_ptr<const std::string> encode_for(const open_request& to,
 template <class Done>
 void propose(const open_request& to, const serving_parts& with,
              proposal command, Done done) {
-  if (!with.raft || !with.readers->source().is_leader())
+  if (!with.raft || !with.readers->source().raft.is_leader())
     return request(to.actor(), with.cluster, at::propose::value,
                    std::move(command))
         .then(std::move(done), answer_failure(to));
@@ -215,11 +215,11 @@ void send_write(const open_request& to, const serving_parts& with,
   if (ok)
     ok = check_patterns(asked.command);
   if (ok)
-    ok = check_servers(asked.command, with.readers->source());
+    ok = check_servers(asked.command, with.readers->source().gossip);
   if (!ok) {
     model::outcome refused;
     refused.failure = ok.failure();
-    return to.answer(http::render(asked, refused));
+    return to.answer(http::render(asked.response, refused));
   }
   if (std::holds_alternative<model::acl_change>(asked.command)) {
     auto newest = with.readers->newest();
@@ -232,20 +232,18 @@ void send_write(const open_request& to, const serving_parts& with,
       takes_locks(asked.command) || model::begins_time(asked.command);
   auto* metric = metric_of(asked.command);
   auto began = with.time->now();
-  // The command travels as bytes; only the form of its answer is needed.
-  asked.command = model::reap_tombstones{};
-  auto form = std::make_shared<const http::write_action>(std::move(asked));
-  auto done = [=, &with](const model::outcome& outcome) {
+  auto done = [=, &with, spec = std::move(asked.response)](
+                  const model::outcome& outcome) {
     come_back(to, with, followed, outcome);
     auto now = with.time->now();
     with.measured->time(metric, now - began, now);
-    if (form->shows && outcome.failure.code == errc::ok)
-      return show_written(to, with, *form->shows);
+    if (spec.shows && outcome.failure.code == errc::ok)
+      return show_written(to, with, *spec.shows);
     if (!who || outcome.results.empty())
-      return to.answer(http::render(*form, outcome));
+      return to.answer(http::render(spec, outcome));
     auto seen = outcome;
     permitted(*who, seen.results);
-    to.answer(http::render(*form, seen));
+    to.answer(http::render(spec, seen));
   };
   auto awaited = if_awaited<model::outcome>(to, std::move(done));
   if (is_timed)
@@ -263,7 +261,7 @@ void execute(const open_request& to, const serving_parts& with,
   with_rights(to, with, kept->token, [=, &with](const model::rights& who) {
     auto newest = with.readers->newest();
     if (auto no = storage::refused(*newest, *who, kept->command))
-      return to.answer(http::render(*kept, *no));
+      return to.answer(http::render(kept->response, *no));
     mark(kept->command, newest->acl);
     with_sources(to, with, std::move(*kept),
                  [=, &with](http::write_action&& checked) {
@@ -279,7 +277,7 @@ void execute(const open_request& to, const serving_parts& with,
   auto& token = kept->options.token;
   with_rights(to, with, token, [=, &with](const model::rights& who) {
     when_fresh(to, with, {}, [=, &with] {
-      keys_request what{kept, with.readers->shared_source(), who,
+      keys_request what{kept, with.readers->snapshots(), who,
                         stamp_of(to, with, kept->options.token)};
       auto done = [to](const http::rendered_ptr& made) { to.answer(made); };
       request(to.actor(), with.snapshot_archiver, at::install::value,

@@ -23,7 +23,7 @@ status agent_node::start() {
     return kept.failure();
   carrier_ = net_.start(number_);
   auto made = std::make_shared<server_client_parts>();
-  auto readers = made->readers = std::make_shared<published_state>();
+  auto readers = made->readers = std::make_shared<shared_state>();
   made->time = &clock;
   made->carrier = carrier_.get();
   made->seed = chance_.next();

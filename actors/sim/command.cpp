@@ -1,17 +1,15 @@
 #include "actors/sim/command.hpp"
 
 #include "actors/base/host_limits.hpp"
+#include "actors/sim/command_options.hpp"
 #include "actors/sim/faults/fault_sequences.hpp"
 #include "actors/sim/hunt.hpp"
-#include "actors/sim/option_names.hpp"
 #include "actors/sim/scenario/shrink.hpp"
 #include "protocol/base/duration.hpp"
 
 #include <spdlog/sinks/base_sink.h>
 #include <spdlog/spdlog.h>
 
-#include <cctype>
-#include <charconv>
 #include <chrono>
 #include <cstring>
 #include <fstream>
@@ -25,186 +23,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t nodes_max = 9;
-constexpr std::uint64_t minutes_max = 24 * 60;
-
-struct wishes {
-  std::uint64_t seed = 1;
-  std::uint64_t nodes = 5;
-  std::uint64_t seconds = 60;
-  std::uint64_t hunt = 0;
-  std::uint64_t jobs = 0;
-  const profile* faults = nullptr;
-  std::string trace_file;
-  std::string script;
-  std::string picture;
-  std::string coverage_file;
-  picture_options closer;
-  bool shrinks = false;
-  bool help = false;
-};
-
-void print_help(std::ostream& out) {
-  out << "Usage: praetor sim [options]\n\n"
-         "  Simulates a cluster in one process and in virtual time, injects "
-         "random\n"
-         "  faults, and checks invariants such as linearizability. The same "
-         "seed always\n"
-         "  produces the same run. For the scenario language, see "
-         "fault-testing.md in\n"
-         "  the manual (installed in /usr/share/doc/praetor).\n\n"
-         "Options:\n\n"
-         "  --seed N        Random seed. The default is 1.\n"
-         "  --nodes N       Number of servers, from 1 to 9. The default is 5.\n"
-         "  --minutes M     Virtual minutes of fault injection. The default is "
-         "1.\n"
-         "  --seconds S     Like --minutes, but in seconds.\n"
-         "  --profile NAME  Set of faults to inject. See Profiles below.\n"
-         "  --hunt K        Run K seeds, starting at --seed, until one fails.\n"
-         "  --jobs N        Parallel runs for --hunt. The default is one per "
-         "core.\n"
-         "  --script FILE   Run a scenario file instead of random faults.\n"
-         "  --shrink        Reduce a failing seed or scenario to a minimal "
-         "scenario.\n"
-         "  --coverage FILE With --hunt, write a Markdown table of the cluster "
-         "states\n"
-         "                  in which each fault was injected.\n"
-         "  --picture FILE  Write a timeline diagram: FILE.svg, or "
-         "interactive\n"
-         "                  FILE.html. --hunt always writes one for a failed "
-         "seed.\n"
-         "  --from T        Start time of the timeline, such as 12.5s.\n"
-         "  --until T       End time of the timeline.\n"
-         "  --only LIST     Nodes and event kinds to show, such as "
-         "0,2,votes,faults.\n"
-         "                  The kinds are votes, heartbeats, appends, "
-         "snapshots,\n"
-         "                  forwards, faults and clients.\n"
-         "  --trace FILE    Write a text log of all events.\n\n"
-         "Profiles:\n\n";
-  for (auto& one : profiles())
-    out << "  " << std::left << std::setw(14) << one.name << one.about
-        << (&one == &profiles()[0] ? " (default)" : "") << "\n";
-  out << "\nExample:\n\n"
-         "  $ praetor sim --seed 7 --seconds 30 --picture run.html\n"
-         "  $ praetor sim --hunt 1000 --seconds 5\n";
-}
-
-bool read_number(const std::string& text, std::uint64_t least,
-                 std::uint64_t most, std::uint64_t& into) {
-  auto end = text.data() + text.size();
-  auto [at, failed] = std::from_chars(text.data(), end, into);
-  return failed == std::errc{} && at == end && into >= least && into <= most;
-}
-
-// A time of the run, as pictures and traces print it, or with a unit.
-std::string read_time(const std::string& name, const std::string& value,
-                      span& into) {
-  auto has_unit = !value.empty() && !std::isdigit(value.back());
-  auto time = parse_duration(has_unit ? value : value + "s");
-  if (!time || *time < span{})
-    return "--" + name + ": invalid value \"" + value +
-           "\": must be a time such as 12.5 or 800ms";
-  into = *time;
-  return {};
-}
-
-std::vector<std::string> words_of(std::string_view list) {
-  std::vector<std::string> words;
-  while (!list.empty()) {
-    auto length = std::min(list.find(','), list.size());
-    words.emplace_back(list.substr(0, length));
-    list.remove_prefix(std::min(length + 1, list.size()));
-  }
-  return words;
-}
-
-// Returns an error message, or an empty text.
-std::string read_option(const std::string& name, const std::string& value,
-                        wishes& into) {
-  auto number = [&](std::uint64_t least, std::uint64_t most,
-                    std::uint64_t& to) -> std::string {
-    if (read_number(value, least, most, to))
-      return {};
-    return "--" + name + ": invalid value \"" + value +
-           "\": must be an integer from " + std::to_string(least) + " to " +
-           std::to_string(most);
-  };
-  if (name == "seed")
-    return number(0, UINT64_MAX, into.seed);
-  if (name == "nodes")
-    return number(1, nodes_max, into.nodes);
-  if (name == "seconds")
-    return number(1, minutes_max * 60, into.seconds);
-  if (name == "minutes") {
-    auto why = number(1, minutes_max, into.seconds);
-    into.seconds *= 60;
-    return why;
-  }
-  if (name == "hunt")
-    return number(1, UINT32_MAX, into.hunt);
-  if (name == "jobs")
-    return number(1, 1024, into.jobs);
-  for (auto& [known, to] : {std::pair("trace", &into.trace_file),
-                            {"script", &into.script},
-                            {"picture", &into.picture},
-                            {"coverage", &into.coverage_file}})
-    if (name == known) {
-      *to = value;
-      return {};
-    }
-  if (name == "from")
-    return read_time(name, value, into.closer.from);
-  if (name == "until")
-    return read_time(name, value, into.closer.upto.emplace());
-  if (name == "only") {
-    into.closer.only = words_of(value);
-    return {};
-  }
-  if (name == "profile") {
-    into.faults = find_profile(value);
-    return into.faults ? "" : "unknown profile \"" + value + "\"";
-  }
-  return "unknown option --" + name;
-}
-
-std::string read_options(const std::vector<std::string>& args, wishes& into) {
-  for (std::size_t i = 0; i < args.size(); ++i) {
-    auto name = args[i];
-    if (name == "-h" || name == "-help" || name == "--help") {
-      into.help = true;
-      return {};
-    }
-    if (!name.starts_with("-"))
-      return "unexpected argument \"" + name + "\"";
-    name.erase(0, name.starts_with("--") ? 2 : 1);
-    if (auto why = check_option_name(name); !why.empty())
-      return why;
-    if (name == "shrink") {
-      into.shrinks = true;
-      continue;
-    }
-    std::string value;
-    if (auto at = name.find('='); at != std::string::npos) {
-      value = name.substr(at + 1);
-      name.erase(at);
-    } else if (++i < args.size()) {
-      value = args[i];
-    } else {
-      return "--" + name + " requires a value";
-    }
-    if (auto why = read_option(name, value, into); !why.empty())
-      return why;
-  }
-  if (into.shrinks &&
-      (into.hunt > 0 || !into.picture.empty() || !into.trace_file.empty()))
-    return "--shrink cannot be combined with --hunt, --picture or --trace";
-  if (!into.coverage_file.empty() && into.hunt == 0)
-    return "--coverage requires --hunt";
-  return {};
-}
-
-run_options to_run(const wishes& from) {
+run_options to_run(const command_options& from) {
   run_options each;
   each.world.seed = from.seed;
   each.world.nodes = from.nodes;
@@ -213,7 +32,7 @@ run_options to_run(const wishes& from) {
   return each;
 }
 
-std::string replay_command(const wishes& from, std::uint64_t seed) {
+std::string replay_command(const command_options& from, std::uint64_t seed) {
   auto text = "praetor sim --seed " + std::to_string(seed) + " --nodes " +
               std::to_string(from.nodes) + " --seconds " +
               std::to_string(from.seconds);
@@ -222,8 +41,8 @@ std::string replay_command(const wishes& from, std::uint64_t seed) {
   return text;
 }
 
-void print_summary(const wishes& from, const run_result& result, double took,
-                   std::ostream& out) {
+void print_summary(const command_options& from, const run_result& result,
+                   double took, std::ostream& out) {
   auto& c = result.counts;
   auto& u = result.users;
   out << std::fixed << std::setprecision(1) << "seed " << from.seed << ", "
@@ -275,8 +94,9 @@ private:
 };
 
 // Nothing when the file cannot be written; an empty sink without `--trace`.
-std::optional<trace::line_sink>
-open_trace(const wishes& from, std::ofstream& lines, std::ostream& err) {
+std::optional<trace::line_sink> open_trace(const command_options& from,
+                                           std::ofstream& lines,
+                                           std::ostream& err) {
   if (from.trace_file.empty())
     return trace::line_sink{};
   lines.open(from.trace_file);
@@ -292,9 +112,9 @@ open_trace(const wishes& from, std::ofstream& lines, std::ostream& err) {
 }
 
 // Empty, or what is wrong with the options for the picture.
-std::string check_picture(const wishes& from,
+std::string check_picture(const command_options& from,
                           const std::vector<std::string>& nodes) {
-  auto& closer = from.closer;
+  auto& closer = from.timeline;
   auto is_part = closer.from > span{} || closer.upto || !closer.only.empty();
   if (is_part && from.picture.empty() && from.hunt == 0)
     return "--from, --until and --only require --picture";
@@ -319,7 +139,7 @@ std::string write_picture(const recorded_run& run, const std::string& path,
                             std::strerror(errno);
 }
 
-int run_one(const wishes& from, std::ostream& out, std::ostream& err) {
+int run_one(const command_options& from, std::ostream& out, std::ostream& err) {
   auto chosen = to_run(from);
   std::ofstream lines;
   auto sink = open_trace(from, lines, err);
@@ -335,7 +155,7 @@ int run_one(const wishes& from, std::ostream& out, std::ostream& err) {
   print_summary(from, result, took, out);
   if (!from.picture.empty()) {
     result.recorded.title = replay_command(from, from.seed);
-    auto why = write_picture(result.recorded, from.picture, from.closer);
+    auto why = write_picture(result.recorded, from.picture, from.timeline);
     if (!why.empty()) {
       err << why << "\n";
       return 1;
@@ -344,7 +164,8 @@ int run_one(const wishes& from, std::ostream& out, std::ostream& err) {
   return result.passed() ? 0 : 1;
 }
 
-int run_script(const wishes& from, std::ostream& out, std::ostream& err) {
+int run_script(const command_options& from, std::ostream& out,
+               std::ostream& err) {
   auto story = read_script(from.script);
   if (!story) {
     err << story.failure().text << "\n";
@@ -366,7 +187,7 @@ int run_script(const wishes& from, std::ostream& out, std::ostream& err) {
       << (done.passed() ? "passed" : "FAILED: " + done.failure) << "\n";
   if (!from.picture.empty()) {
     done.recorded.title = from.script;
-    auto why = write_picture(done.recorded, from.picture, from.closer);
+    auto why = write_picture(done.recorded, from.picture, from.timeline);
     if (!why.empty()) {
       err << why << "\n";
       return 1;
@@ -375,7 +196,8 @@ int run_script(const wishes& from, std::ostream& out, std::ostream& err) {
   return done.passed() ? 0 : 1;
 }
 
-int run_shrink(const wishes& from, std::ostream& out, std::ostream& err) {
+int run_shrink(const command_options& from, std::ostream& out,
+               std::ostream& err) {
   auto story = from.script.empty() ? parse_script(story_of(to_run(from)))
                                    : read_script(from.script);
   auto found = story ? shrink(*story) : shrunk();
@@ -392,7 +214,7 @@ int run_shrink(const wishes& from, std::ostream& out, std::ostream& err) {
   return 0;
 }
 
-bool write_coverage(const wishes& from, const coverage& covered,
+bool write_coverage(const command_options& from, const coverage& covered,
                     std::uint64_t seeds, span time) {
   auto& faults = from.faults ? *from.faults : profiles()[0];
   std::vector<std::string> possible;
@@ -407,7 +229,8 @@ bool write_coverage(const wishes& from, const coverage& covered,
   return !(file << covered.page(title, possible) << std::flush).fail();
 }
 
-int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
+int run_many(const command_options& from, std::ostream& out,
+             std::ostream& err) {
   hunt_options chosen;
   chosen.each = to_run(from);
   chosen.first_seed = from.seed;
@@ -459,7 +282,7 @@ int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
   auto drawn = film(again, [&](recorded_run run) {
     run.title = replay_command(from, failed->seed);
     run.failure = failed->why;
-    return write_picture(run, path, from.closer).empty();
+    return write_picture(run, path, from.timeline).empty();
   });
   if (drawn)
     out << "timeline: " << path << "\n";
@@ -472,13 +295,14 @@ int run_many(const wishes& from, std::ostream& out, std::ostream& err) {
 
 int command(const std::vector<std::string>& args, std::ostream& out,
             std::ostream& err) {
-  wishes from;
-  if (auto why = read_options(args, from); !why.empty()) {
-    err << "praetor sim: " << why << "\n";
+  auto parsed = parse_command_options(args);
+  if (!parsed) {
+    err << "praetor sim: " << parsed.failure().text << "\n";
     return 1;
   }
+  const auto& from = *parsed;
   if (from.help) {
-    print_help(out);
+    out << command_help();
     return 0;
   }
   // The servers' logs would disturb the output.

@@ -5,8 +5,8 @@
 #include "actors/config/node_settings.hpp"
 #include "actors/gossip/member_reconciler.hpp"
 #include "actors/gossip/service.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/bootstrapper.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/sim/gossip_wire.hpp"
 
 #include <caf/event_based_actor.hpp>
@@ -114,18 +114,18 @@ void member::spawn_keeper(const member_parts& parts) {
 
 void member::spawn_agent(member_parts& parts, prng& chance) {
   auto& net = *parts.net;
-  auto facts = std::make_shared<agent_facts>();
+  auto facts = std::make_shared<agent_info>();
   facts->config = parts.config;
   facts->version = api_version;
   facts->node = make_node_record(parts.config, parts.id);
-  auto made = std::make_shared<agent_parts>();
-  made->facts = facts;
+  auto made = std::make_shared<agent_context>();
+  made->info = facts;
   auto& between = parts.rules->injected.cluster_client;
   made->cluster =
       between ? between(system_, parts.core.cluster) : parts.core.cluster;
   made->lan = prober_;
   made->coordinates = parts.core.coordinates;
-  made->readers = parts.core.readers;
+  made->published = parts.core.readers;
   made->time = parts.time;
   made->seed = chance.next();
   made->wall_ms = [&net] { return wall_ms(net); };

@@ -29,9 +29,9 @@ struct member_settings {
   gossip::settings gossip = quick_gossip();
 
   // -- for a lab, which connects nodes to the world outside; each gets a number
-  std::function<void(std::size_t, agent_parts&)> equip = [](auto, auto&) {};
+  std::function<void(std::size_t, agent_context&)> equip = [](auto, auto&) {};
   std::function<void(std::size_t, serving_parts&,
-                     std::shared_ptr<published_state>)>
+                     std::shared_ptr<shared_state>)>
       on_start = [](auto, auto&, auto) {};
   std::function<void(std::size_t)> on_stop = [](auto) {};
 };

@@ -3,16 +3,17 @@
 // The network between simulated nodes. Each message passes as the bytes that
 // `link` would send, and may be lost, doubled, delayed or reordered.
 //
-// Requests keep the promises of a carrier (io/carrier.hpp): they arrive at most
-// once, and fail when the peer or the connection is lost. That shows at once,
-// or, when packets vanish silently, after `link`'s timeout. Messages without an
-// answer may be lost, doubled and overtaken, which Raft must tolerate.
+// Requests keep the promises of a carrier (transport/carrier.hpp): they arrive
+// at most once, and fail when the peer or the connection is lost. That shows at
+// once, or, when packets vanish silently, after `link`'s timeout. Messages
+// without an answer may be lost, doubled and overtaken, which Raft must
+// tolerate.
 
-#include "actors/transport/carrier.hpp"
-#include "actors/transport/link_codec.hpp"
 #include "actors/sim/timeline.hpp"
 #include "actors/sim/trace.hpp"
 #include "actors/sim/traffic.hpp"
+#include "actors/transport/carrier.hpp"
+#include "actors/transport/link_codec.hpp"
 #include "protocol/base/prng.hpp"
 
 #include <caf/actor_system.hpp>

@@ -1,7 +1,7 @@
 #include "actors/sim/node.hpp"
 
-#include "actors/serving/blocking_queries.hpp"
 #include "actors/dns/dns_responder.hpp"
+#include "actors/serving/blocking_queries.hpp"
 #include "actors/serving/rpc/rpc_server.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "actors/sim/faults/interceptor.hpp"
@@ -353,11 +353,11 @@ const raft::core* node::core() const {
 }
 
 state_ptr node::newest() const {
-  return is_up() ? handles_.readers->newest().shared() : nullptr;
+  return is_up() ? handles_.readers->state.newest().shared() : nullptr;
 }
 
 std::uint64_t node::state_version() const {
-  return handles_.readers->version();
+  return handles_.readers->state.version();
 }
 
 // -- the interceptors --------------------------------------------------------

@@ -1,9 +1,9 @@
 #include "actors/sim/run.hpp"
 
 #include "actors/sim/check/catalog_check.hpp"
-#include "actors/sim/faults/fault_sequences.hpp"
 #include "actors/sim/check/history_facts.hpp"
 #include "actors/sim/check/session_holders.hpp"
+#include "actors/sim/faults/fault_sequences.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/raft/ttl_clock.hpp"
 

@@ -1,7 +1,7 @@
 #include "actors/transport/basp.hpp"
 
-#include "actors/transport/basp_peer.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/transport/basp_peer.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <caf/actor_registry.hpp>

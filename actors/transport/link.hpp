@@ -9,9 +9,9 @@
 // sends it, and written at the end of the loop's turn together with all other
 // messages of that turn.
 
-#include "actors/transport/carrier.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/net/sockets.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/transport/carrier.hpp"
 #include "protocol/base/ids.hpp"
 #include "protocol/base/prng.hpp"
 #include "protocol/base/result.hpp"

@@ -1,10 +1,10 @@
 #include "http/auth/jwt.hpp"
 
-#include "http/pki/certificates.hpp"
 #include "http/auth/jwt_signature.hpp"
 #include "http/auth/method_config.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/read.hpp"
+#include "http/pki/certificates.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/query.hpp"
 

@@ -1,9 +1,9 @@
 #include "http/auth/service_accounts.hpp"
 
-#include "http/pki/certificates.hpp"
 #include "http/auth/jwt.hpp"
 #include "http/auth/method_config.hpp"
 #include "http/json/read.hpp"
+#include "http/pki/certificates.hpp"
 #include "http/uri.hpp"
 #include "protocol/health/wording.hpp"
 #include "protocol/model/filter/filter_text.hpp"

@@ -3,6 +3,7 @@
 #include "http/cli/examples.hpp"
 #include "http/cli/text.hpp"
 #include "http/json/text_file.hpp"
+#include "http/text_layout.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <csignal>

@@ -43,9 +43,9 @@ constexpr std::string_view example_lines[] = {
     "acl set-agent-token agent @agent-token.txt",
     "acl translate-rules @legacy-rules.hcl",
     "agent -dev",
-    "agent -server -bootstrap-expect=3 -node=server1 "
-    "-bind=10.0.0.1\n-data-dir=/var/lib/praetor -retry-join=10.0.0.2 "
-    "-retry-join=10.0.0.3",
+    ("agent -server -bootstrap-expect=3 -node=server1 "
+     "-bind=10.0.0.1\n-data-dir=/var/lib/praetor -retry-join=10.0.0.2 "
+     "-retry-join=10.0.0.3"),
     "agent -config-dir=/etc/praetor.d",
     "catalog services -tags",
     "catalog nodes -service=web",

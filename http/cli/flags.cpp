@@ -1,6 +1,7 @@
 #include "http/cli/flags.hpp"
 
 #include "http/client/settings.hpp"
+#include "http/text_layout.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/suggestion.hpp"
 
@@ -223,28 +224,6 @@ std::string did_you_mean(std::string_view prefix, std::string_view typed,
   if (!closest)
     return {};
   return "\nDid you mean " + std::string(prefix) + std::string(*closest) + "?";
-}
-
-std::string wrapped(const std::string& text, std::size_t indent,
-                    std::size_t width) {
-  std::string out;
-  std::string line(indent, ' ');
-  std::size_t at = 0;
-  while (at < text.size()) {
-    auto end = text.find(' ', at);
-    if (end == std::string::npos)
-      end = text.size();
-    auto word = text.substr(at, end - at);
-    bool fresh = line.size() == indent;
-    if (!fresh && line.size() + 1 + word.size() > width) {
-      out += line + '\n';
-      line.assign(indent, ' ');
-      fresh = true;
-    }
-    line += (fresh ? "" : " ") + word;
-    at = end + 1;
-  }
-  return out + line + '\n';
 }
 
 std::string flag_set::help() const {

@@ -67,8 +67,4 @@ private:
 std::string did_you_mean(std::string_view prefix, std::string_view typed,
                          const std::vector<std::string_view>& names);
 
-/// The words of the text in lines of at most `width` columns, each indented.
-std::string wrapped(const std::string& text, std::size_t indent,
-                    std::size_t width);
-
 } // namespace praetor::http::cli

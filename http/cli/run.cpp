@@ -3,6 +3,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/examples.hpp"
+#include "http/text_layout.hpp"
 #include "protocol/base/public_text.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // tls: creates certificates for agents and clients, without asking an agent.
 
-#include "http/pki/issue.hpp"
 #include "http/cli/commands.hpp"
+#include "http/pki/issue.hpp"
 
 #include <ostream>
 #include <unistd.h>

@@ -1,7 +1,7 @@
 #include "http/client/settings.hpp"
 
-#include "http/pki/certificates.hpp"
 #include "http/json/text_file.hpp"
+#include "http/pki/certificates.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <cstdlib>

@@ -1,8 +1,8 @@
 #include "http/pki/mesh_certificates.hpp"
 
+#include "http/json/lenient_read.hpp"
 #include "http/pki/intermediate.hpp"
 #include "http/pki/maker.hpp"
-#include "http/json/lenient_read.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"

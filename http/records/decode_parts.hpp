@@ -94,5 +94,8 @@ void health_check(const boost::json::value& value, const json_place& place,
 void read_service(const boost::json::value& value, const json_place& place,
                   decode_errors& errors, model::service_definition& out,
                   bool keep_sidecar = true);
+/// The definition of a check that is registered on its own.
+void read_check(const boost::json::value& value, decode_errors& errors,
+                model::check_definition& out);
 
 } // namespace praetor::http::parts

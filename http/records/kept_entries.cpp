@@ -1,8 +1,8 @@
 #include "http/records/kept_entries.hpp"
 
-#include "http/pki/certificates.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/field_writer.hpp"
+#include "http/pki/certificates.hpp"
 #include "http/records/kept_entry_fields.hpp"
 #include "http/records/kept_later_fields.hpp"
 #include "http/records/kept_nested_fields.hpp"

@@ -2,7 +2,7 @@
 
 #include "http/gzip.hpp"
 #include "protocol/base/assert.hpp"
-#include "protocol/base/bytes.hpp"
+#include "protocol/base/protobuf.hpp"
 
 #include <algorithm>
 #include <map>
@@ -11,42 +11,59 @@
 namespace praetor::http {
 namespace {
 
-// Protocol Buffers: each field is a varint with its number and its type, then
-// the value. Fields of value 0 are left out.
-class message {
-public:
-  void number(std::uint32_t field, std::uint64_t value) {
-    if (value == 0)
-      return;
-    byte_writer out(bytes_);
-    out.varint(field << 3);
-    out.varint(value);
-  }
-  void integer(std::uint32_t field, std::int64_t value) {
-    number(field, static_cast<std::uint64_t>(value));
-  }
-  void text(std::uint32_t field, std::string_view value) {
-    byte_writer out(bytes_);
-    out.varint(field << 3 | 2);
-    out.bytes(value);
-  }
-  void part(std::uint32_t field, const message& value) {
-    text(field, value.bytes_);
-  }
-  /// Packed: the zeros count.
-  template <class Numbers>
-  void numbers(std::uint32_t field, const Numbers& values) {
-    std::string packed;
-    byte_writer out(packed);
-    for (auto value : values)
-      out.varint(static_cast<std::uint64_t>(value));
-    text(field, packed);
-  }
-  const std::string& bytes() const { return bytes_; }
-
-private:
-  std::string bytes_;
-};
+// Field numbers of the messages in proto/profile.proto of google/pprof.
+namespace pprof {
+namespace profile {
+constexpr int sample_type = 1;
+constexpr int sample = 2;
+constexpr int mapping = 3;
+constexpr int location = 4;
+constexpr int function = 5;
+constexpr int string_table = 6;
+constexpr int time_nanos = 9;
+constexpr int duration_nanos = 10;
+constexpr int period_type = 11;
+constexpr int period = 12;
+constexpr int comment = 13;
+} // namespace profile
+namespace value_type {
+constexpr int type = 1;
+constexpr int unit = 2;
+} // namespace value_type
+namespace sample {
+constexpr int location_id = 1;
+constexpr int value = 2;
+constexpr int label = 3;
+} // namespace sample
+namespace label {
+constexpr int key = 1;
+constexpr int str = 2;
+} // namespace label
+namespace mapping {
+constexpr int id = 1;
+constexpr int memory_start = 2;
+constexpr int memory_limit = 3;
+constexpr int file_offset = 4;
+constexpr int filename = 5;
+constexpr int has_functions = 7;
+} // namespace mapping
+namespace location {
+constexpr int id = 1;
+constexpr int mapping_id = 2;
+constexpr int address = 3;
+constexpr int line = 4;
+} // namespace location
+namespace line {
+constexpr int function_id = 1;
+constexpr int line = 2;
+} // namespace line
+namespace function {
+constexpr int id = 1;
+constexpr int name = 2;
+constexpr int system_name = 3;
+constexpr int filename = 4;
+} // namespace function
+} // namespace pprof
 
 class encoder {
 public:
@@ -54,27 +71,27 @@ public:
 
   std::string encode() {
     for (auto& one : what_.units)
-      out_.part(1, unit(one));
+      out_.embed(pprof::profile::sample_type, unit(one));
     for (auto& one : what_.samples)
-      out_.part(2, sample(one));
+      out_.embed(pprof::profile::sample, sample(one));
     for (std::size_t i = 0; i < what_.mappings.size(); ++i)
-      out_.part(3, mapping(i));
+      out_.embed(pprof::profile::mapping, mapping(i));
     for (std::size_t i = 0; i < what_.places.size(); ++i)
-      out_.part(4, place(i));
-    out_.integer(9, what_.began_ns);
-    out_.integer(10, what_.length_ns);
+      out_.embed(pprof::profile::location, place(i));
+    out_.int64(pprof::profile::time_nanos, what_.began_ns);
+    out_.int64(pprof::profile::duration_nanos, what_.length_ns);
     if (what_.period > 0) {
-      out_.part(11, unit(what_.period_unit));
-      out_.integer(12, what_.period);
+      out_.embed(pprof::profile::period_type, unit(what_.period_unit));
+      out_.int64(pprof::profile::period, what_.period);
     }
     std::vector<std::int64_t> comments;
     for (auto& one : what_.comments)
       comments.push_back(index_of(one));
     if (!comments.empty())
-      out_.numbers(13, comments);
+      out_.packed(pprof::profile::comment, comments);
     // Last, as it grows up to here.
     for (auto* one : strings_)
-      out_.text(6, *one);
+      out_.explicit_string(pprof::profile::string_table, *one);
     return out_.bytes();
   }
 
@@ -87,41 +104,42 @@ private:
     return static_cast<std::int64_t>(found->second);
   }
 
-  message unit(const profile_unit& one) {
-    message out;
-    out.integer(1, index_of(one.type));
-    out.integer(2, index_of(one.unit));
+  protobuf::message unit(const profile_unit& one) {
+    protobuf::message out;
+    out.int64(pprof::value_type::type, index_of(one.type));
+    out.int64(pprof::value_type::unit, index_of(one.unit));
     return out;
   }
 
-  message sample(const profile_sample& one) {
+  protobuf::message sample(const profile_sample& one) {
     PRAETOR_ASSERT(one.values.size() == what_.units.size());
-    message out;
+    protobuf::message out;
     std::vector<std::uint64_t> places;
     for (auto index : one.stack) {
       PRAETOR_ASSERT(index < what_.places.size());
       places.push_back(index + 1);
     }
-    out.numbers(1, places);
-    out.numbers(2, one.values);
+    out.packed(pprof::sample::location_id, places);
+    out.packed(pprof::sample::value, one.values);
     if (!one.thread.empty()) {
-      message label;
-      label.integer(1, index_of("thread"));
-      label.integer(2, index_of(one.thread));
-      out.part(3, label);
+      protobuf::message label;
+      label.int64(pprof::label::key, index_of("thread"));
+      label.int64(pprof::label::str, index_of(one.thread));
+      out.embed(pprof::sample::label, label);
     }
     return out;
   }
 
-  message mapping(std::size_t index) {
+  protobuf::message mapping(std::size_t index) {
     auto& one = what_.mappings[index];
-    message out;
-    out.number(1, index + 1);
-    out.number(2, one.begin);
-    out.number(3, one.end);
-    out.number(4, one.offset);
-    out.integer(5, index_of(one.file));
-    out.number(7, 1); // it has functions: nobody need look for them
+    protobuf::message out;
+    out.varint(pprof::mapping::id, index + 1);
+    out.varint(pprof::mapping::memory_start, one.begin);
+    out.varint(pprof::mapping::memory_limit, one.end);
+    out.varint(pprof::mapping::file_offset, one.offset);
+    out.int64(pprof::mapping::filename, index_of(one.file));
+    // The profile is already symbolized, so pprof does not need the binary.
+    out.boolean(pprof::mapping::has_functions, true);
     return out;
   }
 
@@ -135,17 +153,17 @@ private:
                : static_cast<std::uint64_t>(found - all.begin()) + 1;
   }
 
-  message place(std::size_t index) {
+  protobuf::message place(std::size_t index) {
     auto& one = what_.places[index];
-    message out;
-    out.number(1, index + 1);
-    out.number(2, mapping_of(one.address));
-    out.number(3, one.address);
+    protobuf::message out;
+    out.varint(pprof::location::id, index + 1);
+    out.varint(pprof::location::mapping_id, mapping_of(one.address));
+    out.varint(pprof::location::address, one.address);
     for (auto& each : one.lines) {
-      message line;
-      line.number(1, function_of(each));
-      line.integer(2, each.line);
-      out.part(4, line);
+      protobuf::message line;
+      line.varint(pprof::line::function_id, function_of(each));
+      line.int64(pprof::line::line, each.line);
+      out.embed(pprof::location::line, line);
     }
     return out;
   }
@@ -155,18 +173,18 @@ private:
                    index_of(one.file)};
     auto [found, is_new] = functions_.try_emplace(key, functions_.size() + 1);
     if (is_new) {
-      message out;
-      out.number(1, found->second);
-      out.integer(2, std::get<0>(key));
-      out.integer(3, std::get<1>(key));
-      out.integer(4, std::get<2>(key));
-      out_.part(5, out);
+      protobuf::message out;
+      out.varint(pprof::function::id, found->second);
+      out.int64(pprof::function::name, std::get<0>(key));
+      out.int64(pprof::function::system_name, std::get<1>(key));
+      out.int64(pprof::function::filename, std::get<2>(key));
+      out_.embed(pprof::profile::function, out);
     }
     return found->second;
   }
 
   const profile& what_;
-  message out_;
+  protobuf::message out_;
   std::map<std::string, std::size_t> known_strings_;
   std::vector<const std::string*> strings_;
   std::map<std::tuple<std::int64_t, std::int64_t, std::int64_t>, std::uint64_t>

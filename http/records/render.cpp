@@ -216,14 +216,14 @@ int transaction_status(const model::outcome& outcome) {
   return outcome.failures.empty() ? 200 : 409;
 }
 
-rendered_ptr render_transaction(const write_action& asked,
+rendered_ptr render_transaction(const write_response_spec& spec,
                                 const model::outcome& outcome) {
   std::string body;
-  json_writer json(body, asked.pretty);
+  json_writer json(body, spec.pretty);
   json.begin_object();
   write_transaction(json, outcome);
   json.end_object();
-  return json_reply(std::move(body), asked.pretty, transaction_status(outcome));
+  return json_reply(std::move(body), spec.pretty, transaction_status(outcome));
 }
 
 void add_source(header_lines& to, const read_source& source) {
@@ -341,29 +341,30 @@ static rendered_ptr plain_true() {
   return answer;
 }
 
-rendered_ptr render(const write_action& asked, const model::outcome& outcome) {
+rendered_ptr render(const write_response_spec& spec,
+                    const model::outcome& outcome) {
   if (outcome.failure.code != errc::ok)
     return error_reply(status_of(outcome.failure.code), outcome.failure.text);
-  if (asked.reply == write_reply::transaction)
-    return render_transaction(asked, outcome);
-  if (asked.reply == write_reply::nothing)
+  if (spec.reply == write_reply::transaction)
+    return render_transaction(spec, outcome);
+  if (spec.reply == write_reply::nothing)
     return empty_reply(200);
-  if (asked.reply == write_reply::boolean && outcome.accepted &&
-      !asked.pretty && !asked.tells_fence)
+  if (spec.reply == write_reply::boolean && outcome.accepted && !spec.pretty &&
+      !spec.tells_fence)
     return plain_true();
   std::string body;
-  json_writer json(body, asked.pretty);
-  if (asked.reply == write_reply::session) {
+  json_writer json(body, spec.pretty);
+  if (spec.reply == write_reply::session) {
     json.begin_object();
-    json.field("ID", asked.session_id);
+    json.field("ID", spec.session_id);
     json.end_object();
-  } else if (asked.reply == write_reply::object) {
+  } else if (spec.reply == write_reply::object) {
     json.raw("{}");
   } else {
     json.boolean(outcome.accepted);
   }
-  auto answer = json_reply(std::move(body), asked.pretty);
-  if (!asked.tells_fence || !outcome.accepted)
+  auto answer = json_reply(std::move(body), spec.pretty);
+  if (!spec.tells_fence || !outcome.accepted)
     return answer;
   auto fenced = std::make_shared<rendered>(*answer);
   fenced->headers.push_back({fence_header, std::to_string(outcome.index)});

@@ -18,7 +18,8 @@ rendered_ptr render(const read_action& asked, const model::mesh_answer& found,
 inline constexpr const char* fence_header = "X-Praetor-Fence";
 
 /// The answer of a write from what became of its command.
-rendered_ptr render(const write_action& asked, const model::outcome& outcome);
+rendered_ptr render(const write_response_spec& spec,
+                    const model::outcome& outcome);
 
 rendered_ptr render(const query_action& asked, const model::query_found& found);
 rendered_ptr render(const query_action& asked,

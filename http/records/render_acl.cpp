@@ -129,14 +129,14 @@ accept_login(const acl::login& asked, const model::acl_auth_method& by,
   token.grants.nodes = std::move(bound->nodes);
   write_action out;
   out.command = model::acl_change{std::move(change)};
-  out.pretty = pretty;
+  out.response.pretty = pretty;
   read_action shown;
   shown.query.kind = model::query_kind::acl_record;
   shown.query.acl = model::acl_kind::token_of_secret;
   shown.query.name = asked.secret;
   shown.pretty = pretty;
   shown.is_allowed = true;
-  out.shows = std::make_shared<const read_action>(std::move(shown));
+  out.response.shows = std::make_shared<const read_action>(std::move(shown));
   return out;
 }
 

@@ -2,63 +2,23 @@
 
 #include "http/gzip.hpp"
 #include "http/json/read.hpp"
+#include "http/tar.hpp"
 #include "protocol/base/uuid.hpp"
 
 #include <openssl/evp.h>
 #include <zlib.h>
 
 #include <array>
-#include <charconv>
 #include <map>
 
 namespace praetor::http {
 namespace {
 
-constexpr std::size_t block_bytes = 512; // of a tar
 constexpr const char* meta_name = "meta.json";
 constexpr const char* state_name = "state.bin";
 constexpr const char* sums_name = "SHA256SUMS";
 
 // -- writing ---------------------------------------------------------------
-
-void put(std::string& block, std::size_t at, std::string_view what) {
-  PRAETOR_ASSERT(at + what.size() <= block_bytes);
-  block.replace(at, what.size(), what);
-}
-
-std::string octal(std::uint64_t value, std::size_t digits) {
-  std::string out(digits, '0');
-  for (; value > 0; value /= 8) {
-    PRAETOR_ASSERT(digits > 0);
-    out[--digits] = static_cast<char>('0' + value % 8);
-  }
-  return out;
-}
-
-// The sum of a header's bytes, its own field taken as blanks.
-std::uint64_t header_sum(std::string_view block) {
-  std::uint64_t sum = 0;
-  for (std::size_t i = 0; i < block_bytes; ++i)
-    sum += i >= 148 && i < 156 ? ' ' : static_cast<unsigned char>(block[i]);
-  return sum;
-}
-
-void add_file(std::string& tar, std::string_view name, std::string_view bytes,
-              std::int64_t modified) {
-  std::string block(block_bytes, '\0');
-  put(block, 0, name);
-  put(block, 100, octal(0600, 7));
-  put(block, 108, octal(0, 7));
-  put(block, 116, octal(0, 7));
-  put(block, 124, octal(bytes.size(), 11));
-  put(block, 136, octal(static_cast<std::uint64_t>(modified), 11));
-  put(block, 156, "0");
-  put(block, 257, std::string_view("ustar\00000", 8));
-  put(block, 148, octal(header_sum(block), 6) + std::string("\0 ", 2));
-  tar += block;
-  tar += bytes;
-  tar.append((block_bytes - bytes.size() % block_bytes) % block_bytes, '\0');
-}
 
 std::string meta_json(const archive_facts& facts) {
   std::string out;
@@ -136,59 +96,22 @@ status check_gzip_head(std::string_view bytes) {
   return {};
 }
 
-std::optional<std::uint64_t> number_at(std::string_view field) {
-  // GNU's form of what octal digits are too few for.
-  if (!field.empty() && field[0] == '\x80') {
-    std::uint64_t out = 0;
-    for (auto c : field.substr(field.size() - 8))
-      out = out << 8 | static_cast<unsigned char>(c);
-    return out;
-  }
-  auto from = field.find_first_not_of(' ');
-  field = from == field.npos ? std::string_view() : field.substr(from);
-  field = field.substr(0, field.find_first_of(std::string_view("\0 ", 2)));
-  std::uint64_t out = 0;
-  auto* end = field.data() + field.size();
-  auto read = std::from_chars(field.data(), end, out, 8);
-  if (field.empty() || read.ptr != end || read.ec != std::errc{})
-    return std::nullopt;
-  return out;
-}
-
 using archive_files = std::map<std::string, std::string_view, std::less<>>;
 
 result<archive_files> untar(std::string_view tar) {
-  auto bad = [](const char* why) {
-    return bad_file(std::string("failed reading snapshot: ") + why);
-  };
-  archive_files out;
-  while (!tar.empty()) {
-    if (tar.size() < block_bytes)
-      return bad("unexpected EOF");
-    auto head = tar.substr(0, block_bytes);
-    if (head.find_first_not_of('\0') == head.npos)
-      break;
-    auto sum = number_at(head.substr(148, 8));
-    auto size = number_at(head.substr(124, 12));
-    if (!sum || *sum != header_sum(head) || !size)
-      return bad("archive/tar: invalid tar header");
-    tar.remove_prefix(block_bytes);
-    if (*size > tar.size())
-      return bad("unexpected EOF");
-    auto content = tar.substr(0, *size);
-    auto padded = (*size + block_bytes - 1) / block_bytes * block_bytes;
-    tar.remove_prefix(std::min<std::uint64_t>(padded, tar.size()));
-    auto name = head.substr(0, 100);
-    name = name.substr(0, name.find('\0'));
-    bool describes = head[156] == 'x' || head[156] == 'g'; // the next file
-    if (describes)
-      continue;
+  archive_files files;
+  for (tar_reader reader(tar);;) {
+    auto next = reader.next();
+    if (!next)
+      return bad_file("failed reading snapshot: " + next.failure().text);
+    const auto& entry = *next;
+    if (!entry)
+      return files;
+    std::string name(entry->name);
     if (name != meta_name && name != state_name && name != sums_name)
-      return bad_file("unexpected file \"" + std::string(name) +
-                      "\" in snapshot");
-    out[std::string(name)] = content;
+      return bad_file("unexpected file \"" + name + "\" in snapshot");
+    files[name] = entry->content;
   }
-  return out;
 }
 
 // Every file has its sum, and every sum its file.
@@ -261,13 +184,10 @@ std::string write_archive(archive_facts facts, std::string_view state,
   auto meta = meta_json(facts);
   auto sums = sha256(meta) + "  " + meta_name + "\n" + sha256(state) + "  " +
               state_name + "\n";
-  std::string tar;
-  tar.reserve(state.size() + 8 * block_bytes);
-  add_file(tar, meta_name, meta, modified);
-  add_file(tar, state_name, state, modified);
-  add_file(tar, sums_name, sums, modified);
-  tar.append(2 * block_bytes, '\0');
-  return gzip(tar);
+  const tar_entry entries[] = {
+      {meta_name, meta}, {state_name, state}, {sums_name, sums}};
+  return gzip(
+      write_tar(entries, {.mode = 0600, .modified_unix_seconds = modified}));
 }
 
 result<state_archive> read_archive(std::string_view bytes) {

@@ -68,9 +68,9 @@ write_action write_and_show(const call& c, Change&& change, acl_kind kind,
   shown.query.kind = query_kind::acl_record;
   shown.query.acl = kind;
   shown.query.name = std::move(name);
-  shown.pretty = out.pretty;
+  shown.pretty = out.response.pretty;
   shown.is_allowed = true;
-  out.shows = std::make_shared<const read_action>(std::move(shown));
+  out.response.shows = std::make_shared<const read_action>(std::move(shown));
   return out;
 }
 
@@ -145,9 +145,9 @@ action acl_bootstrap(const call& c) {
     change.reset_index = c.node.bootstrap_reset();
   auto id = change.token.accessor;
   auto out = write_and_show(c, std::move(change), acl_kind::token, id);
-  auto shown = *out.shows;
+  auto shown = *out.response.shows;
   shown.form = read_form::first_token;
-  out.shows = std::make_shared<const read_action>(std::move(shown));
+  out.response.shows = std::make_shared<const read_action>(std::move(shown));
   return out;
 }
 

@@ -44,7 +44,7 @@ template <class Change>
 write_action make_write(const call& c, Change&& change) {
   write_action out;
   out.command = model::acl_change{std::forward<Change>(change)};
-  out.pretty = pretty(c);
+  out.response.pretty = pretty(c);
   return out;
 }
 

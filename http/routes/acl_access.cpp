@@ -121,8 +121,8 @@ action put_legacy(const call& c, model::acl_token token, std::string source) {
   auto secret = token.secret;
   change.token = std::move(token);
   auto out = make_write(c, std::move(change));
-  out.reply = write_reply::session;
-  out.session_id = std::move(secret);
+  out.response.reply = write_reply::session;
+  out.response.session_id = std::move(secret);
   return out;
 }
 

@@ -79,7 +79,7 @@ action catalog_register(const call& c) {
     return refuse(500, fault);
   write_action out;
   out.command = to_command(*std::move(given), c.node);
-  out.pretty = pretty(c);
+  out.response.pretty = pretty(c);
   return out;
 }
 
@@ -94,7 +94,7 @@ action catalog_deregister(const call& c) {
   write_action out;
   out.command = model::catalog_deregister{given->node, given->service_id,
                                           given->check_id};
-  out.pretty = pretty(c);
+  out.response.pretty = pretty(c);
   return out;
 }
 

@@ -49,7 +49,7 @@ action put(const call& c, model::intention given, bool must_exist) {
   auto id = given.id;
   auto out = mesh_write(c, model::intention_put{std::move(given), must_exist},
                         write_reply::session);
-  out.session_id = std::move(id);
+  out.response.session_id = std::move(id);
   return out;
 }
 

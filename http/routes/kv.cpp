@@ -91,8 +91,8 @@ rendered_ptr value_too_large(const call& c) {
 action write(model::kv_operation&& operation, const parsed_options& options) {
   action out(std::in_place_type<write_action>);
   auto& made = std::get<write_action>(out);
-  made.tells_fence = operation.verb == model::kv_verb::lock;
-  made.pretty = options.pretty;
+  made.response.tells_fence = operation.verb == model::kv_verb::lock;
+  made.response.pretty = options.pretty;
   made.command.emplace<model::kv_operation>(std::move(operation));
   return out;
 }

@@ -12,8 +12,8 @@ inline write_action mesh_write(const call& c, const model::mesh_change& change,
                                write_reply reply = write_reply::boolean) {
   write_action out;
   out.command = model::mesh_command{model::encode_change(change)};
-  out.reply = reply;
-  out.pretty = pretty(c);
+  out.response.reply = reply;
+  out.response.pretty = pretty(c);
   return out;
 }
 

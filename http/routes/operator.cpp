@@ -61,7 +61,7 @@ action write_autopilot_configuration(const call& c) {
     return *other;
   write_action out;
   out.command = std::move(command);
-  out.pretty = pretty(c);
+  out.response.pretty = pretty(c);
   return out;
 }
 

@@ -113,7 +113,7 @@ action update_query(const call& c) {
   command.must_exist = true;
   write_action out;
   out.command = std::move(command);
-  out.reply = write_reply::nothing;
+  out.response.reply = write_reply::nothing;
   return out;
 }
 
@@ -122,7 +122,7 @@ action remove(const call& c) {
     return *refused;
   write_action out;
   out.command = model::query_remove{std::string(c.rest)};
-  out.reply = write_reply::nothing;
+  out.response.reply = write_reply::nothing;
   return out;
 }
 
@@ -139,9 +139,9 @@ action create_query(const call& c) {
   given->id = c.node.make_id();
   given->session = canonical_id(given->session);
   write_action out;
-  out.session_id = given->id;
-  out.reply = write_reply::session;
-  out.pretty = pretty(c);
+  out.response.session_id = given->id;
+  out.response.reply = write_reply::session;
+  out.response.pretty = pretty(c);
   out.command = model::query_put{*std::move(given), false};
   return out;
 }

@@ -96,9 +96,9 @@ action session_create(const call& c) {
     wanted.node = c.node.node_name;
   wanted.id = c.node.make_id();
   write_action out;
-  out.session_id = wanted.id;
-  out.reply = write_reply::session;
-  out.pretty = pretty(c);
+  out.response.session_id = wanted.id;
+  out.response.reply = write_reply::session;
+  out.response.pretty = pretty(c);
   out.command = model::session_create{std::move(wanted), *ttl};
   return out;
 }
@@ -108,7 +108,7 @@ action session_destroy(const call& c) {
     return *refused;
   write_action out;
   out.command = model::session_destroy{canonical_id(c.rest)};
-  out.pretty = pretty(c);
+  out.response.pretty = pretty(c);
   return out;
 }
 

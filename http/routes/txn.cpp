@@ -192,13 +192,6 @@ std::optional<action> translate(transaction& given, const node_context& node,
   return std::nullopt;
 }
 
-template <class Action>
-action finish(Action out, const model::outcome& outcome) {
-  if (!outcome.failures.empty())
-    return reply(render(out, outcome));
-  return out;
-}
-
 } // namespace
 
 action txn(const call& c) {
@@ -223,10 +216,12 @@ action txn(const call& c) {
     if (auto other = other_datacenter(c.from, c.node))
       return *other;
     write_action out;
-    out.reply = write_reply::transaction;
-    out.pretty = pretty(c);
+    out.response.reply = write_reply::transaction;
+    out.response.pretty = pretty(c);
     out.command = std::move(command);
-    return finish(std::move(out), outcome);
+    if (!outcome.failures.empty())
+      return reply(render(out.response, outcome));
+    return out;
   }
   auto options = parse_options(c.from, c.node);
   if (auto* refused = std::get_if<rendered_ptr>(&options))
@@ -234,9 +229,10 @@ action txn(const call& c) {
   auto& parsed = std::get<parsed_options>(options);
   if (auto other = other_datacenter(parsed.datacenter, c.node))
     return *other;
-  return finish(
-      transaction_read{std::move(command), parsed.read, parsed.pretty},
-      outcome);
+  transaction_read query{std::move(command), parsed.read, parsed.pretty};
+  if (!outcome.failures.empty())
+    return reply(render(query, outcome));
+  return query;
 }
 
 } // namespace praetor::http::routes

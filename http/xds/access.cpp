@@ -1,34 +1,46 @@
 #include "http/xds/access.hpp"
 
 #include "http/uri.hpp"
+#include "http/xds/envoy/core.hpp"
+#include "http/xds/envoy/rbac.hpp"
 #include "http/xds/parts.hpp"
 
 #include <set>
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
+
+// The next four functions build both principals and permissions, which have the
+// same field numbers for their logical operators.
+static_assert(envoy::principal::and_ids == envoy::permission::and_rules);
+static_assert(envoy::principal::or_ids == envoy::permission::or_rules);
+static_assert(envoy::principal::any == envoy::permission::any);
+static_assert(envoy::principal::not_id == envoy::permission::not_rule);
+static_assert(envoy::principal_set::ids == envoy::permission_set::rules);
 
 message all_of(const std::vector<message>& some) {
   message set;
   for (auto& one : some)
-    set.put(1, one);
-  return message().put(1, set);
+    set.embed(envoy::permission_set::rules, one);
+  return message().embed(envoy::permission::and_rules, set);
 }
 
 message any_of(const std::vector<message>& some) {
   message set;
   for (auto& one : some)
-    set.put(1, one);
-  return message().put(2, set);
+    set.embed(envoy::permission_set::rules, one);
+  return message().embed(envoy::permission::or_rules, set);
 }
 
 message whatever() {
-  return message().flag(3, true);
+  return message().boolean(envoy::permission::any, true);
 }
 
-// A principal and a permission negate by the same number.
 message none_of(const std::vector<message>& some) {
-  return message().put(8, any_of(some));
+  return message().embed(envoy::permission::not_rule, any_of(some));
 }
 
 message client_named(const std::string& trust_domain,
@@ -36,18 +48,25 @@ message client_named(const std::string& trust_domain,
   auto pattern = "^spiffe://" + regex_escaped(trust_domain) +
                  "/ns/default/dc/[^/]+/svc/" +
                  regex_escaped(encode_path(service)) + "$";
-  auto name = message().put(5, regex(pattern));
-  return message().put(4, message().put(2, name));
+  auto name =
+      message().embed(envoy::string_matcher::safe_regex, regex(pattern));
+  return message().embed(
+      envoy::principal::authenticated,
+      message().embed(envoy::authenticated::principal_name, name));
 }
 
 message request_like(const request_pattern& what) {
   std::vector<message> all = {whatever()};
   if (what.path.how != text_pattern::form::any)
-    all.push_back(message().put(10, message().put(1, matcher(what.path))));
+    all.push_back(message().embed(
+        envoy::permission::url_path,
+        message().embed(envoy::path_matcher::path, matcher(what.path))));
   for (auto& one : what.headers)
-    all.push_back(message().put(4, header_matcher(one)));
+    all.push_back(
+        message().embed(envoy::permission::header, header_matcher(one)));
   if (!what.methods.empty())
-    all.push_back(message().put(4, method_matcher(what.methods)));
+    all.push_back(message().embed(envoy::permission::header,
+                                  method_matcher(what.methods)));
   return all_of(all);
 }
 
@@ -91,7 +110,8 @@ message access_rules(const access& given) {
   if (for_all && for_all->rules.empty())
     usual = for_all->is_allowed;
   message rules;
-  rules.number(1, usual ? 1 : 0); // denies those that match, or allows them
+  rules.varint(envoy::rbac::action,
+               usual ? envoy::rbac_action::deny : envoy::rbac_action::allow);
   auto add = [&](const permission& one, const message& who) {
     std::vector<message> what;
     if (!one.rules.empty() && given.sees_requests)
@@ -102,8 +122,9 @@ message access_rules(const access& given) {
       return;
     message policy;
     for (auto& each : what)
-      policy.put(1, each);
-    rules.entry(2, "from " + one.source, policy.put(2, who));
+      policy.embed(envoy::rbac_policy::permissions, each);
+    rules.map_entry(envoy::rbac::policies, "from " + one.source,
+                    policy.embed(envoy::rbac_policy::principals, who));
   };
   std::vector<message> named;
   for (auto* one : exact) {

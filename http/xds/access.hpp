@@ -3,8 +3,8 @@
 // Intentions as Envoy's rules: who may connect, and what single requests may
 // do.
 
-#include "http/xds/protobuf.hpp"
 #include "http/xds/proxy.hpp"
+#include "protocol/base/protobuf.hpp"
 
 namespace praetor::http::xds {
 
@@ -18,6 +18,6 @@ struct access {
 };
 
 /// config.rbac.v3.RBAC.
-message access_rules(const access& given);
+protobuf::message access_rules(const access& given);
 
 } // namespace praetor::http::xds

@@ -1,43 +1,53 @@
 // config.cluster.v3.Cluster: a set of instances, and how they are called.
 
+#include "http/xds/envoy/cluster.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/plan.hpp"
+#include "protocol/base/ip_address.hpp"
 
 #include <algorithm>
-#include <arpa/inet.h>
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 void choose_protocol(message& cluster, std::string_view protocol) {
   if (!is_http2(protocol))
     return;
-  auto http2 = message().put(3, message().put(2, message()));
+  auto http2 = message().embed(
+      envoy::upstream_http_options::explicit_http_config,
+      message().embed(envoy::explicit_http_config::http2_protocol_options,
+                      message()));
   std::string name = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
-  cluster.entry(36, name,
-                message().text(1, "type.googleapis.com/" + name).put(2, http2));
+  cluster.map_entry(
+      envoy::cluster::typed_extension_protocol_options, name,
+      protobuf::pack_any("type.googleapis.com/" + name, http2.bytes()));
 }
 
 void wrap_if_set(message& to, int field, const settings& from,
                  const char* key) {
   if (auto number = from.number(key).value_or(0))
-    to.wrapped(field, number);
+    to.wrapper(field, number);
 }
 
 // Instances that fail are left out for a while.
 message passive_check(const settings& how) {
   message out;
-  wrap_if_set(out, 1, how, "max_failures");
+  wrap_if_set(out, envoy::outlier_detection::consecutive_5xx, how,
+              "max_failures");
   if (auto time = how.milliseconds("interval"))
-    out.milliseconds(2, time);
+    out.duration_ms(envoy::outlier_detection::interval, time);
   if (auto time = how.milliseconds("base_ejection_time"))
-    out.milliseconds(3, time);
+    out.duration_ms(envoy::outlier_detection::base_ejection_time, time);
   if (auto percent = how.number("max_ejection_percent"))
-    out.wrapped(4, *percent);
+    out.wrapper(envoy::outlier_detection::max_ejection_percent, *percent);
   else // Envoy's 10 % are none of fewer than ten
-    out.wrapped(25, how.number("max_failures").has_value());
+    out.wrapper(envoy::outlier_detection::always_eject_one_host,
+                how.number("max_failures").has_value());
   if (auto percent = how.number("enforcing_consecutive_5xx"))
-    out.wrapped(5, *percent);
+    out.wrapper(envoy::outlier_detection::enforcing_consecutive_5xx, *percent);
   return out;
 }
 
@@ -45,26 +55,37 @@ message passive_check(const settings& how) {
 void add_limits(message& to, const settings& how) {
   message limits;
   for (auto& from : {how, how.part("limits")}) {
-    wrap_if_set(limits, 2, from, "max_connections");
-    wrap_if_set(limits, 3, from, "max_pending_requests");
-    wrap_if_set(limits, 4, from, "max_concurrent_requests");
+    wrap_if_set(limits, envoy::thresholds::max_connections, from,
+                "max_connections");
+    wrap_if_set(limits, envoy::thresholds::max_pending_requests, from,
+                "max_pending_requests");
+    wrap_if_set(limits, envoy::thresholds::max_requests, from,
+                "max_concurrent_requests");
   }
   if (!limits.bytes().empty())
-    to.put(10, message().put(1, limits));
+    to.embed(envoy::cluster::circuit_breakers,
+             message().embed(envoy::circuit_breakers::thresholds, limits));
 }
 
 void add_balancer(plan& to, message& cluster, const settings& how) {
   auto policy = how.text("Policy", "round_robin");
   message more;
   if (policy == "least_request") {
-    wrap_if_set(more, 1, how.part("LeastRequestConfig"), "ChoiceCount");
-    cluster.number(6, 1).put(37, more);
+    wrap_if_set(more, envoy::least_request_lb_config::choice_count,
+                how.part("LeastRequestConfig"), "ChoiceCount");
+    cluster.varint(envoy::cluster::lb_policy, envoy::lb_policy::least_request)
+        .embed(envoy::cluster::least_request_lb_config, more);
   } else if (policy == "ring_hash") {
-    wrap_if_set(more, 1, how.part("RingHashConfig"), "MinimumRingSize");
-    wrap_if_set(more, 4, how.part("RingHashConfig"), "MaximumRingSize");
-    cluster.number(6, 2).put(23, more);
+    wrap_if_set(more, envoy::ring_hash_lb_config::minimum_ring_size,
+                how.part("RingHashConfig"), "MinimumRingSize");
+    wrap_if_set(more, envoy::ring_hash_lb_config::maximum_ring_size,
+                how.part("RingHashConfig"), "MaximumRingSize");
+    cluster.varint(envoy::cluster::lb_policy, envoy::lb_policy::ring_hash)
+        .embed(envoy::cluster::ring_hash_lb_config, more);
   } else if (policy == "random" || policy == "maglev") {
-    cluster.number(6, policy == "random" ? 3 : 5);
+    cluster.varint(envoy::cluster::lb_policy, policy == "random"
+                                                  ? envoy::lb_policy::random
+                                                  : envoy::lb_policy::maglev);
   } else if (policy != "round_robin") {
     to.complain("LoadBalancer.Policy: \"" + policy +
                 "\" is not a supported policy");
@@ -72,11 +93,8 @@ void add_balancer(plan& to, message& cluster, const settings& how) {
 }
 
 bool has_host_name(const instances* all) {
-  return std::ranges::any_of(*all, [](auto& one) {
-    in6_addr bytes;
-    return ::inet_pton(AF_INET, one.address.c_str(), &bytes) != 1 &&
-           ::inet_pton(AF_INET6, one.address.c_str(), &bytes) != 1;
-  });
+  return std::ranges::any_of(
+      *all, [](auto& one) { return !parse_ip_address(one.address); });
 }
 
 // The user's cluster, with the mesh's TLS. It has our name, for our listener,
@@ -89,7 +107,9 @@ void add_given_cluster(plan& to, const cluster& wanted, escape_hatch given) {
     if (name.empty())
       continue;
     to.add(kind::cluster, name,
-           message(*made).text(1, name).put(24, *wanted.tls));
+           message(*made)
+               .string(envoy::cluster::name, name)
+               .embed(envoy::cluster::transport_socket, *wanted.tls));
     to.add(kind::endpoints, name, load_assignment(name, wanted.places));
   }
 }
@@ -99,26 +119,36 @@ void add_given_cluster(plan& to, const cluster& wanted, escape_hatch given) {
 void add_cluster(plan& to, const cluster& wanted) {
   auto places = load_assignment(wanted.name, wanted.places);
   message made;
-  made.text(1, wanted.name);
+  made.string(envoy::cluster::name, wanted.name);
   if (std::ranges::any_of(wanted.places, has_host_name)) {
     // Envoy resolves only names that stand in the cluster itself.
     auto type = to.own.text("envoy_dns_discovery_type");
     bool is_one = wanted.places.size() == 1 && wanted.places[0]->size() == 1;
-    made.number(2, is_one && is_same_key(type, "logical_dns") ? 2 : 1)
-        .number(17, 3) // IPv4 first
-        .put(33, places);
+    made.varint(envoy::cluster::type, is_one && is_same_key(type, "logical_dns")
+                                          ? envoy::discovery_type::logical_dns
+                                          : envoy::discovery_type::strict_dns)
+        .varint(envoy::cluster::dns_lookup_family,
+                envoy::dns_lookup_family::v4_preferred)
+        .embed(envoy::cluster::load_assignment, places);
   } else {
-    made.number(2, 3).put(3, message().put(1, same_stream()));
+    made.varint(envoy::cluster::type, envoy::discovery_type::eds)
+        .embed(envoy::cluster::eds_cluster_config,
+               message().embed(envoy::eds_cluster_config::eds_config,
+                               same_stream()));
     to.add(kind::endpoints, wanted.name, places);
   }
   auto limit =
       wanted.how.number("connect_timeout_ms").value_or(wanted.connect_ms);
-  made.milliseconds(4, limit > 0 ? limit : usual_connect_ms)
-      .put(19, passive_check(wanted.how.part("passive_health_check")))
+  made.duration_ms(envoy::cluster::connect_timeout,
+                   limit > 0 ? limit : usual_connect_ms)
+      .embed(envoy::cluster::outlier_detection,
+             passive_check(wanted.how.part("passive_health_check")))
       // Nobody is asked whom the checks say to be down.
-      .put(27, message().put(1, message()));
+      .embed(envoy::cluster::common_lb_config,
+             message().embed(envoy::common_lb_config::healthy_panic_threshold,
+                             message()));
   if (wanted.tls)
-    made.put(24, *wanted.tls);
+    made.embed(envoy::cluster::transport_socket, *wanted.tls);
   add_limits(made, wanted.how);
   add_balancer(to, made, wanted.balancer);
   choose_protocol(made, wanted.protocol);
@@ -127,14 +157,26 @@ void add_cluster(plan& to, const cluster& wanted) {
 
 void add_local_cluster(plan& to, const std::string& name,
                        const message& address, std::string_view protocol) {
-  auto where = message().put(1, message().put(1, address));
+  auto where =
+      message().embed(envoy::lb_endpoint::endpoint,
+                      message().embed(envoy::endpoint::address, address));
   auto limit = to.own.number("local_connect_timeout_ms").value_or(0);
   message made;
-  made.text(1, name)
-      .milliseconds(4, limit > 0 ? limit : usual_connect_ms)
-      .put(33, message().text(1, name).put(2, message().put(2, where)));
+  made.string(envoy::cluster::name, name)
+      .duration_ms(envoy::cluster::connect_timeout,
+                   limit > 0 ? limit : usual_connect_ms)
+      .embed(
+          envoy::cluster::load_assignment,
+          message()
+              .string(envoy::cluster_load_assignment::cluster_name, name)
+              .embed(envoy::cluster_load_assignment::endpoints,
+                     message().embed(envoy::locality_lb_endpoints::lb_endpoints,
+                                     where)));
   if (auto most = to.own.number("max_inbound_connections").value_or(0))
-    made.put(10, message().put(1, message().wrapped(2, most)));
+    made.embed(envoy::cluster::circuit_breakers,
+               message().embed(envoy::circuit_breakers::thresholds,
+                               message().wrapper(
+                                   envoy::thresholds::max_connections, most)));
   choose_protocol(made, protocol);
   to.add(kind::cluster, name, made);
 }

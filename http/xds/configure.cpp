@@ -7,6 +7,8 @@
 
 namespace praetor::http::xds {
 
+using protobuf::message;
+
 void plan::add(kind what, const std::string& name, const message& made,
                std::string_view guard) {
   out.resources[static_cast<std::size_t>(what)][name] =

@@ -1,11 +1,15 @@
 #include "http/xds/conversation.hpp"
 
+#include "http/xds/envoy/route.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 // By this name a client asks for everything.
@@ -84,7 +88,8 @@ void conversation::take_rejection(interest& into, kind what) {
     // Without virtual hosts, the listener's own RBAC filter denies.
     into.rejected.try_emplace(
         name, rejection{version, into.refusal, is_closed,
-                        make_resource(message().text(1, name))});
+                        make_resource(message().string(
+                            envoy::route_configuration::name, name))});
   }
 }
 

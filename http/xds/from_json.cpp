@@ -7,26 +7,53 @@
 #include <charconv>
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 namespace json = boost::json;
 
+// Field numbers from google/protobuf/struct.proto and
+// xds/type/v3/typed_struct.proto.
+namespace struct_field {
+constexpr int fields = 1;
+} // namespace struct_field
+namespace value_field {
+constexpr int null_value = 1;
+constexpr int number_value = 2;
+constexpr int string_value = 3;
+constexpr int bool_value = 4;
+constexpr int struct_value = 5;
+constexpr int list_value = 6;
+} // namespace value_field
+namespace list_value_field {
+constexpr int values = 1;
+} // namespace list_value_field
+namespace typed_struct_field {
+constexpr int type_url = 1;
+constexpr int value = 2;
+} // namespace typed_struct_field
+
 // google.protobuf.Value.
 message any_value(const json::value& given) {
   if (given.is_number())
-    return message().real(2, given.to_number<double>());
+    return message().explicit_double(value_field::number_value,
+                                     given.to_number<double>());
   if (given.is_string())
-    return message().put(3, std::string_view(given.get_string()));
+    return message().explicit_string(value_field::string_value,
+                                     std::string_view(given.get_string()));
   if (given.is_bool())
-    return message().choice(4, given.get_bool());
+    return message().explicit_varint(value_field::bool_value, given.get_bool());
   if (given.is_object())
-    return message().put(5, struct_of(given.get_object()));
+    return message().embed(value_field::struct_value,
+                           struct_of(given.get_object()));
   if (given.is_null())
-    return message().choice(1, 0);
+    return message().explicit_varint(value_field::null_value, 0);
   message list;
   for (auto& one : given.get_array())
-    list.put(1, any_value(one));
-  return message().put(6, list);
+    list.embed(list_value_field::values, any_value(one));
+  return message().embed(value_field::list_value, list);
 }
 
 const schema_field* field_named(const schema_type& in, std::string_view name) {
@@ -59,7 +86,9 @@ status put_extension(message& to, int number, const json::value& given) {
   auto rest = given.get_object();
   rest.erase("@type");
   to.any(number, "type.googleapis.com/xds.type.v3.TypedStruct",
-         message().text(1, type).put(2, struct_of(rest)));
+         message()
+             .string(typed_struct_field::type_url, type)
+             .embed(typed_struct_field::value, struct_of(rest)));
   return {};
 }
 
@@ -70,14 +99,14 @@ status put_named_type(message& to, int number, const std::string& type,
     auto made = from_json(type, given);
     if (!made)
       return made.failure();
-    to.put(number, *made);
+    to.embed(number, *made);
     return {};
   }
   auto* found =
       given.is_string() ? field_named(fields, given.get_string()) : nullptr;
   if (!found)
     return bad_input("must be an enum name such as " + fields.front().name);
-  to.choice(number, static_cast<std::uint64_t>(found->number));
+  to.explicit_varint(number, static_cast<std::uint64_t>(found->number));
   return {};
 }
 
@@ -91,25 +120,27 @@ status put_json(message& to, int number, const std::string& type,
   span time{};
   if (type.front() == '*' && given.is_object()) {
     for (auto& [key, value] : given.get_object()) {
-      auto entry = message().text(1, key);
-      if (auto ok = put_json(entry, 2, type.substr(1), value); !ok)
+      auto entry = message().string(protobuf::map_key_field, key);
+      if (auto ok =
+              put_json(entry, protobuf::map_value_field, type.substr(1), value);
+          !ok)
         return named(std::string(key), ok.failure());
-      to.put(number, entry);
+      to.embed(number, entry);
     }
   } else if (type == "text" && given.is_string()) {
-    to.put(number, std::string_view(given.get_string()));
+    to.explicit_string(number, std::string_view(given.get_string()));
   } else if (type == "whole" && whole) {
-    to.choice(number, *whole);
+    to.explicit_varint(number, *whole);
   } else if (type == "boxed" && whole) {
-    to.wrapped(number, *whole);
+    to.wrapper(number, *whole);
   } else if (type == "real" && given.is_number()) {
-    to.real(number, given.to_number<double>());
+    to.explicit_double(number, given.to_number<double>());
   } else if (type == "struct" && given.is_object()) {
-    to.put(number, struct_of(given.get_object()));
+    to.embed(number, struct_of(given.get_object()));
   } else if (type == "duration" && given.is_string() &&
              read_duration(given, time) && time >= span{}) {
-    to.milliseconds(number, static_cast<std::uint64_t>(
-                                time / std::chrono::milliseconds(1)));
+    to.duration_ms(number, static_cast<std::uint64_t>(
+                               time / std::chrono::milliseconds(1)));
   } else {
     return bad_input("the value has the wrong type");
   }
@@ -121,7 +152,7 @@ status put_json(message& to, int number, const std::string& type,
 message struct_of(const json::object& given) {
   message out;
   for (auto& [key, value] : given)
-    out.entry(1, key, any_value(value));
+    out.map_entry(struct_field::fields, key, any_value(value));
   return out;
 }
 

@@ -4,7 +4,7 @@
 // (`typed_config`) travels as an xds.type.v3.TypedStruct, which Envoy converts
 // itself: so all that it knows can be used, without their schemas here.
 
-#include "http/xds/protobuf.hpp"
+#include "protocol/base/protobuf.hpp"
 #include "protocol/base/result.hpp"
 
 #include <boost/json/value.hpp>
@@ -12,10 +12,10 @@
 namespace praetor::http::xds {
 
 /// The error names the field. `type` is one of schema.hpp.
-result<message> from_json(const std::string& type,
-                          const boost::json::value& given);
+result<protobuf::message> from_json(const std::string& type,
+                                    const boost::json::value& given);
 
 /// google.protobuf.Struct.
-message struct_of(const boost::json::object& given);
+protobuf::message struct_of(const boost::json::object& given);
 
 } // namespace praetor::http::xds

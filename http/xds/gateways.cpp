@@ -4,10 +4,15 @@
 // which it cannot read any further.
 
 #include "http/uri.hpp"
+#include "http/xds/envoy/listener.hpp"
+#include "http/xds/envoy/route.hpp"
 #include "http/xds/plan.hpp"
 #include "http/xds/routes.hpp"
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 using link_list = std::vector<const boost::json::value*>;
@@ -36,18 +41,24 @@ std::map<std::pair<std::string, int>, std::string> bindings_of(const plan& to) {
 }
 
 message for_server_name(const std::string& name, message chain) {
-  return message().put(3, chain.put(1, message().text(11, name)));
+  return message().embed(
+      envoy::listener::filter_chains,
+      chain.embed(
+          envoy::filter_chain::filter_chain_match,
+          message().string(envoy::filter_chain_match::server_names, name)));
 }
 
 // A connection for any other name meets a chain without filters, and is closed.
 void listen_by_names(plan& to, message chains) {
-  chains.put(3, message())
-      .put(9,
-           message()
-               .text(1, "envoy.filters.listener.tls_inspector")
-               .any(3,
-                    type_name("filters.listener.tls_inspector.v3.TlsInspector"),
-                    message()));
+  chains.embed(envoy::listener::filter_chains, message())
+      .embed(
+          envoy::listener::listener_filters,
+          message()
+              .string(envoy::listener_filter::name,
+                      "envoy.filters.listener.tls_inspector")
+              .any(envoy::listener_filter::typed_config,
+                   type_name("filters.listener.tls_inspector.v3.TlsInspector"),
+                   message()));
   for (auto& [place, name] : bindings_of(to))
     add_listener(to, name, place.first, place.second, direction::inbound,
                  chains);
@@ -142,11 +153,11 @@ void add_ingress_listener(plan& to, int port, const link_list& links) {
       truth_of(member_of(entry, "TLS"), "Enabled")) {
     auto socket = public_tls_server(*tls, protocol);
     to.listener_guard = socket.bytes();
-    chain.put(6, socket);
+    chain.embed(envoy::filter_chain::transport_socket, socket);
   }
   for (auto& [place, unused] : bindings_of(to))
     add_listener(to, protocol, place.first, port, direction::outbound,
-                 message().put(3, chain));
+                 message().embed(envoy::listener::filter_chains, chain));
 }
 
 // The filter chains for one service outside the mesh.
@@ -170,10 +181,11 @@ message terminate(plan& to, const boost::json::value& link) {
   auto listed = listed_service(
       member_of(to.mesh.entry("terminating-gateway", to.service), "Services"),
       service);
-  auto action = message().wrapped(7, !listed.flag("DisableAutoHostRewrite"));
+  auto action = message().wrapper(envoy::route_action::auto_host_rewrite,
+                                  !listed.flag("DisableAutoHostRewrite"));
   add_hash_policies(action, resolver.part("LoadBalancer"));
   if (auto time = resolver.milliseconds("RequestTimeout"))
-    action.milliseconds(8, time);
+    action.duration_ms(envoy::route_action::timeout, time);
   message chains;
   for (auto& one : destinations_of(to, service, resolver)) {
     cluster made{one.name,
@@ -245,11 +257,12 @@ void plan_mesh_gateway(plan& to) {
                            to.own});
     }
   // The name chooses the cluster, so a new service changes no listener.
-  auto by_name = message()
-                     .put(3, filter("envoy.filters.network.sni_cluster",
-                                    "filters.network.sni_cluster.v3.SniCluster",
-                                    message()))
-                     .merge(forward_connections(to, "", "mesh_gateway_local"));
+  auto by_name =
+      message()
+          .embed(envoy::filter_chain::filters,
+                 filter("envoy.filters.network.sni_cluster",
+                        "filters.network.sni_cluster.v3.SniCluster", message()))
+          .merge(forward_connections(to, "", "mesh_gateway_local"));
   auto chains = for_server_name("*." + to.mesh.sni_of(here), by_name);
   std::set<std::string> others; // the API sorts them by a distance that changes
   for (auto& one : elements_of(to.mesh.json("/v1/catalog/datacenters")))

@@ -1,11 +1,18 @@
 // config.listener.v3.Listener, and the filters that its connections pass.
 
 #include "http/xds/access.hpp"
+#include "http/xds/envoy/core.hpp"
+#include "http/xds/envoy/listener.hpp"
+#include "http/xds/envoy/rbac.hpp"
+#include "http/xds/envoy/route.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/plan.hpp"
 #include "http/xds/routes.hpp"
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 // The members have the names that readers of Consul's access logs look for.
@@ -31,10 +38,13 @@ std::optional<message> access_log(plan& to) {
     return {};
   message format;
   if (auto text = how.text("TextFormat"); !text.empty()) {
-    format.put(5, message().text(3, text.ends_with('\n') ? text : text + "\n"));
+    format.embed(envoy::substitution_format_string::text_format_source,
+                 message().string(envoy::data_source::inline_string,
+                                  text.ends_with('\n') ? text : text + "\n"));
   } else if (auto line = parse_json(how.text("JSONFormat", usual_log_line));
              line && line->is_object()) {
-    format.put(2, struct_of(line->get_object()));
+    format.embed(envoy::substitution_format_string::json_format,
+                 struct_of(line->get_object()));
   } else {
     to.complain("AccessLogs.JSONFormat: must be a JSON object");
     return {};
@@ -46,35 +56,51 @@ std::optional<message> access_log(plan& to) {
   }
   if (type == "file")
     return filter("access_log", "access_loggers.file.v3.FileAccessLog",
-                  message().text(1, how.text("Path")).put(5, format));
+                  message()
+                      .string(envoy::file_access_log::path, how.text("Path"))
+                      .embed(envoy::file_access_log::log_format, format));
+  static_assert(envoy::stderr_access_log::log_format ==
+                envoy::stdout_access_log::log_format);
   return filter("access_log",
                 type == "stderr" ? "access_loggers.stream.v3.StderrAccessLog"
                                  : "access_loggers.stream.v3.StdoutAccessLog",
-                message().put(1, format));
+                message().embed(envoy::stdout_access_log::log_format, format));
 }
 
 // Routes are told apart from the filter, so that a change takes no connection
 // down.
 message request_chain(plan& to, const std::string& name, const message& hosts,
                       message manager, std::string_view guard = {}) {
-  to.add(kind::route, name, message().text(1, name).merge(hosts), guard);
-  manager.put(3, message().put(1, same_stream()).text(2, name))
-      .put(5, filter("envoy.filters.http.router",
-                     "filters.http.router.v3.Router", message()))
-      .put(23, message().text(1, "websocket"));
+  to.add(kind::route, name,
+         message().string(envoy::route_configuration::name, name).merge(hosts),
+         guard);
+  manager
+      .embed(envoy::http_connection_manager::rds,
+             message()
+                 .embed(envoy::rds::config_source, same_stream())
+                 .string(envoy::rds::route_config_name, name))
+      .embed(envoy::http_connection_manager::http_filters,
+             filter("envoy.filters.http.router",
+                    "filters.http.router.v3.Router", message()))
+      .embed(
+          envoy::http_connection_manager::upgrade_configs,
+          message().string(envoy::upgrade_config::upgrade_type, "websocket"));
   if (auto log = access_log(to))
-    manager.put(13, *log);
+    manager.embed(envoy::http_connection_manager::access_log, *log);
   if (auto size = to.own.number("max_request_headers_kb").value_or(0))
-    manager.wrapped(29, std::min(size, request_headers_kb_max));
+    manager.wrapper(envoy::http_connection_manager::max_request_headers_kb,
+                    std::min(size, request_headers_kb_max));
   if (auto given = to.hatch(to.own, "envoy_listener_tracing_json", "Tracing"))
-    manager.put(7, given->made);
+    manager.embed(envoy::http_connection_manager::tracing, given->made);
   else if (!to.own.text("envoy_tracing_json").empty())
-    manager.put(7, message().put(4, message())); // what clients have begun
-  return message().put(3,
-                       filter("envoy.filters.network.http_connection_manager",
-                              "filters.network.http_connection_manager.v3."
-                              "HttpConnectionManager",
-                              manager));
+    // With 0 % sampling, Envoy continues only the traces that clients started.
+    manager.embed(envoy::http_connection_manager::tracing,
+                  message().embed(envoy::tracing::random_sampling, message()));
+  return message().embed(envoy::filter_chain::filters,
+                         filter("envoy.filters.network.http_connection_manager",
+                                "filters.network.http_connection_manager.v3."
+                                "HttpConnectionManager",
+                                manager));
 }
 
 message rules_of(plan& to, const std::vector<permission>& permissions,
@@ -99,49 +125,70 @@ bool merges_slashes(const guarded_service& wanted) {
 // The fields of an HttpConnectionManager that prepare a request for intentions
 // and for the service.
 message normalization_of(const guarded_service& wanted) {
-  constexpr unsigned sanitize_and_set = 3;
   auto& rules = wanted.requests;
   message fields;
   // The service learns who calls, and believes no header of the client.
   if (!rules.removes_client_certificate)
-    fields.number(16, sanitize_and_set).put(17, message().flag(5, true));
+    fields
+        .varint(envoy::http_connection_manager::forward_client_cert_details,
+                envoy::forward_client_cert_details::sanitize_set)
+        .embed(envoy::http_connection_manager::set_current_client_cert_details,
+               message().boolean(envoy::set_current_client_cert_details::uri,
+                                 true));
   // Otherwise "/a/../secret" and "//secret" would pass a rule about paths.
-  fields.wrapped(30, rules.normalizes_path)
-      .flag(33, merges_slashes(wanted))
-      .number(45, rules.escaped_slashes);
+  fields
+      .wrapper(envoy::http_connection_manager::normalize_path,
+               rules.normalizes_path)
+      .boolean(envoy::http_connection_manager::merge_slashes,
+               merges_slashes(wanted))
+      .varint(envoy::http_connection_manager::path_with_escaped_slashes_action,
+              rules.escaped_slashes);
   if (rules.underscores != 0)
-    fields.put(35, message().number(5, rules.underscores));
+    fields.embed(
+        envoy::http_connection_manager::common_http_protocol_options,
+        message().varint(
+            envoy::http_protocol_options::headers_with_underscores_action,
+            rules.underscores));
   return fields;
 }
 
 message guard_requests(plan& to, const guarded_service& wanted) {
-  auto action = message(wanted.action).text(1, wanted.cluster);
+  auto action = message(wanted.action)
+                    .string(envoy::route_action::cluster, wanted.cluster);
   add_timeout(action, wanted.how.text("protocol"),
               wanted.how.number("local_request_timeout_ms"));
   if (auto idle = wanted.how.number("local_idle_timeout_ms"))
-    action.milliseconds(24, *idle);
-  auto rules = message().put(
-      2, message().put(1, rules_of(to, wanted.permissions, true)));
+    action.duration_ms(envoy::route_action::idle_timeout, *idle);
+  auto rules =
+      message().embed(envoy::rbac_per_route::rbac,
+                      message().embed(envoy::http_rbac_filter::rules,
+                                      rules_of(to, wanted.permissions, true)));
   message host;
   // Routes change at once, while connections stay with their old listener,
   // which may not merge slashes yet.
   if (merges_slashes(wanted))
-    host.put(3, message()
-                    .put(1, message().put(10, regex(".*//.*")))
-                    .put(7, message().number(1, 403)));
+    host.embed(envoy::virtual_host::routes,
+               message()
+                   .embed(envoy::route::match,
+                          message().embed(envoy::route_match::safe_regex,
+                                          regex(".*//.*")))
+                   .embed(envoy::route::direct_response,
+                          message().varint(
+                              envoy::direct_response_action::status, 403)));
   host.merge(one_route({}, action));
-  host.entry(15, access_filter,
-             message()
-                 .text(1, type_name("filters.http.rbac.v3.RBACPerRoute"))
-                 .put(2, rules));
+  host.map_entry(
+      envoy::virtual_host::typed_per_filter_config, access_filter,
+      protobuf::pack_any(type_name("filters.http.rbac.v3.RBACPerRoute"),
+                         rules.bytes()));
   auto normalization = normalization_of(wanted);
   to.listener_guard += wanted.name + normalization.bytes();
   message manager;
   manager
-      .text(2, wanted.name)
+      .string(envoy::http_connection_manager::stat_prefix, wanted.name)
       // Nobody is permitted anything but by the routes.
-      .put(5, filter(access_filter, "filters.http.rbac.v3.RBAC",
-                     message().put(1, message())))
+      .embed(envoy::http_connection_manager::http_filters,
+             filter(access_filter, "filters.http.rbac.v3.RBAC",
+                    message().embed(envoy::http_rbac_filter::rules, message())))
       .merge(normalization);
   return request_chain(to, wanted.name, virtual_host(wanted.name, {"*"}, host),
                        manager, rules.bytes());
@@ -170,53 +217,72 @@ void add_listener(plan& to, const std::string& name, const std::string& address,
                   unsigned socket_mode) {
   auto whole = name + ":" + address + ":" + std::to_string(port);
   message made;
-  made.text(1, whole)
-      .put(2, address_of(address, port, socket_mode))
+  made.string(envoy::listener::name, whole)
+      .embed(envoy::listener::address, address_of(address, port, socket_mode))
       .merge(rest)
-      .number(16, static_cast<unsigned>(where));
+      .varint(envoy::listener::traffic_direction, static_cast<unsigned>(where));
   // Connections that no filter chain takes.
   if (auto log = access_log(to);
       log && !to.own.part("AccessLogs").flag("DisableListenerLogs"))
-    made.put(22, log->put(2, message().put(9, message().text(1, "NR"))));
+    made.embed(envoy::listener::access_log,
+               log->embed(envoy::access_log::filter,
+                          message().embed(
+                              envoy::access_log_filter::response_flag_filter,
+                              message().string(
+                                  envoy::response_flag_filter::flags, "NR"))));
   to.add(kind::listener, whole, made, to.listener_guard);
 }
 
 message forward_connections(plan& to, const std::string& cluster,
                             const std::string& statistics) {
-  auto made = message().text(1, statistics).put(2, std::string_view(cluster));
+  auto made = message()
+                  .string(envoy::tcp_proxy::stat_prefix, statistics)
+                  .explicit_string(envoy::tcp_proxy::cluster, cluster);
   if (auto log = access_log(to))
-    made.put(5, *log);
-  return message().put(3,
-                       filter("envoy.filters.network.tcp_proxy",
-                              "filters.network.tcp_proxy.v3.TcpProxy", made));
+    made.embed(envoy::tcp_proxy::access_log, *log);
+  return message().embed(envoy::filter_chain::filters,
+                         filter("envoy.filters.network.tcp_proxy",
+                                "filters.network.tcp_proxy.v3.TcpProxy", made));
 }
 
 message forward_requests(plan& to, const std::string& name,
                          const message& hosts, const std::string& statistics) {
-  return request_chain(to, name, hosts, message().text(2, statistics));
+  return request_chain(
+      to, name, hosts,
+      message().string(envoy::http_connection_manager::stat_prefix,
+                       statistics));
 }
 
 message guard_connections(plan& to,
                           const std::vector<permission>& permissions) {
   auto rules = rules_of(to, permissions, false);
   to.listener_guard += rules.bytes();
-  return message().put(
-      3, filter("envoy.filters.network.rbac", "filters.network.rbac.v3.RBAC",
-                message().put(1, rules).text(3, "connect_authz")));
+  return message().embed(
+      envoy::filter_chain::filters,
+      filter("envoy.filters.network.rbac", "filters.network.rbac.v3.RBAC",
+             message()
+                 .embed(envoy::network_rbac_filter::rules, rules)
+                 .string(envoy::network_rbac_filter::stat_prefix,
+                         "connect_authz")));
 }
 
 message guard_service(plan& to, const guarded_service& wanted) {
   message chain;
   if (auto most = wanted.how.number("max_inbound_connections").value_or(0))
-    chain.put(3, filter("envoy.filters.network.connection_limit",
-                        "filters.network.connection_limit.v3.ConnectionLimit",
-                        message().text(1, wanted.name).wrapped(2, most)));
+    chain.embed(
+        envoy::filter_chain::filters,
+        filter("envoy.filters.network.connection_limit",
+               "filters.network.connection_limit.v3.ConnectionLimit",
+               message()
+                   .string(envoy::connection_limit::stat_prefix, wanted.name)
+                   .wrapper(envoy::connection_limit::max_connections, most)));
   if (has_requests(wanted.how.text("protocol")))
     chain.merge(guard_requests(to, wanted));
   else
     chain.merge(guard_connections(to, wanted.permissions))
         .merge(forward_connections(to, wanted.cluster, wanted.name));
-  return chain.put(6, mutual_tls_server(to, wanted.certificate));
+  return chain.embed(envoy::filter_chain::transport_socket,
+                     mutual_tls_server(to, wanted.certificate));
 }
 
 } // namespace praetor::http::xds

@@ -1,29 +1,42 @@
 #include "http/xds/parts.hpp"
 
+#include "http/xds/envoy/cluster.hpp"
+#include "http/xds/envoy/core.hpp"
+#include "http/xds/envoy/listener.hpp"
+#include "http/xds/envoy/route.hpp"
+
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 // The share of a priority's instances beyond which the next one gets nothing:
 // only when all are down is the next one used.
 constexpr std::uint64_t all_or_none = 100'000;
 
-// core.v3.HealthStatus: healthy, unhealthy or degraded.
 unsigned health_of(const instance& one) {
   if (!one.is_healthy)
-    return 2;
-  return one.is_unproven ? 5 : 1;
+    return envoy::health_status::unhealthy;
+  return one.is_unproven ? envoy::health_status::degraded
+                         : envoy::health_status::healthy;
 }
 
 // Clients of gRPC want each locality to have a weight.
 message locality(const std::vector<instance>& all, unsigned priority) {
   message out;
-  out.put(1, message());
+  out.embed(envoy::locality_lb_endpoints::locality, message());
   for (auto& one : all)
-    out.put(2, message()
-                   .put(1, message().put(1, address_of(one.address, one.port)))
-                   .number(2, health_of(one))
-                   .wrapped(4, one.weight));
-  return out.wrapped(3, 1).number(5, priority);
+    out.embed(
+        envoy::locality_lb_endpoints::lb_endpoints,
+        message()
+            .embed(envoy::lb_endpoint::endpoint,
+                   message().embed(envoy::endpoint::address,
+                                   address_of(one.address, one.port)))
+            .varint(envoy::lb_endpoint::health_status, health_of(one))
+            .wrapper(envoy::lb_endpoint::load_balancing_weight, one.weight));
+  return out.wrapper(envoy::locality_lb_endpoints::load_balancing_weight, 1)
+      .varint(envoy::locality_lb_endpoints::priority, priority);
 }
 
 } // namespace
@@ -33,28 +46,48 @@ std::string type_name(std::string_view rest) {
 }
 
 message filter(const char* name, const char* type, const message& config) {
-  return message().text(1, name).any(4, type_name(type), config);
+  // HTTP filters and access logs are built here too.
+  static_assert(envoy::http_filter::name == envoy::filter::name);
+  static_assert(envoy::http_filter::typed_config ==
+                envoy::filter::typed_config);
+  static_assert(envoy::access_log::name == envoy::filter::name);
+  static_assert(envoy::access_log::typed_config == envoy::filter::typed_config);
+  return message()
+      .string(envoy::filter::name, name)
+      .any(envoy::filter::typed_config, type_name(type), config);
 }
 
 message same_stream() {
-  return message().put(3, message()).number(6, 2);
+  return message()
+      .embed(envoy::config_source::ads, message())
+      .varint(envoy::config_source::resource_api_version,
+              envoy::api_version::v3);
 }
 
 message address_of(const std::string& address, int port, unsigned socket_mode) {
   if (address.starts_with('/'))
-    return message().put(2, message().text(1, address).number(2, socket_mode));
-  return message().put(
-      1, message().text(2, address).number(3, static_cast<unsigned>(port)));
+    return message().embed(envoy::address::pipe,
+                           message()
+                               .string(envoy::pipe::path, address)
+                               .varint(envoy::pipe::mode, socket_mode));
+  return message().embed(envoy::address::socket_address,
+                         message()
+                             .string(envoy::socket_address::address, address)
+                             .varint(envoy::socket_address::port_value,
+                                     static_cast<unsigned>(port)));
 }
 
 message load_assignment(const std::string& cluster,
                         const std::vector<const std::vector<instance>*>& all) {
   message out;
-  out.text(1, cluster);
+  out.string(envoy::cluster_load_assignment::cluster_name, cluster);
   for (unsigned i = 0; i < all.size(); ++i)
-    out.put(2, locality(*all[i], i));
+    out.embed(envoy::cluster_load_assignment::endpoints, locality(*all[i], i));
   if (all.size() > 1)
-    out.put(4, message().wrapped(3, all_or_none));
+    out.embed(envoy::cluster_load_assignment::policy,
+              message().wrapper(
+                  envoy::load_assignment_policy::overprovisioning_factor,
+                  all_or_none));
   return out;
 }
 
@@ -73,7 +106,7 @@ std::string regex_escaped(std::string_view text) {
 }
 
 message regex(const std::string& pattern) {
-  return message().text(2, pattern);
+  return message().string(envoy::regex_matcher::regex, pattern);
 }
 
 message matcher(const text_pattern& of) {
@@ -81,35 +114,36 @@ message matcher(const text_pattern& of) {
   message out;
   switch (of.how) {
   case form::any:
-    out.put(5, regex(".*"));
+    out.embed(envoy::string_matcher::safe_regex, regex(".*"));
     break;
   case form::exact:
-    out.put(1, std::string_view(of.text));
+    out.explicit_string(envoy::string_matcher::exact, of.text);
     break;
   case form::prefix:
-    out.put(2, std::string_view(of.text));
+    out.explicit_string(envoy::string_matcher::prefix, of.text);
     break;
   case form::suffix:
-    out.put(3, std::string_view(of.text));
+    out.explicit_string(envoy::string_matcher::suffix, of.text);
     break;
   case form::contains:
-    out.put(7, std::string_view(of.text));
+    out.explicit_string(envoy::string_matcher::contains, of.text);
     break;
   case form::regex:
     // Envoy ignores the letter case of no regular expression.
-    return out.put(5, regex((of.ignores_case ? "(?i)" : "") + of.text));
+    return out.embed(envoy::string_matcher::safe_regex,
+                     regex((of.ignores_case ? "(?i)" : "") + of.text));
   }
-  return out.flag(6, of.ignores_case);
+  return out.boolean(envoy::string_matcher::ignore_case, of.ignores_case);
 }
 
 message header_matcher(const field_pattern& of) {
   message out;
-  out.text(1, of.name);
+  out.string(envoy::header_matcher::name, of.name);
   if (of.value.how == text_pattern::form::any)
-    out.flag(7, true);
+    out.boolean(envoy::header_matcher::present_match, true);
   else
-    out.put(13, matcher(of.value));
-  return out.flag(8, of.is_inverted);
+    out.embed(envoy::header_matcher::string_match, matcher(of.value));
+  return out.boolean(envoy::header_matcher::invert_match, of.is_inverted);
 }
 
 message method_matcher(const std::vector<std::string>& methods) {

@@ -12,7 +12,7 @@ namespace praetor::http::xds {
 /// A resource that the user has written.
 struct escape_hatch {
   boost::json::value given;
-  message made;
+  protobuf::message made;
 };
 
 struct plan {
@@ -27,7 +27,7 @@ struct plan {
   bool is_closed = false; // `out.fault` is about a security setting
 
   /// `guard` is as for `make_resource`.
-  void add(kind what, const std::string& name, const message& made,
+  void add(kind what, const std::string& name, const protobuf::message& made,
            std::string_view guard = {});
   void complain(const std::string& why);
   /// Reports a security setting that cannot be enforced, and what is denied or
@@ -50,14 +50,16 @@ inline constexpr const char* own_certificate = "leaf";
 void add_roots(plan& to, const authority& trust);
 void add_certificate(plan& to, const std::string& name, const identity& own);
 /// Takes clients with a certificate of the mesh.
-message mutual_tls_server(plan& to, const std::string& certificate);
+protobuf::message mutual_tls_server(plan& to, const std::string& certificate);
 /// Takes any client.
-message public_tls_server(const tls_rules& rules, std::string_view protocol);
+protobuf::message public_tls_server(const tls_rules& rules,
+                                    std::string_view protocol);
 /// The server has to prove one of these names.
-message mutual_tls_client(const tls_rules& rules, const std::string& sni,
-                          const std::vector<std::string>& uris);
+protobuf::message mutual_tls_client(const tls_rules& rules,
+                                    const std::string& sni,
+                                    const std::vector<std::string>& uris);
 /// To a service outside the mesh, by the files that its link names.
-message outside_tls_client(const settings& link);
+protobuf::message outside_tls_client(const settings& link);
 
 // -- clusters.cpp -------------------------------------------------------------
 
@@ -68,12 +70,13 @@ struct cluster {
   std::uint64_t connect_ms = 0; // unless `how` names a time
   settings how = {};            // limits, passive checks
   settings balancer = {};
-  std::optional<message> tls = {};
+  std::optional<protobuf::message> tls = {};
 };
 void add_cluster(plan& to, const cluster& wanted);
 /// Leads to the proxy's own service.
 void add_local_cluster(plan& to, const std::string& name,
-                       const message& address, std::string_view protocol);
+                       const protobuf::message& address,
+                       std::string_view protocol);
 /// One for each resolver of its chain.
 void add_clusters(plan& to, const upstream& of, const std::string& protocol);
 
@@ -83,18 +86,20 @@ enum class direction { inbound = 1, outbound = 2 };
 
 /// `rest` has the listener's filter chains.
 void add_listener(plan& to, const std::string& name, const std::string& address,
-                  int port, direction where, const message& rest,
+                  int port, direction where, const protobuf::message& rest,
                   unsigned socket_mode = 0);
 
 // Each of these is a filter chain.
 
-message forward_connections(plan& to, const std::string& cluster,
-                            const std::string& statistics);
+protobuf::message forward_connections(plan& to, const std::string& cluster,
+                                      const std::string& statistics);
 /// `hosts` has the virtual hosts, as the fields of a route configuration.
-message forward_requests(plan& to, const std::string& name,
-                         const message& hosts, const std::string& statistics);
+protobuf::message forward_requests(plan& to, const std::string& name,
+                                   const protobuf::message& hosts,
+                                   const std::string& statistics);
 /// Lets in whom intentions allow every connection, and leads nowhere yet.
-message guard_connections(plan& to, const std::vector<permission>& permissions);
+protobuf::message guard_connections(plan& to,
+                                    const std::vector<permission>& permissions);
 
 /// The intentions of a service, or `deny_everybody` if there is a `fault`.
 const std::vector<permission>&
@@ -109,9 +114,9 @@ struct guarded_service {
   const std::vector<permission>& permissions;
   const settings& how;
   const request_rules& requests;
-  message action = {}; // more of the route's
+  protobuf::message action = {}; // more of the route's
 };
 /// Ends mutual TLS, keeps intentions, and leads to the cluster.
-message guard_service(plan& to, const guarded_service& wanted);
+protobuf::message guard_service(plan& to, const guarded_service& wanted);
 
 } // namespace praetor::http::xds

@@ -1,10 +1,15 @@
 #include "http/xds/requests.hpp"
 
+#include "http/xds/envoy/core.hpp"
+#include "http/xds/envoy/discovery.hpp"
 #include "protocol/base/blake2b.hpp"
 
 #include <algorithm>
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 constexpr std::array<std::string_view, kinds> type_urls = {
@@ -19,18 +24,33 @@ constexpr std::array<std::string_view, kinds> type_urls = {
 struct numbers {
   int node, type, names, dropped, known, nonce, refusal;
 };
-constexpr numbers of_world = {2, 4, 3, 0, 0, 5, 6};
-constexpr numbers of_delta = {1, 2, 3, 4, 5, 6, 7};
-
-using field = message_reader::field;
+constexpr int no_field = 0; // field numbers start at 1
+constexpr numbers of_world = {
+    .node = envoy::discovery_request::node,
+    .type = envoy::discovery_request::type_url,
+    .names = envoy::discovery_request::resource_names,
+    .dropped = no_field,
+    .known = no_field,
+    .nonce = envoy::discovery_request::response_nonce,
+    .refusal = envoy::discovery_request::error_detail,
+};
+constexpr numbers of_delta = {
+    .node = envoy::delta_discovery_request::node,
+    .type = envoy::delta_discovery_request::type_url,
+    .names = envoy::delta_discovery_request::resource_names_subscribe,
+    .dropped = envoy::delta_discovery_request::resource_names_unsubscribe,
+    .known = envoy::delta_discovery_request::initial_resource_versions,
+    .nonce = envoy::delta_discovery_request::response_nonce,
+    .refusal = envoy::delta_discovery_request::error_detail,
+};
 
 status read_node(std::string_view bytes, request& out) {
-  message_reader in(bytes);
+  protobuf::reader in(bytes);
   while (auto one = in.next()) {
-    if (one->is_text && one->number == 1)
-      out.node = one->text;
-    else if (one->is_text && one->number == 2)
-      out.cluster = one->text;
+    if (one->is_length_delimited() && one->number == envoy::node::id)
+      out.node = one->payload;
+    else if (one->is_length_delimited() && one->number == envoy::node::cluster)
+      out.cluster = one->payload;
   }
   return in.failed()
              ? status(fail(errc::corrupt, "node: malformed protobuf message"))
@@ -39,44 +59,45 @@ status read_node(std::string_view bytes, request& out) {
 
 // google.rpc.Status: a code and a text.
 std::string read_refusal(std::string_view bytes) {
-  message_reader in(bytes);
+  protobuf::reader in(bytes);
   std::string text;
   while (auto one = in.next())
-    if (one->is_text && one->number == 2)
-      text = one->text;
+    if (one->is_length_delimited() && one->number == envoy::rpc_status::message)
+      text = one->payload;
   return text;
 }
 
 void read_known(std::string_view bytes, request& out) {
-  message_reader in(bytes);
+  protobuf::reader in(bytes);
   std::string name;
   std::string version;
   while (auto one = in.next()) {
-    if (one->is_text && one->number == 1)
-      name = one->text;
-    else if (one->is_text && one->number == 2)
-      version = one->text;
+    if (one->is_length_delimited() && one->number == protobuf::map_key_field)
+      name = one->payload;
+    else if (one->is_length_delimited() &&
+             one->number == protobuf::map_value_field)
+      version = one->payload;
   }
   out.known[name] = version;
 }
 
-status read_field(const numbers& at, const field& one, request& out) {
-  if (!one.is_text)
+status read_field(const numbers& at, const protobuf::field& one, request& out) {
+  if (!one.is_length_delimited())
     return {};
   if (one.number == at.node)
-    return read_node(one.text, out);
+    return read_node(one.payload, out);
   if (one.number == at.type)
-    out.type = one.text;
+    out.type = one.payload;
   else if (one.number == at.names)
-    out.names.emplace(one.text);
+    out.names.emplace(one.payload);
   else if (one.number == at.dropped)
-    out.dropped.emplace(one.text);
+    out.dropped.emplace(one.payload);
   else if (one.number == at.known)
-    read_known(one.text, out);
+    read_known(one.payload, out);
   else if (one.number == at.nonce)
-    out.nonce = one.text;
+    out.nonce = one.payload;
   else if (one.number == at.refusal)
-    out.refusal = read_refusal(one.text);
+    out.refusal = read_refusal(one.payload);
   auto most =
       std::max({out.names.size(), out.dropped.size(), out.known.size()});
   if (most > names_max)
@@ -89,25 +110,31 @@ status read_field(const numbers& at, const field& one, request& out) {
 std::string write_world(const response& given) {
   message out;
   // The version of a set is the newest thing in it, which has this number.
-  out.text(1, given.nonce);
+  out.string(envoy::discovery_response::version_info, given.nonce);
   auto type = type_of(given.what);
   for (auto& [name, one] : given.changed)
-    out.put(2, message().text(1, type).put(2, std::string_view(*one->bytes)));
-  return out.text(4, type).text(5, given.nonce).bytes();
+    out.embed(envoy::discovery_response::resources,
+              protobuf::pack_any(type, *one->bytes));
+  return out.string(envoy::discovery_response::type_url, type)
+      .string(envoy::discovery_response::nonce, given.nonce)
+      .bytes();
 }
 
 std::string write_delta(const response& given) {
   message out;
   auto type = type_of(given.what);
   for (auto& [name, one] : given.changed)
-    out.put(2, message()
-                   .text(1, one->version)
-                   .put(2, message().text(1, type).put(
-                               2, std::string_view(*one->bytes)))
-                   .text(3, name));
-  out.text(4, type).text(5, given.nonce);
+    out.embed(envoy::delta_discovery_response::resources,
+              message()
+                  .string(envoy::resource::version, one->version)
+                  .embed(envoy::resource::resource,
+                         protobuf::pack_any(type, *one->bytes))
+                  .string(envoy::resource::name, name));
+  out.string(envoy::delta_discovery_response::type_url, type)
+      .string(envoy::delta_discovery_response::nonce, given.nonce);
   for (auto& name : given.removed)
-    out.put(6, std::string_view(name));
+    out.explicit_string(envoy::delta_discovery_response::removed_resources,
+                        name);
   return out.bytes();
 }
 
@@ -130,7 +157,7 @@ std::string_view type_of(kind what) {
 result<request> read_request(dialect spoken, std::string_view bytes) {
   auto& at = spoken == dialect::delta ? of_delta : of_world;
   request out;
-  message_reader in(bytes);
+  protobuf::reader in(bytes);
   while (auto one = in.next())
     if (auto ok = read_field(at, *one, out); !ok)
       return ok.failure();

@@ -4,7 +4,7 @@
 // in "state of the world" a request names all that the client wants, in "delta"
 // only what it wants more or no longer.
 
-#include "http/xds/protobuf.hpp"
+#include "protocol/base/protobuf.hpp"
 #include "protocol/base/result.hpp"
 
 #include <array>
@@ -58,7 +58,8 @@ using resource_set = std::array<resources, kinds>;
 /// a restart. `guard` has the bytes of a listener or a route that decide who
 /// may pass. Their digest is part of the version, so it is known of a resource
 /// that a proxy reports to have.
-resource make_resource(const message& what, std::string_view guard = {});
+resource make_resource(const protobuf::message& what,
+                       std::string_view guard = {});
 /// That digest; empty for a resource without a guard.
 std::string_view guard_of(std::string_view version);
 

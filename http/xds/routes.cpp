@@ -1,33 +1,60 @@
 #include "http/xds/routes.hpp"
 
+#include "http/xds/envoy/core.hpp"
+#include "http/xds/envoy/route.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
 #include "protocol/base/assert.hpp"
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 // The fields that add and remove headers, of requests and of responses.
 struct header_fields {
   int request_add, request_remove, response_add, response_remove;
 };
-constexpr header_fields of_route = {9, 12, 10, 11};
-constexpr header_fields of_host = {7, 13, 10, 11};
-constexpr header_fields of_share = {4, 9, 5, 6};
+constexpr header_fields of_route = {
+    envoy::route::request_headers_to_add,
+    envoy::route::request_headers_to_remove,
+    envoy::route::response_headers_to_add,
+    envoy::route::response_headers_to_remove,
+};
+constexpr header_fields of_host = {
+    envoy::virtual_host::request_headers_to_add,
+    envoy::virtual_host::request_headers_to_remove,
+    envoy::virtual_host::response_headers_to_add,
+    envoy::virtual_host::response_headers_to_remove,
+};
+constexpr header_fields of_share = {
+    envoy::cluster_weight::request_headers_to_add,
+    envoy::cluster_weight::request_headers_to_remove,
+    envoy::cluster_weight::response_headers_to_add,
+    envoy::cluster_weight::response_headers_to_remove,
+};
 
 void change_headers(message& to, const settings& how, int add, int remove) {
-  constexpr unsigned overwrite = 2;
-  for (auto [key, mode] : {std::pair("Add", 0u), std::pair("Set", overwrite)})
+  constexpr auto append = envoy::header_append_action::append_if_exists_or_add;
+  constexpr auto overwrite =
+      envoy::header_append_action::overwrite_if_exists_or_add;
+  for (auto [key, mode] :
+       {std::pair("Add", append), std::pair("Set", overwrite)})
     if (auto* all = how.value(key).if_object())
       for (auto& [name, value] : *all)
         if (value.is_string())
-          to.put(add, message()
-                          .put(1, message().text(1, name).text(
-                                      2, value.get_string()))
-                          .number(3, mode));
+          to.embed(add, message()
+                            .embed(envoy::header_value_option::header,
+                                   message()
+                                       .string(envoy::header_value::key, name)
+                                       .string(envoy::header_value::value,
+                                               value.get_string()))
+                            .varint(envoy::header_value_option::append_action,
+                                    mode));
   for (auto& one : elements_of(how.value("Remove")))
     if (one.is_string())
-      to.text(remove, one.get_string());
+      to.string(remove, one.get_string());
 }
 
 void change_headers(message& to, const settings& how, header_fields in) {
@@ -50,7 +77,7 @@ message action_to(mesh& all, const chain& in, const std::string& node) {
   };
   auto& from = in.nodes.at(node);
   if (auto* end = std::get_if<resolver>(&from))
-    return message().text(1, name_of(end));
+    return message().string(envoy::route_action::cluster, name_of(end));
   auto service = node.substr(node.find(':') + 1);
   service.resize(std::min(service.size(), service.rfind(".default")));
   auto& splits = member_of(all.entry("service-splitter", service), "Splits");
@@ -59,13 +86,14 @@ message action_to(mesh& all, const chain& in, const std::string& node) {
   for (std::size_t i = 0; i < shares.size(); ++i) {
     auto [end, part] = shares[i];
     auto one = message()
-                   .text(1, name_of(end))
-                   .wrapped(2, static_cast<std::uint64_t>(part * 10'000 + 0.5));
+                   .string(envoy::cluster_weight::name, name_of(end))
+                   .wrapper(envoy::cluster_weight::weight,
+                            static_cast<std::uint64_t>(part * 10'000 + 0.5));
     if (elements_of(splits).size() == shares.size()) // none splits again
       change_headers(one, element_at(splits, i), of_share);
-    clusters.put(1, one);
+    clusters.embed(envoy::weighted_cluster::clusters, one);
   }
-  return message().put(3, clusters);
+  return message().embed(envoy::route_action::weighted_clusters, clusters);
 }
 
 message match_of(const request_pattern& what) {
@@ -73,23 +101,26 @@ message match_of(const request_pattern& what) {
   message out;
   auto& path = what.path;
   if (path.how == form::exact)
-    out.put(2, std::string_view(path.text));
+    out.explicit_string(envoy::route_match::path, path.text);
   else if (path.how == form::regex)
-    out.put(10, regex(path.text));
+    out.embed(envoy::route_match::safe_regex, regex(path.text));
   else
-    out.put(1, path.how == form::prefix ? std::string_view(path.text) : "/");
+    out.explicit_string(envoy::route_match::prefix,
+                        path.how == form::prefix ? std::string_view(path.text)
+                                                 : "/");
   for (auto& one : what.headers)
-    out.put(6, header_matcher(one));
+    out.embed(envoy::route_match::headers, header_matcher(one));
   if (!what.methods.empty())
-    out.put(6, method_matcher(what.methods));
+    out.embed(envoy::route_match::headers, method_matcher(what.methods));
   for (auto& one : what.parameters) {
     message parameter;
-    parameter.text(1, one.name);
+    parameter.string(envoy::query_parameter_matcher::name, one.name);
     if (one.value.how == form::any)
-      parameter.flag(6, true);
+      parameter.boolean(envoy::query_parameter_matcher::present_match, true);
     else
-      parameter.put(5, matcher(one.value));
-    out.put(7, parameter);
+      parameter.embed(envoy::query_parameter_matcher::string_match,
+                      matcher(one.value));
+    out.embed(envoy::route_match::query_parameters, parameter);
   }
   return out;
 }
@@ -102,11 +133,11 @@ message retries_of(const route& from, const settings& later) {
     if (one.is_string())
       when += (when.empty() ? "" : ",") + std::string(one.get_string());
   message out;
-  out.text(1, when);
+  out.string(envoy::retry_policy::retry_on, when);
   if (from.retries > 0)
-    out.wrapped(2, from.retries);
+    out.wrapper(envoy::retry_policy::num_retries, from.retries);
   for (auto code : from.retried_codes)
-    out.number(7, code);
+    out.varint(envoy::retry_policy::retriable_status_codes, code);
   return out;
 }
 
@@ -117,19 +148,23 @@ message route_to(mesh& all, const chain& in, const route& from,
   for (auto [end, part] : shares_of(in, in.nodes.at(from.next)))
     resolvers.add(
         all.entry("service-resolver", in.destinations.at(end->target).service));
-  auto action = action_to(all, in, from.next).text(5, from.prefix_rewrite);
+  auto action =
+      action_to(all, in, from.next)
+          .string(envoy::route_action::prefix_rewrite, from.prefix_rewrite);
   auto time = from.timeout_ms > 0 ? from.timeout_ms
                                   : resolvers.milliseconds("RequestTimeout");
   add_timeout(action, protocol, time > 0 ? std::optional(time) : std::nullopt);
   if (auto idle = later.milliseconds("IdleTimeout"))
-    action.milliseconds(24, idle);
+    action.duration_ms(envoy::route_action::idle_timeout, idle);
   if (auto retries = retries_of(from, later); !retries.bytes().empty())
-    action.put(9, retries);
+    action.embed(envoy::route_action::retry_policy, retries);
   add_hash_policies(action, resolvers.part("LoadBalancer"));
   auto match = match_of(from.match);
   if (entry.part("Match").part("HTTP").flag("CaseInsensitive"))
-    match.wrapped(4, 0);
-  auto out = message().put(1, match).put(2, action);
+    match.wrapper(envoy::route_match::case_sensitive, 0);
+  auto out = message()
+                 .embed(envoy::route::match, match)
+                 .embed(envoy::route::route, action);
   change_headers(out, later, of_route);
   return out;
 }
@@ -139,54 +174,68 @@ message route_to(mesh& all, const chain& in, const route& from,
 void add_timeout(message& action, std::string_view protocol,
                  std::optional<std::uint64_t> timeout_ms) {
   if (timeout_ms || protocol == "grpc")
-    action.milliseconds(8, timeout_ms.value_or(0));
+    action.duration_ms(envoy::route_action::timeout, timeout_ms.value_or(0));
 }
 
 void add_hash_policies(message& action, const settings& balancer) {
   for (auto& given : elements_of(balancer.value("HashPolicies"))) {
     settings how{&given};
     auto field = how.text("Field");
-    auto named = message().text(1, how.text("FieldValue"));
+    // A header, a cookie and a query parameter are named by the same field.
+    static_assert(envoy::cookie_hash::name == envoy::header_hash::header_name);
+    static_assert(envoy::query_parameter_hash::name ==
+                  envoy::header_hash::header_name);
+    auto named = message().string(envoy::header_hash::header_name,
+                                  how.text("FieldValue"));
     message one;
     if (how.flag("SourceIP")) {
-      one.put(3, message().flag(1, true));
+      one.embed(envoy::hash_policy::connection_properties,
+                message().boolean(envoy::connection_hash::source_ip, true));
     } else if (auto cookie = how.part("CookieConfig"); field == "cookie") {
       if (auto time = cookie.milliseconds("TTL");
           time || cookie.flag("Session"))
-        named.milliseconds(2, time);
-      one.put(2, named.text(3, cookie.text("Path")));
+        named.duration_ms(envoy::cookie_hash::ttl, time);
+      one.embed(envoy::hash_policy::cookie,
+                named.string(envoy::cookie_hash::path, cookie.text("Path")));
     } else {
-      one.put(field == "query_parameter" ? 5 : 1, named);
+      one.embed(field == "query_parameter" ? envoy::hash_policy::query_parameter
+                                           : envoy::hash_policy::header,
+                named);
     }
-    action.put(15, one.flag(4, how.flag("Terminal")));
+    action.embed(
+        envoy::route_action::hash_policy,
+        one.boolean(envoy::hash_policy::terminal, how.flag("Terminal")));
   }
 }
 
 message upstream_routes(mesh& all, const chain& by, std::string_view protocol) {
   auto* routes = std::get_if<std::vector<route>>(&by.nodes.at(by.start));
   if (!routes)
-    return message().put(3,
-                         route_to(all, by, {.next = by.start}, protocol, {}));
+    return message().embed(envoy::virtual_host::routes,
+                           route_to(all, by, {.next = by.start}, protocol, {}));
   auto& given = member_of(all.entry("service-router", by.service), "Routes");
   message host;
   for (std::size_t i = 0; i < routes->size(); ++i)
-    host.put(3,
-             route_to(all, by, (*routes)[i], protocol, element_at(given, i)));
+    host.embed(envoy::virtual_host::routes,
+               route_to(all, by, (*routes)[i], protocol, element_at(given, i)));
   return host;
 }
 
 message one_route(const request_pattern& what, const message& action) {
-  return message().put(3, message().put(1, match_of(what)).put(2, action));
+  return message().embed(envoy::virtual_host::routes,
+                         message()
+                             .embed(envoy::route::match, match_of(what))
+                             .embed(envoy::route::route, action));
 }
 
 message virtual_host(const std::string& name,
                      const std::vector<std::string>& domains, message routes,
                      const settings& how) {
-  routes.text(1, name);
+  routes.string(envoy::virtual_host::name, name);
   for (auto& one : domains)
-    routes.text(2, one);
+    routes.string(envoy::virtual_host::domains, one);
   change_headers(routes, how, of_host);
-  return message().put(2, routes);
+  return message().embed(envoy::route_configuration::virtual_hosts, routes);
 }
 
 } // namespace praetor::http::xds

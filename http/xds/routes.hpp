@@ -3,27 +3,30 @@
 // Where requests go: the parts of config.route.v3.RouteConfiguration.
 
 #include "http/xds/mesh.hpp"
-#include "http/xds/protobuf.hpp"
+#include "protocol/base/protobuf.hpp"
 
 namespace praetor::http::xds {
 
 // The first two are the routes of a virtual host.
 
 /// To an upstream, as its discovery chain and the entries behind it say.
-message upstream_routes(mesh& all, const chain& by, std::string_view protocol);
-message one_route(const request_pattern& what, const message& action);
+protobuf::message upstream_routes(mesh& all, const chain& by,
+                                  std::string_view protocol);
+protobuf::message one_route(const request_pattern& what,
+                            const protobuf::message& action);
 
 /// A route configuration's field with one virtual host. `how` may change the
 /// headers of all its requests and responses.
-message virtual_host(const std::string& name,
-                     const std::vector<std::string>& domains, message routes,
-                     const settings& how = {});
+protobuf::message virtual_host(const std::string& name,
+                               const std::vector<std::string>& domains,
+                               protobuf::message routes,
+                               const settings& how = {});
 
 /// Without a time, Envoy's 15 seconds hold, but not for streams of gRPC; 0 is
 /// no limit.
-void add_timeout(message& action, std::string_view protocol,
+void add_timeout(protobuf::message& action, std::string_view protocol,
                  std::optional<std::uint64_t> timeout_ms);
 /// What a `LoadBalancer` hashes to choose an instance.
-void add_hash_policies(message& action, const settings& balancer);
+void add_hash_policies(protobuf::message& action, const settings& balancer);
 
 } // namespace praetor::http::xds

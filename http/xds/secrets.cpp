@@ -1,30 +1,36 @@
 // Certificates are resources of their own, so that a new one drops no
 // connection.
 
+#include "http/xds/envoy/core.hpp"
+#include "http/xds/envoy/tls.hpp"
 #include "http/xds/plan.hpp"
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 constexpr const char* trusted_roots = "roots";
 
-// Kinds of names in a certificate.
-constexpr unsigned dns_name = 2;
-constexpr unsigned uri_name = 3;
-
 message secret_named(const std::string& name) {
-  return message().text(1, name).put(2, same_stream());
+  return message()
+      .string(envoy::sds_secret_config::name, name)
+      .embed(envoy::sds_secret_config::sds_config, same_stream());
 }
 
 message tls_socket(const char* context, const message& how) {
   return message()
-      .text(1, "envoy.transport_sockets.tls")
-      .any(3, type_name("transport_sockets.tls.v3." + std::string(context)),
-           how);
+      .string(envoy::transport_socket::name, "envoy.transport_sockets.tls")
+      .any(envoy::transport_socket::typed_config,
+           type_name("transport_sockets.tls.v3." + std::string(context)), how);
 }
 
 message subject_named(unsigned kind, const std::string& name) {
-  return message().number(1, kind).put(2, message().text(1, name));
+  return message()
+      .varint(envoy::subject_alt_name_matcher::san_type, kind)
+      .embed(envoy::subject_alt_name_matcher::matcher,
+             message().string(envoy::string_matcher::exact, name));
 }
 
 // A CommonTlsContext with its TlsParameters.
@@ -32,46 +38,73 @@ message context_with(const tls_rules& rules) {
   if (rules == tls_rules{})
     return {};
   message parameters;
-  parameters.number(1, static_cast<unsigned>(rules.min))
-      .number(2, static_cast<unsigned>(rules.max));
+  parameters
+      .varint(envoy::tls_parameters::tls_minimum_protocol_version,
+              static_cast<unsigned>(rules.min))
+      .varint(envoy::tls_parameters::tls_maximum_protocol_version,
+              static_cast<unsigned>(rules.max));
   for (auto& cipher : rules.ciphers)
-    parameters.text(3, cipher);
+    parameters.string(envoy::tls_parameters::cipher_suites, cipher);
   for (auto& curve : rules.curves)
-    parameters.text(4, curve);
-  return message().put(1, parameters);
+    parameters.string(envoy::tls_parameters::ecdh_curves, curve);
+  return message().embed(envoy::common_tls_context::tls_params, parameters);
 }
 
 } // namespace
 
 void add_roots(plan& to, const authority& trust) {
-  auto roots = message().put(1, message().text(3, trust.certificates));
+  auto roots = message().embed(
+      envoy::certificate_validation_context::trusted_ca,
+      message().string(envoy::data_source::inline_string, trust.certificates));
   to.add(kind::secret, trusted_roots,
-         message().text(1, trusted_roots).put(4, roots));
+         message()
+             .string(envoy::secret::name, trusted_roots)
+             .embed(envoy::secret::validation_context, roots));
 }
 
 void add_certificate(plan& to, const std::string& name, const identity& own) {
-  auto pair = message()
-                  .put(1, message().text(3, own.certificate))
-                  .put(2, message().text(3, own.key));
-  to.add(kind::secret, name, message().text(1, name).put(2, pair));
+  auto pair =
+      message()
+          .embed(envoy::tls_certificate::certificate_chain,
+                 message().string(envoy::data_source::inline_string,
+                                  own.certificate))
+          .embed(envoy::tls_certificate::private_key,
+                 message().string(envoy::data_source::inline_string, own.key));
+  to.add(kind::secret, name,
+         message()
+             .string(envoy::secret::name, name)
+             .embed(envoy::secret::tls_certificate, pair));
 }
 
 message mutual_tls_server(plan& to, const std::string& certificate) {
-  auto common = context_with(to.safeguards.incoming)
-                    .put(6, secret_named(certificate))
-                    .put(7, secret_named(trusted_roots));
+  auto common =
+      context_with(to.safeguards.incoming)
+          .embed(envoy::common_tls_context::tls_certificate_sds_secret_configs,
+                 secret_named(certificate))
+          .embed(
+              envoy::common_tls_context::validation_context_sds_secret_config,
+              secret_named(trusted_roots));
   to.listener_guard += common.bytes();
-  return tls_socket("DownstreamTlsContext",
-                    message().put(1, common).wrapped(2, 1));
+  return tls_socket(
+      "DownstreamTlsContext",
+      message()
+          .embed(envoy::downstream_tls_context::common_tls_context, common)
+          .wrapper(envoy::downstream_tls_context::require_client_certificate,
+                   1));
 }
 
 message public_tls_server(const tls_rules& rules, std::string_view protocol) {
-  auto common = context_with(rules).put(6, secret_named(own_certificate));
+  auto common = context_with(rules).embed(
+      envoy::common_tls_context::tls_certificate_sds_secret_configs,
+      secret_named(own_certificate));
   if (is_http2(protocol))
-    common.text(4, "h2");
+    common.string(envoy::common_tls_context::alpn_protocols, "h2");
   if (has_requests(protocol))
-    common.text(4, "http/1.1");
-  return tls_socket("DownstreamTlsContext", message().put(1, common));
+    common.string(envoy::common_tls_context::alpn_protocols, "http/1.1");
+  return tls_socket(
+      "DownstreamTlsContext",
+      message().embed(envoy::downstream_tls_context::common_tls_context,
+                      common));
 }
 
 message mutual_tls_client(const tls_rules& rules, const std::string& sni,
@@ -79,26 +112,52 @@ message mutual_tls_client(const tls_rules& rules, const std::string& sni,
   PRAETOR_ASSERT(!uris.empty());
   message named;
   for (auto& one : uris)
-    named.put(15, subject_named(uri_name, one));
+    named.embed(
+        envoy::certificate_validation_context::match_typed_subject_alt_names,
+        subject_named(envoy::san_type::uri, one));
   auto common =
       context_with(rules)
-          .put(6, secret_named(own_certificate))
-          .put(8, message().put(1, named).put(2, secret_named(trusted_roots)));
-  return tls_socket("UpstreamTlsContext",
-                    message().put(1, common).text(2, sni));
+          .embed(envoy::common_tls_context::tls_certificate_sds_secret_configs,
+                 secret_named(own_certificate))
+          .embed(envoy::common_tls_context::combined_validation_context,
+                 message()
+                     .embed(envoy::combined_validation_context::
+                                default_validation_context,
+                            named)
+                     .embed(envoy::combined_validation_context::
+                                validation_context_sds_secret_config,
+                            secret_named(trusted_roots)));
+  return tls_socket(
+      "UpstreamTlsContext",
+      message()
+          .embed(envoy::upstream_tls_context::common_tls_context, common)
+          .string(envoy::upstream_tls_context::sni, sni));
 }
 
 message outside_tls_client(const settings& link) {
-  auto file = [&](auto* key) { return message().text(1, link.text(key)); };
+  auto file = [&](auto* key) {
+    return message().string(envoy::data_source::filename, link.text(key));
+  };
   auto sni = link.text("SNI");
-  auto trusted = message().put(1, file("CAFile"));
+  auto trusted = message().embed(
+      envoy::certificate_validation_context::trusted_ca, file("CAFile"));
   if (!sni.empty())
-    trusted.put(15, subject_named(dns_name, sni));
-  auto common = message().put(3, trusted);
+    trusted.embed(
+        envoy::certificate_validation_context::match_typed_subject_alt_names,
+        subject_named(envoy::san_type::dns, sni));
+  auto common =
+      message().embed(envoy::common_tls_context::validation_context, trusted);
   if (!link.text("CertFile").empty())
-    common.put(2, message().put(1, file("CertFile")).put(2, file("KeyFile")));
-  return tls_socket("UpstreamTlsContext",
-                    message().put(1, common).text(2, sni));
+    common.embed(
+        envoy::common_tls_context::tls_certificates,
+        message()
+            .embed(envoy::tls_certificate::certificate_chain, file("CertFile"))
+            .embed(envoy::tls_certificate::private_key, file("KeyFile")));
+  return tls_socket(
+      "UpstreamTlsContext",
+      message()
+          .embed(envoy::upstream_tls_context::common_tls_context, common)
+          .string(envoy::upstream_tls_context::sni, sni));
 }
 
 } // namespace praetor::http::xds

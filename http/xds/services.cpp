@@ -1,24 +1,35 @@
 // The configuration of a gRPC client that has no proxy.
 
 #include "http/xds/configure.hpp"
+#include "http/xds/envoy/cluster.hpp"
+#include "http/xds/envoy/listener.hpp"
+#include "http/xds/envoy/route.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/routes.hpp"
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 // The client has no port of its own, but a listener for each name all the same.
 message listener_for(const std::string& name, const message& routes) {
   message manager;
-  manager.text(2, name)
-      .put(4, virtual_host(name, {"*"}, routes).text(1, name))
-      .put(5, filter("envoy.filters.http.router",
-                     "filters.http.router.v3.Router", message()));
-  auto api = message().any(1,
+  manager.string(envoy::http_connection_manager::stat_prefix, name)
+      .embed(envoy::http_connection_manager::route_config,
+             virtual_host(name, {"*"}, routes)
+                 .string(envoy::route_configuration::name, name))
+      .embed(envoy::http_connection_manager::http_filters,
+             filter("envoy.filters.http.router",
+                    "filters.http.router.v3.Router", message()));
+  auto api = message().any(envoy::api_listener::api_listener,
                            type_name("filters.network.http_connection_manager."
                                      "v3.HttpConnectionManager"),
                            manager);
-  return message().text(1, name).put(19, api);
+  return message()
+      .string(envoy::listener::name, name)
+      .embed(envoy::listener::api_listener, api);
 }
 
 } // namespace
@@ -49,9 +60,11 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
         places.push_back(&all.instances_of(by->destinations.at(id)));
       add(kind::cluster, first.name,
           message()
-              .text(1, first.name)
-              .number(2, 3)
-              .put(3, message().put(1, same_stream())));
+              .string(envoy::cluster::name, first.name)
+              .varint(envoy::cluster::type, envoy::discovery_type::eds)
+              .embed(envoy::cluster::eds_cluster_config,
+                     message().embed(envoy::eds_cluster_config::eds_config,
+                                     same_stream())));
       add(kind::endpoints, first.name, load_assignment(first.name, places));
     }
   }

@@ -2,11 +2,18 @@
 // have to show a certificate of the mesh and be permitted, and a listener for
 // each upstream, whose connections are encrypted and go to its instances.
 
+#include "http/xds/envoy/cluster.hpp"
+#include "http/xds/envoy/core.hpp"
+#include "http/xds/envoy/listener.hpp"
+#include "http/xds/envoy/route.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/plan.hpp"
 #include "http/xds/routes.hpp"
 
 namespace praetor::http::xds {
+
+using protobuf::message;
+
 namespace {
 
 constexpr const char* local_cluster = "local_app";
@@ -19,7 +26,10 @@ std::string public_address(const plan& to) {
 
 message with_balance(message listener, const settings& how, const char* key) {
   if (how.text(key) == "exact_balance")
-    listener.put(20, message().put(1, message()));
+    listener.embed(
+        envoy::listener::connection_balance_config,
+        message().embed(envoy::connection_balance_config::exact_balance,
+                        message()));
   return listener;
 }
 
@@ -27,27 +37,28 @@ message with_balance(message listener, const settings& how, const char* key) {
 // no setting opens the service.
 void add_given_listener(plan& to, const escape_hatch& hatch,
                         const std::vector<permission>& permissions) {
-  constexpr int chains = 3, default_chain = 25, transport_socket = 6;
   message made;
-  message_reader fields(hatch.made.bytes());
+  protobuf::reader fields(hatch.made.bytes());
   while (auto one = fields.next()) {
-    if (!one->is_text) {
-      made.choice(one->number, one->value);
-    } else if (one->number != chains && one->number != default_chain) {
-      made.put(one->number, one->text);
+    if (!one->is_length_delimited()) {
+      made.explicit_varint(one->number, one->integer);
+    } else if (one->number != envoy::listener::filter_chains &&
+               one->number != envoy::listener::default_filter_chain) {
+      made.explicit_string(one->number, one->payload);
     } else {
       auto chain = guard_connections(to, permissions);
-      message_reader parts(one->text);
+      protobuf::reader parts(one->payload);
       while (auto part = parts.next())
-        if (part->number != transport_socket)
-          chain.put(part->number, part->text);
-      made.put(one->number, chain.put(transport_socket,
-                                      mutual_tls_server(to, own_certificate)));
+        if (part->number != envoy::filter_chain::transport_socket)
+          chain.explicit_string(part->number, part->payload);
+      made.embed(one->number,
+                 chain.embed(envoy::filter_chain::transport_socket,
+                             mutual_tls_server(to, own_certificate)));
     }
   }
   auto name = settings{&hatch.given}.text("name", public_name);
   // Its own filters may restrict access, too.
-  to.add(kind::listener, name, made.text(1, name),
+  to.add(kind::listener, name, made.string(envoy::listener::name, name),
          to.listener_guard + hatch.made.bytes());
 }
 
@@ -60,7 +71,8 @@ void add_inbound(plan& to, const std::vector<permission>& intentions) {
   auto address = own.text("LocalServiceSocketPath",
                           own.text("LocalServiceAddress", local_host));
   if (auto given = to.hatch(own, "envoy_local_cluster_json", "Cluster"))
-    to.add(kind::cluster, local_cluster, given->made.text(1, local_cluster));
+    to.add(kind::cluster, local_cluster,
+           given->made.string(envoy::cluster::name, local_cluster));
   else
     add_local_cluster(to, local_cluster,
                       address_of(address, own.port("LocalServicePort")),
@@ -70,15 +82,18 @@ void add_inbound(plan& to, const std::vector<permission>& intentions) {
   auto chain = guard_service(to, {public_name, local_cluster, own_certificate,
                                   permissions, own, to.safeguards.requests});
   auto port = own.port("bind_port");
-  add_listener(to, public_name, public_address(to),
-               port != 0 ? port : settings{&to.registration}.port("Port"),
-               direction::inbound,
-               with_balance(message().put(3, chain), own,
-                            "balance_inbound_connections"));
+  add_listener(
+      to, public_name, public_address(to),
+      port != 0 ? port : settings{&to.registration}.port("Port"),
+      direction::inbound,
+      with_balance(message().embed(envoy::listener::filter_chains, chain), own,
+                   "balance_inbound_connections"));
 }
 
 message range_of(const std::string& address, unsigned bits) {
-  return message().text(1, address).wrapped(2, bits);
+  return message()
+      .string(envoy::cidr_range::address_prefix, address)
+      .wrapper(envoy::cidr_range::prefix_len, bits);
 }
 
 // Single paths of the service, without TLS. Those of checks are for the agent
@@ -95,22 +110,27 @@ void add_exposed_paths(plan& to) {
         address_of(to.own.text("LocalServiceAddress", local_host), port),
         protocol);
     auto& [routes, is_check] = by_port[one.port("ListenerPort")];
-    routes.merge(one_route({{text_pattern::form::exact, one.text("Path")}},
-                           message().text(1, cluster)));
+    routes.merge(
+        one_route({{text_pattern::form::exact, one.text("Path")}},
+                  message().string(envoy::route_action::cluster, cluster)));
     is_check = one.flag("ParsedFromCheck");
   }
   for (auto& [port, one] : by_port) {
     auto name = "exposed_path_" + std::to_string(port);
     auto chain =
         forward_requests(to, name, virtual_host(name, {"*"}, one.first), name);
-    auto near =
-        message().put(6, range_of("127.0.0.0", 8)).put(6, range_of("::1", 128));
+    auto near = message()
+                    .embed(envoy::filter_chain_match::source_prefix_ranges,
+                           range_of("127.0.0.0", 8))
+                    .embed(envoy::filter_chain_match::source_prefix_ranges,
+                           range_of("::1", 128));
     if (auto& agent = to.mesh.agent.address; !agent.empty() && agent != "::1")
-      near.put(6, range_of(agent, agent.find(':') == agent.npos ? 32 : 128));
+      near.embed(envoy::filter_chain_match::source_prefix_ranges,
+                 range_of(agent, agent.find(':') == agent.npos ? 32 : 128));
     if (one.second)
-      chain.put(1, near);
+      chain.embed(envoy::filter_chain::filter_chain_match, near);
     add_listener(to, name, public_address(to), port, direction::inbound,
-                 message().put(3, chain));
+                 message().embed(envoy::listener::filter_chains, chain));
   }
 }
 
@@ -124,7 +144,8 @@ void add_outbound(plan& to, const upstream& one) {
   add_clusters(to, one, protocol);
   if (auto given = to.hatch(one.how, "envoy_listener_json", "Listener")) {
     auto name = settings{&given->given}.text("name", one.name);
-    return to.add(kind::listener, name, given->made.text(1, name));
+    return to.add(kind::listener, name,
+                  given->made.string(envoy::listener::name, name));
   }
   auto statistics = "upstream." + one.name;
   auto filters =
@@ -142,13 +163,13 @@ void add_outbound(plan& to, const upstream& one) {
   if (!mode && port == 0)
     return to.fail_closed(mode.failure().text, one.name + " is disabled");
   if (port != 0 || !socket.empty())
-    add_listener(to, one.name,
-                 port == 0 ? socket
-                           : one.how.text("LocalBindAddress", local_host),
-                 port, direction::outbound,
-                 with_balance(message().put(3, filters), one.how,
-                              "balance_outbound_connections"),
-                 mode ? *mode : 0);
+    add_listener(
+        to, one.name,
+        port == 0 ? socket : one.how.text("LocalBindAddress", local_host), port,
+        direction::outbound,
+        with_balance(message().embed(envoy::listener::filter_chains, filters),
+                     one.how, "balance_outbound_connections"),
+        mode ? *mode : 0);
 }
 
 } // namespace

@@ -69,11 +69,6 @@ void push(coordinate& own, double force, const coordinate& other,
 
 } // namespace
 
-void coordinate_client::set(const coordinate& where) {
-  PRAETOR_ASSERT(is_valid(where));
-  own_ = where;
-}
-
 status coordinate_client::update(const std::string& name,
                                  const coordinate& where, span round_trip,
                                  prng& chance) {

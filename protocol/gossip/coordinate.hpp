@@ -40,8 +40,6 @@ inline constexpr span round_trip_max = std::chrono::seconds(10);
 class coordinate_client {
 public:
   const coordinate& own() const { return own_; }
-  /// Continues with our coordinate of an earlier run.
-  void set(const coordinate& where);
 
   /// Moves our coordinate after a round trip to that member, whose coordinate
   /// is `where`. Rejects values that would corrupt ours.

@@ -98,9 +98,6 @@ public:
   /// wait longer.
   int health_score() const { return awareness_; }
   const counters& counted() const { return counters_; }
-  const coordinate& own_coordinate() const { return places_.own(); }
-  /// Continues with our coordinate of an earlier run.
-  void set_coordinate(const coordinate& where) { places_.set(where); }
   /// The last known coordinate of a member that we have probed.
   const coordinate* coordinate_of(const std::string& name) const;
   bool has_left() const { return farewell_ == farewell::done; }

@@ -136,29 +136,6 @@ inline settings wan_settings() {
   return chosen;
 }
 
-/// For a pool on one machine.
-inline settings local_settings() {
-  settings chosen;
-  chosen.probe_timeout = std::chrono::milliseconds(200);
-  chosen.indirect_probes = 1;
-  chosen.retransmit_mult = 2;
-  chosen.suspicion_mult = 3;
-  chosen.gossip_interval = std::chrono::milliseconds(100);
-  chosen.gossip_to_dead = std::chrono::seconds(15);
-  chosen.push_pull_interval = std::chrono::seconds(15);
-  chosen.stream_timeout = std::chrono::seconds(1);
-  return chosen;
-}
-
-/// SWIM without Lifeguard's additions, for comparison in the simulator.
-inline settings without_lifeguard(settings chosen) {
-  chosen.awareness_max = 1;
-  chosen.suspicion_max_mult = 1;
-  chosen.buddy = false;
-  chosen.stall = span{};
-  return chosen;
-}
-
 /// Rejects settings that cannot work; `errc::bad_input` names the first.
 status check_settings(const settings& chosen);
 

@@ -1,41 +1,17 @@
 #include "protocol/health/grpc.hpp"
 
 #include "protocol/base/assert.hpp"
-#include "protocol/base/bytes.hpp"
+#include "protocol/base/protobuf.hpp"
 
 namespace praetor::health {
 namespace {
 
 constexpr std::size_t message_head_bytes = 5; // compression flag, length as u32
 
-// Field 1 of both messages: a string in the request, a number in the response.
-constexpr std::uint64_t service_field = 1 << 3 | 2;
-constexpr std::uint64_t status_field = 1 << 3 | 0;
-
-constexpr std::uint64_t serving = 1;
-
-// The type of a field: the lowest three bits of its protobuf key.
-enum class wire : std::uint64_t { varint, fixed64, bytes, group, end, fixed32 };
-
-// Skips the value of an unknown field.
-bool skip(byte_reader& in, wire type) {
-  switch (type) {
-  case wire::varint:
-    in.varint();
-    return true;
-  case wire::fixed64:
-    in.u64();
-    return true;
-  case wire::fixed32:
-    in.u32();
-    return true;
-  case wire::bytes:
-    in.bytes();
-    return true;
-  default:
-    return false; // groups are deprecated, and no server sends them
-  }
-}
+// From grpc/health/v1/health.proto.
+constexpr int service_field = 1;     // HealthCheckRequest.service
+constexpr int status_field = 1;      // HealthCheckResponse.status
+constexpr std::uint64_t serving = 1; // ServingStatus.SERVING
 
 std::size_t big_endian(std::string_view four) {
   PRAETOR_ASSERT(four.size() == 4);
@@ -48,12 +24,7 @@ std::size_t big_endian(std::string_view four) {
 } // namespace
 
 std::string grpc_request(std::string_view service) {
-  std::string message;
-  byte_writer out(message);
-  if (!service.empty()) {
-    out.varint(service_field);
-    out.bytes(service);
-  }
+  auto message = protobuf::message().string(service_field, service).bytes();
   std::string frame(1, '\0'); // not compressed
   for (int shift : {24, 16, 8, 0})
     frame.push_back(static_cast<char>(message.size() >> shift & 0xFF));
@@ -73,17 +44,15 @@ result<bool> grpc_serves(std::string_view body) {
                     " bytes and contains " +
                     std::to_string(body.size() - message_head_bytes) +
                     "; the limit is " + std::to_string(grpc_frame_bytes_max));
-  byte_reader in(body.substr(message_head_bytes, size));
+  protobuf::reader fields(body.substr(message_head_bytes, size));
   std::uint64_t status = 0; // a missing field means 0: unknown
-  while (!in.failed() && !in.at_end()) {
-    auto key = in.varint();
-    if (key == status_field)
-      status = in.varint();
-    else if (!skip(in, static_cast<wire>(key & 7)))
-      return fail(errc::corrupt,
-                  "gRPC: the response has a field of unknown type");
-  }
-  if (in.failed())
+  while (auto field = fields.next())
+    if (field->number == status_field && field->is_varint())
+      status = field->integer;
+  if (fields.has_invalid_tag())
+    return fail(errc::corrupt,
+                "gRPC: the response has a field of unknown type");
+  if (fields.failed())
     return fail(errc::corrupt, "gRPC: the response is truncated");
   return status == serving;
 }

@@ -1,5 +1,6 @@
 #include "protocol/model/local_state.hpp"
 
+#include "protocol/base/ip_address.hpp"
 #include "protocol/model/query.hpp"
 
 #include <algorithm>
@@ -9,77 +10,17 @@
 namespace praetor::model {
 namespace {
 
-// Whether the text is four decimal numbers up to 255; leading zeros are
-// allowed.
-bool is_ipv4(std::string_view address) {
-  for (int part = 0; part < 4; ++part) {
-    auto end = part == 3 ? address.size() : address.find('.');
-    if (end == std::string_view::npos || end == 0)
-      return false;
-    int number = 0;
-    for (auto digit : address.substr(0, end)) {
-      if (digit < '0' || digit > '9')
-        return false;
-      number = number * 10 + (digit - '0');
-      if (number > 255)
-        return false;
-    }
-    address.remove_prefix(part == 3 ? end : end + 1);
-  }
-  return true;
-}
-
-// Counts the groups in a part of an IPv6 address: one to four hexadecimal
-// digits each, with colons between them. If `last`, the final group may be an
-// IPv4 address, which counts as two. Nothing if there is anything else; an
-// empty text has no groups.
-std::optional<std::size_t> count_groups(std::string_view text, bool last) {
-  constexpr std::string_view hex = "0123456789abcdefABCDEF";
-  std::size_t groups = 0;
-  while (!text.empty()) {
-    auto end = text.find(':');
-    auto group = text.substr(0, end);
-    bool at_end = end == std::string_view::npos;
-    if (at_end && last && is_ipv4(group))
-      return groups + 2;
-    if (group.empty() || group.size() > 4 ||
-        group.find_first_not_of(hex) != std::string_view::npos)
-      return std::nullopt;
-    ++groups;
-    if (at_end)
-      break;
-    text.remove_prefix(end + 1);
-    if (text.empty())
-      return std::nullopt; // a colon at the end
-  }
-  return groups;
-}
-
-// Whether the text is an IPv6 address (RFC 4291, section 2.2).
-bool is_ipv6(std::string_view address) {
-  constexpr std::size_t groups_whole = 8;
-  auto gap = address.find("::");
-  if (gap == std::string_view::npos)
-    return count_groups(address, true) == groups_whole;
-  auto before = count_groups(address.substr(0, gap), false);
-  auto after = count_groups(address.substr(gap + 2), true);
-  return before && after && *before + *after < groups_whole;
-}
-
-// Whether the text is an IPv4-mapped IPv6 address (RFC 4291, section 2.5.5.2)
-// in its usual notation.
-bool is_mapped_ipv4(std::string_view address) {
-  constexpr std::string_view prefix = "::ffff:";
-  return address.size() > prefix.size() &&
-         equal_folded(address.substr(0, prefix.size()), prefix) &&
-         is_ipv4(address.substr(prefix.size()));
-}
-
-// "ipv4", "ipv6", or null for anything else, such as a host name.
-const char* family_of(std::string_view address) {
-  if (is_ipv4(address) || is_mapped_ipv4(address))
-    return "ipv4";
-  return is_ipv6(address) ? "ipv6" : nullptr;
+// "ipv4", "ipv6", or null for anything else, such as a host name. An
+// IPv4-mapped address counts as IPv4 only in its usual notation.
+const char* family_of(std::string_view text) {
+  constexpr std::string_view mapped_prefix = "::ffff:";
+  auto address = parse_ip_address(text, leading_zeros::allowed);
+  if (!address)
+    return nullptr;
+  bool is_dotted_mapped =
+      address->is_v4_mapped() && text.find('.') != text.npos &&
+      equal_folded(text.substr(0, mapped_prefix.size()), mapped_prefix);
+  return address->is_v4() || is_dotted_mapped ? "ipv4" : "ipv6";
 }
 
 error limit_error(const char* what, std::size_t most) {

@@ -1,6 +1,6 @@
 #include "storage/consul/raft_log.hpp"
 
-#include "protocol/base/bytes.hpp"
+#include "protocol/base/protobuf.hpp"
 #include "storage/consul/big_endian.hpp"
 #include "storage/consul/msgpack.hpp"
 
@@ -20,36 +20,24 @@ struct part_of {
   std::uint64_t count = 0;
 };
 
-// A Protocol Buffers message of three numbers, perhaps followed by bytes.
+// Decodes the protobuf message ChunkInfo of hashicorp/go-raftchunking.
 std::optional<part_of> read_part(std::string_view bytes) {
-  constexpr std::uint64_t number_type = 0;
-  constexpr std::uint64_t bytes_type = 2;
+  constexpr int op_num_field = 1;
+  constexpr int sequence_num_field = 2;
+  constexpr int num_chunks_field = 3;
   part_of out;
-  byte_reader in(bytes);
-  while (!in.at_end()) {
-    auto tag = in.varint();
-    if ((tag & 7) == bytes_type) {
-      in.view();
+  protobuf::reader fields(bytes);
+  while (auto field = fields.next()) {
+    if (!field->is_varint())
       continue;
-    }
-    if ((tag & 7) != number_type)
-      return std::nullopt;
-    auto value = in.varint();
-    switch (tag >> 3) {
-    case 1:
-      out.command = value;
-      break;
-    case 2:
-      out.number = value;
-      break;
-    case 3:
-      out.count = value;
-      break;
-    default:
-      break;
-    }
+    if (field->number == op_num_field)
+      out.command = field->integer;
+    else if (field->number == sequence_num_field)
+      out.number = field->integer;
+    else if (field->number == num_chunks_field)
+      out.count = field->integer;
   }
-  if (in.failed() || out.number >= out.count)
+  if (fields.failed() || out.number >= out.count)
     return std::nullopt;
   PRAETOR_ASSERT(out.count > 0);
   return out;

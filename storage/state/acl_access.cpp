@@ -1,9 +1,9 @@
 #include "storage/state/acl_access.hpp"
 
 #include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/permitted.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
-#include "protocol/model/acl/permitted.hpp"
 #include "storage/state/mesh_table.hpp"
 
 #include <algorithm>

@@ -7,11 +7,11 @@
 
 #include "tests/bench/simulated_members.hpp"
 
-#include "actors/transport/link.hpp"
-#include "actors/transport/link_codec.hpp"
 #include "actors/messages/type_table.hpp"
 #include "actors/node/carrier.hpp"
 #include "actors/serving/rpc/server_client.hpp"
+#include "actors/transport/link.hpp"
+#include "actors/transport/link_codec.hpp"
 #include "protocol/agent/core.hpp"
 
 #include <caf/actor_system_config.hpp>

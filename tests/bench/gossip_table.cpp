@@ -52,7 +52,7 @@ void print_accusations(const char* what, std::size_t members,
   auto published = chosen;
   published.stall = span{};
   std::printf("| %zu | %s |", members, what);
-  for (auto& by : {gossip::without_lifeguard(chosen), published, chosen}) {
+  for (auto& by : {without_lifeguard(chosen), published, chosen}) {
     accusations sum;
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
       auto one = count_accusations(by, members, weather, slow, 120s, seed);

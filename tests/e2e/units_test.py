@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """scripts/units.py, on a small project of its own: each source is compiled
-once, and an edit recompiles little."""
+once, and only changed units are rewritten."""
 
 import json
 import pathlib
 import shutil
 
-from builds import need, succeed
+from builds import succeed
 from node import equal, main, test
 
 SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "scripts" / "units.py"
@@ -26,13 +26,6 @@ def make_project(home):
     for script in SCRIPT, SCRIPT.with_name("compile_database.py"):
         shutil.copy(script, home / "scripts")
     (home / "out").mkdir()
-
-
-def commit(home):
-    need("git")
-    for words in (["init"], ["add", "src"], ["commit", "-m", "all"]):
-        succeed("git", "-c", "user.name=t", "-c", "user.email=t@example.com",
-                *words, cwd=home)
 
 
 def write(home, *options):
@@ -56,40 +49,22 @@ WHOLE = {"lib_cold-rare": ["src/a/rare.cpp"],
          "lib-a": ["src/a/one.cpp", "src/a/two.cpp"], "lib-b": MANY}
 
 
-@test("the first pattern takes a source, also where there is no checkout")
+@test("the first pattern takes a source")
 def sorts(home):
     make_project(home)
-    equal(write(home, "--apart"), WHOLE)
+    equal(write(home), WHOLE)
     (home / "src/a/zero.cpp").touch()
     equal(write(home)["lib-a"], [*WHOLE["lib-a"], "src/a/zero.cpp"])
 
 
-@test("an edited source is compiled alone until it is committed")
-def sets_apart(home):
+@test("editing a source rewrites no unit")
+def keeps_units(home):
     make_project(home)
-    commit(home)
+    write(home)
+    before = times(home)
     (home / "src/a/one.cpp").write_text("// edited\n")
     equal(write(home), WHOLE)
-    equal(write(home, "--apart"), {**WHOLE, "lib-a": ["src/a/two.cpp"],
-                                   "lib-edited0": ["src/a/one.cpp"]})
-    before = times(home)
-    (home / "src/a/one.cpp").write_text("// edited again\n")
-    write(home, "--apart")
     equal(times(home), before)
-    commit(home)
-    equal(write(home, "--apart"), WHOLE)
-
-
-@test("the profile is linked beside the objects that are compiled with it")
-def links_profile(home):
-    make_project(home)
-    (home / "out/compile_commands.json").write_text(json.dumps([
-        step(home, "a.cpp", "hot.p/a.cpp.o", "-fprofile-use"),
-        step(home, "b.cpp", "cold.p/b.cpp.o", "")]))
-    for _ in range(2):
-        succeed(home / "scripts/units.py", home / "out", cwd=home)
-    equal([(path.name, path.resolve()) for path in home.glob("out/*/*")],
-          [("a.cpp.gcda", home.resolve() / "scripts/profile.gcda")])
 
 
 @test("compile_commands.json gets each source once, with portable flags")
@@ -115,15 +90,6 @@ def each(home):
     equal(sorted(written.values()),
           sorted([one] for room in WHOLE.values() for one in room))
     equal(written["lib_cold-src-a-rare"], ["src/a/rare.cpp"])
-
-
-@test("the sources of a wide change stay in their rooms")
-def stays(home):
-    make_project(home)
-    commit(home)
-    for name in MANY:
-        (home / name).write_text("// edited\n")
-    equal(write(home, "--apart"), WHOLE)
 
 
 if __name__ == "__main__":

@@ -2,9 +2,9 @@
 // it, whole and in pieces, and each payload through CAF's deserializer. What
 // could be read must be readable again once written.
 
-#include "actors/transport/link_codec.hpp"
-#include "actors/runtime/caf/raft_codec.hpp"
 #include "actors/messages/type_table.hpp"
+#include "actors/runtime/caf/raft_codec.hpp"
+#include "actors/transport/link_codec.hpp"
 #include "protocol/base/assert.hpp"
 #include "tests/support/wire_config.hpp"
 

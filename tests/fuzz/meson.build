@@ -35,7 +35,7 @@ foreach program : ['replay', 'replay_actors']
   replay = executable(program, targets, 'replay_main.cpp',
     include_directories: root_include, link_with: support_libs,
     dependencies: needs_actors ? all_deps : lower_deps,
-    build_by_default: false, override_options: test_options)
+    build_by_default: false, override_options: sim_options)
   test_programs += replay
   foreach name : names
     # Whole snapshots and logs are decoded, and written again.
@@ -44,7 +44,7 @@ foreach program : ['replay', 'replay_actors']
     test(name + '_replay', replay,
       args: [name, meson.current_source_dir() / 'corpus' / name, mutations],
       env: needs_actors ? actors_environment : lower_environment,
-      suite: 'fuzz', timeout: 900)
+      suite: ['fuzz', 'extended'], timeout: 900)
     if get_option('fuzzers')
       executable(name + '_fuzz', name + '_fuzz.cpp',
         include_directories: root_include, link_with: support_libs,

@@ -12,6 +12,7 @@
 
 namespace {
 
+using namespace praetor;
 using namespace praetor::http;
 
 void talk(xds::dialect spoken, std::string_view bytes) {
@@ -21,7 +22,7 @@ void talk(xds::dialect spoken, std::string_view bytes) {
   xds::conversation server(spoken);
   auto all = std::make_shared<xds::resource_set>();
   for (auto& one : *all)
-    one["a"] = xds::make_resource(xds::message().text(1, "a"));
+    one["a"] = xds::make_resource(protobuf::message().string(1, "a"));
   server.offer(all);
   server.take(*said);
   server.take_output();
@@ -37,7 +38,7 @@ void convert(std::string_view bytes) {
     return;
   for (auto* type : {"Listener", "Cluster", "Tracing"})
     if (auto made = xds::from_json(type, *given)) {
-      xds::message_reader fields(made->bytes());
+      protobuf::reader fields(made->bytes());
       while (fields.next()) {
       }
       PRAETOR_ASSERT(!fields.failed());

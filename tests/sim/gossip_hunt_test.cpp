@@ -21,9 +21,9 @@ TEST_SUITE("gossip hunt") {
     for (std::uint64_t i = 0; i < 3; ++i) {
       auto seed = tests::seed() + i;
       with += count_accusations(chosen, 32, {}, slow, 120s, seed).false_healthy;
-      without += count_accusations(gossip::without_lifeguard(chosen), 32, {},
-                                   slow, 120s, seed)
-                     .false_healthy;
+      without +=
+          count_accusations(without_lifeguard(chosen), 32, {}, slow, 120s, seed)
+              .false_healthy;
     }
     CHECK(without >= 20);
     CHECK(with * 10 <= without);

@@ -5,9 +5,9 @@
 // stand-ins that keep what they were told.
 
 #include "actors/base/clock.hpp"
+#include "actors/messages/interfaces.hpp"
 #include "actors/net/byte_stream.hpp"
 #include "actors/runtime/loop.hpp"
-#include "actors/messages/interfaces.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>

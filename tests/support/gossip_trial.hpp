@@ -7,6 +7,15 @@
 
 namespace praetor::tests {
 
+/// Disables Lifeguard's extensions, so that trials can compare with plain SWIM.
+inline gossip::settings without_lifeguard(gossip::settings settings) {
+  settings.awareness_max = 1;
+  settings.suspicion_max_mult = 1;
+  settings.buddy = false;
+  settings.stall = span{};
+  return settings;
+}
+
 /// Some members are slow: for a while they run, for a while they do not
 /// (Lifeguard, section 5: anomalies of a duration at an interval).
 struct slowness {

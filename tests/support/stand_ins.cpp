@@ -141,9 +141,9 @@ void finish_save(actor_world& world, const log_writer_actor& writer,
 }
 
 fake_raft::fake_raft(actor_world& world) : world_(world) {
-  readers->set_leadership(
+  readers->raft.set_leadership(
       {true, true, "a", 1, "127.0.0.1:8300", {"127.0.0.1:8300"}});
-  readers->set_lease(instant::max(), {});
+  readers->raft.set_lease(instant::max(), {});
   handle = world.stand_in<raft_peer_actor>([this](event_based_actor* self) {
     auto take = [this, self](const proposal& given) {
       auto promise = self->make_response_promise<model::outcome>();
@@ -185,7 +185,7 @@ model::outcome fake_raft::apply(const model::command& command) {
   auto changes = std::make_shared<model::change_set>();
   auto done = storage::apply(state_, state_.applied + 1, command, *changes);
   auto snapshot = std::make_shared<const storage::state>(state_);
-  readers->publish(snapshot);
+  readers->state.publish(snapshot);
   if (!changes->empty())
     for (auto& one : listeners)
       world_.post(one, at::publish::value,

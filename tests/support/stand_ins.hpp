@@ -74,8 +74,8 @@ public:
   actors::raft_peer_actor handle;
   /// The same as the way to the leader, which is here.
   actors::cluster_client_actor gate() const;
-  std::shared_ptr<actors::published_state> readers =
-      std::make_shared<actors::published_state>();
+  std::shared_ptr<actors::shared_state> readers =
+      std::make_shared<actors::shared_state>();
   std::vector<model::command> commands; // all that were proposed
   std::vector<actors::state_listener_actor> listeners;
   /// Proposals wait until `release`.

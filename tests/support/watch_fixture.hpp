@@ -45,7 +45,7 @@ struct watch_fixture {
              const std::string& name) {
     auto asked = asks(kind, name);
     auto index =
-        storage::index_of(*raft.readers->newest().shared(), asked->query);
+        storage::index_of(*raft.readers->state.newest().shared(), asked->query);
     watch(number, std::move(asked), index);
   }
   std::vector<std::uint64_t> answered() const {

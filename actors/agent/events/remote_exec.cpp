@@ -176,7 +176,7 @@ void look(remote_exec_ptr self) {
       give_up(self, "timed out waiting for key " + key);
   };
   if (state.readers) {
-    auto newest = state.readers->newest();
+    auto newest = state.readers->state.newest();
     auto& shards = newest->shards;
     auto found = shards[storage::shard_of(key, shards.size())].get(key);
     return found ? begin(self, found->value) : missing();

@@ -6,9 +6,9 @@
 // it locked by the session of whoever waits, so that it goes with them.
 
 #include "actors/base/clock.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
-#include "actors/messages/published_state.hpp"
+#include "actors/messages/shared_state.hpp"
+#include "actors/runtime/loop.hpp"
 #include "http/records/remote_exec.hpp"
 
 #include <deque>
@@ -56,7 +56,7 @@ struct remote_exec_parts {
   std::string event_id;
   std::string token; // on whose behalf a server is asked
   cluster_client_actor cluster;
-  std::shared_ptr<published_state> readers; // none: a server is asked
+  std::shared_ptr<shared_state> readers; // none: a server is asked
   clock* time = nullptr;
   exec_starter start;
   std::string shell = "/bin/sh";

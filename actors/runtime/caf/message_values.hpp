@@ -97,6 +97,9 @@ consteval bool has_foreign_type() {
   std::string_view signature = __PRETTY_FUNCTION__;
   return signature.find("praetor::") != signature.npos;
 }
+static_assert(has_foreign_type<int, praetor::actors::values_shape>() &&
+                  !has_foreign_type<int, std::string>(),
+              "__PRETTY_FUNCTION__ must spell out the template arguments");
 
 template <class Base, class... Ts>
 requires(has_foreign_type<Ts...>()) class tuple_vals_impl<Base, Ts...>

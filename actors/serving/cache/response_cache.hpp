@@ -46,15 +46,16 @@ inline constexpr std::size_t asked_before_max = 16'384;
 
 class response_cache {
 public:
-  explicit response_cache(std::shared_ptr<const published_state> from,
+  explicit response_cache(const std::shared_ptr<shared_state>& shared,
                           access_control* access = nullptr,
                           unsent_answers* unsent = nullptr)
-      : reader_(std::move(from)), access_(access), unsent_(unsent) {}
+      : shared_(shared), reader_(published_state_of(shared)), access_(access),
+        unsent_(unsent) {}
 
   held_state newest() { return reader_.newest(); }
-  const published_state& source() const { return reader_.source(); }
-  std::shared_ptr<const published_state> shared_source() const {
-    return reader_.shared_source();
+  const shared_state& source() const { return *shared_; }
+  std::shared_ptr<const published_state> snapshots() const {
+    return reader_.source();
   }
 
   /// The answer at this state, or the error that the query meets. Null: it
@@ -115,6 +116,7 @@ private:
             const http::rendered_ptr& answer);
   void drop(std::list<item>::iterator which);
 
+  std::shared_ptr<const shared_state> shared_;
   state_reader reader_;
   access_control* access_; // null: everybody may see everything
   unsent_answers* unsent_; // null: nobody counts them

@@ -27,12 +27,18 @@ struct audit_trail {
   std::unordered_map<std::string, known_holder> holders;
 };
 
-/// What a session keeps of the open request for its line.
+/// The progress of an audited request. A request may skip stages.
+enum class audit_stage : std::uint8_t {
+  received,         ///< Execution has not been started by `audit_write`.
+  executing,        ///< A disconnect now needs an entry of its own.
+  logging_response, ///< The response waits for its entry.
+  finished,         ///< The entry is written or lost; the response may be sent.
+};
+
+/// The data for the audit log entries of one request.
 struct audit_note {
   http::audit_facts facts;
-  bool is_carried_out = false; // or about to be
-  bool is_answered = false;    // and the answer waits for the line
-  bool is_written = false;     // the answer may go
+  audit_stage stage = audit_stage::received;
 };
 
 } // namespace praetor::actors

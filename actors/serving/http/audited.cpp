@@ -1,4 +1,4 @@
-#include "actors/serving/audited.hpp"
+#include "actors/serving/http/audited.hpp"
 
 #include "actors/acl/ask_rights.hpp"
 #include "actors/base/wall_clock.hpp"
@@ -19,10 +19,6 @@ constexpr int client_left = 499;
 using on_holder = std::function<void(const http::token_holder&)>;
 /// Told why a request must not go on, if so.
 using on_line = std::function<void(const error* refusal)>;
-
-bool is_open(const http_session_state& state, std::uint64_t number) {
-  return state.open && state.number == number;
-}
 
 // Only has to differ from all others: the system's random numbers, by which
 // secrets are drawn, would cost as much as the write.
@@ -46,10 +42,10 @@ std::unique_ptr<audit_note> make_note(const http_session_state& state) {
   return made;
 }
 
-audit_request line_of(const http_session_state& state,
+audit_request line_of(const http_services& services,
+                      const active_request& active,
                       const http::rendered* answer) {
-  auto& services = *state.services;
-  return {http::audit_line(*state.open, state.note->facts,
+  return {http::audit_line(*active.request, active.audit->facts,
                            *services.node_context, wall_now(), answer),
           services.time->now(), services.audit->place};
 }
@@ -74,14 +70,15 @@ void write_line(http_session_ptr self, const http::rendered* answer,
   if (is_crowded(*state.services))
     return fail_with(std::to_string(audit_lines_max) +
                      " entries are already waiting to be written");
-  auto number = state.number;
+  auto number = state.request_id;
   auto resume = [self, number](const std::function<void()>& act) {
-    if (!is_open(self->state, number))
+    if (!self->state.is_active(number))
       return;
     act();
-    self->state.answers->go_on();
+    self->state.request_responder->go_on();
   };
-  request(self, trail.writer, at::save::value, line_of(state, answer))
+  request(self, trail.writer, at::save::value,
+          line_of(*state.services, state.active(), answer))
       .then(
           [=, &trail](const audit_receipt& got) {
             bool is_refused = trail.is_enforced && got.refusal.code != errc::ok;
@@ -108,7 +105,7 @@ void ask_holder(http_session_ptr self, const std::string& token,
   question.method = "GET";
   question.target = "/v1/acl/token/self";
   question.headers = {{"X-Consul-Token", token}};
-  auto number = self->state.number;
+  auto number = self->state.request_id;
   auto learn = [=, &services](const remote_reply& given) {
     bool is_told = given.failure.code == errc::ok && given.status == 200;
     auto who = is_told ? http::read_holder(given.body) : http::token_holder();
@@ -117,10 +114,10 @@ void ask_holder(http_session_ptr self, const std::string& token,
       known.clear();
     known[token] = {who, services.time->now() +
                              (is_told ? access->rules().ttl : holder_doubt)};
-    if (!is_open(self->state, number))
+    if (!self->state.is_active(number))
       return;
     then(who);
-    self->state.answers->go_on();
+    self->state.request_responder->go_on();
   };
   ask_keeper(self, {access, services.cluster, services.datacenters},
              std::move(question), std::move(learn));
@@ -151,77 +148,78 @@ void find_holder(http_session_ptr self, const std::string& token,
 
 } // namespace
 
-void begin_audited(http_session_ptr self, const std::string& token,
-                   std::function<void()> carry_out) {
-  self->state.note = make_note(self->state);
-  auto begin = [self, carry_out = std::move(carry_out)] {
-    self->state.note->is_carried_out = true;
-    carry_out();
+void audit_write(http_session_ptr self, const std::string& token,
+                 std::function<void()> execute_write) {
+  self->state.active().audit = make_note(self->state);
+  auto begin = [self, execute_write = std::move(execute_write)] {
+    self->state.active().audit->stage = audit_stage::executing;
+    execute_write();
   };
-  find_holder(self, token, [=](const http::token_holder& who) {
-    auto& state = self->state;
-    state.note->facts.who = who;
-    if (!state.services->audit->is_enforced)
+  find_holder(self, token, [=](const http::token_holder& holder) {
+    self->state.active().audit->facts.who = holder;
+    if (!self->state.services->audit->is_enforced)
       return begin();
-    write_line(self, nullptr, [=](const error* refusal) {
-      if (!refusal)
+    write_line(self, nullptr, [=](const error* failure) {
+      if (!failure)
         return begin();
       auto& state = self->state;
-      state.note->is_written = true; // as far as that is possible
-      state.answers->answer(
-          state.number,
+      // The log has just failed, so the rejection gets no entry.
+      state.active().audit->stage = audit_stage::finished;
+      state.request_responder->answer(
+          state.request_id,
           http::error_reply(
               503, "request rejected: failed to write the audit log: " +
-                       refusal->text),
+                       failure->text),
           nullptr);
     });
   });
 }
 
-bool awaits_line(const http_session_state& state, const http::rendered& what) {
-  if (!state.services->audit || (state.note && state.note->is_written))
+bool needs_audit_entry(const http_services& services,
+                       const active_request& active,
+                       const http::rendered& response) {
+  if (!services.audit ||
+      (active.audit && active.audit->stage == audit_stage::finished))
     return false;
-  return http::is_audited(*state.open, what.status);
+  return http::is_audited(*active.request, response.status);
 }
 
-void answer_audited(http_session_ptr self, const std::string& token,
-                    const http::rendered_ptr& what,
+void audit_response(http_session_ptr self, const std::string& token,
+                    const http::rendered_ptr& response,
                     std::function<void(const http::rendered_ptr&)> send) {
-  auto& state = self->state;
-  bool is_begun = state.note != nullptr;
-  if (!is_begun)
-    state.note = make_note(state);
-  state.note->is_answered = true;
-  auto write = [=, send = std::move(send)](const http::token_holder& who) {
-    self->state.note->facts.who = who;
-    write_line(self, what.get(), [=](const error* refusal) {
-      self->state.note->is_written = true;
-      bool is_done = refusal && what->status < 400;
-      send(is_done
-               ? http::error_reply(
-                     503,
-                     "request executed, but failed to write the audit log: " +
-                         refusal->text)
-               : what);
+  auto& active = self->state.active();
+  bool is_holder_known = active.audit != nullptr;
+  if (!is_holder_known)
+    active.audit = make_note(self->state);
+  active.audit->stage = audit_stage::logging_response;
+  auto write = [=, send = std::move(send)](const http::token_holder& holder) {
+    self->state.active().audit->facts.who = holder;
+    write_line(self, response.get(), [=](const error* failure) {
+      self->state.active().audit->stage = audit_stage::finished;
+      if (!failure || response->status >= 400)
+        return send(response);
+      send(http::error_reply(
+          503, "request executed, but failed to write the audit log: " +
+                   failure->text));
     });
   };
-  if (http::is_login(*state.open, what->status) && what->body)
-    write(http::read_holder(*what->body));
-  else if (is_begun)
-    write(http::token_holder(state.note->facts.who));
+  if (http::is_login(*active.request, response->status) && response->body)
+    write(http::read_holder(*response->body));
+  else if (is_holder_known)
+    write(http::token_holder(active.audit->facts.who));
   else
     find_holder(self, token, write);
 }
 
-void note_departure(const http_session_state& state) {
-  auto* note = state.note.get();
-  if (!state.open || !note || !note->is_carried_out || note->is_answered ||
-      is_crowded(*state.services))
+void audit_disconnect(const http_services& services,
+                      const active_request& active) {
+  if (!active.audit || active.audit->stage != audit_stage::executing ||
+      is_crowded(services))
     return;
-  auto left = http::error_reply(
+  auto response = http::error_reply(
       client_left, "the client disconnected before the response was sent");
-  caf::anon_send(state.services->audit->writer, at::save::value,
-                 line_of(state, left.get()));
+  caf::anon_send(services.audit->writer, at::save::value,
+                 line_of(services, active, response.get()));
 }
 
 } // namespace praetor::actors

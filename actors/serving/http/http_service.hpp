@@ -5,7 +5,7 @@
 #include "actors/config/config.hpp"
 #include "actors/config/tls_files.hpp"
 #include "actors/net/sockets.hpp"
-#include "actors/serving/http_session.hpp"
+#include "actors/serving/http/http_session.hpp"
 
 #include <memory>
 #include <mutex>

@@ -1,6 +1,6 @@
 #include "actors/serving/http/own_api.hpp"
 
-#include "actors/serving/http_session.hpp"
+#include "actors/serving/http/http_session.hpp"
 #include "http/intention_policy.hpp"
 
 #include <caf/send.hpp>

@@ -3,7 +3,7 @@
 // Requests that another node answers in our place: what it is asked, and what
 // the client hears.
 
-#include "actors/serving/http_session.hpp"
+#include "actors/serving/http/http_session.hpp"
 
 namespace praetor::actors {
 

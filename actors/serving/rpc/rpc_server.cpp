@@ -1,9 +1,9 @@
 #include "actors/serving/rpc/rpc_server.hpp"
 
-#include "actors/runtime/caf/ask.hpp"
 #include "actors/raft/leader_requests.hpp"
-#include "actors/serving/rpc/agent_rpc.hpp"
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/serving/rpc/agent_rpc.hpp"
 #include "http/options.hpp"
 #include "http/routes/router.hpp"
 #include "http/uri.hpp"
@@ -222,7 +222,8 @@ void execute_here(rpc_server_ptr self, const open_request& to,
   auto& with = *self->state.with;
   auto& source = with.readers->source();
   auto* write = std::get_if<http::write_action>(&action);
-  if (write && !source.is_leader() && !source.who_leads()->leader_known)
+  if (write && !source.raft.is_leader() &&
+      !source.raft.current_leadership()->leader_known)
     execute_with_leader(self, to, std::move(*write));
   else
     execute(to, with, std::move(action), body);
@@ -245,12 +246,12 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto& source = state.with->readers->source();
   int writes = is_read(asked) ? 0 : 1;
   // Counted before the check, so that `node::stop` cannot miss a write.
-  source.count_remote_writes(writes);
+  source.shutdown.count_remote_writes(writes);
   auto respond = [promise, &source, writes](remote_reply response) mutable {
     promise.deliver(std::move(response));
-    source.count_remote_writes(-writes);
+    source.shutdown.count_remote_writes(-writes);
   };
-  if (source.is_draining()) {
+  if (source.shutdown.is_draining()) {
     respond(sent_elsewhere());
     return promise;
   }
@@ -276,7 +277,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   if (auto* where = std::get_if<http::forward_action>(&what))
     forward(self, to, *where, asked);
   else if (is_known_elsewhere(what, source) ||
-           (source.falls_behind() && needs_server(what)))
+           (source.is_lagging_follower() && needs_server(what)))
     forward_to_leader(self, to, asked);
   else if (!one.acl_datacenter.empty())
     execute_for_secondary(to, *state.with, std::move(what), token);

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "actors/runtime/loop.hpp"
-#include "actors/transport/reply_parts.hpp"
 #include "actors/serving/request_times.hpp"
 #include "actors/serving/serving.hpp"
+#include "actors/transport/reply_parts.hpp"
 
 namespace praetor::actors {
 

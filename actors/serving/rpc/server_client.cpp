@@ -3,9 +3,9 @@
 
 #include "actors/serving/rpc/server_client.hpp"
 
+#include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/transport/reply_parts.hpp"
-#include "actors/raft/leader_requests.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -286,7 +286,7 @@ caf::typed_response_promise<error> sync(server_client_ptr self,
       self, true,
       [=](const job_ptr& one) {
         auto done = [=](const node_slice& given) mutable {
-          promise.deliver(publish(*self->state.readers, given));
+          promise.deliver(publish(self->state.readers->state, given));
         };
         if (self->state.servers.front().takes_agent_tokens)
           ask<node_slice>(self, one, &server::rpc_server, done, at::sync::value,
@@ -317,7 +317,7 @@ void on_server_list(server_client_ptr self, const server_list& known) {
   leadership now;
   for (auto& one : state.servers)
     now.peer_addresses.push_back(one.address);
-  state.readers->set_leadership(std::move(now));
+  state.readers->raft.set_leadership(std::move(now));
   if (before.empty() != state.servers.empty())
     for (auto& one : state.listeners)
       tell(self, one);

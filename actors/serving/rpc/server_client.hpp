@@ -42,7 +42,7 @@ struct request_limit {
 
 struct server_client_parts {
   server_client_parts() = default;
-  std::shared_ptr<published_state> readers; // the catalogue of this node alone
+  std::shared_ptr<shared_state> readers; // the catalogue of this node alone
   clock* time = nullptr;
   io::carrier* carrier = nullptr;
   span leader_wait = leader_wait_default;

@@ -5,8 +5,8 @@
 // the same entries with the same result; and clients hear of their writes what
 // the log says.
 
-#include "actors/sim/node.hpp"
 #include "actors/sim/check/watches.hpp"
+#include "actors/sim/node.hpp"
 
 #include <map>
 #include <optional>

@@ -81,8 +81,6 @@ void history_facts::note_writers() {
       auto& writers = writers_[{one.key, one.value}];
       if (writers.empty() || writers.back() != i)
         writers.push_back(i);
-      if (writers.size() > 1)
-        ambiguous_.insert(key(one.key));
     }
   }
 }

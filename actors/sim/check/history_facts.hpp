@@ -9,7 +9,6 @@
 
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -35,8 +34,6 @@ public:
   std::optional<int> value_at(const std::string& key, modify_index index) const;
 
   bool was_seen(const std::string& key, const std::string& value) const;
-  /// Whether two operations may have written the same value to the key.
-  bool is_ambiguous(int key) const { return ambiguous_.contains(key); }
   /// The index at which the write was applied; 0 when unknown.
   modify_index index(history::id which) const { return index_[which]; }
   /// The event before which the operation took effect; 0 when unknown.
@@ -77,7 +74,6 @@ private:
       writers_;
   std::map<value_of_key, std::vector<sighting>> sightings_;
   std::map<std::pair<std::string_view, modify_index>, int> values_at_;
-  std::set<int> ambiguous_;
   std::vector<modify_index> index_;
   std::vector<std::uint64_t> ended_;
 };

@@ -67,7 +67,7 @@ void read_here(client_api_ptr self, const asked_ptr& what) {
     return watch_here(self, what);
   told answer;
   answer.is = told::done;
-  auto newest = self->state.readers->newest();
+  auto newest = self->state.readers->state.newest();
   answer.answer = self->state.evaluate(*newest, what->query);
   what->answer(answer);
 }
@@ -76,11 +76,11 @@ void read_here(client_api_ptr self, const asked_ptr& what) {
 bool is_fresh(const client_api_state& state, http::consistency level) {
   if (level == http::consistency::stale)
     return true;
-  auto newest = state.readers->newest();
+  auto newest = state.readers->state.newest();
   auto applied = newest->applied;
   return level == http::consistency::leader
-             ? state.readers->lease_covers(state.time->now(), applied)
-             : state.readers->rules_alone(applied);
+             ? state.readers->raft.lease_covers(state.time->now(), applied)
+             : state.readers->raft.permanent_lease_covers(applied);
 }
 
 void read(client_api_ptr self, const asked_ptr& what) {

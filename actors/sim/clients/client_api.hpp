@@ -5,8 +5,8 @@
 // that their consistency needs, and blocking queries wait in the real actor.
 
 #include "actors/base/clock.hpp"
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/runtime/loop.hpp"
 #include "actors/serving/cache/response_cache.hpp"
 
 #include <functional>
@@ -52,7 +52,7 @@ struct client_api_parts {
   client_api_parts() = default;
   cluster_client_actor cluster;
   blocking_queries_actor watches;
-  std::shared_ptr<published_state> readers;
+  std::shared_ptr<shared_state> readers;
   clock* time = nullptr;
   std::function<model::read_answer(const storage::state&,
                                    const model::read_query&)>

@@ -2,9 +2,9 @@
 
 // The kinds of clients, for client.cpp and client_locks.cpp.
 
-#include "actors/sim/clients/client.hpp"
 #include "actors/sim/check/follows.hpp"
 #include "actors/sim/check/watches.hpp"
+#include "actors/sim/clients/client.hpp"
 
 namespace praetor::actors::sim {
 

@@ -13,10 +13,10 @@ constexpr span meddler_patience = 2s;
 
 // The services of each node, with a different kind of check each.
 constexpr const char* bare = "bare";       // no check
-constexpr const char* told = "told";       // a TTL check that is updated
+constexpr const char* renewed = "told";    // a TTL check that is updated
 constexpr const char* lapsing = "lapsing"; // a TTL check that expires
 constexpr const char* probed = "probed";   // an HTTP check
-constexpr const char* ids[] = {bare, told, lapsing, probed};
+constexpr const char* ids[] = {bare, renewed, lapsing, probed};
 
 std::string check_of(const std::string& service) {
   return service == bare ? "" : service + "-check";
@@ -36,7 +36,7 @@ http::agent::register_service make_definition(const std::string& id, int port) {
     check.http = "http://127.0.0.1/health";
     check.interval = 1s;
   } else {
-    check.ttl = id == told ? span(1h) : span(2s);
+    check.ttl = id == renewed ? span(1h) : span(2s);
   }
   definition.checks.push_back(check);
   return asked;

@@ -1,8 +1,9 @@
 // debug: collects an agent's state, metrics and log into one archive.
 
-#include "http/cli/archive.hpp"
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
+#include "http/gzip.hpp"
+#include "http/tar.hpp"
 #include "protocol/base/duration.hpp"
 
 #include <boost/json.hpp>
@@ -11,6 +12,7 @@
 #include <atomic>
 #include <chrono>
 #include <ctime>
+#include <deque>
 #include <filesystem>
 #include <ostream>
 #include <thread>
@@ -85,9 +87,9 @@ struct collector {
   client::client& api;
   debug_options& options;
   std::string version;
-  archive_files files;
-  result<std::string> profile = std::string(); // of the round
-  result<std::string> trace = std::string();   // of agents that have one
+  std::vector<std::pair<std::string, std::string>> files; // name, content
+  result<std::string> profile = std::string();            // of the round
+  result<std::string> trace = std::string(); // of agents that have one
 
   void report(const std::string& name, const error& failure) {
     c.refuse("==> Capture of " + name + " failed: " + failure.text);
@@ -227,6 +229,20 @@ struct collector {
     return write_secret_file(name, bytes, if_there::replace);
   }
 
+  // The files are in a directory of the archive that is named after -output.
+  status write_bundle(const std::string& archive_path) {
+    auto directory = std::filesystem::path(options.output).filename().string();
+    std::deque<std::string> paths; // owns the names that `entries` points to
+    std::vector<tar_entry> entries;
+    for (const auto& [name, content] : files) {
+      auto& path = paths.emplace_back(directory).append("/").append(name);
+      entries.push_back({path, content});
+    }
+    auto tar = write_tar(entries,
+                         {.mode = 0644, .modified_unix_seconds = unix_time()});
+    return write_file(archive_path, gzip(tar));
+  }
+
   int save() {
     if (!options.archive) {
       for (const auto& [name, bytes] : files)
@@ -235,12 +251,8 @@ struct collector {
                           ok.failure().text);
       return c.say("Saved debug directory: " + options.output);
     }
-    auto base = std::filesystem::path(options.output).filename().string();
-    archive_files inside;
-    for (const auto& [name, bytes] : files)
-      inside.emplace_back(base + "/" + name, bytes);
     auto name = options.output + ".tar.gz";
-    if (auto ok = write_file(name, gzip(tar(inside, unix_time()))); !ok)
+    if (auto ok = write_bundle(name); !ok)
       return c.refuse("==> Archive creation failed: " + ok.failure().text);
     return c.say("    Saved debug archive: " + name);
   }

@@ -5,8 +5,8 @@
 
 #include "protocol/base/result.hpp"
 #include "protocol/model/acl/authorizer.hpp"
-#include "protocol/model/command.hpp"
 #include "protocol/model/acl/denial.hpp"
+#include "protocol/model/command.hpp"
 #include "protocol/model/query.hpp"
 
 namespace praetor::model {

@@ -2,8 +2,8 @@
 
 // The fields of configuration entries, in the words of fields.hpp.
 
-#include "protocol/model/mesh/config_entry.hpp"
 #include "protocol/model/fields.hpp"
+#include "protocol/model/mesh/config_entry.hpp"
 
 namespace praetor::model {
 

@@ -1,9 +1,9 @@
 // Checks whether a change of one configuration entry breaks any others.
 
 #include "protocol/base/assert.hpp"
-#include "protocol/model/mesh/discovery_chain.hpp"
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/mesh/discovery_chain.hpp"
 #include "protocol/model/query.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 #include "protocol/model/mesh/discovery_chain.hpp"
 
 #include "protocol/base/assert.hpp"
-#include "protocol/model/mesh/chain_hash.hpp"
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/mesh/chain_hash.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -2,9 +2,9 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/blake2b.hpp"
-#include "protocol/model/mesh/config_entry.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/local_state.hpp"
+#include "protocol/model/mesh/config_entry.hpp"
 #include "protocol/model/query.hpp"
 
 #include <tuple>

@@ -5,8 +5,8 @@
 #include "protocol/model/mesh/mesh_change.hpp"
 
 #include "protocol/base/assert.hpp"
-#include "protocol/model/mesh/config_fields.hpp"
 #include "protocol/model/later_fields.hpp"
+#include "protocol/model/mesh/config_fields.hpp"
 
 #include <algorithm>
 

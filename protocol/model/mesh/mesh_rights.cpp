@@ -1,7 +1,7 @@
 #include "protocol/model/mesh/mesh_rights.hpp"
 
-#include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/acl/permitted.hpp"
+#include "protocol/model/filter/filter_json.hpp"
 
 #include <algorithm>
 

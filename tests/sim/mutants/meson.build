@@ -10,7 +10,7 @@ planted = custom_target('raft_mutants',
   command: [find_program('plant.py'), '@INPUT@', '--', '@OUTPUT@'])
 raft_mutants_lib = static_library('raft_mutants', planted,
   include_directories: root_include, build_by_default: false,
-  override_options: test_options + ['unity_size=19'])
+  override_options: ['optimization=1', 'unity_size=19'])
 
 # The same for session.diff. These sources share their object files with
 # others that the tests need, so the copies must override them at link time.
@@ -29,4 +29,4 @@ planted = custom_target('session_mutants',
   command: [find_program('plant.py'), '@INPUT@', '--', '@OUTPUT@'])
 session_mutants_lib = static_library('session_mutants', planted,
   include_directories: root_include, dependencies: all_deps,
-  build_by_default: false, override_options: test_options + ['unity=off'])
+  build_by_default: false, override_options: sim_options + ['unity=off'])

@@ -3,8 +3,8 @@
 // Nodes for the tests of carriers: each an actor system with a loop of its
 // own, all in one process, on free ports of 127.0.0.1.
 
-#include "actors/runtime/loop.hpp"
 #include "actors/messages/type_table.hpp"
+#include "actors/runtime/loop.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>

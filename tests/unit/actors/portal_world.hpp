@@ -2,10 +2,10 @@
 
 // A server that others ask, and the ways to it.
 
-#include "actors/transport/carrier.hpp"
-#include "actors/serving/blocking_queries.hpp"
 #include "actors/dns/dns_responder.hpp"
+#include "actors/serving/blocking_queries.hpp"
 #include "actors/serving/rpc/rpc_server.hpp"
+#include "actors/transport/carrier.hpp"
 
 #include "tests/support/stand_ins.hpp"
 
@@ -40,7 +40,7 @@ struct rpc_server_fixture {
     parts->with = &serving;
     auto rules = std::make_shared<dns::settings>();
     rules->datacenter = datacenter;
-    raft.readers->set_datacenters({datacenter});
+    raft.readers->gossip.set_datacenters({datacenter});
     parts->dns =
         world.spawn(dns_responder, std::shared_ptr<const dns::settings>(rules),
                     raft.readers, std::uint64_t{1}, dns_helpers{});

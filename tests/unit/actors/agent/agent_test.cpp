@@ -14,7 +14,7 @@ struct agent_fixture {
   tests::probe_log probes;
   actor_world world;
   tests::fake_raft raft{world};
-  std::shared_ptr<agent_facts> facts = std::make_shared<agent_facts>();
+  std::shared_ptr<agent_info> facts = std::make_shared<agent_info>();
   status reload_outcome;
   int left = 0;
   agent_actor own;
@@ -26,10 +26,10 @@ struct agent_fixture {
     facts->node.meta.emplace();
     facts->config.server = true;
     facts->config.checks_policy.update_interval = 5min;
-    auto parts = std::make_shared<agent_parts>();
-    parts->facts = facts;
+    auto parts = std::make_shared<agent_context>();
+    parts->info = facts;
     parts->cluster = raft.gate();
-    parts->readers = raft.readers;
+    parts->published = raft.readers;
     parts->lan = tests::lone_prober(world, "n");
     parts->time = &world.time;
     parts->start_probe = probes.starter();
@@ -533,6 +533,15 @@ TEST_CASE_FIXTURE(agent_fixture, "a service that is critical for too long goes "
   world.pass(2min);
   CHECK_FALSE(catalog().service("n", "web"));
   CHECK(status_of("a") == "absent");
+}
+
+TEST_CASE_FIXTURE(agent_fixture, "self reports the reloaded node metadata") {
+  local_definitions reloaded;
+  auto& node = reloaded.node.emplace(facts->node);
+  node.meta = model::string_map{{"rack", "r7"}};
+  REQUIRE(world.ask<bool>(own, at::reload::value, reloaded)->value);
+  CHECK(text_of(http::agent::self{}).find(R"("Meta":{"rack":"r7"})") !=
+        std::string::npos);
 }
 
 TEST_CASE_FIXTURE(agent_fixture, "a reload that fails is told") {

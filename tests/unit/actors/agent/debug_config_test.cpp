@@ -1,4 +1,4 @@
-#include "actors/agent/debug_config.hpp"
+#include "actors/agent/diagnostics/debug_config.hpp"
 
 #include "http/json/read.hpp"
 
@@ -7,17 +7,17 @@
 namespace praetor::actors {
 namespace debug_config_test {
 
-boost::json::object shown(const agent_facts& facts) {
+boost::json::object shown(const agent_info& facts) {
   std::string text;
   http::json_writer json(text);
-  write_debug_config(json, facts);
+  describe_config(facts).write_to(json);
   auto value = http::parse_json(text);
   REQUIRE(value);
   return value->as_object();
 }
 
 TEST_CASE("settings are shown as they are in force") {
-  agent_facts facts;
+  agent_info facts;
   auto& config = facts.config;
   config.addresses.advertise = "10.0.0.1";
   config.addresses.grpc = {{"127.0.0.1", false}};
@@ -34,7 +34,7 @@ TEST_CASE("settings are shown as they are in force") {
 }
 
 TEST_CASE("no setting shows a secret") {
-  agent_facts facts;
+  agent_info facts;
   auto& config = facts.config;
   constexpr const char* secret = "known-to-nobody";
   config.acl.master_token = config.acl.agent_token = secret;

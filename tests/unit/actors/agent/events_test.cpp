@@ -21,21 +21,23 @@ struct agent_fixture {
   std::vector<model::node_coordinate> told;
   std::shared_ptr<gossip_members> known = std::make_shared<gossip_members>();
   error outcome{errc::ok, {}};
+  std::vector<gossip_listener_actor> listeners; // of the recorded prober
+  gossip_prober_actor lan;
   agent_actor own;
 
   explicit agent_fixture(bool alone = true, bool server = true) {
-    auto parts = std::make_shared<agent_parts>();
-    auto facts = std::make_shared<agent_facts>();
+    auto parts = std::make_shared<agent_context>();
+    auto facts = std::make_shared<agent_info>();
     facts->node.name = "n";
     facts->node.meta.emplace();
     facts->config.server = server;
     facts->config.datacenter = "dc1";
-    parts->facts = facts;
+    parts->info = facts;
     parts->cluster = raft.gate();
-    parts->readers = raft.readers;
+    parts->published = raft.readers;
     parts->time = &world.time;
     parts->start_probe = probes.starter();
-    parts->lan = alone ? tests::lone_prober(world, "n") : make_prober();
+    parts->lan = lan = alone ? tests::lone_prober(world, "n") : make_prober();
     parts->coordinates = world.stand_in<coordinate_batcher_actor>(
         [this](caf::event_based_actor*) {
           return caf::message_handler{
@@ -52,7 +54,9 @@ struct agent_fixture {
   gossip_prober_actor make_prober() {
     return world.stand_in<gossip_prober_actor>([this](caf::event_based_actor*) {
       return caf::message_handler{
-          [](at::subscribe, const gossip_listener_actor&) {},
+          [this](at::subscribe, const gossip_listener_actor& listener) {
+            listeners.push_back(listener);
+          },
           [this](at::fire, const gossip_event& what) {
             fired.push_back(what);
             return outcome;
@@ -81,11 +85,16 @@ struct agent_fixture {
     event.name = name;
     return event;
   }
+  /// Delivers an event that another member has fired.
+  void deliver(const gossip::user_event& event) {
+    for (auto& listener : listeners)
+      world.tell(listener, at::report::value, pool_event{"lan", event});
+    if (listeners.empty()) // the lone prober echoes the events that it fires
+      world.ask<error>(lan, at::fire::value,
+                       gossip_event{event.name, event.payload});
+  }
   void hear(const model::user_event& event) {
-    world.tell(
-        own, at::report::value,
-        pool_event{"lan", gossip::user_event{event.time, event.name,
-                                             model::encode_content(event)}});
+    deliver({event.time, event.name, model::encode_content(event)});
   }
   void fire(const std::string& name, char id = '1') {
     CHECK(call(http::agent::fire_event{make(name, id)})->status == 200);
@@ -126,8 +135,7 @@ TEST_CASE_FIXTURE(agent_fixture, "events for others, those of exec and broken "
   other.node_filter = "other";
   hear(other);
   hear(make(model::remote_exec_event));
-  world.tell(own, at::report::value,
-             pool_event{"lan", gossip::user_event{1, "a", "\xff"}});
+  deliver({1, "a", "\xff"});
   CHECK(list() == "[]");
   http::agent::register_service web;
   web.definition.service.name = "web";

@@ -1,8 +1,8 @@
-#include "actors/agent/mesh.hpp"
-#include "http/pki/certificates.hpp"
-#include "http/pki/intermediate.hpp"
+#include "actors/agent/agent.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
+#include "http/pki/certificates.hpp"
+#include "http/pki/intermediate.hpp"
 #include "http/records/encode_mesh.hpp"
 #include "storage/state/mesh_reads.hpp"
 #include "tests/support/stand_ins.hpp"
@@ -16,8 +16,8 @@ using namespace std::chrono_literals;
 
 constexpr std::uint64_t begin_ms = 1'800'000'000'000;
 
-std::shared_ptr<agent_facts> facts_of(const std::string& datacenter) {
-  auto facts = std::make_shared<agent_facts>();
+std::shared_ptr<agent_info> facts_of(const std::string& datacenter) {
+  auto facts = std::make_shared<agent_info>();
   facts->node.name = "n";
   facts->node.meta.emplace();
   auto& config = facts->config;
@@ -39,10 +39,10 @@ struct lone_server {
   lone_server(tests::actor_world& in, const std::string& datacenter,
               datacenters_actor others)
       : world(in) {
-    auto parts = std::make_shared<agent_parts>();
-    parts->facts = facts_of(datacenter);
+    auto parts = std::make_shared<agent_context>();
+    parts->info = facts_of(datacenter);
     parts->cluster = raft.gate();
-    parts->readers = raft.readers;
+    parts->published = raft.readers;
     parts->lan = tests::lone_prober(world, "n");
     parts->datacenters = std::move(others);
     parts->time = &world.time;

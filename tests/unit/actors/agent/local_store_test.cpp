@@ -144,15 +144,15 @@ struct agent_with_files : files_fixture {
     world.emplace();
     raft.emplace(*world);
     wanted.kept = load();
-    auto facts = std::make_shared<agent_facts>();
+    auto facts = std::make_shared<agent_info>();
     facts->node.name = "n";
     facts->node.meta.emplace();
-    auto parts = std::make_shared<agent_parts>();
-    parts->facts = facts;
+    auto parts = std::make_shared<agent_context>();
+    parts->info = facts;
     parts->cluster = raft->gate();
     parts->store = world->system().spawn(local_store,
                                          std::make_shared<local_files>(open()));
-    parts->readers = raft->readers;
+    parts->published = raft->readers;
     parts->lan = tests::lone_prober(*world, "n");
     parts->time = &world->time;
     parts->start_probe = probes.starter();

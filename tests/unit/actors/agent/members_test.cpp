@@ -11,12 +11,12 @@ namespace members_test {
 struct members_fixture {
   tests::actor_world world;
   tests::fake_raft raft{world};
-  std::shared_ptr<agent_facts> facts = std::make_shared<agent_facts>();
+  std::shared_ptr<agent_info> facts = std::make_shared<agent_info>();
   std::vector<std::string> asked; // "POOL WHAT"
   std::vector<std::string> failures;
   error known{errc::ok, {}};
   gossip_keys keys;
-  std::shared_ptr<agent_parts> parts = std::make_shared<agent_parts>();
+  std::shared_ptr<agent_context> parts = std::make_shared<agent_context>();
   agent_actor own;
 
   members_fixture() {
@@ -25,9 +25,9 @@ struct members_fixture {
     facts->config.server = true;
     facts->config.addresses.advertise = "10.0.0.1";
     facts->config.addresses.advertise_wan = "198.51.100.1";
-    parts->facts = facts;
+    parts->info = facts;
     parts->cluster = raft.gate();
-    parts->readers = raft.readers;
+    parts->published = raft.readers;
     parts->time = &world.time;
     parts->lan = pool("lan");
     parts->wan = pool("wan");
@@ -112,7 +112,7 @@ TEST_CASE_FIXTURE(members_fixture, "what `info` shows has every number of "
   leadership leads;
   leads.in_term = 7;
   leads.peer_addresses = {"10.0.0.1:8300"};
-  raft.readers->set_leadership(leads);
+  raft.readers->raft.set_leadership(leads);
   auto body = *call(http::agent::self{})->body;
   auto shows = [&](const std::string& text) {
     INFO(text);

@@ -1,4 +1,4 @@
-#include "actors/agent/mesh.hpp"
+#include "actors/agent/agent.hpp"
 
 #include "http/json/write.hpp"
 #include "storage/state/mesh_reads.hpp"
@@ -20,7 +20,7 @@ struct mesh_fixture {
   agent_actor own;
 
   explicit mesh_fixture(bool leads = true) {
-    auto facts = std::make_shared<agent_facts>();
+    auto facts = std::make_shared<agent_info>();
     facts->node.name = "n";
     facts->node.meta.emplace();
     auto& config = facts->config;
@@ -30,10 +30,10 @@ struct mesh_fixture {
     config.central_service_config = true;
     config.config_entries = {
         R"({"kind":"service-defaults","name":"web","protocol":"http"})"};
-    auto parts = std::make_shared<agent_parts>();
-    parts->facts = facts;
+    auto parts = std::make_shared<agent_context>();
+    parts->info = facts;
     parts->cluster = raft.gate();
-    parts->readers = raft.readers;
+    parts->published = raft.readers;
     parts->lan = tests::lone_prober(world, "n");
     parts->time = &world.time;
     parts->start_probe = probes.starter();

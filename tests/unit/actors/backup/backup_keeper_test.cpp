@@ -33,7 +33,7 @@ struct keeper_fixture {
     raft.set_key("a", "v");
     leadership now;
     now.leader_known = now.is_leader = true;
-    raft.readers->set_leadership(now);
+    raft.readers->raft.set_leadership(now);
     auto archiving = std::make_shared<snapshot_archiver_parts>();
     archiving->cluster = raft.gate();
     archiving->wall_clock = [this] { return wall() / 1'000'000; };

@@ -43,13 +43,15 @@ struct snapshot_archiver_fixture {
     return got;
   }
   std::string save() {
-    return *ask(archive_request{raft.readers->newest().shared(), 7})->body;
+    return *ask(archive_request{raft.readers->state.newest().shared(), 7})
+                ->body;
   }
   http::rendered_ptr restore(std::string bytes) {
     return ask(proposal{std::make_shared<const std::string>(std::move(bytes))});
   }
   std::string value(const std::string& key) {
-    auto found = evaluate(*raft.readers->newest().shared(), {.name = key});
+    auto found =
+        evaluate(*raft.readers->state.newest().shared(), {.name = key});
     auto& list = std::get<model::kv_list>(found.records);
     return list.empty() ? "none" : list.front()->value;
   }

@@ -108,7 +108,7 @@ struct signing_fixture {
     REQUIRE(root);
     auto id = root->id;
     change.root.push_back(*root);
-    auto newest = raft.readers->newest();
+    auto newest = raft.readers->state.newest();
     auto old = storage::mesh_of(*newest).authority();
     change.index = old ? old->modified : 0;
     raft.put(model::mesh_command{model::encode_change(change)});

@@ -35,15 +35,6 @@ TEST_CASE("addresses are recognised in every spelling") {
   CHECK(is_private_address("fd00::1"));
 }
 
-TEST_CASE("networks have an address and a number of bits in range") {
-  CHECK(is_cidr("10.0.0.0/8"));
-  CHECK(is_cidr("::/0"));
-  CHECK(!is_cidr("10.0.0.0"));
-  CHECK(!is_cidr("10.0.0.0/33"));
-  CHECK(!is_cidr("10.0.0.0/8x"));
-  CHECK(!is_cidr("x/8"));
-}
-
 TEST_CASE("a template at fault is told, and so is one that names nothing") {
   config_draft draft;
   draft.addresses.bind = "{{ GetPrivateIPX }}";

@@ -55,6 +55,8 @@ TEST_CASE("numbers out of range are refused by name") {
        "performance.raft_multiplier cannot be 0. Must be between 1 and 10"},
       {R"("performance":{"raft_multiplier":11})",
        "performance.raft_multiplier cannot be 11. Must be between 1 and 10"},
+      {R"("performance":{"event_loops":5})",
+       "performance.event_loops cannot be 5. Must be between 0 and 4"},
       {R"("dns_config":{"udp_answer_limit":-1})",
        "dns_config.udp_answer_limit cannot be -1. Must be greater than or "
        "equal to zero"},

@@ -143,12 +143,11 @@ TEST_CASE("a development agent is a lone server on this machine") {
   CHECK(config.limits.kv_max_value_size == 524288);
 }
 
-TEST_CASE("help is written and no agent is to be started") {
+TEST_CASE("-h requests help, and a bad flag points to -h") {
   std::ostringstream help;
   auto config = load_config({"-h"}, help);
   REQUIRE(config.has_value());
   CHECK(config->help_requested);
-  CHECK(help.str().starts_with("Usage: "));
   std::ostringstream again;
   auto bad = load_config({"-bogus"}, again);
   CHECK(bad.failure().code == errc::unsupported);

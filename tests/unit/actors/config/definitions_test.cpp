@@ -258,8 +258,8 @@ TEST_CASE("a sidecar's checks are spelt as the API spells them") {
     "check":{"id":"a","token":"t","ttl":"1s"},
     "checks":[{"id":"b","name":"n","ttl":"1s"}]}}}})");
   CHECK(config.services.at(0).sidecar_json ==
-        R"({"Check":{"TTL":"1s","CheckID":"a"},)"
-        R"("Checks":[{"TTL":"1s","Name":"n","CheckID":"b"}]})");
+        R"({"Check":{"CheckID":"a","TTL":"1s"},)"
+        R"("Checks":[{"CheckID":"b","Name":"n","TTL":"1s"}]})");
 }
 
 TEST_CASE("watches and configuration entries in HCL have objects for blocks") {

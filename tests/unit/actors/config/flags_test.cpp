@@ -2,8 +2,6 @@
 
 #include <doctest/doctest.h>
 
-#include <sstream>
-
 namespace flags_test {
 
 using namespace praetor;
@@ -88,24 +86,21 @@ TEST_CASE("-h asks for help and ends the parsing") {
   auto parsed = parse_agent_flags({"-h", "-bogus"});
   REQUIRE(parsed.has_value());
   CHECK(parsed->help_requested);
-  std::ostringstream out;
-  write_agent_usage(out);
-  CHECK(out.str().find("-retry-join=<value>") != std::string::npos);
 }
 
-TEST_CASE("every flag's name is known to the parser with its dashes") {
-  std::ostringstream out;
-  write_agent_usage(out);
-  std::istringstream lines(out.str());
-  int count = 0;
-  for (std::string word; lines >> word;) {
-    if (!word.starts_with("-") || word.size() < 3 || word == "-dev")
-      continue;
-    auto name = word.substr(0, word.find('='));
-    CHECK(error_of({name + "=1"}).find("not defined") == std::string::npos);
-    ++count;
-  }
-  CHECK(count > 60);
+TEST_CASE("every flag in the help is accepted by the agent") {
+  http::cli::flag_set flags;
+  http::cli::agent_options options;
+  http::cli::declare_agent_flags(flags, options);
+  CHECK(flags.help().find("-retry-join=<value>") != std::string::npos);
+  CHECK(flags.all().size() > 60);
+  for (const auto& declared : flags.all())
+    CHECK(error_of({"-" + declared.first + "=1"}) == "");
+}
+
+TEST_CASE("a setting is traced back to its flag") {
+  CHECK(http::cli::agent_flag_for("ports.dns") == "-dns-port");
+  CHECK(http::cli::agent_flag_for("acl.enabled") == "");
 }
 
 } // namespace flags_test

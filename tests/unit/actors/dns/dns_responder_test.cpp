@@ -225,13 +225,13 @@ static_assert(looked_into<held_state&> && !looked_into<held_state>);
 
 TEST_CASE_FIXTURE(responder_fixture, "a leader that was known once is enough "
                                      "to answer") {
-  auto readers = std::make_shared<published_state>();
+  auto readers = std::make_shared<shared_state>();
   dns_memory memory(readers, [] { return 1u; });
   dns_view view(memory, memory.newest());
   CHECK_FALSE(view.has_leader());
   // Nobody asked while the leader was there: it counts all the same.
-  readers->set_leadership({.leader_known = true});
-  readers->set_leadership({});
+  readers->raft.set_leadership({.leader_known = true});
+  readers->raft.set_leadership({});
   CHECK(view.has_leader());
 }
 
@@ -242,10 +242,10 @@ struct follower_fixture : responder_fixture {
 
   explicit follower_fixture(bool has_caught_up = true) {
     raft.put(web_on("n", "10.0.0.1"));
-    raft.readers->set_lease(std::nullopt, {});
-    raft.readers->set_contact(world.time.now());
+    raft.readers->raft.set_lease(std::nullopt, {});
+    raft.readers->raft.set_last_contact(world.time.now());
     if (has_caught_up)
-      raft.readers->set_caught_up();
+      raft.readers->raft.set_caught_up();
     spawn({});
   }
   void spawn(const cluster_client_actor& servers) {
@@ -268,7 +268,7 @@ TEST_CASE_FIXTURE(follower_fixture, "a follower answers from its own state "
   CHECK(ask("web.service.consul").answers.size() == 1);
   CHECK(asked.reads == std::vector{read_mode::lease});
   // Who leads knows that it does.
-  raft.readers->set_lease(instant::max(), {});
+  raft.readers->raft.set_lease(instant::max(), {});
   CHECK(ask("web.service.consul").answers.size() == 1);
   CHECK(asked.reads.size() == 1);
 }

@@ -30,7 +30,7 @@ gossip::member server_of(const std::string& name, const std::string& dc,
 /// A server of dc1 with its way to a server of dc2, which is the base.
 struct router_fixture : rpc_server_fixture {
   rpc_carrier carrier;
-  std::shared_ptr<published_state> own = std::make_shared<published_state>();
+  std::shared_ptr<shared_state> own = std::make_shared<shared_state>();
   gossip_members pool;
   std::vector<gossip_join> joins;
   std::size_t reached = 1;
@@ -64,7 +64,7 @@ struct router_fixture : rpc_server_fixture {
     parts->time = &world.time;
     parts->make_way = [this] {
       auto made = std::make_shared<server_client_parts>();
-      made->readers = std::make_shared<published_state>();
+      made->readers = std::make_shared<shared_state>();
       made->time = &world.time;
       made->carrier = &carrier;
       made->leader_wait = 1s;
@@ -134,7 +134,7 @@ TEST_CASE_FIXTURE(router_fixture, "no path leads to a datacenter whose servers "
   news(wan_pool, server_of("s.dc2", "dc2"), member_status::failed);
   CHECK(call("dc2", "GET", "/v1/kv/a?dc=dc2")->value->failure.code ==
         errc::not_found);
-  CHECK(*own->datacenters() == std::vector<std::string>{"dc1", "dc2"});
+  CHECK(*own->gossip.datacenters() == std::vector<std::string>{"dc1", "dc2"});
   news(wan_pool, server_of("s.dc2", "dc2"));
   CHECK(call("dc2", "GET", "/v1/kv/a?dc=dc2")->value->status == 404);
 }
@@ -291,10 +291,10 @@ TEST_CASE_FIXTURE(router_fixture, "a name of another datacenter is looked up "
   rules->translate_wan_addrs = true;
   dns_helpers help;
   help.datacenters = router;
-  auto here = std::make_shared<published_state>();
+  auto here = std::make_shared<shared_state>();
   leadership lead;
   lead.leader_known = true;
-  here->set_leadership(lead);
+  here->raft.set_leadership(lead);
   own = here;
   auto responder =
       world.spawn(dns_responder, std::shared_ptr<const dns::settings>(rules),
@@ -314,7 +314,7 @@ TEST_CASE_FIXTURE(router_fixture, "a name of another datacenter is looked up "
   made.node.tagged_addresses = model::string_map{{"wan", "198.51.100.1"}};
   raft.put(made);
   CHECK(ask("n.node.dc2.consul").answers.empty()); // who is dc2?
-  here->set_datacenters({"dc1", "dc2"});
+  here->gossip.set_datacenters({"dc1", "dc2"});
   news(wan_pool, server_of("s.dc2", "dc2"));
   CHECK(ask("n.node.dc2.consul").answers ==
         std::vector<std::string>{"n.node.dc2.consul 0 A 198.51.100.1"});

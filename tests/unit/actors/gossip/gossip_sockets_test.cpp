@@ -1,7 +1,7 @@
 #include "actors/gossip/gossip_sockets.hpp"
 
-#include "actors/gossip/prober.hpp"
 #include "actors/gossip/gossip_stream.hpp"
+#include "actors/gossip/prober.hpp"
 #include "tests/unit/actors/carrier_world.hpp"
 
 #include <doctest/doctest.h>

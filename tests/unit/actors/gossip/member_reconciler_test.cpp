@@ -358,7 +358,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "a server says that its disk is nearly full, "
   lead(true);
   world.pass(autopilot_interval);
   CHECK(said.empty());
-  raft.readers->set_disk_space({1, 100}, true);
+  raft.readers->disk.set_space({1, 100}, true);
   world.pass(autopilot_interval);
   CHECK(said["disk"] == "nearly full");
   CHECK(said["role"] == "consul");
@@ -369,7 +369,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "a server says that its disk is nearly full, "
     return meta->contains("disk") ? meta->at("disk") : "";
   };
   CHECK(disk_of_me() == "nearly full");
-  raft.readers->set_disk_space({50, 100}, false);
+  raft.readers->disk.set_space({50, 100}, false);
   world.pass(autopilot_interval);
   CHECK(!said.contains("disk"));
   me.tags = gossip::pack_tags(said);

@@ -1,7 +1,7 @@
 #include "actors/net/dns_sockets.hpp"
 
-#include "actors/net/sockets.hpp"
 #include "actors/dns/dns_responder.hpp"
+#include "actors/net/sockets.hpp"
 #include "tests/unit/actors/carrier_world.hpp"
 #include "tests/unit/dns/packets.hpp"
 
@@ -39,7 +39,7 @@ struct dns_node {
     on.post([&] {
       auto responder = io::spawn_on(
           system, &on, dns_responder, std::make_shared<const dns::settings>(),
-          std::make_shared<published_state>(), std::uint64_t{1}, dns_helpers{});
+          std::make_shared<shared_state>(), std::uint64_t{1}, dns_helpers{});
       io::serve_dns_udp(on, *socket, responder);
       serves.set_value();
     });

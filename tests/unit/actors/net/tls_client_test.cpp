@@ -57,9 +57,9 @@ TEST_CASE("rules let probes call the networks that they name") {
   here.sin_addr.s_addr = htonl(0x7F010203);
   auto& target = reinterpret_cast<const sockaddr&>(here);
   CHECK(rules.may_call(target));
-  rules.allowed = actors::network_list({"127.1.0.0/16"});
+  rules.allowed = network_list({"127.1.0.0/16"});
   CHECK(rules.may_call(target));
-  rules.allowed = actors::network_list({"127.2.0.0/16"});
+  rules.allowed = network_list({"127.2.0.0/16"});
   CHECK_FALSE(rules.may_call(target));
 }
 

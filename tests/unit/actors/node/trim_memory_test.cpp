@@ -2,16 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include <set>
-
 namespace praetor::actors {
-
-TEST_CASE("code that is given back runs on") {
-  CHECK(give_back_code() > 100'000);
-  std::set<int> used{1, 2, 3};
-  CHECK(used.size() == 3);
-  CHECK(give_back_code() > 100'000);
-}
 
 TEST_CASE("memory is given back after the start, and once after much work") {
   trim_schedule trims;

@@ -77,9 +77,9 @@ struct proxy_trial {
   }
   void begin(const std::string& token = "secret") {
     client.open(delta, {{"x-consul-token", token}});
-    client.send(xds::message()
-                    .put(1, xds::message().text(1, "web-proxy"))
-                    .text(2, type_of(xds::kind::cluster))
+    client.send(protobuf::message()
+                    .embed(1, protobuf::message().string(1, "web-proxy"))
+                    .string(2, type_of(xds::kind::cluster))
                     .bytes());
     talk();
   }
@@ -187,7 +187,8 @@ TEST_CASE_FIXTURE(proxy_trial, "other calls are unknown") {
   talk();
   CHECK(client.told["grpc-status"] == "12");
   client.open(delta);
-  client.send(xds::message().text(2, type_of(xds::kind::cluster)).bytes());
+  client.send(
+      protobuf::message().string(2, type_of(xds::kind::cluster)).bytes());
   talk();
   CHECK(client.told["grpc-message"] ==
         "the first request must contain the proxy's service ID in node.id");
@@ -197,10 +198,10 @@ TEST_CASE_FIXTURE(proxy_trial, "a program that names services is led to their "
                                "instances") {
   client.open("/envoy.service.discovery.v3.AggregatedDiscoveryService/"
               "StreamAggregatedResources");
-  client.send(xds::message()
-                  .put(2, xds::message().text(1, "any"))
-                  .put(3, "web")
-                  .text(4, type_of(xds::kind::listener))
+  client.send(protobuf::message()
+                  .embed(2, protobuf::message().string(1, "any"))
+                  .explicit_string(3, "web")
+                  .string(4, type_of(xds::kind::listener))
                   .bytes());
   talk();
   answer("/v1/discovery-chain/web", R"({"Chain":{"StartNode":"a","Nodes":{
@@ -213,9 +214,9 @@ TEST_CASE_FIXTURE(proxy_trial, "a program that names services is led to their "
   auto told = hear();
   REQUIRE(told.size() == 1);
   CHECK(told[0].find("to-web") != std::string::npos);
-  client.send(xds::message()
-                  .put(3, "to-web")
-                  .text(4, type_of(xds::kind::endpoints))
+  client.send(protobuf::message()
+                  .explicit_string(3, "to-web")
+                  .string(4, type_of(xds::kind::endpoints))
                   .bytes());
   told = talk();
   REQUIRE(told.size() == 1);

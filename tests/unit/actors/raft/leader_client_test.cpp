@@ -85,8 +85,7 @@ struct gateway_fixture {
   peer_log ours, theirs;
   std::vector<bool> known;
   one_peer_carrier carrier;
-  std::shared_ptr<published_state> readers =
-      std::make_shared<published_state>();
+  std::shared_ptr<shared_state> readers = std::make_shared<shared_state>();
   actor_world world;
   cluster_client_actor gate;
 
@@ -114,7 +113,7 @@ struct gateway_fixture {
     now.leader = who;
     now.leader_known = !who.empty();
     now.is_leader = who == "a";
-    readers->set_leadership(now);
+    readers->update_leadership(now);
     world.tell(gate, at::lead::value, now.is_leader);
   }
   reply_ptr<model::outcome> write() {
@@ -127,7 +126,7 @@ struct gateway_fixture {
   void reach(modify_index applied) {
     auto state = std::make_shared<storage::state>();
     state->applied = applied;
-    readers->publish(state);
+    readers->state.publish(state);
     world.tell(
         gate, at::publish::value,
         state_update{state, std::make_shared<const model::change_set>(), {}});
@@ -189,7 +188,7 @@ TEST_CASE_FIXTURE(gateway_fixture, "a write waits for a leader that has "
   theirs.is_silent = true;
   lead("b");
   auto pending = write();
-  readers->set_leadership({true, true, "a", 1, {}, {}, 1});
+  readers->raft.set_leadership({true, true, "a", 1, {}, {}, 1});
   world.tell(gate, at::lead::value, true);
   world.pass(2s);
   CHECK(pending->pending());
@@ -207,7 +206,7 @@ TEST_CASE_FIXTURE(gateway_fixture, "a probe needs a quorum and a working disk, "
   REQUIRE(first->value);
   CHECK(first->value->failure.code == errc::ok);
   CHECK(theirs.reads == std::vector{read_mode::quorum});
-  readers->set_disk_stalled(true);
+  readers->disk.set_stalled(true);
   CHECK(probe()->value->failure.code == errc::unavailable);
 }
 
@@ -351,7 +350,7 @@ TEST_CASE_FIXTURE(gateway_fixture,
 
 TEST_CASE_FIXTURE(gateway_fixture, "a server that leaves refuses soon what "
                                    "needs a leader") {
-  readers->set_leaving();
+  readers->shutdown.set_leaving();
   auto reply = read();
   auto written = write();
   world.pass(leaving_wait + leader_retry);
@@ -429,7 +428,7 @@ TEST_CASE_FIXTURE(gateway_fixture, "a leader elsewhere is told whose trace a "
   CHECK(theirs.origins[0].from == tracing::context{1, 2, 3});
   CHECK(theirs.origins[0].age == 100ms);
   CHECK(write.followed->steps.was_held);
-  readers->set_older_servers(true);
+  readers->gossip.set_older_servers(true);
   CHECK(propose()->value);
   CHECK(theirs.proposals == 1);
   lead("a");

@@ -23,8 +23,7 @@ using tests::set_operation;
 struct peer_fixture {
   std::vector<bool> leads;
   tests::writer_log saves;
-  std::shared_ptr<published_state> readers =
-      std::make_shared<published_state>();
+  std::shared_ptr<shared_state> readers = std::make_shared<shared_state>();
   actor_world world;
   log_writer_actor writer = tests::record_saves(world, saves);
   raft_peer_actor peer;
@@ -40,7 +39,8 @@ struct peer_fixture {
     auto parts = std::make_shared<raft_peer_parts>();
     parts->core = std::move(core);
     parts->writer = writer;
-    parts->keeper = world.spawn(state_applier, std::move(shards), readers);
+    parts->keeper = world.spawn(state_applier, std::move(shards),
+                                published_state_of(readers));
     parts->readers = readers;
     parts->time = time;
     parts->own_address = "10.0.0.1:8300";
@@ -59,7 +59,7 @@ struct peer_fixture {
   void start_and_lead() {
     start();
     save_all();
-    REQUIRE(readers->who_leads()->is_leader);
+    REQUIRE(readers->raft.current_leadership()->is_leader);
   }
   reply_ptr<model::outcome> post(const std::string& key) {
     return world.post_request<model::outcome>(peer, at::propose::value,
@@ -76,9 +76,9 @@ TEST_CASE_FIXTURE(peer_fixture, "a peer saves its vote and its first entry "
   CHECK(first.state->voted_for == "a");
   REQUIRE(first.entries.size() == 1);
   CHECK(first.entries[0].kind == raft::entry_kind::noop);
-  CHECK_FALSE(readers->who_leads()->is_leader);
+  CHECK_FALSE(readers->raft.current_leadership()->is_leader);
   save_all();
-  auto now = readers->who_leads();
+  auto now = readers->raft.current_leadership();
   CHECK(now->is_leader);
   CHECK(now->leader_known);
   CHECK(now->leader_address == "10.0.0.1:8300");
@@ -162,12 +162,12 @@ TEST_CASE_FIXTURE(peer_fixture,
   start(std::make_unique<raft::core>(tests::make_sole_core()->chosen(),
                                      raft::hard_state{{1}, "a"},
                                      *std::move(log), log_index{}, prng(1)));
-  CHECK_FALSE(readers->who_leads()->is_leader);
+  CHECK_FALSE(readers->raft.current_leadership()->is_leader);
   save_all();
-  CHECK(readers->who_leads()->is_leader);
-  CHECK(readers->newest().shared()->applied == 2);
+  CHECK(readers->raft.current_leadership()->is_leader);
+  CHECK(readers->state.newest().shared()->applied == 2);
   std::size_t keys = 0;
-  for (auto& shard : readers->newest().shared()->shards)
+  for (auto& shard : readers->state.newest().shared()->shards)
     keys += shard.size();
   CHECK(keys == 1);
 }
@@ -187,11 +187,11 @@ TEST_CASE_FIXTURE(peer_fixture, "after a restart, a long log is applied in "
   start(std::make_unique<raft::core>(tests::make_sole_core()->chosen(),
                                      raft::hard_state{{1}, "a"},
                                      *std::move(log), log_index{}, prng(1)));
-  auto before = readers->version();
+  auto before = readers->state.version();
   save_all();
-  CHECK(readers->who_leads()->is_leader);
-  CHECK(readers->newest().shared()->applied == 11);
-  CHECK(readers->version() == before + 3);
+  CHECK(readers->raft.current_leadership()->is_leader);
+  CHECK(readers->state.newest().shared()->applied == 11);
+  CHECK(readers->state.version() == before + 3);
 }
 
 /// Of a machine that stood still for a while.
@@ -224,7 +224,7 @@ struct follower_fixture : peer_fixture {
     start(std::move(made));
     world.tell(peer, heartbeat);
     save_all();
-    REQUIRE(readers->who_leads()->leader == "b");
+    REQUIRE(readers->raft.current_leadership()->leader == "b");
   }
   /// Lets time pass until the next tick is handled, and returns how much.
   span await_tick() {
@@ -240,10 +240,10 @@ TEST_CASE_FIXTURE(follower_fixture, "whoever stood still reads what the leader "
                                     "has sent before it stands for election") {
   slow.late = 10 * timeout;
   await_tick();
-  CHECK(readers->who_leads()->leader == "b");
+  CHECK(readers->raft.current_leadership()->leader == "b");
   world.tell(peer, heartbeat);
   await_tick();
-  CHECK(readers->who_leads()->leader == "b");
+  CHECK(readers->raft.current_leadership()->leader == "b");
 }
 
 TEST_CASE_FIXTURE(follower_fixture, "whoever stood still leaves the leader two "
@@ -430,7 +430,7 @@ TEST_CASE_FIXTURE(peer_fixture, "proposals of one turn are saved together") {
     REQUIRE(one->value);
     CHECK(one->value->accepted);
   }
-  CHECK(readers->newest().shared()->applied == 11);
+  CHECK(readers->state.newest().shared()->applied == 11);
 }
 
 TEST_CASE_FIXTURE(peer_fixture, "only one save is under way; what comes "
@@ -494,7 +494,7 @@ TEST_CASE_FIXTURE(peer_fixture, "a peer whose log fails stops, fails those "
     CHECK(one->value->failure.code == errc::in_doubt);
   }
   CHECK_FALSE(world.is_alive(peer));
-  CHECK_FALSE(readers->who_leads()->is_leader);
+  CHECK_FALSE(readers->raft.current_leadership()->is_leader);
   CHECK_FALSE(leads.back());
   auto after = post("m");
   world.settle();

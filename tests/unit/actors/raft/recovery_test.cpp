@@ -63,7 +63,7 @@ public:
       : actors_(static_cast<caf::scheduler::test_coordinator&>(
             system_.scheduler())) {
     entries = from.entries;
-    readers->publish(from.state);
+    readers->state.publish(from.state);
     std::vector<kv_shard_actor> shards;
     for (std::size_t i = 0; i < storage::kv_shards_default; ++i)
       shards.push_back(actors::io::spawn_on(system_, nullptr, kv_shard));
@@ -72,8 +72,9 @@ public:
     parts->writer = system_.spawn(log_writer, from.files);
     parts->snapshots = system_.spawn(snapshot_writer, from.snapshots);
     parts->rules = from.rules;
-    parts->keeper = actors::io::spawn_on(system_, nullptr, state_applier,
-                                         std::move(shards), readers);
+    parts->keeper =
+        actors::io::spawn_on(system_, nullptr, state_applier, std::move(shards),
+                             published_state_of(readers));
     parts->readers = readers;
     parts->time = &time_;
     parts->own_address = "127.0.0.1:8300";
@@ -85,7 +86,7 @@ public:
     actors_.run();
     for (int i = 0; i < 100; ++i)
       pass(std::chrono::milliseconds(20));
-    REQUIRE(readers->who_leads()->is_leader);
+    REQUIRE(readers->raft.current_leadership()->is_leader);
   }
 
   ~server() {
@@ -108,12 +109,11 @@ public:
   void settle() { actors_.run(); }
 
   const storage::state& state() const {
-    newest_ = readers->newest().shared();
+    newest_ = readers->state.newest().shared();
     return *newest_;
   }
 
-  std::shared_ptr<published_state> readers =
-      std::make_shared<published_state>();
+  std::shared_ptr<shared_state> readers = std::make_shared<shared_state>();
   std::size_t entries = 0;
 
 private:

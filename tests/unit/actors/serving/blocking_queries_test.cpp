@@ -190,7 +190,7 @@ TEST_CASE_FIXTURE(watch_fixture, "who comes back while the others are being "
   std::vector<state_ptr> states;
   for (auto* value : {"2", "3"}) {
     raft.set_key("k/1", value);
-    states.push_back(raft.readers->newest().shared());
+    states.push_back(raft.readers->state.newest().shared());
   }
   for (auto& one : states)
     world.post(keeper, at::publish::value, state_update{one, changes, {}});
@@ -271,7 +271,7 @@ TEST_CASE_FIXTURE(tests::watch_fixture, "updates are asked for only while "
   auto update = [&](int times) {
     for (int i = 0; i < times; ++i)
       world.tell(keeper, at::publish::value,
-                 state_update{raft.readers->newest().shared(),
+                 state_update{raft.readers->state.newest().shared(),
                               std::make_shared<model::change_set>()});
   };
   world.tell(keeper, at::subscribe::value, applier);

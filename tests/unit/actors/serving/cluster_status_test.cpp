@@ -1,8 +1,8 @@
-#include "actors/serving/render_cluster.hpp"
+#include "actors/serving/cluster_status.hpp"
 
 #include <doctest/doctest.h>
 
-namespace render_cluster_test {
+namespace cluster_status_test {
 
 using namespace praetor;
 using namespace praetor::actors;
@@ -44,14 +44,16 @@ struct scene {
 
   http::rendered_ptr health(
       http::agent::health_form form = http::agent::health_form::health) const {
-    return render_server_health(seen, state, form, now, false);
+    return http::render_cluster_health(assess_cluster(seen, state), form, now,
+                                       false);
   }
 };
 
 TEST_CASE_FIXTURE(scene, "the Raft configuration names the servers that the "
                          "catalogue knows") {
   seen.servers = {server(first, true, true), server("b", true)};
-  CHECK(*render_raft_configuration(seen, state, false)->body ==
+  CHECK(*http::render_raft_configuration(describe_servers(seen, state), false)
+             ->body ==
         R"({"Servers":[{"ID":"00000000-0000-0000-0000-00000000000a",)"
         R"("Node":"n1","Address":"10.0.0.1:8300","Leader":true,)"
         R"("ProtocolVersion":"3","Voter":true},{"ID":"b",)"
@@ -137,4 +139,4 @@ TEST_CASE_FIXTURE(scene, "the state names the leader, the voters and each "
       text.npos);
 }
 
-} // namespace render_cluster_test
+} // namespace cluster_status_test

@@ -1,7 +1,7 @@
 #include "actors/transport/link_frame.hpp"
 
-#include "actors/transport/link_codec.hpp"
 #include "actors/messages/type_table.hpp"
+#include "actors/transport/link_codec.hpp"
 #include "tests/support/wire_config.hpp"
 
 #include <caf/actor_system.hpp>

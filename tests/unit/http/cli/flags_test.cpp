@@ -116,8 +116,6 @@ TEST_CASE("help wraps its lines and shows what a flag takes") {
   auto text = s.flags.help();
   CHECK(text.find("\n  -loud\n     Say more.\n") != std::string::npos);
   CHECK(text.find("\n  -wait=<duration>\n") != std::string::npos);
-  CHECK(wrapped("aa bb cc", 1, 6) == " aa bb\n cc\n");
-  CHECK(wrapped("", 2, 6) == "  \n");
 }
 
 } // namespace cli_flags_test

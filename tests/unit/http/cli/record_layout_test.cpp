@@ -8,6 +8,7 @@ namespace record_layout_test {
 
 using namespace praetor;
 using namespace praetor::http::cli;
+using praetor::http::compact;
 using praetor::http::member_of;
 
 boost::json::value json_of(const char* text) {

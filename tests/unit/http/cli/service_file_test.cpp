@@ -29,7 +29,8 @@ TEST_CASE("a check's id is its CheckID, and a single check is the last one") {
       "check": {"id": "c1", "ttl": "5s", "token": "t"},
       "checks": [{"id": "c2", "scriptargs": ["x"],
                   "tls_skip_verify": true}]}})") ==
-        R"({"ID":"w1","Name":"web","Checks":[{"CheckID":"c2","Args":["x"],)"
+        R"({"ID":"w1","Name":"web","Checks":[{"CheckID":"c2",)"
+        R"("ScriptArgs":["x"],)"
         R"("TLSSkipVerify":true},{"CheckID":"c1","TTL":"5s"}]})"
         "\n");
 }

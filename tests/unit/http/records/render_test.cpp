@@ -64,7 +64,7 @@ model::service service_web() {
   return made;
 }
 
-std::string rendered_text(const write_action& asked,
+std::string rendered_text(const write_response_spec& asked,
                           const model::outcome& outcome) {
   auto answer = render(asked, outcome);
   REQUIRE(answer->body);
@@ -139,7 +139,7 @@ TEST_CASE("only keys and sessions with an end show it") {
 }
 
 TEST_CASE("who gets a lock is told the index of that change") {
-  write_action asked;
+  write_response_spec asked;
   asked.tells_fence = true;
   model::outcome outcome;
   outcome.index = 77;
@@ -236,7 +236,7 @@ TEST_CASE("a write is answered with whether it was done") {
   CHECK(rendered_text({}, outcome) == "200 true");
   outcome.accepted = false;
   CHECK(rendered_text({}, outcome) == "200 false");
-  write_action pretty;
+  write_response_spec pretty;
   pretty.pretty = true;
   CHECK(rendered_text(pretty, outcome) == "200 false\n");
 }
@@ -246,7 +246,7 @@ TEST_CASE("a write that failed tells why, whatever its answer would be") {
   outcome.failure = fail(errc::not_found, "Missing node registration");
   for (auto form :
        {write_reply::boolean, write_reply::transaction, write_reply::session}) {
-    write_action asked;
+    write_response_spec asked;
     asked.reply = form;
     CHECK(rendered_text(asked, outcome) == "500 Missing node registration");
   }
@@ -255,14 +255,14 @@ TEST_CASE("a write that failed tells why, whatever its answer would be") {
 }
 
 TEST_CASE("a new session is answered with its id") {
-  write_action asked;
+  write_response_spec asked;
   asked.reply = write_reply::session;
   asked.session_id = "s";
   CHECK(rendered_text(asked, {}) == R"(200 {"ID":"s"})");
 }
 
 TEST_CASE("a transaction is answered with its results or its errors") {
-  write_action asked;
+  write_response_spec asked;
   asked.reply = write_reply::transaction;
   model::outcome outcome;
   CHECK(rendered_text(asked, outcome) == R"(200 {"Results":[],"Errors":null})");
@@ -277,7 +277,7 @@ TEST_CASE("a transaction is answered with its results or its errors") {
 }
 
 TEST_CASE("records of the catalogue come back from a transaction") {
-  write_action asked;
+  write_response_spec asked;
   asked.reply = write_reply::transaction;
   model::outcome outcome;
   model::node node;

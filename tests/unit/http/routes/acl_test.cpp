@@ -104,8 +104,8 @@ TEST_CASE("a token is created with ids, and shown") {
   CHECK(change.token.accessor == at.node.make_id());
   CHECK(change.policies == std::vector<model::acl_link>{{"", "p"}});
   CHECK(change.ttl == std::chrono::minutes(1));
-  REQUIRE(asked.shows);
-  CHECK(asked.shows->query.name == change.token.accessor);
+  REQUIRE(asked.response.shows);
+  CHECK(asked.response.shows->query.name == change.token.accessor);
   CHECK(at.refusal("PUT", "/v1/acl/token", R"({"Type":"x"})") ==
         "400 Bad request: Token decoding failed: json: unknown field \"Type\"");
   CHECK(at.refusal("PUT", "/v1/acl/token", R"({"Description":1})") ==

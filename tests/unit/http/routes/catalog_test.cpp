@@ -14,7 +14,7 @@ constexpr const char* register_path = "/v1/catalog/register";
 
 model::catalog_register registered(const site& at, const std::string& body) {
   auto made = at.wanted<write_action>("PUT", register_path, body);
-  CHECK(made.reply == write_reply::boolean);
+  CHECK(made.response.reply == write_reply::boolean);
   REQUIRE(std::holds_alternative<model::catalog_register>(made.command));
   return std::get<model::catalog_register>(made.command);
 }

@@ -13,7 +13,7 @@ model::kv_operation written(const site& at, const char* verb,
                             const std::string& target,
                             const std::string& body = "") {
   auto made = at.wanted<write_action>(verb, target, body);
-  CHECK(made.reply == write_reply::boolean);
+  CHECK(made.response.reply == write_reply::boolean);
   REQUIRE(std::holds_alternative<model::kv_operation>(made.command));
   return std::get<model::kv_operation>(made.command);
 }
@@ -143,7 +143,7 @@ TEST_CASE("a renewal has no value and no condition") {
 TEST_CASE("who asks for a lock is told a number that only grows") {
   site at;
   auto tells = [&](const char* target) {
-    return at.wanted<write_action>("PUT", target, "v").tells_fence;
+    return at.wanted<write_action>("PUT", target, "v").response.tells_fence;
   };
   CHECK(tells("/v1/kv/a?acquire=s"));
   CHECK_FALSE(tells("/v1/kv/a?release=s"));

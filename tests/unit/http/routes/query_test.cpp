@@ -15,9 +15,9 @@ TEST_CASE("a new query is checked, given an id, and put into the log") {
   auto made = at.wanted<write_action>(
       "POST", "/v1/query",
       R"({"Name":"q","Service":{"Service":"web","Tags":[],"NodeMeta":{}}})");
-  CHECK(made.reply == write_reply::session);
+  CHECK(made.response.reply == write_reply::session);
   auto& put = std::get<model::query_put>(made.command);
-  CHECK(put.query.id == made.session_id);
+  CHECK(put.query.id == made.response.session_id);
   CHECK_FALSE(put.must_exist);
   CHECK(put.query.wanted.tags->empty());
   CHECK(put.query.wanted.node_meta->empty());
@@ -62,7 +62,7 @@ TEST_CASE("a change names its query in the path") {
   site at;
   auto made = at.wanted<write_action>(
       "PUT", at_id, R"({"ID":"other","Service":{"Service":"web"}})");
-  CHECK(made.reply == write_reply::nothing);
+  CHECK(made.response.reply == write_reply::nothing);
   auto& put = std::get<model::query_put>(made.command);
   CHECK(put.query.id == some_id);
   CHECK(put.must_exist);

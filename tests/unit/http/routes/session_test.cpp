@@ -24,9 +24,9 @@ std::string refused(const std::string& body, const std::string& query = "") {
 TEST_CASE("a session gets its id here and is answered with it") {
   site at;
   auto made = at.wanted<write_action>("PUT", "/v1/session/create?pretty", "");
-  CHECK(made.reply == write_reply::session);
-  CHECK(made.session_id == at.node.make_id());
-  CHECK(made.pretty);
+  CHECK(made.response.reply == write_reply::session);
+  CHECK(made.response.session_id == at.node.make_id());
+  CHECK(made.response.pretty);
   auto session = created(at, R"({"ID":"mine"})");
   CHECK(session.id == at.node.make_id());
 }
@@ -126,7 +126,7 @@ TEST_CASE("a session is destroyed by its id") {
   site at;
   auto made = at.wanted<write_action>(
       "PUT", "/v1/session/destroy/" + std::string(no_session) + "?index=x");
-  CHECK(made.reply == write_reply::boolean);
+  CHECK(made.response.reply == write_reply::boolean);
   REQUIRE(std::holds_alternative<model::session_destroy>(made.command));
   CHECK(std::get<model::session_destroy>(made.command).id == no_session);
 }

@@ -34,8 +34,8 @@ wanted asked(const site& at, const std::string& body,
     return {true, read->pretty, read->what.operations};
   auto* write = std::get_if<write_action>(&routed.what);
   REQUIRE(write);
-  CHECK(write->reply == write_reply::transaction);
-  return {false, write->pretty,
+  CHECK(write->response.reply == write_reply::transaction);
+  return {false, write->response.pretty,
           std::get<model::transaction>(write->command).operations};
 }
 

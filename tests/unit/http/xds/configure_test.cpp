@@ -113,11 +113,11 @@ TEST_CASE_FIXTURE(proxy, "failing instances are told as such, and those whose "
       "Service":{"Port":5000},"Checks":[{"Status":"critical",)" +
                          check + "}]}]";
     auto found = resource(kind::endpoints, "name.db");
-    message_reader in(inside(found, {2, 2}));
+    protobuf::reader in(inside(found, {2, 2}));
     std::uint64_t state = 0;
     while (auto one = in.next())
       if (one->number == 2)
-        state = one->value;
+        state = one->integer;
     return state;
   };
   CHECK(state_of(R"("Output":"refused")") == 2);

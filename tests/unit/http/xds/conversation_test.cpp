@@ -5,6 +5,7 @@
 namespace xds_conversation_test {
 
 using namespace praetor::http::xds;
+using praetor::protobuf::message;
 
 // A response as the client reads it.
 struct told {
@@ -16,19 +17,19 @@ struct told {
 
 told read(dialect spoken, const std::string& bytes) {
   told out;
-  message_reader in(bytes);
+  praetor::protobuf::reader in(bytes);
   while (auto one = in.next()) {
     if (one->number == 4)
-      out.type = one->text;
+      out.type = one->payload;
     else if (one->number == 5)
-      out.nonce = one->text;
+      out.nonce = one->payload;
     else if (one->number == 6)
-      out.removed.emplace(one->text);
+      out.removed.emplace(one->payload);
     else if (one->number == 2) {
-      message_reader inner(one->text);
+      praetor::protobuf::reader inner(one->payload);
       while (auto part = inner.next())
         if (part->number == (spoken == dialect::delta ? 3 : 2))
-          out.names.emplace(part->text);
+          out.names.emplace(part->payload);
     }
   }
   CHECK(!in.failed());
@@ -301,16 +302,16 @@ TEST_CASE("a rejected route with a new guard is replaced") {
 }
 
 TEST_CASE("requests are read in both dialects") {
-  auto node = message().text(1, "web-proxy").text(2, "web");
-  auto status = message().number(1, 3).text(2, "bad");
+  auto node = message().string(1, "web-proxy").string(2, "web");
+  auto status = message().varint(1, 3).string(2, "bad");
   auto world = message()
-                   .text(1, "7")
-                   .put(2, node)
-                   .put(3, "a")
-                   .put(3, "b")
-                   .text(4, "type")
-                   .text(5, "n")
-                   .put(6, status);
+                   .string(1, "7")
+                   .embed(2, node)
+                   .explicit_string(3, "a")
+                   .explicit_string(3, "b")
+                   .string(4, "type")
+                   .string(5, "n")
+                   .embed(6, status);
   auto got = read_request(dialect::world, world.bytes());
   REQUIRE(got);
   CHECK(got->node == "web-proxy");
@@ -320,13 +321,13 @@ TEST_CASE("requests are read in both dialects") {
   CHECK(got->nonce == "n");
   CHECK(got->refusal == "bad");
   auto delta = message()
-                   .put(1, node)
-                   .text(2, "type")
-                   .put(3, "a")
-                   .put(4, "b")
-                   .put(5, message().text(1, "c").text(2, "9"))
-                   .text(6, "n")
-                   .put(7, status);
+                   .embed(1, node)
+                   .string(2, "type")
+                   .explicit_string(3, "a")
+                   .explicit_string(4, "b")
+                   .embed(5, message().string(1, "c").string(2, "9"))
+                   .string(6, "n")
+                   .embed(7, status);
   got = read_request(dialect::delta, delta.bytes());
   REQUIRE(got);
   CHECK(got->names == names{"a"});
@@ -340,7 +341,7 @@ TEST_CASE("broken requests, and those that name too much, are refused") {
   CHECK(!read_request(dialect::delta, "\xff\xff\xff\xff\xff\xff\xff\xff\xff"));
   message much;
   for (std::size_t i = 0; i <= names_max; ++i)
-    much.put(3, std::to_string(i));
+    much.explicit_string(3, std::to_string(i));
   auto got = read_request(dialect::delta, much.bytes());
   REQUIRE(!got);
   CHECK(got.failure().text ==

@@ -10,7 +10,7 @@
 namespace xds_from_json_test {
 
 using namespace praetor::http;
-using xds::message;
+using praetor::protobuf::message;
 
 std::string cluster_of(std::string_view text) {
   auto given = parse_json(text);
@@ -20,7 +20,8 @@ std::string cluster_of(std::string_view text) {
 }
 
 TEST_CASE("fields of Envoy are known in both spellings of protobuf's JSON") {
-  auto wanted = message().text(1, "a").choice(2, 1).milliseconds(4, 1500);
+  auto wanted =
+      message().string(1, "a").explicit_varint(2, 1).duration_ms(4, 1500);
   CHECK(cluster_of(R"({"name":"a","type":"STRICT_DNS",
     "connect_timeout":"1.5s"})") == wanted.bytes());
   CHECK(cluster_of(R"({"name":"a","type":"STRICT_DNS",

@@ -30,13 +30,13 @@ inline std::string sidecar(const std::string& more_of_proxy = {}) {
 inline std::string_view inside(std::string_view bytes,
                                const std::vector<int>& numbers) {
   for (int number : numbers) {
-    message_reader in(bytes);
+    protobuf::reader in(bytes);
     auto one = in.next();
     while (one && one->number != number)
       one = in.next();
     if (!one)
       return {};
-    bytes = one->text;
+    bytes = one->payload;
   }
   return bytes;
 }

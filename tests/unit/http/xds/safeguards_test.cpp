@@ -16,10 +16,10 @@ constexpr const char* authorizer =
     R"({"EnvoyExtensions":[{"Name":"builtin/ext-authz","Required":true}]})";
 
 std::uint64_t number_in(std::string_view bytes, int number) {
-  message_reader fields(bytes);
+  protobuf::reader fields(bytes);
   while (auto field = fields.next())
     if (field->number == number)
-      return field->value;
+      return field->integer;
   return 0;
 }
 

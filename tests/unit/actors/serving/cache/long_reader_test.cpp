@@ -21,7 +21,7 @@ struct long_fixture {
     auto asked = std::make_shared<http::read_action>();
     asked->query.kind = model::query_kind::kv_list;
     asked->query.name = asked->cache_key = prefix;
-    auto now = raft.readers->newest();
+    auto now = raft.readers->state.newest();
     return {asked, now.shared(), now->applied, std::nullopt};
   }
   http::rendered_ptr read(const std::string& prefix) {
@@ -60,7 +60,7 @@ TEST_CASE_FIXTURE(long_fixture, "a cache leaves to others what takes long, "
   auto asked = asks("k/").asked;
   for (std::size_t i = 0; i <= storage::quick_records_max; ++i)
     raft.set_key("k/" + std::to_string(i), "v");
-  auto now = raft.readers->newest();
+  auto now = raft.readers->state.newest();
   response_cache alone{raft.readers};
   CHECK(alone.answer(*asked, *now)); // there is nobody else
   cache.leave_long_to(reader);

@@ -1,6 +1,6 @@
 // Requests whose lines are written down before their answers go.
 
-#include "actors/serving/audited.hpp"
+#include "actors/serving/http/audited.hpp"
 
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"

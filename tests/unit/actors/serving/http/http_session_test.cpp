@@ -81,11 +81,11 @@ TEST_CASE_FIXTURE(session_fixture, "a transaction that only reads takes no "
 
 TEST_CASE_FIXTURE(session_fixture, "a transaction that reads asks for leave as "
                                    "other reads do") {
-  raft.readers->set_lease(std::nullopt, {});
+  raft.readers->raft.set_lease(std::nullopt, {});
   auto one = connect();
   send_put(one, "/v1/txn?consistent", "[]");
   CHECK(sessions.reads == std::vector<read_mode>{read_mode::quorum});
-  raft.readers->set_caught_up();
+  raft.readers->raft.set_caught_up();
   send_put(one, "/v1/txn?stale", "[]");
   CHECK(sessions.reads.size() == 1);
   sessions.read_failure = fail(errc::no_leader, "No cluster leader");
@@ -171,8 +171,8 @@ TEST_CASE_FIXTURE(session_fixture, "a failure of raft is told to the client") {
 TEST_CASE_FIXTURE(session_fixture, "without a leader only stale reads are "
                                    "answered") {
   raft.put(tests::register_node("n"));
-  raft.readers->set_leadership({});
-  raft.readers->set_lease(std::nullopt, {});
+  raft.readers->raft.set_leadership({});
+  raft.readers->raft.set_lease(std::nullopt, {});
   sessions.read_failure = fail(errc::no_leader, "No cluster leader");
   auto one = connect();
   send_get(one, "/v1/catalog/nodes");
@@ -189,7 +189,7 @@ TEST_CASE_FIXTURE(session_fixture, "a server that has just joined asks the "
   auto one = connect();
   send_get(one, "/v1/catalog/nodes?stale");
   CHECK(sessions.reads == std::vector<read_mode>{read_mode::lease});
-  raft.readers->set_caught_up();
+  raft.readers->raft.set_caught_up();
   send_get(one, "/v1/catalog/nodes?stale");
   CHECK(sessions.reads.size() == 1);
 }
@@ -248,7 +248,7 @@ TEST_CASE_FIXTURE(session_fixture, "a blocking query is answered by the "
 
 TEST_CASE_FIXTURE(session_fixture, "only errors of the leader name the call "
                                    "to it") {
-  raft.readers->set_leadership({.leader_known = true});
+  raft.readers->raft.set_leadership({.leader_known = true});
   raft.set_key("k", "old");
   auto one = connect();
   send_get(one, "/v1/kv/k?raw&index=1");
@@ -497,7 +497,7 @@ TEST_CASE_FIXTURE(session_fixture, "a client that does not read is served no "
     many += "GET /v1/kv/k?raw HTTP/1.1\r\nHost: x\r\n\r\n";
   send(one, many);
   CHECK(count(one.client->got, "HTTP/1.1 200") == 3);
-  world.pass(answer_stall_max - 8ms);
+  world.pass(response_stall_max - 8ms);
   CHECK_FALSE(one.client->closed);
   world.pass(16ms);
   CHECK(one.client->closed);
@@ -513,7 +513,7 @@ TEST_CASE_FIXTURE(session_fixture, "a client that reads again is served "
     many += "GET /v1/kv/k?raw HTTP/1.1\r\nHost: x\r\n\r\n";
   send(one, many);
   CHECK(count(one.client->got, "HTTP/1.1 200") == 3);
-  world.pass(answer_stall_max - 1s);
+  world.pass(response_stall_max - 1s);
   one.client->reads = true;
   one.client->queued = 0;
   world.tell(one.actor, at::written::value);
@@ -529,11 +529,11 @@ TEST_CASE_FIXTURE(session_fixture, "a client that reads slowly, but reads, is "
   one.client->reads = false;
   send_get(one, "/v1/kv/k?raw");
   for (int i = 0; i < 5; ++i) {
-    world.pass(answer_stall_max - 1s);
+    world.pass(response_stall_max - 1s);
     one.client->queued -= 20'000;
   }
   CHECK_FALSE(one.client->closed);
-  world.pass(2 * answer_stall_max);
+  world.pass(2 * response_stall_max);
   CHECK(one.client->closed);
 }
 
@@ -611,7 +611,7 @@ TEST_CASE_FIXTURE(session_fixture, "a client that ends its direction may wait "
   auto last = connect();
   send_get(last, "/v1/kv/k?index=" + std::to_string(raft.state().applied));
   send(last, "");
-  world.pass(ended_client_wait_max + 8ms);
+  world.pass(half_closed_wait_max + 8ms);
   CHECK(last.client->closed);
   CHECK(watches().watchers == 0);
 }
@@ -669,7 +669,7 @@ TEST_CASE_FIXTURE(session_fixture, "a follower that does not read loses lines, "
     log.publish(level_number("INFO"), line);
     world.settle();
   }
-  CHECK(one.client->queued < unread_answer_bytes_max + 2000);
+  CHECK(one.client->queued < queued_output_bytes_max + 2000);
 }
 
 } // namespace http_session_test

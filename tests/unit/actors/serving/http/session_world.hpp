@@ -4,7 +4,7 @@
 // comes back.
 
 #include "actors/serving/blocking_queries.hpp"
-#include "actors/serving/http_session.hpp"
+#include "actors/serving/http/http_session.hpp"
 #include "tests/support/fake_stream.hpp"
 #include "tests/support/stand_ins.hpp"
 

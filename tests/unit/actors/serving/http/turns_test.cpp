@@ -3,7 +3,7 @@
 
 #include "actors/serving/blocking_queries.hpp"
 #include "actors/serving/http/compression.hpp"
-#include "actors/serving/http_session.hpp"
+#include "actors/serving/http/http_session.hpp"
 #include "http/gzip.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/read_cost.hpp"
@@ -60,13 +60,13 @@ struct crowd_fixture {
     asked->query.name = asked->cache_key = key;
     asked->options.wait = std::chrono::minutes(5);
     asked->options.index =
-        storage::index_of(*raft.readers->newest().shared(), asked->query);
+        storage::index_of(*raft.readers->state.newest().shared(), asked->query);
     world.tell(keeper, at::watch::value, watch_request{session, number, asked});
   }
   void publish(model::change_set changes) {
     world.post(
         keeper, at::publish::value,
-        state_update{raft.readers->newest().shared(),
+        state_update{raft.readers->state.newest().shared(),
                      std::make_shared<model::change_set>(std::move(changes)),
                      {}});
   }
@@ -271,7 +271,7 @@ TEST_CASE_FIXTURE(answers_fixture, "no question has a loop write down more "
     fill_catalog(i);
     fill_others(i);
   }
-  auto now = raft.readers->newest().shared();
+  auto now = raft.readers->state.newest().shared();
   auto ask = [&](int kind) {
     http::read_action asked;
     asked.query.kind = static_cast<query_kind>(kind);

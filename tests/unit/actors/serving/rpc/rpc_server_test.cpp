@@ -87,7 +87,7 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
 
 TEST_CASE_FIXTURE(rpc_server_fixture,
                   "nothing ends exactly while a server cannot know") {
-  raft.readers->set_older_servers(true);
+  raft.readers->gossip.set_older_servers(true);
   for (auto* target : {"/v1/kv/a?ttl=30s", "/v1/kv/a?renew"})
     CHECK(ask("PUT", target)->value->status == 503);
   auto session =
@@ -96,7 +96,7 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
   CHECK(session->value->body.ends_with("upgrade all servers first"));
   CHECK(raft.commands.empty());
   CHECK(ask("PUT", "/v1/kv/a")->value->status == 200);
-  raft.readers->set_older_servers(false);
+  raft.readers->gossip.set_older_servers(false);
   CHECK(ask("PUT", "/v1/kv/a?ttl=30s")->value->body == "true");
 }
 
@@ -121,7 +121,7 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
         }};
       });
   auto gateway = serving.cluster;
-  raft.readers->set_leadership({});
+  raft.readers->raft.set_leadership({});
   auto write = ask("PUT", "/v1/kv/a", "1", 7);
   CHECK(write->pending());
   bool is_withdrawn = false;
@@ -167,7 +167,7 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
 /// An agent without a state, one server that is gone and one that is not.
 struct client_fixture : rpc_server_fixture {
   rpc_carrier carrier;
-  std::shared_ptr<published_state> own = std::make_shared<published_state>();
+  std::shared_ptr<shared_state> own = std::make_shared<shared_state>();
   cluster_client_actor gate;
   caf::error broken = caf::sec::cannot_connect_to_node;
   int refused = 0;
@@ -331,8 +331,8 @@ TEST_CASE_FIXTURE(client_fixture, "a client sees of the catalogue its own "
   auto done = world.ask<error>(gate, at::sync::value, std::string("me"));
   REQUIRE(done->value);
   CHECK(done->value->code == errc::ok);
-  CHECK(own->newest().shared()->catalog.service("me", "web"));
-  CHECK(!own->newest().shared()->catalog.node("other"));
+  CHECK(own->state.newest().shared()->catalog.service("me", "web"));
+  CHECK(!own->state.newest().shared()->catalog.node("other"));
 }
 
 TEST_CASE_FIXTURE(client_fixture, "who listens at a client hears whether there "

@@ -88,7 +88,7 @@ struct failover_fixture {
       record.takes_agent_tokens = true;
     }
     auto parts = std::make_shared<server_client_parts>();
-    parts->readers = std::make_shared<published_state>();
+    parts->readers = std::make_shared<shared_state>();
     parts->time = &world.time;
     parts->carrier = &servers;
     gateway = world.spawn(server_client, std::move(parts));

@@ -1,0 +1,206 @@
+#include "actors/agent/diagnostics/metrics.hpp"
+
+#include "actors/base/descriptors.hpp"
+#include "actors/base/host_limits.hpp"
+#include "actors/metrics/process.hpp"
+#include "actors/runtime/loop_name.hpp"
+#include "storage/state/member_catalog.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+
+namespace praetor::actors {
+namespace {
+
+template <class Unit>
+std::uint64_t gauge_units(span duration) {
+  return static_cast<std::uint64_t>(
+      std::chrono::duration_cast<Unit>(duration).count());
+}
+
+// The CPU time of each loop's thread in milliseconds, by thread ID. Thread IDs
+// ascend in the order in which the loops were started.
+std::map<unsigned long, std::uint64_t> read_loop_cpu_ms() {
+  std::map<unsigned long, std::uint64_t> cpu_ms;
+  std::error_code failure;
+  for (std::filesystem::directory_iterator task("/proc/self/task", failure),
+       end;
+       !failure && task != end; task.increment(failure)) {
+    std::string name;
+    std::ifstream(task->path() / "comm") >> name;
+    std::uint64_t nanoseconds = 0;
+    std::ifstream schedstat(task->path() / "schedstat");
+    if (name == io::loop_thread_name && schedstat >> nanoseconds)
+      cpu_ms[std::strtoul(task->path().filename().c_str(), nullptr, 10)] =
+          nanoseconds / 1'000'000;
+  }
+  return cpu_ms;
+}
+
+void add_runtime_gauges(const agent_context& context, gauge_list& gauges) {
+  auto memory = read_own_memory();
+  gauges.push_back({"runtime.alloc_bytes", memory.resident_bytes});
+  gauges.push_back({"runtime.sys_bytes", memory.virtual_bytes});
+  gauges.push_back({"runtime.descriptors.open", open_descriptors()});
+  gauges.push_back({"runtime.descriptors.max", descriptors_max()});
+  if (auto limit = container_memory_max(); limit > 0)
+    gauges.push_back({"runtime.memory_max_bytes", limit});
+  std::size_t number = 0;
+  for (auto& [thread_id, cpu_ms] : read_loop_cpu_ms())
+    gauges.push_back(
+        {"runtime.loop." + std::to_string(number++) + ".cpu_ms", cpu_ms});
+  number = 0;
+  for (auto* loop : context.all_loops)
+    gauges.push_back(
+        {"runtime.loop." + std::to_string(number++) + ".longest_turn_us",
+         gauge_units<std::chrono::microseconds>(loop->longest_turn())});
+  for (auto& actor : collect_actor_usage(context)) {
+    gauges.push_back({"runtime.actor." + actor.name + ".busy_ms",
+                      gauge_units<std::chrono::milliseconds>(actor.busy)});
+    gauges.push_back(
+        {"runtime.actor." + actor.name + ".mailbox", actor.queued_messages});
+  }
+}
+
+void add_state_gauges(const storage::state& state, gauge_list& gauges) {
+  auto query = storage::evaluate(state, {.kind = model::query_kind::usage});
+  auto& usage = std::get<model::usage_counts>(query.records);
+  std::uint64_t keys = 0;
+  for (auto& shard : state.shards)
+    keys += shard.size();
+  gauges.push_back({"state.kv_entries", keys});
+  gauges.push_back({"state.nodes", usage.nodes});
+  gauges.push_back({"state.service_instances", usage.instances});
+  gauges.push_back({"state.services", usage.names});
+  gauges.push_back({"state.sessions", state.catalog.sessions().size()});
+  gauges.push_back({"raft.applied_index", state.applied});
+}
+
+void add_server_gauges(const agent_context& context, gauge_list& gauges) {
+  auto leadership = context.published->raft.current_leadership();
+  gauges.push_back({"raft.is_leader", leadership->is_leader ? 1u : 0u});
+  gauges.push_back({"raft.leader_known", leadership->leader_known ? 1u : 0u});
+  if (auto disk = context.published->disk.space(); disk.total > 0) {
+    gauges.push_back({"raft.disk.free_bytes", disk.free});
+    gauges.push_back({"raft.disk.total_bytes", disk.total});
+  }
+  // Only the leader has these, so alerts take the maximum over all servers.
+  if (auto backups = context.backups->load(); backups->last) {
+    auto now = static_cast<wall_ns>(context.wall_ms() * 1'000'000);
+    gauges.push_back(
+        {"snapshot.backup.age_seconds", age_in_seconds(*backups->last, now)});
+    gauges.push_back({"snapshot.backup.bytes", backups->last->bytes});
+  }
+}
+
+// Adds the metrics prefix to the names and drops what the filter blocks.
+template <class Metric>
+std::vector<Metric> prefix_and_filter(const agent_context& context,
+                                      std::vector<Metric> metrics) {
+  auto& telemetry = context.config().telemetry;
+  for (auto& metric : metrics)
+    metric.name = telemetry.metrics_prefix + "." + metric.name;
+  std::erase_if(
+      metrics, [&](auto& metric) { return !is_shown(telemetry, metric.name); });
+  return metrics;
+}
+
+std::vector<http::metric_series>
+read_series(const agent_context& context, metric_kind kind, bool include_idle) {
+  std::vector<http::metric_series> series;
+  for (auto& metric :
+       context.metrics->all(kind, context.time->now(), include_idle))
+    series.push_back(
+        {metric.name, {}, metric.recent, metric.total, metric.latest});
+  return series;
+}
+
+} // namespace
+
+gauge_list collect_gauges(const agent_context& context,
+                          const local_summary& local,
+                          const gossip::recent_failures& member_failures) {
+  gauge_list gauges = {
+      {"acl.blocked_records", local.acl_blocked_records},
+      {"agent.checks", local.checks},
+      {"agent.checks.critical", local.critical_checks},
+      {"agent.checks.passing", local.passing_checks},
+      {"agent.checks.warning", local.warning_checks},
+      {"agent.services", local.service_ids.size()},
+      {"xds.server.streams_rejecting", context.proxies->rejecting()},
+  };
+  auto state = context.published->state.newest();
+  add_state_gauges(*state, gauges);
+  add_server_gauges(context, gauges);
+  add_runtime_gauges(context, gauges);
+  if (auto expiry = context.certificate_expiry(); expiry > 0)
+    gauges.push_back({"agent.tls.cert.expiry",
+                      static_cast<std::uint64_t>(std::max<std::int64_t>(
+                          0, expiry - context.unix_seconds()))});
+  for (auto& [member, count] : member_failures.counts(context.time->now()))
+    gauges.push_back({"serf.member.failures", count, member});
+  // Servers of another cluster in the pool make this cluster unhealthy. The
+  // Raft peer, which sets the gauge, cannot see them.
+  for (auto& [name, value] : context.metrics->held())
+    gauges.push_back({name, name == "autopilot.healthy" &&
+                                    storage::has_strangers(state->catalog)
+                                ? 0
+                                : value});
+  std::stable_sort(gauges.begin(), gauges.end(),
+                   [](auto& a, auto& b) { return a.name < b.name; });
+  return gauges;
+}
+
+http::metrics_snapshot recent_metrics(const agent_context& context,
+                                      gauge_list gauges) {
+  return {prefix_and_filter(context, std::move(gauges)),
+          prefix_and_filter(context,
+                            read_series(context, metric_kind::counter, false)),
+          prefix_and_filter(context,
+                            read_series(context, metric_kind::timer, false))};
+}
+
+http::metrics_snapshot cumulative_metrics(const agent_context& context,
+                                          gauge_list gauges) {
+  // The timers of all HTTP routes form one metric, with the route as labels.
+  constexpr std::string_view route_prefix = "http.";
+  auto timers = read_series(context, metric_kind::timer, true);
+  for (auto& timer : timers)
+    if (timer.name.starts_with(route_prefix))
+      timer.route =
+          std::exchange(timer.name, "api.http").substr(route_prefix.size());
+  return {prefix_and_filter(context, std::move(gauges)),
+          prefix_and_filter(context,
+                            read_series(context, metric_kind::counter, true)),
+          prefix_and_filter(context, std::move(timers))};
+}
+
+std::vector<http::process_value> process_values() {
+  std::vector<http::process_value> values;
+  for (auto& metric : read_process_metrics())
+    values.push_back({metric.name, metric.type, metric.value});
+  return values;
+}
+
+std::vector<http::actor_usage>
+collect_actor_usage(const agent_context& context) {
+  std::map<std::string, io::actor_load> totals;
+  // The exact load of a loop can be read only on that loop's thread.
+  for (auto* loop : context.all_loops)
+    for (auto& [name, load] :
+         loop == context.loop ? loop->loads() : loop->recent_loads()) {
+      auto& total = totals[name];
+      total.busy += load.busy;
+      total.waiting += load.waiting;
+      total.actors += load.actors;
+    }
+  std::vector<http::actor_usage> usage;
+  usage.reserve(totals.size());
+  for (auto& [name, total] : totals)
+    usage.push_back({name, total.busy, total.waiting, total.actors});
+  return usage;
+}
+
+} // namespace praetor::actors

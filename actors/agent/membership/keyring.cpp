@@ -1,0 +1,146 @@
+#include "actors/agent/membership/keyring.hpp"
+
+#include "http/records/agent/keyring.hpp"
+#include "http/routes/keyring.hpp"
+
+namespace praetor::actors {
+namespace {
+
+using keyring_verb = http::agent::keyring::verb_of;
+
+// Collects the results of all pools and datacenters, and responds after the
+// last.
+struct keyring_operation {
+  http::keyring_results results;
+  std::string forwarding_error; // set if a datacenter was unreachable
+  std::size_t pending = 0;
+  bool lists_keys = false;
+  bool pretty = false;
+  reply_callback respond;
+
+  void count_result() {
+    if (--pending > 0)
+      return;
+    respond(forwarding_error.empty()
+                ? http::render_keyring(results, lists_keys, pretty)
+                : http::error_reply(500, forwarding_error));
+  }
+};
+using keyring_operation_ptr = std::shared_ptr<keyring_operation>;
+
+struct keyring_command {
+  gossip::key_verb verb;
+  const char* http_method;
+};
+
+keyring_command keyring_command_for(keyring_verb verb) {
+  switch (verb) {
+  case keyring_verb::list:
+    return {gossip::key_verb::list, "GET"};
+  case keyring_verb::install:
+    return {gossip::key_verb::install, "POST"};
+  case keyring_verb::use:
+    return {gossip::key_verb::use, "PUT"};
+  case keyring_verb::remove:
+    break;
+  }
+  return {gossip::key_verb::remove, "DELETE"};
+}
+
+remote_request
+forwarded_keyring_request(const agent_context& context,
+                          const authorized<http::agent::keyring>& call,
+                          prng& rng) {
+  remote_request forwarded;
+  forwarded.ticket = rng.next() | 1;
+  forwarded.node = context.config().node_name;
+  forwarded.method = keyring_command_for(call.request.verb).http_method;
+  forwarded.target = "/v1/operator/keyring";
+  if (call.pretty)
+    forwarded.target += "?pretty";
+  // Limits the operation to the LAN pool of the receiving datacenter.
+  forwarded.headers.push_back({http::own_agents_header, "1"});
+  if (!call.token.empty())
+    forwarded.headers.push_back({"X-Consul-Token", call.token});
+  if (call.request.verb != keyring_verb::list)
+    forwarded.body = http::encode_keyring_request(call.request.key);
+  return forwarded;
+}
+
+void run_in_datacenter(caf::scheduled_actor* self,
+                       const datacenters_actor& router,
+                       const std::string& datacenter, remote_request forwarded,
+                       const keyring_operation_ptr& operation) {
+  auto slot = operation->results.remote_datacenters.size();
+  operation->results.remote_datacenters.emplace_back();
+  ++operation->pending;
+  request(self, router, at::call::value, datacenter, std::move(forwarded))
+      .then(
+          [operation, slot](const remote_reply& reply) {
+            if (reply.failure.code == errc::ok)
+              operation->results.remote_datacenters[slot] = {reply.status,
+                                                             reply.body};
+            else
+              operation->forwarding_error = reply.failure.text;
+            operation->count_result();
+          },
+          [self, operation](caf::error& failure) {
+            operation->forwarding_error = self->system().render(failure);
+            operation->count_result();
+          });
+}
+
+void run_in_pool(caf::scheduled_actor* self, const agent_context& context,
+                 bool is_wan, const http::agent::keyring& change,
+                 const keyring_operation_ptr& operation) {
+  auto slot = operation->results.pools.size();
+  operation->results.pools.emplace_back().is_wan = is_wan;
+  ++operation->pending;
+  request(
+      self, is_wan ? context.wan : context.lan, at::keys::value,
+      gossip::key_request{keyring_command_for(change.verb).verb, change.key})
+      .then(
+          [operation, slot](const gossip_keys& reply) {
+            auto& pool = operation->results.pools[slot];
+            pool.members = reply.members;
+            pool.member_errors = reply.failures;
+            pool.keys = reply.keys;
+            pool.primary_keys = reply.primary_keys;
+            operation->count_result();
+          },
+          [self, operation, slot](caf::error& failure) {
+            operation->results.pools[slot].pool_error =
+                self->system().render(failure);
+            operation->count_result();
+          });
+}
+
+} // namespace
+
+void run_keyring_operation(caf::scheduled_actor* self,
+                           const agent_context& context,
+                           const authorized<http::agent::keyring>& call,
+                           const reply_callback& respond, prng rng) {
+  auto& config = context.config();
+  if (!config.server)
+    return respond(http::error_reply(
+        500, "keyring operations must run against a server node"));
+  auto operation = std::make_shared<keyring_operation>();
+  operation->results.datacenter = config.datacenter;
+  operation->lists_keys = call.request.verb == keyring_verb::list;
+  operation->pretty = call.pretty;
+  operation->respond = respond;
+  if (context.datacenters && !call.request.local_only) {
+    auto datacenters = context.published->gossip.datacenters();
+    for (auto& datacenter : *datacenters)
+      if (datacenter != config.datacenter)
+        run_in_datacenter(self, context.datacenters, datacenter,
+                          forwarded_keyring_request(context, call, rng),
+                          operation);
+  }
+  if (context.wan && !call.request.local_only)
+    run_in_pool(self, context, true, call.request, operation);
+  run_in_pool(self, context, false, call.request, operation);
+}
+
+} // namespace praetor::actors

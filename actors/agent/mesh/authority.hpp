@@ -1,0 +1,41 @@
+#pragma once
+
+// Reads and changes the service mesh's replicated state, above all its
+// certificate authority (CA).
+
+#include "actors/agent/context.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
+
+namespace praetor::actors {
+
+/// How often a server polls its state for mesh changes that affect its agent.
+inline constexpr span mesh_poll_interval = std::chrono::seconds(1);
+/// The shorter interval that applies until the CA is initialized.
+inline constexpr span mesh_startup_poll_interval =
+    std::chrono::milliseconds(100);
+
+/// Null until the CA is initialized.
+model::mesh_authority_ptr current_ca(const agent_context& context);
+
+span next_mesh_poll_delay(const agent_context& context);
+
+/// Only the primary datacenter has the private key of the root certificate.
+bool is_primary_datacenter(const agent_context& context);
+
+/// Proposes a change to Raft and passes the outcome to `done`.
+void propose_mesh_change(
+    caf::scheduled_actor* self, const agent_context& context,
+    const model::mesh_change& change,
+    const std::function<void(const model::outcome&)>& done);
+
+/// Builds the command that applies a CA configuration. It contains a new root
+/// certificate if there is none yet or if the configured key or root changes.
+result<model::authority_set>
+plan_ca_update(const agent_context& context,
+               const http::agent::set_authority& update);
+
+/// On a server, proposes the initial CA and the configuration entries of
+/// `config_entries.bootstrap`, unless they exist already.
+void bootstrap_mesh(caf::scheduled_actor* self, const agent_context& context);
+
+} // namespace praetor::actors

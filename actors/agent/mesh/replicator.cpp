@@ -1,0 +1,202 @@
+#include "actors/agent/mesh/replicator.hpp"
+
+#include "actors/agent/mesh/authority.hpp"
+#include "actors/base/log_line.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "http/pki/agent_certificates.hpp"
+#include "http/pki/intermediate.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// The delay before the next query after a change or a failure, or as follower.
+constexpr span replication_delay = std::chrono::seconds(2);
+// Determines how soon a new root certificate gets an intermediate.
+constexpr span intermediate_check_interval = std::chrono::seconds(2);
+constexpr span intermediate_retry_delay = std::chrono::seconds(10);
+// Without this limit, a clock that is far ahead of the primary's would renew
+// the intermediate certificate in an endless loop.
+constexpr std::int64_t intermediate_renewal_seconds_min = 3600;
+
+pending_reply<remote_reply> call_primary(mesh_replicator_ptr self,
+                                         const char* method, std::string target,
+                                         std::string body = {}) {
+  auto& context = *self->state.context;
+  remote_request call;
+  call.ticket = self->state.rng.next();
+  call.node = context.node_name();
+  call.method = method;
+  call.target = std::move(target);
+  call.body = std::move(body);
+  if (context.tokens)
+    call.headers = {
+        {"X-Consul-Token", replication_secret(*context.tokens->now())}};
+  return request(self, context.datacenters, at::call::value,
+                 context.config().primary_datacenter, std::move(call));
+}
+
+bool is_raft_leader(const agent_context& context) {
+  return context.published->raft.current_leadership()->is_leader;
+}
+
+// -- replication --------------------------------------------------------------
+
+std::string api_path_of(replicated_data data) {
+  switch (data) {
+  case replicated_data::config_entries:
+    return "/v1/config/";
+  case replicated_data::intentions:
+    return "/v1/connect/intentions";
+  case replicated_data::roots:
+    break;
+  }
+  return "/v1/connect/ca/roots";
+}
+
+void schedule_replication(mesh_replicator_ptr self, replicated_data data) {
+  self->state.context->time->remind(self, replication_delay, at::sync::value,
+                                    data);
+}
+
+void restart_replication(mesh_replicator_ptr self, replicated_data data) {
+  self->state.primary_indexes[data] = 0;
+  schedule_replication(self, data);
+}
+
+void apply_primary_data(mesh_replicator_ptr self, replicated_data data,
+                        const std::string& json) {
+  auto& context = *self->state.context;
+  auto snapshot = context.published->state.newest();
+  for (auto& change : plan_replication(data, storage::mesh_of(*snapshot), json))
+    propose_mesh_change(self, context, change, [](auto& outcome) {
+      if (outcome.failure.code != errc::ok)
+        log::warn("agent.server.replication: failed to apply a change from the "
+                  "primary datacenter: {}",
+                  outcome.failure.text);
+    });
+}
+
+void replicate(mesh_replicator_ptr self, replicated_data data) {
+  if (!is_raft_leader(*self->state.context))
+    return restart_replication(self, data);
+  auto index = self->state.primary_indexes[data];
+  call_primary(self, "GET",
+               api_path_of(data) + "?index=" + std::to_string(index))
+      .then(
+          [=](const remote_reply& reply) {
+            if (reply.failure.code != errc::ok || reply.status != 200)
+              return restart_replication(self, data);
+            // Unchanged data is compared too: a change that was rejected
+            // earlier may succeed now that its dependencies have arrived.
+            apply_primary_data(self, data, reply.body);
+            self->state.primary_indexes[data] = reply.source.index;
+            if (reply.source.index != index)
+              schedule_replication(self, data);
+            else
+              replicate(self, data);
+          },
+          [=](caf::error&) { schedule_replication(self, data); });
+}
+
+// -- the intermediate certificate ---------------------------------------------
+
+void schedule_intermediate_check(mesh_replicator_ptr self,
+                                 span delay = intermediate_check_interval) {
+  self->state.context->time->remind(self, delay, at::renew::value);
+}
+
+void on_signing_failure(mesh_replicator_ptr self, const std::string& reason) {
+  if (std::exchange(self->state.last_signing_error, reason) != reason)
+    log::warn("connect: failed to get an intermediate CA certificate from the "
+              "primary datacenter: {}",
+              reason);
+  schedule_intermediate_check(self, intermediate_retry_delay);
+}
+
+void store_intermediate(mesh_replicator_ptr self, const std::string& chain,
+                        const std::string& private_key) {
+  auto& context = *self->state.context;
+  auto ca = current_ca(context);
+  auto* root = ca ? ca->active() : nullptr;
+  if (!root)
+    return schedule_intermediate_check(self);
+  auto signing_root = http::with_intermediate(*root, chain, private_key);
+  if (!signing_root)
+    return on_signing_failure(self, signing_root.failure().text);
+  model::authority_set command;
+  command.cluster_id = ca->cluster_id;
+  command.provider = ca->provider;
+  command.config_json = ca->config_json;
+  command.without_cross_signing = ca->without_cross_signing;
+  command.root.push_back(*std::move(signing_root));
+  command.index = ca->modified;
+  propose_mesh_change(self, context, command, [self](auto& outcome) {
+    if (outcome.failure.code != errc::ok)
+      return on_signing_failure(self, outcome.failure.text);
+    if (outcome.accepted)
+      log::info("connect: received a new intermediate CA certificate from the "
+                "primary datacenter");
+    self->state.intermediate_signed_at = self->state.context->unix_seconds();
+    self->state.last_signing_error.clear();
+    schedule_intermediate_check(self);
+  });
+}
+
+bool is_intermediate_due(const mesh_replicator_state& state) {
+  auto& context = *state.context;
+  auto ca = current_ca(context);
+  auto* root = ca ? ca->active() : nullptr;
+  // Servers of the first release cannot sign with an intermediate.
+  if (!root || !context.config().connect.enabled || !is_raft_leader(context) ||
+      context.published->gossip.has_older_servers())
+    return false;
+  if (root->private_key.empty())
+    return true;
+  auto now = context.unix_seconds();
+  return now - state.intermediate_signed_at >=
+             intermediate_renewal_seconds_min &&
+         http::needs_intermediate(*root, now);
+}
+
+void renew_intermediate(mesh_replicator_ptr self) {
+  if (!is_intermediate_due(self->state))
+    return schedule_intermediate_check(self);
+  auto csr = http::make_signing_request();
+  if (!csr)
+    return on_signing_failure(self, csr.failure().text);
+  call_primary(self, "PUT", "/v1/internal/connect/sign-intermediate",
+               std::move(csr->request))
+      .then(
+          [self, key = std::move(csr->key)](const remote_reply& reply) {
+            if (reply.failure.code != errc::ok)
+              on_signing_failure(self, reply.failure.text);
+            else if (reply.status != 200)
+              on_signing_failure(self, "status " +
+                                           std::to_string(reply.status) + ": " +
+                                           reply.body);
+            else
+              store_intermediate(self, reply.body, key);
+          },
+          [self](caf::error& failure) {
+            on_signing_failure(self, self->system().render(failure));
+          });
+}
+
+} // namespace
+
+mesh_replicator_actor::behavior_type mesh_replicator(mesh_replicator_ptr self,
+                                                     agent_context_ptr context,
+                                                     std::uint64_t seed) {
+  self->state.context = std::move(context);
+  self->state.rng = prng(seed);
+  for (auto data : {replicated_data::config_entries,
+                    replicated_data::intentions, replicated_data::roots})
+    schedule_replication(self, data);
+  schedule_intermediate_check(self);
+  return {
+      [=](at::sync, replicated_data data) { replicate(self, data); },
+      [=](at::renew) { renew_intermediate(self); },
+  };
+}
+
+} // namespace praetor::actors

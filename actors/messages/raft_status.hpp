@@ -1,0 +1,105 @@
+#pragma once
+
+// This node's view of Raft: the leader, the read lease and the last leader
+// contact. Any thread can read it.
+//
+// Writer: `raft_peer`. On a follower, `leader_client` calls `set_caught_up`. A
+// client agent has no Raft peer; its `server_client` sets the server addresses.
+
+#include "actors/base/shared_cell.hpp"
+#include "protocol/base/ids.hpp"
+#include "protocol/base/time.hpp"
+
+#include <atomic>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace praetor::actors {
+
+/// The current leader and the addresses of the servers.
+struct leadership {
+  bool leader_known = false;
+  bool is_leader = false;     // this node leads, and its state has caught up
+  node_id leader;             // empty if no leader is known
+  std::uint64_t in_term = 0;  // the highest term that this node has seen
+  std::string leader_address; // "host:port" of its server port, or empty
+  std::vector<std::string> peer_addresses; // of all servers, including this one
+  /// The highest term whose election was started by a leadership transfer.
+  std::uint64_t transfer_term = 0;
+
+  /// True if another server is known to be the leader.
+  bool has_remote_leader() const { return leader_known && !is_leader; }
+};
+
+class raft_status {
+public:
+  void set_leadership(leadership current) {
+    if (current.leader_known)
+      had_leader_.store(true, std::memory_order_release);
+    is_leader_.store(current.is_leader, std::memory_order_release);
+    leadership_.store(std::make_shared<const leadership>(std::move(current)));
+  }
+  std::shared_ptr<const leadership> current_leadership() const {
+    return leadership_.load();
+  }
+  /// Equals `current_leadership()->is_leader`, but takes no lock.
+  bool is_leader() const { return is_leader_.load(std::memory_order_acquire); }
+  /// True once any leader has been known. Until then the state may be empty.
+  bool had_leader() const {
+    return had_leader_.load(std::memory_order_acquire);
+  }
+
+  /// Records that the local state has reached a commit index reported by the
+  /// leader. The flag is never cleared.
+  void set_caught_up() { caught_up_.store(true, std::memory_order_release); }
+  bool has_caught_up() const {
+    return caught_up_.load(std::memory_order_acquire);
+  }
+
+  /// Publishes the leader lease: no other server can become leader before
+  /// `end`. A sole voter passes `instant::max()`, and a server without a lease
+  /// passes `std::nullopt`.
+  void set_lease(std::optional<instant> end, log_index commit_index) {
+    auto end_ticks = end ? end->time_since_epoch().count() : no_lease;
+    // The index goes first: a reader that sees the new lease must see it too.
+    commit_index_.store(commit_index.value, std::memory_order_release);
+    lease_end_.store(end_ticks, std::memory_order_release);
+  }
+  /// True if the lease lets a snapshot at index `applied` serve a read in the
+  /// default consistency mode. A cached `now` could hide an expired lease.
+  bool lease_covers(instant now, modify_index applied) const {
+    auto end_ticks = lease_end_.load(std::memory_order_acquire);
+    return now.time_since_epoch().count() < end_ticks &&
+           applied >= commit_index_.load(std::memory_order_acquire);
+  }
+  /// True if this server is the sole voter and `applied` has reached the commit
+  /// index. A `?consistent` read then needs no confirmation by a quorum.
+  bool permanent_lease_covers(modify_index applied) const {
+    return lease_covers(instant::max() - span{1}, applied);
+  }
+
+  /// Records when the last AppendEntries message arrived from the leader.
+  void set_last_contact(instant time) {
+    last_contact_.store(time.time_since_epoch().count(),
+                        std::memory_order_relaxed);
+  }
+  instant last_contact() const {
+    return instant(span(last_contact_.load(std::memory_order_relaxed)));
+  }
+
+private:
+  static constexpr span::rep no_lease =
+      instant::min().time_since_epoch().count();
+
+  shared_cell<leadership> leadership_{std::make_shared<const leadership>()};
+  std::atomic<bool> is_leader_{false};
+  std::atomic<bool> had_leader_{false};
+  std::atomic<bool> caught_up_{false};
+  std::atomic<span::rep> lease_end_{no_lease};
+  std::atomic<std::uint64_t> commit_index_{0};
+  std::atomic<span::rep> last_contact_{0};
+};
+
+} // namespace praetor::actors

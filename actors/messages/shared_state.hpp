@@ -1,0 +1,56 @@
+#pragma once
+
+// The objects that a node's actors read without sending a message. The header
+// of each member names its writer. The functions here are the rules that
+// depend on more than one member.
+
+#include "actors/messages/disk_status.hpp"
+#include "actors/messages/gossip_status.hpp"
+#include "actors/messages/published_state.hpp"
+#include "actors/messages/raft_status.hpp"
+#include "actors/messages/shutdown_status.hpp"
+
+#include <memory>
+
+namespace praetor::actors {
+
+struct shared_state {
+  published_state state;
+  raft_status raft;
+  disk_status disk;
+  gossip_status gossip;
+  shutdown_status shutdown;
+
+  /// Publishes a leadership change. A leaving follower is removed from the Raft
+  /// configuration and then loses its leader. It retains the last known leader
+  /// instead, so that it can still forward requests.
+  void update_leadership(leadership current) {
+    if (current.leader.empty() && shutdown.is_leaving())
+      if (auto last = raft.current_leadership(); last->has_remote_leader())
+        current = *last;
+    raft.set_leadership(std::move(current));
+  }
+
+  /// True if the local state may serve `?stale` reads. A server must catch up
+  /// first, except that without a leader any non-empty state is good enough.
+  bool can_serve_stale_reads() const {
+    return raft.has_caught_up() || (!raft.current_leadership()->leader_known &&
+                                    state.newest().shared()->applied > 0);
+  }
+
+  /// True on a follower that cannot keep up with the log, because its disk is
+  /// full or stalled or because it is leaving. It forwards reads to the leader.
+  bool is_lagging_follower() const {
+    return (disk.is_full() || disk.is_stalled() || shutdown.is_leaving()) &&
+           raft.current_leadership()->has_remote_leader();
+  }
+};
+
+/// Returns a pointer to `shared->state` that keeps `shared` alive, for code
+/// that needs nothing but snapshots.
+inline std::shared_ptr<published_state>
+published_state_of(const std::shared_ptr<shared_state>& shared) {
+  return {shared, &shared->state};
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,463 @@
+// An HTTP session feeds bytes to its connection and executes the actions that
+// the router returns. Every resource that a client can occupy is limited: the
+// size of a request, the queued output, the requests in progress (one) and
+// time.
+
+#include "actors/serving/http/http_session.hpp"
+
+#include "actors/acl/agent_access.hpp"
+#include "actors/base/log_line.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/execution.hpp"
+#include "actors/serving/http/audited.hpp"
+#include "actors/serving/http/body_gate.hpp"
+#include "actors/serving/http/compression.hpp"
+#include "actors/serving/http/event_stream.hpp"
+#include "actors/serving/http/log_follower.hpp"
+#include "actors/serving/http/session_deadline.hpp"
+#include "actors/serving/rpc/forwarding.hpp"
+#include "http/options.hpp"
+#include "http/routes/router.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// A session yields to other actors after this many pipelined requests.
+constexpr int requests_per_message = 16;
+
+void pump(http_session_ptr self);
+
+void flush(http_session_ptr self) {
+  auto& state = self->state;
+  if (state.connection->has_output())
+    state.stream->write(state.connection->take_output());
+}
+
+std::string client_address(const http_session_state& state) {
+  return state.stream ? state.stream->peer_address() : std::string();
+}
+
+// The ACL token of the active request. It is not needed if ACLs are disabled.
+std::string active_token(http_session_state& state) {
+  return state.services->access
+             ? token_for(*state.services, *state.active().request)
+             : std::string();
+}
+
+open_request active_handle(http_session_ptr self) {
+  return {self->state.request_responder.get(), self->state.request_id};
+}
+
+// -- responses ----------------------------------------------------------------
+
+// Completes the active request, after writing its audit log entry if required.
+// `matched` is false if no route matched the request.
+void complete_request(http_session_ptr self, const http::rendered_ptr& response,
+                      const http::read_source* source, bool matched) {
+  auto& state = self->state;
+  auto& active = state.active();
+  if (needs_audit_entry(*state.services, active, *response)) {
+    active.stage = request_stage::responding{};
+    auto saved_source = source ? std::optional(*source) : std::nullopt;
+    auto send = [=](const http::rendered_ptr& audited) {
+      bool has_source = saved_source && audited == response;
+      complete_request(self, audited, has_source ? &*saved_source : nullptr,
+                       matched);
+    };
+    return audit_response(self, active_token(state), response, send);
+  }
+  auto completed = std::move(active.request);
+  if (log::is_read(log::level::debug))
+    log::debug("agent.http: Request finished: method={} url={} from={}",
+               completed->method_text, completed->target,
+               state.stream->peer_address());
+  if (active.continues_event_stream ||
+      response->content_type == http::event_stream)
+    return send_events(state, *completed, *response, source);
+  state.activity.emplace<awaiting_request>();
+  state.connection->respond(http::finish(
+      *completed, *state.services->node_context, response, source, matched));
+  state.times.end(*state.services, response->status);
+}
+
+// Responds to the active request. A large body is compressed off the loop.
+void send_response(http_session_ptr self, const http::rendered_ptr& response,
+                   const http::read_source* source = nullptr,
+                   bool matched = true) {
+  auto& active = self->state.active();
+  if (!matched || !takes_long_to_compress(*active.request, *response))
+    return complete_request(self, response, source, matched);
+  drop_accepted_codings(*active.request);
+  if (auto cached = find_compressed(*response))
+    return complete_request(self, cached, source, matched);
+  active.stage = request_stage::responding{};
+  auto saved_source = source ? std::optional(*source) : std::nullopt;
+  auto id = self->state.request_id;
+  compress(self, response, [=](const http::rendered_ptr& compressed) {
+    if (!self->state.is_active(id))
+      return;
+    complete_request(self, compressed, saved_source ? &*saved_source : nullptr,
+                     matched);
+    pump(self);
+  });
+}
+
+// The interface through which request handlers reach the active request.
+class session_responder final : public responder {
+public:
+  explicit session_responder(http_session_ptr self) : self_(self) {}
+
+  caf::scheduled_actor* actor() const override { return self_; }
+  bool is_awaited(std::uint64_t id) const override {
+    auto& state = self_->state;
+    if (!state.is_active(id))
+      return false;
+    auto& audit = state.active().audit;
+    return !audit || audit->stage != audit_stage::logging_response;
+  }
+  model::author requester(std::uint64_t) const override {
+    return {"", self_->state.services->node_context->node_name,
+            client_address(self_->state)};
+  }
+  std::string acl_datacenter(std::uint64_t) const override {
+    return std::string(self_->state.active().request->query_value("dc"));
+  }
+  void answer(std::uint64_t, const http::rendered_ptr& response,
+              const http::read_source* source) override {
+    bool is_rpc_error = response->status >= 400 && involves_remote_leader();
+    send_response(self_, is_rpc_error ? http::remote_error(response) : response,
+                  source);
+  }
+  void wait(std::uint64_t id,
+            std::shared_ptr<const http::read_action> query) override {
+    auto& state = self_->state;
+    auto& active = state.active();
+    leave({this, id}, *state.services, tracing::part::wait);
+    active.stage = request_stage::blocked{query};
+    auto name = client_name(*active.request);
+    if (!state.client || state.client->name != name)
+      state.client = std::make_shared<const waiting_client>(
+          waiting_client{state.services->node_context->node_name,
+                         client_address(state), std::string(name)});
+    self_->send(state.services->watches, at::watch::value,
+                watch_request{self_, id, std::move(query), state.client});
+  }
+  void go_on() override { pump(self_); }
+  tracing::request_notes* notes(std::uint64_t) override {
+    return self_->state.times.notes();
+  }
+
+private:
+  bool involves_remote_leader() const {
+    auto& state = self_->state;
+    auto* executing = stage_if<request_stage::executing>(state.activity);
+    auto& raft = state.services->readers->source().raft;
+    return executing && executing->needs_leader &&
+           raft.current_leadership()->has_remote_leader();
+  }
+
+  http_session_ptr self_;
+};
+
+// -- forwarding ---------------------------------------------------------------
+
+using forward_relay = request_stage::forwarded::relay;
+
+// Marks the active request as forwarded and returns its RPC form.
+remote_request begin_forwarding(http_session_ptr self, forward_relay via) {
+  auto& state = self->state;
+  auto& active = state.active();
+  auto rpc = to_remote(*state.services, *active.request);
+  active.stage = request_stage::forwarded{rpc.ticket, via};
+  if (auto address = client_address(state); !address.empty())
+    rpc.headers.push_back({client_header, std::move(address)});
+  leave_for_node(active_handle(self), *state.services, rpc.headers);
+  return rpc;
+}
+
+// Sends `arguments` to `relay` as a `call` message.
+template <class Handle, class... Ts>
+void call_relay(http_session_ptr self, const Handle& relay,
+                on_reply<remote_reply> handle_reply, Ts&&... arguments) {
+  auto handle = active_handle(self);
+  auto on_return = [self, handle, handle_reply = std::move(handle_reply)](
+                       const remote_reply& reply) {
+    come_back(handle, *self->state.services);
+    handle_reply(reply);
+  };
+  request(self, relay, at::call::value, std::forward<Ts>(arguments)...)
+      .then(if_awaited<remote_reply>(handle, std::move(on_return)),
+            answer_failure(handle));
+}
+
+void send_remote_reply(http_session_ptr self, const remote_reply& reply) {
+  auto response = from_remote(reply, *self->state.active().request);
+  send_response(self, self->state.services->readers->count(response),
+                reply.is_read ? &reply.source : nullptr);
+}
+
+// Forwards the active request to a server of the local datacenter.
+void forward_to_server(http_session_ptr self, bool is_for_other_dc = false) {
+  auto& services = *self->state.services;
+  services.measured->count("client.rpc", services.time->now());
+  auto rpc = begin_forwarding(self, forward_relay::cluster_client);
+  rpc.shows_wan_addresses =
+      is_for_other_dc && services.node_context->translate_wan_addresses;
+  auto handle_reply = [self](const remote_reply& reply) {
+    send_remote_reply(self, reply);
+  };
+  call_relay(self, services.cluster, handle_reply, std::move(rpc));
+}
+
+// A client agent reaches other datacenters through a local server.
+void forward_to_datacenter(http_session_ptr self,
+                           const http::forward_action& action) {
+  auto& services = *self->state.services;
+  if (services.has_no_state)
+    return forward_to_server(self, true);
+  if (!services.datacenters)
+    return send_response(self, action.refused);
+  auto rpc = begin_forwarding(self, forward_relay::datacenter_router);
+  rpc.shows_wan_addresses = services.node_context->translate_wan_addresses;
+  auto handle_reply = [self,
+                       no_route = action.refused](const remote_reply& reply) {
+    if (reply.failure.code == errc::not_found)
+      send_response(self, no_route);
+    else
+      send_remote_reply(self, reply);
+  };
+  call_relay(self, services.datacenters, handle_reply, action.datacenter,
+             std::move(rpc));
+}
+
+// -- requests -----------------------------------------------------------------
+
+void execute_route(http_session_ptr self, http::routed&& routed) {
+  auto& state = self->state;
+  auto& services = *state.services;
+  if (routed.writes && services.may_write &&
+      !services.may_write(state.stream->peer_address()))
+    return send_response(self, http::error_reply(403, write_restricted));
+  auto& action = routed.what;
+  // After a change, all clients with a blocking query send their next request
+  // at once. They get a low priority so that they do not delay other clients.
+  auto* read = std::get_if<http::read_action>(&action);
+  state.stream->be_patient(read && read->options.index > 0);
+  if (auto* reply = std::get_if<http::reply_action>(&action))
+    return send_response(self, reply->answer, nullptr, routed.matched);
+  if (auto* monitor = std::get_if<http::monitor_action>(&action))
+    return stream_log(self, active_handle(self), *monitor);
+  if (auto* remote = std::get_if<http::forward_action>(&action))
+    return forward_to_datacenter(self, *remote);
+  auto& shared = services.readers->source();
+  bool lacks_state = services.has_no_state || shared.is_lagging_follower() ||
+                     is_known_elsewhere(action, shared);
+  if (lacks_state && needs_server(action))
+    return forward_to_server(self);
+  auto& active = state.active();
+  auto* local = std::get_if<http::agent_action>(&action);
+  if (local && services.has_no_state && shared.gossip.enforces_agent_tokens()) {
+    if (acts_by_gossip(local->request))
+      return forward_to_server(self);
+    // Anti-entropy needs a registration's token even if this agent has ACLs
+    // disabled.
+    if (!services.access)
+      local->token = http::token_of(*active.request);
+  }
+  active.stage = request_stage::executing{is_for_leader(action)};
+  execute(active_handle(self), services, std::move(action),
+          active.request->body);
+}
+
+void route_request(http_session_ptr self, const std::string& token) {
+  auto& state = self->state;
+  execute_route(self, http::dispatch(*state.active().request,
+                                     *state.services->node_context, token));
+}
+
+// Makes the next request the active one. Returns false if the session is busy
+// or no complete request has arrived.
+bool activate_next_request(http_session_ptr self) {
+  auto& state = self->state;
+  if (auto* stream = std::get_if<between_events>(&state.activity)) {
+    state.activity = active_request{.request = std::move(stream->next_query),
+                                    .continues_event_stream = true};
+    return true;
+  }
+  authorize_body(self);
+  if (!state.is<awaiting_request>())
+    return false;
+  auto next = state.connection->next_shared();
+  if (!next)
+    return false;
+  state.activity = active_request{.request = std::move(next)};
+  return true;
+}
+
+void start_active_request(http_session_ptr self) {
+  auto& state = self->state;
+  clear_deadline(state); // each request has its own time limit
+  ++state.request_id;
+  auto& started = *state.active().request;
+  state.times.begin(*state.services, started);
+  auto token = active_token(state);
+  if (state.services->audit && http::is_write(started))
+    audit_write(self, token, [=] { route_request(self, token); });
+  else
+    route_request(self, token);
+}
+
+// -- the connection -----------------------------------------------------------
+
+// Shuts down the sending direction, and lingers once the output is written.
+void drain_connection(http_session_ptr self) {
+  auto& state = self->state;
+  if (!is_closing(state.phase)) {
+    state.advance_phase(connection_event::last_response_queued);
+    state.stream->finish();
+    set_deadline(self, response_stall_max);
+  }
+  if (state.phase == connection_phase::lingering ||
+      state.stream->queued_bytes() > 0)
+    return;
+  // After the client's EOF no more input can arrive, so a short wait suffices.
+  set_deadline(self, is_half_closed(state.phase) ? linger / 50 : linger);
+  state.advance_phase(connection_event::output_flushed);
+}
+
+// Starts the requests that have arrived, then updates the connection's phase
+// and deadline. Runs after every event that may allow progress.
+void pump(http_session_ptr self) {
+  auto& state = self->state;
+  int started = 0;
+  while (!state.is<active_request>() && started < requests_per_message &&
+         !state.has_output_backlog() && activate_next_request(self)) {
+    ++started;
+    start_active_request(self);
+    flush(self);
+  }
+  flush(self);
+  state.stream->set_reading(state.connection->wants_read());
+  if (started == requests_per_message)
+    return self->send(self, at::written::value); // resumes in a later turn
+  bool has_backlog = state.has_output_backlog();
+  bool is_input_exhausted = is_half_closed(state.phase) && !has_backlog &&
+                            !state.is<authorizing_body>();
+  bool must_close = is_closing(state.phase) || state.connection->closing() ||
+                    is_input_exhausted;
+  if (must_close && !state.is<active_request>())
+    return drain_connection(self);
+  update_deadline(self, has_backlog);
+}
+
+// Releases what other actors hold for the request of a disconnected client.
+void cancel_active_request(http_session_ptr self) {
+  auto& state = self->state;
+  auto& services = *state.services;
+  if (stage_if<request_stage::blocked>(state.activity))
+    self->send(services.watches, at::unwatch::value, watcher_actor{self},
+               state.request_id);
+  if (auto* forwarded = stage_if<request_stage::forwarded>(state.activity)) {
+    if (forwarded->via == forward_relay::datacenter_router)
+      self->send(services.datacenters, at::unwatch::value, forwarded->ticket);
+    else
+      self->send(services.cluster, at::unwatch::value, forwarded->ticket);
+  }
+  audit_disconnect(services, state.active());
+  state.times.abandon(services);
+}
+
+void close(http_session_ptr self) {
+  auto& state = self->state;
+  if (state.is<active_request>())
+    cancel_active_request(self);
+  if (auto* streaming = std::get_if<streaming_log>(&state.activity))
+    state.services->log->unfollow(streaming->subscription);
+  if (is_streaming_events(state.activity))
+    end_event_stream(state);
+  state.activity.emplace<awaiting_request>(); // late replies are ignored
+  clear_deadline(state);
+  if (state.stream)
+    state.stream->close();
+  state.stream = nullptr;
+  self->quit();
+}
+
+// A half-closed client may still read responses. An endless stream is closed,
+// because the client has more likely gone away.
+void on_client_eof(http_session_ptr self) {
+  auto& state = self->state;
+  bool is_idle = !state.is<active_request>() && state.connection->idle() &&
+                 state.stream->queued_bytes() == 0;
+  if (is_idle || state.phase == connection_phase::handshake ||
+      state.is<streaming_log>() || is_streaming_events(state.activity))
+    return close(self);
+  state.advance_phase(connection_event::client_eof);
+  pump(self);
+}
+
+void on_bytes(http_session_ptr self, const received_bytes& input) {
+  auto& state = self->state;
+  if (input.bytes->empty())
+    return on_client_eof(self);
+  if (state.phase == connection_phase::handshake)
+    clear_deadline(state);
+  state.connection->receive(*input.bytes);
+  pump(self);
+}
+
+void adopt(http_session_ptr self, const stream_handover& handover) {
+  auto& state = self->state;
+  state.stream = std::move(*handover.stream);
+  if (state.stream->is_ready())
+    return;
+  state.phase = connection_phase::handshake;
+  set_deadline(self, state.services->handshake_max);
+}
+
+void on_deadline(http_session_ptr self, std::uint64_t id) {
+  if (id == self->state.deadline.id && !excuse_expired_deadline(self))
+    close(self);
+}
+
+void on_watch_answer(http_session_ptr self, const watch_answer& update) {
+  auto& state = self->state;
+  auto* blocked = stage_if<request_stage::blocked>(state.activity);
+  if (!blocked || update.number != state.request_id)
+    return;
+  come_back(active_handle(self), *state.services);
+  auto source = source_of(*state.services, *blocked->query, *update.answer);
+  send_response(self, update.answer, &source);
+  delay_next_event_query(self) ? flush(self) : pump(self);
+}
+
+} // namespace
+
+http_session_state::~http_session_state() {
+  if (stream)
+    stream->close();
+}
+
+http_session_actor::behavior_type http_session(http_session_ptr self,
+                                               const http_services* services) {
+  auto& state = self->state;
+  state.services = services;
+  state.request_responder = std::make_unique<session_responder>(self);
+  state.body_responder = make_body_gate(self, [self] { pump(self); });
+  state.connection =
+      std::make_unique<http::connection>(services->bounds, services->date);
+  return {
+      [=](at::adopt, const stream_handover& stream) { adopt(self, stream); },
+      [=](at::received, const received_bytes& input) { on_bytes(self, input); },
+      [=](at::written) { pump(self); },
+      [=](at::closed) { close(self); },
+      [=](at::watch, const watch_answer& update) {
+        on_watch_answer(self, update);
+      },
+      [=](at::expire, std::uint64_t id) { on_deadline(self, id); },
+      [=](at::report, const std::string& line) { on_log_line(self, line); },
+      [=](at::stop) { close(self); },
+  };
+}
+
+} // namespace praetor::actors

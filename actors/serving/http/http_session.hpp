@@ -1,0 +1,113 @@
+#pragma once
+
+#include "actors/base/log.hpp"
+#include "actors/net/byte_stream.hpp"
+#include "actors/runtime/loop.hpp"
+#include "actors/serving/http/audit_trail.hpp"
+#include "actors/serving/http/session_states.hpp"
+#include "actors/serving/open_request.hpp"
+#include "actors/serving/request_times.hpp"
+#include "actors/serving/serving.hpp"
+#include "http/connection.hpp"
+
+namespace praetor::actors {
+
+/// Backpressure: a session starts no request while this much output is queued.
+inline constexpr std::size_t queued_output_bytes_max = 256 * 1024;
+
+/// A request must be complete this long after its first byte, so that a slow
+/// client cannot occupy a session indefinitely.
+inline constexpr span request_time_max = std::chrono::seconds(60);
+
+/// A client that reads none of its queued output for this long is disconnected.
+inline constexpr span response_stall_max = std::chrono::seconds(60);
+
+/// Input is read and discarded this long after the last response. Closing a
+/// socket with unread input sends a TCP reset, which can destroy the response.
+inline constexpr span linger = std::chrono::milliseconds(500);
+
+/// Limits a blocking or forwarded request after the client's EOF, because TCP
+/// does not distinguish a half-closed client from one that has gone away.
+inline constexpr span half_closed_wait_max = std::chrono::seconds(10);
+
+/// The dependencies shared by all sessions of one loop. It outlives them.
+struct http_services : serving_parts {
+  const std::string* date = nullptr; // the current value of the Date header
+  http::limits bounds;
+  /// The time limit of the TLS handshake.
+  span handshake_max = std::chrono::seconds(5);
+  /// Implements `allow_write_http_from`. If empty, every address may write.
+  std::function<bool(const std::string& address)> may_write;
+  log_hub* log = nullptr;
+  audit_trail* audit = nullptr; // null if the audit log is disabled
+  /// True on a client agent, which forwards state requests to a server.
+  bool has_no_state = false;
+  /// Generates the nonzero ID of a forwarded request.
+  std::function<std::uint64_t()> next_ticket;
+};
+
+/// A session has one timer. The time limit that it enforces depends on the
+/// connection phase and the activity.
+struct session_deadline {
+  timer_id timer;
+  std::uint64_t id = 0;         // expiry messages with another ID are outdated
+  std::size_t queued_bytes = 0; // the unwritten output when the timer was set
+
+  bool is_set() const { return timer.generation != 0; }
+};
+
+/// One HTTP connection. It feeds bytes to `http::connection` and executes the
+/// parsed requests one at a time. session_states.hpp has the transitions.
+struct http_session_state {
+  http_session_state() = default;
+  ~http_session_state();
+  static inline const char* name = "http_session";
+
+  template <class Activity>
+  bool is() const {
+    return std::holds_alternative<Activity>(activity);
+  }
+  /// True if request `id` is still in progress. Asynchronous replies check this
+  /// first, because the client may have disconnected meanwhile.
+  bool is_active(std::uint64_t id) const {
+    return id == request_id && is<active_request>();
+  }
+  /// The request in progress, which must exist.
+  active_request& active() {
+    auto* current = std::get_if<active_request>(&activity);
+    PRAETOR_ASSERT(current);
+    return *current;
+  }
+  void advance_phase(connection_event event) {
+    phase = next_phase(phase, event);
+  }
+  bool has_output_backlog() const {
+    return stream->queued_bytes() >= queued_output_bytes_max;
+  }
+
+  const http_services* services = nullptr;
+  std::unique_ptr<responder> request_responder; // for `active_request`
+  std::unique_ptr<responder> body_responder;    // for `authorizing_body`
+  std::unique_ptr<io::byte_stream> stream;
+  std::unique_ptr<http::connection> connection;
+  connection_phase phase = connection_phase::open;
+  session_activity activity;
+  /// Incremented for each `active_request` and each `authorizing_body`.
+  std::uint64_t request_id = 0;
+  session_deadline deadline;
+  request_times times;
+  /// Identifies the client to `blocking_queries`. It is reused across queries.
+  waiting_client_ptr client;
+};
+
+using http_session_ptr = io::pinned_ptr<http_session_actor, http_session_state>;
+
+/// The stream needs the session's handle, so it is created afterwards and
+/// arrives in the first message, `adopt`.
+http_session_actor::behavior_type http_session(http_session_ptr self,
+                                               const http_services* services);
+
+} // namespace praetor::actors
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(const praetor::actors::http_services*)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::stream_handover)

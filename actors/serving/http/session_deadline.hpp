@@ -1,0 +1,24 @@
+#pragma once
+
+// Enforces the time limits of an HTTP session, which http_session.hpp defines.
+
+#include "actors/serving/http/http_session.hpp"
+
+namespace praetor::actors {
+
+/// Schedules an `expire` message and cancels the previous deadline.
+void set_deadline(http_session_ptr self, span delay);
+
+/// Cancels the deadline, if one is set. This also ends the handshake phase.
+void clear_deadline(http_session_state& state);
+
+/// Sets a deadline while progress depends on the client, and clears it
+/// otherwise. A running deadline is not extended, or a client could renew it by
+/// sending single bytes. `has_backlog` is the result of `has_output_backlog`.
+void update_deadline(http_session_ptr self, bool has_backlog);
+
+/// Clears or renews an expired deadline if the client has completed the TLS
+/// handshake or read some output. Returns false if the session must close.
+bool excuse_expired_deadline(http_session_ptr self);
+
+} // namespace praetor::actors

@@ -1,0 +1,210 @@
+#include "http/records/agent/services.hpp"
+
+#include "http/json/write.hpp"
+#include "http/pattern.hpp"
+#include "http/replies.hpp"
+#include "protocol/model/filter/filter.hpp"
+
+#include <cstdio>
+
+namespace praetor::http {
+namespace {
+
+bool may_read_service(const model::rights& rights, const std::string& name) {
+  return !rights ||
+         rights->allows(model::resource::service, name, model::access::read);
+}
+
+// A service check requires service:read, and a node check node:read.
+bool may_read_check(const model::rights& rights, const model::check& check) {
+  if (!check.service_name.empty())
+    return may_read_service(rights, check.service_name);
+  return !rights ||
+         rights->allows(model::resource::node, check.node, model::access::read);
+}
+
+std::string fnv1a_hex(std::string_view text) {
+  std::uint64_t hash = 14695981039346656037ull;
+  for (auto byte : text)
+    hash = (hash ^ static_cast<unsigned char>(byte)) * 1099511628211ull;
+  char digits[17];
+  std::snprintf(digits, sizeof digits, "%llx",
+                static_cast<unsigned long long>(hash));
+  return digits;
+}
+
+// The worst status among a service's checks and the node's checks.
+std::string aggregate_status(const model::local_state& local,
+                             const std::string& service_id) {
+  std::string worst = model::check_status::passing;
+  for (auto* check : local.checks_around({service_id})) {
+    auto& record = check->record;
+    if (record.id == model::node_maintenance_id ||
+        record.id.starts_with(model::service_maintenance_prefix))
+      return model::check_status::maintenance;
+    if (record.status == model::check_status::critical ||
+        (record.status == model::check_status::warning &&
+         worst == model::check_status::passing))
+      worst = record.status;
+  }
+  return worst;
+}
+
+// Load balancers read an aggregated status from the HTTP status code. A worse
+// status has a higher code.
+int health_status_code(const std::string& status) {
+  if (status == model::check_status::passing)
+    return 200;
+  return status == model::check_status::warning ? 429 : 503;
+}
+
+rendered_ptr with_reason(const rendered_ptr& response,
+                         const std::string& reason) {
+  auto copy = std::make_shared<rendered>(*response);
+  copy->headers.push_back({"X-Consul-Reason", reason});
+  return copy;
+}
+
+void write_service_health(json_writer& json, const model::local_state& local,
+                          const model::service& service) {
+  json.begin_object();
+  json.field("AggregatedStatus", aggregate_status(local, service.id));
+  json.key("Service");
+  write_agent_service(json, service);
+  json.key("Checks");
+  json.begin_array();
+  for (auto* check : local.checks_around({service.id}))
+    write_agent_health_check(json, check->record);
+  json.end_array();
+  json.end_object();
+}
+
+rendered_ptr render_unknown_service(const agent::health_by_id& query,
+                                    bool pretty) {
+  auto reason = "ServiceId " + query.id + " not found";
+  std::string body;
+  json_writer json(body, pretty);
+  if (query.text) {
+    json.string(reason); // Consul sends JSON here even for ?format=text
+  } else {
+    json.begin_object();
+    json.field("AggregatedStatus", model::check_status::critical);
+    json.key("Service");
+    json.null();
+    json.key("Checks");
+    json.null();
+    json.end_object();
+  }
+  return with_reason(json_reply(std::move(body), pretty, 404), reason);
+}
+
+} // namespace
+
+rendered_ptr render_local_services(const model::local_state& local,
+                                   const std::string& filter,
+                                   const model::rights& rights, bool pretty) {
+  auto expression = model::parse_filter(
+      filter, model::record_kind::node_service, compile_pattern);
+  if (!expression)
+    return error_reply(500, expression.failure().text);
+  std::string body;
+  json_writer json(body, pretty);
+  json.begin_object();
+  for (auto& [id, registration] : local.services) {
+    auto& service = registration.definition.service;
+    if (!model::matches(*expression, service) ||
+        !may_read_service(rights, service.name))
+      continue;
+    json.key_text(service.id);
+    write_agent_service(json, service);
+  }
+  json.end_object();
+  return json_reply(std::move(body), pretty);
+}
+
+rendered_ptr render_local_checks(const model::local_state& local,
+                                 const std::string& filter,
+                                 const model::rights& rights, bool pretty) {
+  auto expression =
+      model::parse_filter(filter, model::record_kind::check, compile_pattern);
+  if (!expression)
+    return error_reply(500, expression.failure().text);
+  std::string body;
+  json_writer json(body, pretty);
+  json.begin_object();
+  for (auto& [id, check] : local.checks) {
+    if (!model::matches(*expression, check.record) ||
+        !may_read_check(rights, check.record))
+      continue;
+    auto record = check.record;
+    record.definition = {}; // Consul leaves it empty in this endpoint
+    json.key_text(record.id);
+    write(json, record);
+  }
+  json.end_object();
+  return json_reply(std::move(body), pretty);
+}
+
+std::string service_content_hash(const model::service& service) {
+  std::string text;
+  json_writer json(text, false);
+  write_agent_service(json, service);
+  return fnv1a_hex(text);
+}
+
+rendered_ptr render_local_service(const model::service& service, bool pretty) {
+  auto hash = service_content_hash(service);
+  std::string body;
+  json_writer json(body, pretty);
+  write_agent_service(json, service, hash);
+  auto response =
+      std::make_shared<rendered>(*json_reply(std::move(body), pretty));
+  response->headers.push_back({"X-Consul-Contenthash", hash});
+  return response;
+}
+
+rendered_ptr render_local_health(const model::local_state& local,
+                                 const agent::health_by_id& query,
+                                 bool pretty) {
+  auto found = local.services.find(query.id);
+  if (found == local.services.end())
+    return render_unknown_service(query, pretty);
+  auto status = aggregate_status(local, query.id);
+  auto code = health_status_code(status);
+  if (query.text)
+    return with_reason(text_reply(status, code), status);
+  std::string body;
+  json_writer json(body, pretty);
+  write_service_health(json, local, found->second.definition.service);
+  return with_reason(json_reply(std::move(body), pretty, code), status);
+}
+
+rendered_ptr render_local_health(const model::local_state& local,
+                                 const agent::health_by_name& query,
+                                 bool pretty) {
+  auto instances = local.instances_of(query.name);
+  std::string reason = model::check_status::passing;
+  int code = 200;
+  std::string body;
+  json_writer json(body, pretty);
+  json.begin_array();
+  for (auto* instance : instances) {
+    auto& service = instance->definition.service;
+    write_service_health(json, local, service);
+    auto status = aggregate_status(local, service.id);
+    if (health_status_code(status) > code) {
+      code = health_status_code(status);
+      reason = status;
+    }
+  }
+  json.end_array();
+  if (instances.empty()) {
+    code = 404;
+    reason = "ServiceName " + query.name + " Not Found";
+  }
+  return with_reason(query.text ? text_reply(reason, code)
+                                : json_reply(std::move(body), pretty, code),
+                     reason);
+}
+
+} // namespace praetor::http
