@@ -14,8 +14,9 @@ as_root() {
 # alternatives, as in "new-name | old-name".
 missing_packages() {
   local installed line
-  installed=$(dpkg-query -W -f '${Package} ${db:Status-Status}\n' \
-    2>/dev/null | sed -n 's/ installed$//p')
+  # Other builds of a package may provide it, as Node.js's own does with npm.
+  installed=$(dpkg-query -W -f '${db:Status-Status} ${Package} ${Provides}\n' \
+    2>/dev/null | sed -n 's/^installed //p' | tr -s ', ' '\n')
   cat "$@" | while read -r line; do
     grep -qxF "${line// | /$'\n'}" <<<"$installed" || echo "$line"
   done
@@ -35,6 +36,25 @@ install_missing() {
   as_root env DEBIAN_FRONTEND=noninteractive apt-get update -q >&2 || return
   as_root env DEBIAN_FRONTEND=noninteractive apt-get satisfy -q -y \
     --no-install-recommends "${missing[@]}" >&2
+}
+
+# Linters that apt lacks, or has in versions that disagree, are pinned in
+# scripts/linters and installed here.
+linters=build/linters
+
+install_linters() {
+  install_missing scripts/packages_lint || return
+  local stamp inputs=(
+    scripts/linters/{requirements.txt,package{,-lock}.json,eslint.config.mjs})
+  stamp=$(cat "${inputs[@]}" <(python3 --version) <(pwd) | sha256sum)
+  [ "$stamp" != "$(cat "$linters/stamp" 2>/dev/null)" ] || return 0
+  say "installing linters into $linters"
+  rm -rf "$linters"
+  mkdir -p "$linters" && cp "${inputs[@]}" "$linters" &&
+    python3 -m venv "$linters/venv" >&2 &&
+    "$linters/venv/bin/pip" install -q -r "$linters/requirements.txt" >&2 &&
+    (cd "$linters" && npm ci --no-audit --no-fund --ignore-scripts >&2) &&
+    echo "$stamp" >"$linters/stamp"
 }
 
 # configure DIR MESON_OPTION...: sets a build tree up once. The tests are

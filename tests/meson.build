@@ -7,8 +7,12 @@ fs = import('fs')
 found = run_command('sh', '-c', 'find . -name "*.cpp" | LC_ALL=C sort',
   check: true).stdout().strip().split('\n')
 
-# Tests are compiled more often than they run; with sanitizers as the tree is.
-test_options = is_instrumented ? [] : ['optimization=1']
+# Unit tests take longer to compile than to run, so they are not optimized.
+# Simulations are, except with sanitizers. One unity size in all build trees
+# means that private names collide in all of them or in none.
+test_options = ['optimization=0', 'unity_size=24']
+sim_options = is_instrumented ? test_options : [
+  'optimization=1', 'unity_size=24']
 # Each assertion is one call, not an object and a handler of exceptions.
 test_args = ['-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS']
 # Undefined behaviour is looked for in the code under test. In the tests' own,
@@ -62,7 +66,7 @@ if support_sources.length() > 0
   # with and those without CAF.
   support_libs += static_library('tests_support', support_sources,
     cpp_args: test_args, include_directories: root_include,
-    override_options: test_options, dependencies: all_deps,
+    override_options: sim_options, dependencies: all_deps,
     build_by_default: false)
 endif
 test_libs = [main_lib] + support_libs
@@ -81,6 +85,7 @@ units = [
   ['unit_mutants', './sim/mutants/', 'protocol_dep'],
 ]
 test_programs = []
+core_programs = []
 foreach unit : units
   # Sanitizers make the hunts for mutants too slow.
   if is_instrumented and unit[0] == 'unit_mutants'
@@ -98,29 +103,41 @@ foreach unit : units
     # Mutants bring the Raft core along, so nothing of the real one is linked.
     has_mutants = unit[0] == 'unit_mutants'
     own_core = has_mutants ? [raft_mutants_lib, session_mutants_lib] : []
+    is_sim = unit[1].startswith('./sim/')
     unit_exe = executable(unit[0], unit_sources, cpp_args: test_args,
       include_directories: root_include, link_with: test_libs,
       link_whole: own_core,
       link_args: has_mutants ? ['-Wl,--allow-multiple-definition'] : [],
       dependencies: with_actors ? all_deps : lower_deps,
-      build_by_default: false, override_options: test_options)
+      build_by_default: false,
+      override_options: is_sim ? sim_options : test_options)
     test_programs += unit_exe
-    test(unit[0], unit_exe,
-      env: with_actors ? actors_environment : lower_environment,
-      suite: unit[1].startswith('./sim/') ? ['unit', 'sim'] : 'unit',
-      # The longest begins first, or it would end alone on one core.
-      priority: unit[0] == 'unit_sim' ? 1 : 0, timeout: 2400)
+    if has_mutants
+      # It uses every core, which would disturb the end-to-end tests.
+      test(unit[0], unit_exe, env: actors_environment,
+        suite: ['sim', 'extended'], is_parallel: false, priority: -2,
+        timeout: 2400)
+    else
+      core_programs += unit_exe
+      test(unit[0], unit_exe,
+        env: with_actors ? actors_environment : lower_environment,
+        suite: is_sim ? ['unit', 'sim'] : 'unit',
+        # The longest begins first, or it would end alone on one core.
+        priority: is_sim ? 1 : 0, timeout: 2400)
+    endif
   endif
 endforeach
 
 subdir('fuzz')
 
-# Everything that the suites `unit` and `fuzz` run.
+# Everything that the suites `unit`, `sim` and `fuzz` run.
 alias_target('test_programs', test_programs)
+# What a plain `meson test` runs.
+alias_target('core_tests', core_programs)
 
-# End-to-end tests boot machines and fetch third-party programs, so a plain
-# `meson test` omits them. `--suite e2e` selects them.
-add_test_setup('default', exclude_suites: ['e2e'], is_default: true)
+# A test is in the core tier unless it is in the suite `extended`. A plain
+# `meson test` also omits the core end-to-end tests; `--suite` overrides this.
+add_test_setup('default', exclude_suites: ['e2e', 'extended'], is_default: true)
 
 # The end-to-end tests start the real binary. A script gets it as --bin PATH.
 binary = is_variable('praetor_exe') ? praetor_exe.full_path() : (
@@ -145,9 +162,9 @@ if e2e_sources.length() > 0
   test('e2e_cpp',
     executable('e2e_cpp', e2e_sources,
       include_directories: root_include, link_with: test_libs,
-      dependencies: all_deps, override_options: test_options,
+      dependencies: all_deps, override_options: sim_options,
       build_by_default: false),
-    suite: 'e2e', timeout: 900)
+    suite: ['e2e', 'extended'], timeout: 900)
 endif
 e2e_scripts = run_command('sh', '-c',
   'find . -path "./e2e/*_test.py" | LC_ALL=C sort',
@@ -159,20 +176,47 @@ e2e_alone = ['bundles_test', 'busy_test', 'churn_test', 'cluster_test',
   'scale_test']
 # The suite `churn` also runs under the sanitizers.
 e2e_sanitized = ['churn_test', 'generated_input_test']
-# These take minutes and begin first.
-e2e_long = {'bad_days_test': 3, 'package_test': 2, 'ui_test': 1}
-if e2e_scripts != ''
-  foreach file : e2e_scripts.split('\n')
-    name = fs.stem(file)
-    is_alone = e2e_alone.contains(name)
-    test('e2e_' + name, find_program('python3'),
-      args: [files(file), '--bin', binary],
-      env: e2e_environment, depends: e2e_depends,
-      suite: e2e_sanitized.contains(name) ? ['e2e', 'churn'] : 'e2e',
+# The longest of each tier begin first.
+e2e_long = {'bad_days_test': 3, 'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
+# The files whose tests are all in the extended tier. Other files mark single
+# tests with `extended=True`.
+e2e_extended = e2e_sanitized + [
+  # A browser.
+  'picture_test', 'ui_changes_test', 'ui_test', 'ui_work_test',
+  # Packages, containers or root.
+  'btrfs_test', 'bundles_test', 'container_test', 'docker_test',
+  'failing_disk_test', 'faults_test', 'package_test',
+  # Third-party programs, or an earlier release.
+  'advisories_mesh_test', 'clients_test', 'envoy_test', 'gateways_test',
+  'model_test', 'monitoring_test', 'upgrade_test',
+  # Heavy load.
+  'busy_test', 'crowd_test', 'hostile_test', 'scale_test',
+  # A minute or more.
+  'advisories_limits_test', 'bad_days_test', 'journal_expiry_test',
+  'journal_test', 'lost_servers_test', 'members_test', 'permissions_test',
+  'wire_permissions_test',
+]
+foreach file : e2e_scripts.split()
+  name = fs.stem(file)
+  suites = e2e_sanitized.contains(name) ? ['e2e', 'churn'] : ['e2e']
+  # The name, the arguments and the suites of each run of this file.
+  if e2e_extended.contains(name)
+    runs = [[name, [], suites + 'extended']]
+  else
+    runs = [[name, ['--tier=core'], suites]]
+    if fs.read(file).contains('extended=True')
+      runs += [[name + '_extended', ['--tier=extended'], suites + 'extended']]
+    endif
+  endif
+  is_alone = e2e_alone.contains(name)
+  foreach run : runs
+    test('e2e_' + run[0], find_program('python3'),
+      args: [files(file), '--bin', binary] + run[1],
+      env: e2e_environment, depends: e2e_depends, suite: run[2],
       is_parallel: not is_alone,
       priority: is_alone ? -1 : e2e_long.get(name, 0), timeout: 1200)
   endforeach
-endif
+endforeach
 
 # Benchmarks are built when asked for by name, as BUILD/tests/NAME.
 foreach file : found

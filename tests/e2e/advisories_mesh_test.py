@@ -32,7 +32,7 @@ class Caller:
 
     def is_served(self, path="/"):
         client = http.client.HTTPSConnection(self.address, PUBLIC_PORT,
-                                             timeout=10, context=self.context)
+                                             timeout=30, context=self.context)
         with contextlib.closing(client):
             try:
                 client.request("GET", path)

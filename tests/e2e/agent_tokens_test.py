@@ -137,7 +137,8 @@ def _(binary, home):
         equal(guest.http("PUT", path, body).status, 413, path)
 
 
-@test("a new cluster never trusts an agent of an earlier release")
+@test("a new cluster never trusts an agent of an earlier release",
+      extended=True)
 def _(binary, home):
     old = released()
     root = start_with_acls(binary, *ALONE, data_dir=home / "server")
@@ -154,7 +155,8 @@ def _(binary, home):
     equal(mode_of(root), "required", "the mode beside a released server")
 
 
-@test("an upgraded cluster requires tokens once its last member sends them")
+@test("an upgraded cluster requires tokens once its last member sends them",
+      extended=True)
 def _(binary, home):
     old = released()
     root = start_with_acls(old, *ALONE, "-node=server",

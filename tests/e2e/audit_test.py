@@ -159,7 +159,7 @@ def lost_lines(node):
                if one["Name"].endswith("audit.lost"))
 
 
-@test("by best effort, requests go on while the disk is full")
+@test("by best effort, requests go on while the disk is full", extended=True)
 def best_effort(binary, home):
     def use(disk):
         path = disk / "audit.json"
@@ -180,7 +180,7 @@ def best_effort(binary, home):
     with_small_disk(home, use)
 
 
-@test("an enforced log refuses what it cannot write down")
+@test("an enforced log refuses what it cannot write down", extended=True)
 def enforced(binary, home):
     def use(disk):
         path = disk / "audit.json"

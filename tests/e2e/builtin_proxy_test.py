@@ -100,7 +100,8 @@ def streams(binary):
         until("it is allowed", lambda: greeted(node, 9191)).close()
 
 
-@test("it talks to Envoy both ways, through a new root and without its agent")
+@test("it talks to Envoy both ways, through a new root and without its agent",
+      extended=True)
 def beside_envoy(binary):
     node = Node(binary).start()
     register(node, "db", 8080, 21000, [("web", 9192)])

@@ -406,7 +406,7 @@ def docker(*args, **options):
                           timeout=DEADLINE, **options).stdout.decode().strip()
 
 
-@test("Docker checks run in a container of a real engine")
+@test("Docker checks run in a container of a real engine", extended=True)
 def docker_real(binary, home):
     if not shutil.which("docker"):
         raise Skipped("docker is not installed")
@@ -454,7 +454,7 @@ def use_container(binary, held):
     until_output(node, "good", "exec failed since container")
 
 
-@test("a unit of systemd is looked at, and its absence is told")
+@test("a unit of systemd is looked at, and its absence is told", extended=True)
 def os_service(binary):
     checks = [("unit", {"os_service": "systemd-journald"}),
               ("none", {"os_service": "no-such-unit"}),

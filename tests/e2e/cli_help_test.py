@@ -80,13 +80,11 @@ def example_flags_parse(binary):
     for command, words, _ in leaf_examples(binary):
         is_lab_verb = command == ("lab",) and not words[1].startswith("-")
         path = tuple(words[:2]) if is_lab_verb else command
-        flags = words[len(path):]
-        if path != ("sim",):  # only its examples separate flags and values
-            flags = [word for word in flags if word.startswith("-")]
-            equal(words[len(path):][:len(flags)], flags, "the leading flags")
+        flags = [word for word in words[len(path):] if word.startswith("-")]
+        equal(words[len(path):][:len(flags)], flags, "the leading flags")
         result = run(binary, *path, *flags, "-no-such-flag")
-        check(re.search(r"(not defined: |unknown option -)-no-such-flag\n",
-                        result.err), f"{words}: {result.err}")
+        check("not defined: -no-such-flag\n" in result.err,
+              f"{words}: {result.err}")
 
 
 class FailingAgent(http.server.BaseHTTPRequestHandler):
@@ -168,8 +166,8 @@ def typos(binary):
             ("kv get -recurs a", 1, "-recurse"),
             ("intention check -tokne=a web db", 2, "-token"),
             ("agent -dev -retry-jion=a", 1, "-retry-join"),
-            ("sim --sede 7", 1, "--seed"),
-            ("sim --shirnk", 1, "--shrink"),
+            ("sim --sede 7", 1, "-seed"),
+            ("sim --shirnk", 1, "-shrink"),
             ("lab -server=3", 1, "-servers"),
             ("lab ndoes", 1, "praetor lab nodes"),
             ("lab watch -kinds=votes", 1, "-kind")):

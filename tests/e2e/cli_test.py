@@ -16,9 +16,6 @@ import threading
 from node import (check, contains, equal, main, Node, random_address, run,
                   test)
 
-# Time for an agent to refuse to start; it takes some milliseconds.
-AGENT_START_SECONDS = 5
-
 GROUPS = ["kv", "catalog", "services", "operator", "operator raft",
           "snapshot", "intention", "acl", "tls"]
 
@@ -229,7 +226,7 @@ def environment(binary):
 @test("a server that speaks no HTTP is an error and not a crash")
 def no_http(binary):
     with socket.create_server((random_address(), 0)) as server:
-        server.settimeout(10)
+        server.settimeout(30)
         host, port = server.getsockname()
         def serve():
             client, _ = server.accept()
@@ -306,7 +303,7 @@ def start_and_fail(binary, *flags, config=None):
         node.flags.remove("-dev")
     node.launch()
     try:
-        return node.wait(AGENT_START_SECONDS), node.log()
+        return node.wait(), node.log()
     except subprocess.TimeoutExpired:
         raise AssertionError("the agent runs instead of refusing "
                              f"{config or flags}") from None

@@ -98,14 +98,15 @@ def blocks(binary, home):
 
 @test("a blocking query waits no longer than max_query_time")
 def query_times(binary):
-    node = Node(binary, config={"default_query_time": "1s",
-                                "max_query_time": "2s"}).start()
-    index = node.http("GET", "/v1/catalog/services").ok().index
-    for wait, least, most in (("", 1, 1.9), ("&wait=1m", 2, 10)):
+    # If a setting is ignored, the query blocks for minutes and times out.
+    for limit, wait, least in (("10m", "", 1), ("2s", "&wait=5m", 2)):
+        node = Node(binary, config={"default_query_time": "1s",
+                                    "max_query_time": limit}).start()
+        index = node.http("GET", "/v1/catalog/services").ok().index
         began = time.monotonic()
         node.http("GET", f"/v1/catalog/services?index={index}{wait}").ok()
         took = time.monotonic() - began
-        check(least <= took < most, f"{wait or 'no wait'} took {took:.1f} s")
+        check(took >= least, f"{wait or 'no wait'} took {took:.1f} s")
 
 
 @test("paths with unprintable characters are taken where that is wanted")

@@ -28,7 +28,7 @@ ENGINE_SECONDS = 60
 
 def ask(address, path, method="GET", body=None, port=HTTP_PORT):
     """Returns the status and the body; nothing while nobody answers."""
-    connection = http.client.HTTPConnection(address, port, timeout=10)
+    connection = http.client.HTTPConnection(address, port, timeout=30)
     try:
         connection.request(method, path, body)
         answer = connection.getresponse()

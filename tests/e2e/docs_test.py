@@ -142,7 +142,8 @@ def check_links(paths):
         raise AssertionError("\n".join(broken))
 
 
-@test("a wrong example fails, and the failure names its file and line")
+@test("a wrong example fails, and the failure names its file and line",
+      extended=True)
 def wrong_examples(binary, home):
     examples = [
         ("```console\n$ echo a\na\n$ echo b\nc\n```", 4),
@@ -187,8 +188,8 @@ def add_page_tests():
     test("relative links and anchors resolve")(lambda: check_links(paths))
     for path in paths:
         if path.parent != DOCS / "reference":
-            test(f"the examples of {path.relative_to(SOURCES)} work as shown")(
-                page_test(path))
+            test(f"the examples of {path.relative_to(SOURCES)} work as shown",
+                 extended=True)(page_test(path))
 
 
 if __name__ == "__main__":

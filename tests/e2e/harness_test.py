@@ -4,6 +4,7 @@ last lines of a run say about a failure."""
 
 import json
 import pathlib
+import re
 import sys
 
 from node import Node, check, equal, main, run, test, until
@@ -15,6 +16,15 @@ def skip(): raise Skipped("no (usable) browser")
 test("it renders")(skip)
 test("it adds")(lambda: equal(1 + 1, 3, "the\\nsum"))
 test("it holds")(lambda: None)
+main()
+"""
+TIERED = """
+from node import Skipped, main, test
+def skip(): raise Skipped("there is no dig")
+test("it resolves")(skip)
+test("it holds")(lambda: None)
+test("it scales", True)(lambda: None)
+test("it renders", True)(skip)
 main()
 """
 
@@ -45,6 +55,17 @@ def names_cause(binary, home):
     check(lines[1].endswith("AssertionError: the sum: found 2, wanted 3"),
           lines[1])
     equal(lines[2:], ["skipped: sums: it renders (no (usable) browser)"])
+
+
+@test("a test is in one tier, and a skipped core test is a failure")
+def tiers(binary):
+    def outcomes(tier):
+        output = run(sys.executable, "-c", TIERED, "--bin", binary,
+                     f"--tier={tier}", PYTHONPATH=str(E2E)).out
+        return re.findall(r"^(\w+).*?: it (\w+)", output, re.MULTILINE)
+
+    equal(outcomes("core"), [("FAILED", "resolves"), ("ok", "holds")])
+    equal(outcomes("extended"), [("ok", "scales"), ("skipped", "renders")])
 
 
 if __name__ == "__main__":

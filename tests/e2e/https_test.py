@@ -39,7 +39,8 @@ class Authority:
         self.file = home / f"{name}.pem"
         self.key = home / f"{name}.key"
         openssl("req", "-x509", *CURVE, "-keyout", self.key, "-out",
-                self.file, "-subj", f"/CN={name}", "-days", "2")
+                self.file, "-subj", f"/CN={name}", "-days", "2",
+                "-addext", "keyUsage=critical,keyCertSign")
 
     def certify(self, name, *alternatives):
         """Makes a certificate file and its key."""

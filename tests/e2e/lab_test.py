@@ -303,19 +303,19 @@ def in_python(binary):
     finds_two_holders(binary, "python", sys.executable, "-B", "fencing.py")
 
 
-@test("JavaScript finds two holders of a lock")
+@test("JavaScript finds two holders of a lock", extended=True)
 def in_javascript(binary):
     need("node")
     finds_two_holders(binary, "javascript", "node", "fencing.mjs")
 
 
-@test("Go finds two holders of a lock")
+@test("Go finds two holders of a lock", extended=True)
 def in_go(binary):
     need("go")
     finds_two_holders(binary, "go", "go", "run", "./fencing")
 
 
-@test("Java finds two holders of a lock")
+@test("Java finds two holders of a lock", extended=True)
 def in_java(binary, home):
     need("javac", "java")
     succeed("javac", "-Xlint:all", "-d", home, *LANGUAGES.glob("java/*.java"))

@@ -53,7 +53,7 @@ def date(binary):
     until("a later date", lambda: now() > first, every=0.2)
 
 
-@test("accepted connections have TCP keep-alive")
+@test("accepted connections have TCP keep-alive", extended=True)
 def keep_alive(binary):
     need("ss")
     node = Node(binary).start()
@@ -61,7 +61,7 @@ def keep_alive(binary):
         with node.connect(port):
             until(f"a keep-alive timer at port {port}", lambda port=port:
                   b"keepalive" in subprocess.check_output(
-                      ["ss", "-tno", "src", f"{node.address}:{port}"]), 5)
+                      ["ss", "-tno", "src", f"{node.address}:{port}"]))
 
 
 @test("a gRPC client gets GOAWAY when the agent stops")
@@ -86,7 +86,8 @@ def goaway(binary):
             equal(read_until(client, GOAWAY, 0), bytes(8), "NO_ERROR")
 
 
-@test("0.0.0.0 serves both families, and IPv4 clients keep their addresses")
+@test("0.0.0.0 serves both families, and IPv4 clients keep their addresses",
+      extended=True)
 def dual_stack(binary):
     enter_network_with_ipv6()
     node = Node(binary, "-client=0.0.0.0", config={"http_config": {
@@ -102,7 +103,7 @@ def dual_stack(binary):
     equal(node.dns("consul.service.consul").code, 0, "DNS by UDP and IPv4")
 
 
-@test("agents that bind 0.0.0.0 gossip and replicate by IPv4")
+@test("agents that bind 0.0.0.0 gossip and replicate by IPv4", extended=True)
 def cluster_ports(binary, home):
     enter_network_with_ipv6()
     server = Node(binary, "-server", "-bootstrap", "-bind=0.0.0.0",
@@ -119,14 +120,14 @@ def cluster_ports(binary, home):
               node.get(f"/v1/event/list?name={name}"))
 
 
-@test("an IPv6 address may be listed after 0.0.0.0")
+@test("an IPv6 address may be listed after 0.0.0.0", extended=True)
 def both_listed(binary):
     enter_network_with_ipv6()
     Node(binary, "-client=0.0.0.0 ::1").start()
     equal(status_of("::1", "GET", "/v1/status/leader"), 200, "a read")
 
 
-@test("0.0.0.0 serves IPv4 where IPv6 is disabled")
+@test("0.0.0.0 serves IPv4 where IPv6 is disabled", extended=True)
 def without_ipv6(binary):
     enter_network_with_ipv6()
     try:

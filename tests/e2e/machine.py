@@ -5,13 +5,15 @@ Needs root, systemd-nspawn, mmdebstrap and a mirror of Debian."""
 
 import atexit
 import pathlib
+import platform
 import subprocess
 import tempfile
 
 from node import Output, run, Skipped, until
 from packages import keep_until_exit, need
 
-RELEASE = "bookworm"
+# The package depends on the libraries of the system that built it.
+RELEASE = platform.freedesktop_os_release().get("VERSION_CODENAME", "stable")
 # What a machine has that somebody sits at, and what a test asks it with.
 PACKAGES = "systemd-sysv,dbus,curl"
 BUILD_SECONDS = 400

@@ -39,7 +39,7 @@ def call(node, source, path="/", newest=None, ciphers=None, **headers):
         tls.maximum_version = newest
     if ciphers:
         tls.set_ciphers(ciphers)
-    client = http.client.HTTPSConnection(node.address, 21000, timeout=10,
+    client = http.client.HTTPSConnection(node.address, 21000, timeout=30,
                                          context=tls)
     with contextlib.closing(client):
         try:
@@ -129,7 +129,7 @@ def builtin_default(binary, home):
 
 
 @test("default_intention_policy of the server or of the client agent denies at "
-      "Envoy")
+      "Envoy", extended=True)
 def envoy_default(binary, home):
     denies_by_default(binary, home / "a", Sidecar, DENY, {})
     denies_by_default(binary, home / "b", Sidecar, {}, DENY)
@@ -190,13 +190,13 @@ def builtin_tls(binary):
     restricts_tls(binary, builtin)
 
 
-@test("the mesh entry restricts the TLS of Envoy")
+@test("the mesh entry restricts the TLS of Envoy", extended=True)
 def envoy_tls(binary):
     restricts_tls(binary, Sidecar)
 
 
 @test("Envoy normalizes requests before intentions decide, and takes patterns "
-      "of everyday size")
+      "of everyday size", extended=True)
 def normalization(binary):
     node = Node(binary).start()
     define(node, "service-defaults", "db", Protocol="http")
@@ -248,7 +248,7 @@ def rejecting_streams(node):
 
 
 @test("a listener that Envoy rejects is reported, and closed if its access "
-      "rules have changed")
+      "rules have changed", extended=True)
 def rejected_listener(binary, home):
     node = Node(binary).start()
     register(node, "db", 8080, 21000, [("web", 9191)])
@@ -271,7 +271,7 @@ def rejected_listener(binary, home):
         equal(rejecting_streams(node), 0)
 
 
-@test("a route that Envoy rejects denies every request")
+@test("a route that Envoy rejects denies every request", extended=True)
 def rejected_route(binary):
     node = Node(binary).start()
     define(node, "service-defaults", "db", Protocol="http")

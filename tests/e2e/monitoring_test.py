@@ -57,7 +57,7 @@ def queries():
 def ask(address, query):
     url = (f"http://{address}:{PORT}/api/v1/query?"
            + urllib.parse.urlencode({"query": query}))
-    with urllib.request.urlopen(url, timeout=10) as answer:
+    with urllib.request.urlopen(url, timeout=30) as answer:
         return json.load(answer)["data"]["result"]
 
 

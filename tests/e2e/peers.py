@@ -33,7 +33,8 @@ class Certificates:
         curve = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
                  "-nodes")
         self.run("req", "-x509", *curve, "-keyout", ca_key, "-out",
-                 self.authority, "-subj", "/CN=authority", "-days", "2")
+                 self.authority, "-subj", "/CN=authority", "-days", "2",
+                 "-addext", "keyUsage=critical,keyCertSign")
         self.run("req", *curve, "-keyout", self.key, "-out", request, "-subj",
                  "/CN=check.test")
         self.run("x509", "-req", "-in", request, "-CA", self.authority,

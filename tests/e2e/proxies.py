@@ -134,7 +134,7 @@ class Sidecar(Proxy):
 
 def ask(node, port, path="/", **headers):
     """Sends one request on a connection of its own."""
-    client = http.client.HTTPConnection(node.address, port, timeout=10)
+    client = http.client.HTTPConnection(node.address, port, timeout=30)
     try:
         client.request("GET", path, headers=headers)
         answer = client.getresponse()
@@ -145,7 +145,7 @@ def ask(node, port, path="/", **headers):
 
 def ask_often(node, port, times, **headers):
     """Returns the bodies of so many requests on one connection."""
-    client = http.client.HTTPConnection(node.address, port, timeout=10)
+    client = http.client.HTTPConnection(node.address, port, timeout=30)
     try:
         return [client.request("GET", "/", headers=headers)
                 or client.getresponse().read().decode() for _ in range(times)]

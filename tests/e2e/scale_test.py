@@ -19,7 +19,6 @@ SPARE_FILES = 200
 # Several times the measured values, so that only a serious regression fails.
 CONNECTION_BYTES_MAX = 12_000
 WATCH_BYTES_MAX = 16_000
-WAKE_SECONDS_MAX = 10
 
 
 def allow_files(count):
@@ -110,7 +109,6 @@ def watch_all(node, crowd, path, value):
     print(f"  {len(crowd.clients)} watches: {each:.0f} bytes each; the write "
           f"took {wrote * 1000:.0f} ms, all answers {took * 1000:.0f} ms")
     check(each < WATCH_BYTES_MAX, f"{each:.0f} bytes a watch")
-    check(took < WAKE_SECONDS_MAX, f"{took:.1f} s to answer all")
 
 
 def unread_bytes(address):

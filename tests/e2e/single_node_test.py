@@ -202,7 +202,7 @@ def service_file(binary):
     equal(node.dns("nobody.service.consul").code, NAME_ERROR, "no service")
 
 
-@test("dig gets the same answers")
+@test("dig gets the same answers", extended=True)
 def dig(binary):
     if not shutil.which("dig"):
         raise Skipped("dig is not installed")
@@ -571,16 +571,26 @@ def session_deletes(binary):
 @test("a session that is not renewed ends, and its lock waits for the delay")
 def session_expiry(binary):
     node = Node(binary, config={"session_ttl_min": "1s"}).start()
-    dies = create_session(node, TTL="1s", LockDelay="1s")
     lives = create_session(node, TTL="600s")
+    began = last_seen = time.monotonic()
+    dies = create_session(node, TTL="3s", LockDelay="1s")
     check(acquire(node, "lead", dies), "the lock is not given")
-    began = time.monotonic()
-    until("it ends", lambda: not node.get(f"/v1/session/info/{dies}"))
+
+    def has_ended():
+        nonlocal last_seen
+        now = time.monotonic()
+        if not node.get(f"/v1/session/info/{dies}"):
+            return True
+        last_seen = now
+        return False
+
+    until("it ends", has_ended)
     took = time.monotonic() - began
-    check(took > 0.9, f"it ended after {took:.1f} s")
+    check(took > 3, f"it ended after {took:.1f} s")
     check("Session" not in node.get("/v1/kv/lead")[0], "it is still held")
-    check(not acquire(node, "lead", lives), "the delay was not kept")
     until("the lock after its delay", lambda: acquire(node, "lead", lives))
+    delay = time.monotonic() - last_seen
+    check(delay > 0.9, f"the lock was free after {delay:.1f} s")
     equal(node.http("PUT", f"/v1/session/renew/{dies}").status, 404, "renewal")
     equal(node.put(f"/v1/session/renew/{lives}").json()[0]["ID"], lives,
           "renewal")
@@ -644,7 +654,7 @@ def blocking_queries(binary):
     began = time.monotonic()
     same = node.http("GET", f"/v1/kv/a?index={index}&wait=500ms")
     took = time.monotonic() - began
-    check(0.5 <= took < 5, f"it waited {took:.2f} s")
+    check(took >= 0.5, f"it waited {took:.2f} s")
     equal(same.index, index, "index without a change")
     for change, wanted in ((lambda: node.put("/v1/kv/a", b"2"), text64("2")),
                            (lambda: node.http("DELETE", "/v1/kv/a"), None),

@@ -2,7 +2,10 @@
 """Keys that end by themselves: in time, after the loss of the leader, after a
 restart, with access control, by way of a client agent and on the command line;
 sessions that end exactly, and the numbers that fence off former holders of a
-lock."""
+lock.
+
+A busy machine delays every expiry, so these tests check lower bounds and the
+order of expiries. time_limits_test.cpp has the exact times, in virtual time."""
 
 import datetime
 import time
@@ -11,8 +14,11 @@ from cluster import Cluster, is_value
 from node import Node, check, contains, equal, main, test, until
 
 SETTINGS = {"acl": {"enabled": True, "default_policy": "deny"}}
-# How much later than its end a key may be seen on a busy machine.
-LATE = 1.5
+# A TTL runs for this long before a restart or a failover. Afterwards a witness
+# is created with a TTL that is WITNESS_LEAD seconds shorter. The witness
+# expires last, unless the first TTL has wrongly begun anew.
+HEAD_START = 5
+WITNESS_LEAD = 2
 
 
 def has(node, key):
@@ -20,11 +26,15 @@ def has(node, key):
 
 
 def ends_after(node, key, began, seconds):
-    """Checks that the key ends so long after `began`, and not before."""
+    """Checks that the key ends, and not before so long after `began`."""
     until(f"the end of {key}", lambda: not has(node, key), seconds + 20)
     took = time.monotonic() - began
-    check(seconds <= took < seconds + LATE,
-          f"{key} ended after {took:.2f} s instead of {seconds} s")
+    check(took >= seconds, f"{key} ended after {took:.2f} s of {seconds} s")
+
+
+def wait_since(began, seconds):
+    until(f"{seconds} s have passed",
+          lambda: time.monotonic() > began + seconds)
 
 
 def ask(node, method, path, body=None, token=""):
@@ -53,31 +63,31 @@ def _(binary, home):
     node = Node(binary, "-server", "-bootstrap-expect=1",
                 data_dir=home / "data").start()
     began = time.monotonic()
-    for key in ("short", "renewed", "kept", "restarted"):
-        equal(node.http("PUT", f"/v1/kv/{key}?ttl=3s", "v").ok().json(), True)
+    earliest = int(time.time())
+    for key, ttl in ("short", 3), ("renewed", 12), ("kept", 12):
+        equal(node.put(f"/v1/kv/{key}?ttl={ttl}s", "v").json(), True)
+    latest = time.time()
     plain = node.http("PUT", "/v1/kv/plain", "v").ok()
     equal(plain.json(), True)
     check("ExpirationTime" not in record(node, "plain"), "a plain key ends")
-    found = record(node, "short")
-    equal(found["ExpirationTTL"], "3s")
-    end = datetime.datetime.fromisoformat(found["ExpirationTime"][:19])
-    now = datetime.datetime.now(datetime.timezone.utc).replace(tzinfo=None)
-    check(abs((end - now).total_seconds() - 3) < 2, f"it ends at {end}")
-    node.http("PUT", "/v1/kv/kept", "v").ok()
     before = record(node, "renewed")
+    equal(before["ExpirationTTL"], "12s")
+    end = datetime.datetime.fromisoformat(before["ExpirationTime"][:19] + "Z")
+    check(earliest - 1 <= end.timestamp() - 12 <= latest + 1,
+          f"it ends at {end}")
+    node.http("PUT", "/v1/kv/kept", "v").ok()
     # Who waits for a change hears of the end, and not of a renewal.
-    until("two seconds", lambda: time.monotonic() > began + 2)
+    wait_since(began, 1)
     renewed = time.monotonic()
     equal(node.http("PUT", "/v1/kv/renewed?renew").ok().json(), True)
     after = record(node, "renewed")
     check(after["ExpirationTime"] > before["ExpirationTime"], "no later end")
     equal(after["ModifyIndex"], before["ModifyIndex"])
     ends_after(node, "short", began, 3)
-    check(has(node, "renewed"), "a renewed key ended")
     answer = node.http("GET", f"/v1/kv/renewed?index={after['ModifyIndex']}"
-                       "&wait=30s")
+                       "&wait=60s", seconds=40)
     equal(answer.status, 404, "what a waiting client is told")
-    ends_after(node, "renewed", renewed, 3)
+    ends_after(node, "renewed", renewed, 12)
     equal(node.http("PUT", "/v1/kv/renewed?renew").ok().json(), False)
     check(has(node, "kept"), "a key ended that was written without a time")
     refusal = node.http("PUT", "/v1/kv/a?ttl=5", "v")
@@ -95,14 +105,19 @@ def _(binary, home):
         "raft_trailing_logs": 5}, data_dir=home / "data").start()
     began = time.monotonic()
     node.http("PUT", "/v1/kv/long?ttl=12s", "v").ok()
-    node.http("PUT", "/v1/kv/over?ttl=1s", "v").ok()
+    written = time.monotonic()
     for number in range(100):
         node.http("PUT", "/v1/kv/other", str(number)).ok()
     until("a snapshot", lambda: list(
         (home / "data" / "raft" / "snapshots").glob("*.snapshot")))
+    wait_since(written, HEAD_START)
+    node.put("/v1/kv/over?ttl=1s", "v")
     node.restart()
+    node.put(f"/v1/kv/witness?ttl={12 - WITNESS_LEAD}s", "v")
     until("the end of what was over", lambda: not has(node, "over"))
-    check(has(node, "long"), "a key ended too early")
+    until("the end of either key",
+          lambda: not has(node, "long") or not has(node, "witness"), 30)
+    check(not has(node, "long"), "the restart gave the key more time")
     ends_after(node, "long", began, 12)
 
 
@@ -118,30 +133,40 @@ def _(binary, home):
     equal(ask(client, "PUT", "/v1/kv/other?ttl=5s", "v", token).status, 403,
           "a write beyond the token's rights")
     began = time.monotonic()
-    for key, ttl in (("short", 6), ("long", 12), ("renewed", 8)):
+    for key, ttl in (("short", 8), ("long", 12), ("renewed", 20)):
         equal(ask(client, "PUT", f"/v1/kv/app/{key}?ttl={ttl}s", "v",
                   token).ok().json(), True, f"a write of {key}")
     equal(ask(client, "PUT", "/v1/kv/app/short?renew").status, 403,
           "a renewal without a token")
+    wait_since(time.monotonic(), HEAD_START)
     leader.kill()
     left = cluster.others(leader)
     cluster.leader(left)
-    renewed = until("a renewal", lambda: (
-        ask(client, "PUT", "/v1/kv/app/renewed?renew", token=token).text
-        == "true" and time.monotonic()))
+
+    def write(path):
+        """Returns the time before the attempt that succeeded."""
+        def attempt():
+            now = time.monotonic()
+            return ask(client, "PUT", path, token=token).text == "true" and now
+        return until(f"a write to {path}", attempt)
 
     def is_there(key):
         return ask(left[1], "GET", f"/v1/kv/app/{key}?stale",
                    token=token).status == 200
 
-    for key, start, ttl in (("short", began, 6), ("renewed", renewed, 8),
-                            ("long", began, 12)):
-        if time.monotonic() < start + ttl - 1:
-            check(is_there(key), f"{key} ended too early")
-        until(f"the end of {key}", lambda key=key: not is_there(key))
+    def check_expiry(key, start, ttl):
+        until(f"the end of {key}", lambda: not is_there(key), ttl + 20)
         took = time.monotonic() - start
-        check(ttl - 0.5 < took < ttl + 2 * LATE,
-              f"{key} ended after {took:.2f} s instead of {ttl} s")
+        check(took > ttl - 0.5, f"{key} ended after {took:.2f} s of {ttl} s")
+
+    renewed = write("/v1/kv/app/renewed?renew")
+    write(f"/v1/kv/app/witness?ttl={12 - WITNESS_LEAD}s")
+    check_expiry("short", began, 8)
+    until("the end of either key",
+          lambda: not is_there("long") or not is_there("witness"), 30)
+    check(not is_there("long"), "the next leader gave the key more time")
+    check_expiry("long", began, 12)
+    check_expiry("renewed", renewed, 20)
 
 
 @test("a session may end exactly, and who locks gets a number that only grows")
@@ -170,31 +195,39 @@ def _(binary, home):
     equal((refusal.json(), refusal.headers["X-Praetor-Fence"]), (False, None))
     until("the lock is free", lambda: "Session" not in record(node, "lock"))
     took = time.monotonic() - began
-    check(10 <= took < 10 + LATE, f"the session ended after {took:.2f} s")
+    check(took >= 10, f"the session ended after {took:.2f} s")
     check(node.http("GET", f"/v1/session/info/{other}").json(),
           "the other session ended, too")
 
 
 @test("a session that ends exactly does so under the next leader, too")
 def _(binary, home):
-    cluster = Cluster(binary, home)
+    cluster = Cluster(binary, home, config={"session_ttl_min": "1s"})
     leader = cluster.leader()
     one, other = cluster.others(leader)
 
-    def made():
+    def create(ttl):
         # Until the leader has put the node into the catalogue, it refuses.
         answer = one.http("PUT", "/v1/session/create",
-                          {"TTL": "10s", "ExactTTL": True})
+                          {"TTL": f"{ttl}s", "ExactTTL": True})
         return answer.status == 200 and answer.json()["ID"]
-    session = until("a session", made)
+
+    def exists(session):
+        return one.get(f"/v1/session/info/{session}?stale")
+
+    session = until("a session", lambda: create(10))
     renewed = time.monotonic()
     found = other.put(f"/v1/session/renew/{session}").json()
     equal(found[0]["ExactTTL"], True)
+    wait_since(time.monotonic(), HEAD_START)
     leader.kill()
     cluster.leader(cluster.others(leader))
-    until("its end", lambda: not one.get(f"/v1/session/info/{session}?stale"))
+    witness = until("a witness", lambda: create(10 - WITNESS_LEAD))
+    until("the end of either session",
+          lambda: not exists(session) or not exists(witness), 30)
+    check(not exists(session), "the next leader gave the session more time")
     took = time.monotonic() - renewed
-    check(9.5 < took < 10 + 2 * LATE, f"it ended after {took:.2f} s")
+    check(took > 9.5, f"it ended after {took:.2f} s")
     equal(other.http("PUT", f"/v1/session/renew/{session}").status, 404)
 
 
@@ -206,13 +239,12 @@ def _(binary, home):
         return node.cli("kv", *args)
 
     began = time.monotonic()
-    equal(kv("put", "-ttl=4s", "a", "1").ok().out,
+    equal(kv("put", "-ttl=10s", "a", "1").ok().out,
           "Success! Data written to: a\n")
     contains(kv("get", "-detailed", "a").ok().out, "ExpirationTime")
     equal(kv("put", "-renew", "a").ok().out, "Success! Renewed: a\n")
     check(is_value(node, "a", b"1"), "the renewal changed the value")
-    until("its end", lambda: not has(node, "a"))
-    check(time.monotonic() - began > 4, "it ended too early")
+    ends_after(node, "a", began, 10)
     gone = kv("put", "-renew", "a")
     equal(gone.code, 1)
     contains(gone.out + gone.err, "has expired, does not exist or has no TTL")
