@@ -119,7 +119,17 @@ struct dns_settings {
   int udp_answer_limit = 3;  // three addresses fit the 512 bytes of old UDP
   bool node_meta_txt = true; // TXT records with a node's metadata
   soa_settings soa;
+  std::string recursor_strategy = "sequential"; // or "random"
   friend bool operator==(const dns_settings&, const dns_settings&) = default;
+};
+
+/// Time limits of HTTP connections; 0 selects the behavior in the comment.
+struct http_timeouts {
+  span read{};        // `request_time_max`
+  span read_header{}; // only `read` applies
+  span write{};       // `response_stall_max`
+  span idle{};        // no limit: an idle connection costs little
+  friend bool operator==(const http_timeouts&, const http_timeouts&) = default;
 };
 
 struct http_settings {
@@ -130,7 +140,18 @@ struct http_settings {
   bool use_cache = true; // `?cached` may be answered from memory
   /// Names by which browsers may reach the agent; empty: all.
   std::vector<std::string> allowed_hosts;
+  int max_header_bytes = 0; // 0: 1 MiB, as Consul
+  http_timeouts timeouts;
   friend bool operator==(const http_settings&, const http_settings&) = default;
+};
+
+/// The requests per second that a server accepts; negative: no limit.
+struct server_rate_settings {
+  std::string mode = "disabled"; // or "permissive", or "enforcing"
+  double read_rate = -1;
+  double write_rate = -1;
+  friend bool operator==(const server_rate_settings&,
+                         const server_rate_settings&) = default;
 };
 
 struct limit_settings {
@@ -144,6 +165,8 @@ struct limit_settings {
   span rpc_handshake_timeout = 5s; // the same as for HTTPS
   double rpc_rate = -1;            // requests a second to servers; -1: any
   int rpc_max_burst = 1000;        // requests at once, when there is a rate
+  span rpc_client_timeout{};       // 0: none, since probes detect a lost server
+  server_rate_settings request_limits;
   friend bool operator==(const limit_settings&,
                          const limit_settings&) = default;
 };
@@ -362,6 +385,8 @@ struct agent_config {
   bool non_voting_server = false;
   bool disable_host_node_id = true; // hosts made from one image share ids
   std::string segment;
+  std::string locality_region;
+  std::string locality_zone;
 
   // Where we are reached and whom we find.
   port_settings ports;
@@ -375,6 +400,9 @@ struct agent_config {
   std::vector<std::string> serf_wan_allowed_cidrs;
   span reconnect_timeout{};     // 0: 72 h, the pool's own default
   span reconnect_timeout_wan{}; // the same
+  /// Overrides the other members' `reconnect_timeout` for this agent, unless 0.
+  span advertise_reconnect_timeout{};
+  span server_rejoin_age_max{}; // 0: a cluster also starts after a long pause
 
   // How we serve.
   log_settings log;
@@ -397,6 +425,8 @@ struct agent_config {
   bool disable_coordinates = false;
   bool disable_remote_exec = true; // programs sent by others are a risk
   bool disable_http_unprintable_char_filter = false;
+  bool disable_kv_key_validation = true; // stored keys must stay readable
+  bool auto_reload_config = false;
   /// A client tells others when it goes; a server comes back. Hence the
   /// opposite defaults for the two kinds of agent.
   bool leave_on_terminate = true;
@@ -428,7 +458,10 @@ struct agent_config {
   // What came of reading.
   std::vector<std::string> warnings;   // to be logged, in this order
   std::vector<std::string> files_read; // in the order of merging
-  bool help_requested = false; // -h: print the usage, do not start
+  bool help_requested = false;         // -h: print the usage, do not start
+  /// The value of each setting as text, by key, so that a reload can name what
+  /// has changed. It includes secrets.
+  model::string_map setting_values;
 
   backup_settings backups;
   journal_settings journal;

@@ -53,6 +53,7 @@ struct config_draft {
   listener_tls listeners;
   std::string acl_datacenter; // the retired name of primary_datacenter
   std::vector<std::string> prefix_filter;
+  model::string_map tagged_addresses;
   std::vector<std::string> segments;
   std::vector<std::string> primary_gateways;
   int cache_entry_fetch_max_burst = 2; // as Consul; no such cache here
