@@ -73,9 +73,9 @@ def named_consul(binary, home):
 def by_the_name_of_consul(binary, home):
     consul = named_consul(binary, home)
     said = run(consul, "version").ok().out
-    check(said.startswith("Consul v1.8.7\nProtocol 2 spoken"), said)
+    check(said.startswith("Consul v1.22.0\nProtocol 2 spoken"), said)
     about = json.loads(run(consul, "version", "-format=json").ok().out)
-    equal(about["Version"], "1.8.7", "the version in JSON")
+    equal(about["Version"], "1.22.0", "the version in JSON")
     contains(run(consul).err, "Usage: consul [--version] [--help] <command>")
     contains(run(consul, "kv", "-h").out, "Usage: consul kv <subcommand>")
     contains(run(consul, "kv", "get", "-h").out, "Usage: consul kv get ")
@@ -85,7 +85,7 @@ def by_the_name_of_consul(binary, home):
     node = Node(consul).start()
     node.until_log("==> Consul agent running!\n")
     for line in ("==> Starting Consul agent...\n",
-                 "           Version: '1.8.7'\n"):
+                 "           Version: '1.22.0'\n"):
         contains(node.log(), line)
 
 
@@ -101,7 +101,7 @@ def completion(binary):
 @test("praetor tells the release of Consul that it speaks for, too")
 def hint_of_the_release(binary):
     lines = run(binary, "version").ok().out.splitlines()
-    equal(lines[1], "Consul v1.8.7", "the second line")
+    equal(lines[1], "Consul v1.22.0", "the second line")
 
 
 @test("an import with a fault names it and writes nothing")
