@@ -18,7 +18,6 @@ using gossip::member_status;
 
 // Of members, and of the service `consul` in the catalogue.
 constexpr const char* disk_tag = "disk";
-constexpr const char* feature_tag = gossip::features.front().tag;
 
 // -- where the servers are ---------------------------------------------------
 
@@ -360,8 +359,8 @@ void tell_own(member_reconciler_ptr self) {
   auto& state = self->state;
   std::map<std::string, std::string> now = {
       {disk_tag, state.readers->disk.is_nearly_full() ? "nearly full" : ""},
-      {gossip::agent_tokens_tag, to_text(state.agent_tokens)},
-      {feature_tag, gossip::encode_since(state.upgrade.since())}};
+      {gossip::agent_tokens_tag, to_text(state.agent_tokens)}};
+  gossip::add_feature_tags(now, state.upgrades);
   auto own = state.members.find(state.node_name);
   if (own == state.members.end() || state.told == now)
     return;
@@ -402,7 +401,7 @@ member_reconciler(member_reconciler_ptr self,
   auto& state = self->state;
   static_cast<member_reconciler_parts&>(state) = std::move(*parts);
   PRAETOR_ASSERT(state.time && state.readers && state.cluster);
-  state.told[feature_tag] = gossip::encode_since(state.upgrade.since());
+  gossip::add_feature_tags(state.told, state.upgrades);
   state.told[gossip::agent_tokens_tag] = to_text(state.agent_tokens);
   state.members_due = state.time->now() + member_return_time_max;
   if (state.raft)

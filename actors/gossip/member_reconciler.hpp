@@ -64,9 +64,10 @@ struct member_reconciler_parts {
   std::shared_ptr<shared_state> readers;
   clock* time = nullptr;
   io::carrier* carrier = nullptr; // none: all servers are of this cluster
-  /// Since when all servers know what is new; `keep_since` saves it.
-  gossip::feature_watch upgrade;
-  std::function<void(std::int64_t)> keep_since = [](std::int64_t) {};
+  /// Since when all servers support each feature.
+  gossip::feature_watches upgrades;
+  std::function<void(const gossip::feature&, std::int64_t)> save_since =
+      [](const gossip::feature&, std::int64_t) {};
   std::function<std::uint64_t()> wall_ms = wall_now_ms;
   bool has_acls = false;
   gossip::token_mode agent_tokens = gossip::token_mode::required;

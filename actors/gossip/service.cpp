@@ -144,9 +144,10 @@ std::shared_ptr<member_file> make_file(const agent_config& config,
                                        config.data_dir + "/serf", name);
 }
 
-void save_since(const std::string& folder, std::int64_t since) {
+void save_since(const std::string& folder, const gossip::feature& feature,
+                std::int64_t since) {
   storage::posix_disk disk;
-  if (auto ok = storage::replace_file(disk, folder, gossip::features_file,
+  if (auto ok = storage::replace_file(disk, folder, feature.file,
                                       gossip::encode_since(since));
       !ok)
     log::warn("agent: failed to save the upgrade time: {}", ok.failure().text);
@@ -154,19 +155,20 @@ void save_since(const std::string& folder, std::int64_t since) {
 
 // Since when this server knows what earlier releases lack. The first run on the
 // data of such a release begins the time in which it may be taken back.
-std::int64_t find_since(const agent_config& config, bool has_history) {
+std::int64_t find_since(const agent_config& config,
+                        const gossip::feature& feature, bool has_history) {
   if (config.dev_mode || !config.server)
     return gossip::known_ever;
   storage::posix_disk disk;
   constexpr std::size_t digits_max = 20;
   auto folder = config.data_dir + "/serf";
-  auto bytes = disk.read_all(folder + "/" + gossip::features_file, digits_max);
+  auto bytes = disk.read_all(folder + "/" + feature.file, digits_max);
   auto kept = bytes ? gossip::decode_since(*bytes) : std::nullopt;
   auto now = static_cast<std::int64_t>(wall_now_ms() / 1000);
   if (kept)
     return std::min(*kept, now); // the clock may have been wrong
   auto since = has_history ? now : gossip::known_ever;
-  save_since(folder, since);
+  save_since(folder, feature, since);
   return since;
 }
 
@@ -177,6 +179,7 @@ gossip::tag_map make_tags(const agent_config& config, const std::string& id) {
                        {"build", std::string(api_version) + ":"},
                        {"dc", config.datacenter},
                        {"id", id},
+                       {"praetor", product_version},
                        {"role", config.server ? "consul" : "node"},
                        {"segment", ""},
                        {"vsn", "2"},
@@ -187,8 +190,7 @@ gossip::tag_map make_tags(const agent_config& config, const std::string& id) {
   if (!config.server)
     return tags;
   tags["ft_fs"] = "1"; // answers about the states of federated datacenters
-  for (auto& one : gossip::features)
-    tags[one.tag] = gossip::encode_since(gossip::known_ever);
+  gossip::add_feature_tags(tags, {});
   tags["port"] = std::to_string(config.ports.server);
   tags["raft_vsn"] = "3";
   if (config.ports.serf_wan > 0)
@@ -236,11 +238,12 @@ status gossip_service::open(io::loop& on, const agent_config& config,
   chosen.admit.datacenter = config.datacenter;
   chosen.admit.lets_in = make_rule(config.serf_lan_allowed_cidrs);
   auto log_name = config.server ? "agent.server" : "agent.client";
-  knows_since_ = find_since(config, has_history);
+  for (std::size_t i = 0; i < upgrades_.size(); ++i)
+    upgrades_[i] = gossip::feature_watch(
+        find_since(config, gossip::features[i], has_history));
   auto self = make_identity(config, id);
   if (config.server)
-    for (auto& one : gossip::features)
-      self.tags[one.tag] = gossip::encode_since(knows_since_);
+    gossip::add_feature_tags(self.tags, upgrades_);
   if (config.server && !config.dev_mode) {
     auto mode = load_token_mode(config.data_dir, has_history);
     if (!mode)
@@ -344,11 +347,9 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
   parts->readers = core.readers;
   parts->time = &on;
   parts->carrier = carrier;
-  parts->upgrade = gossip::feature_watch(knows_since_);
+  parts->upgrades = upgrades_;
   if (!config.dev_mode)
-    parts->keep_since = [folder = config.data_dir + "/serf"](auto since) {
-      save_since(folder, since);
-    };
+    parts->save_since = std::bind_front(save_since, config.data_dir + "/serf");
   parts->has_acls = config.acl.enabled;
   parts->agent_tokens = agent_tokens_;
   parts->save_agent_tokens = std::bind_front(save_token_mode, config.data_dir);
@@ -356,8 +357,10 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
       config.server && config.acl.enabled &&
       agent_tokens_ != gossip::token_mode::optional);
   // Until the members are known.
-  core.readers->gossip.set_older_servers(has_history ||
-                                         knows_since_ != gossip::known_ever);
+  for (std::size_t i = 0; i < upgrades_.size(); ++i)
+    core.readers->gossip.set_allowed(static_cast<gossip::feature_id>(i),
+                                     !has_history && upgrades_[i].since() ==
+                                                         gossip::known_ever);
   core.readers->gossip.set_datacenters({config.datacenter});
   parts->prober = lan =
       io::spawn_main(system, &on, gossip_prober, std::move(made_));

@@ -56,8 +56,7 @@ private:
   std::shared_ptr<gossip_prober_parts> made_wan_;
   std::shared_ptr<member_file> file_;
   std::shared_ptr<member_file> wan_file_;
-  std::int64_t knows_since_ =
-      gossip::known_ever; // the features of this release
+  gossip::feature_watches upgrades_;
   gossip::token_mode agent_tokens_ = gossip::token_mode::required;
 };
 

@@ -1,4 +1,4 @@
-// Decides whether what servers of the first release cannot read may be used.
+// Decides which feature gates are open.
 
 #include "actors/gossip/member_reconciler.hpp"
 
@@ -8,8 +8,6 @@ void follow_upgrade(member_reconciler_ptr self) {
   auto& state = self->state;
   if (!state.members.contains(state.node_name))
     return; // nor are the others known
-  auto& feature = gossip::features.front();
-  static_assert(gossip::features.size() == 1);
   std::map<std::string, gossip::tag_map> servers;
   // A server that failed may come back as it was.
   for (auto& [name, one] : state.server_members)
@@ -19,13 +17,17 @@ void follow_upgrade(member_reconciler_ptr self) {
   bool has_way_back =
       !newest->autopilot || !newest->autopilot->disable_upgrade_migration;
   auto now = static_cast<std::int64_t>(state.wall_ms() / 1000);
-  if (state.upgrade.observe(use_of(feature, servers, has_way_back), now))
-    state.keep_since(state.upgrade.since());
-  // The others hear of it later than this server knows it.
-  servers[state.node_name][feature.tag] =
-      gossip::encode_since(state.upgrade.since());
-  auto use = use_of(feature, servers, has_way_back);
-  state.readers->gossip.set_older_servers(!use.is_on(now));
+  for (std::size_t i = 0; i < gossip::features.size(); ++i) {
+    const auto& feature = gossip::features[i];
+    auto& watch = state.upgrades[i];
+    if (watch.observe(use_of(feature, servers, has_way_back), now))
+      state.save_since(feature, watch.since());
+    // This server's own tag reaches the member list later.
+    servers[state.node_name][feature.tag] = gossip::encode_since(watch.since());
+    state.readers->gossip.set_allowed(
+        static_cast<gossip::feature_id>(i),
+        use_of(feature, servers, has_way_back).is_on(now));
+  }
 }
 
 } // namespace praetor::actors

@@ -3,10 +3,12 @@
 // Cluster-wide facts that this node learns by gossip. Any thread can read them.
 //
 // Writers: `datacenter_router` sets the datacenters, and `member_reconciler`
-// sets the two flags. gossip/service.cpp sets the initial values at startup.
+// sets the flags. gossip/service.cpp sets the initial values at startup.
 
 #include "actors/base/shared_cell.hpp"
+#include "protocol/gossip/features.hpp"
 
+#include <array>
 #include <atomic>
 #include <memory>
 #include <string>
@@ -25,14 +27,19 @@ public:
     return datacenters_.load();
   }
 
-  void set_older_servers(bool present) {
-    older_servers_.store(present, std::memory_order_relaxed);
+  void set_allowed(gossip::feature_id feature, bool is_allowed) {
+    blocked_features_[static_cast<std::size_t>(feature)].store(
+        !is_allowed, std::memory_order_relaxed);
   }
-  /// True while a server runs the first release, and for 24 hours afterwards to
-  /// allow a downgrade. Formats which that release cannot read must not be
-  /// written meanwhile (protocol/gossip/features.hpp).
+  /// False while a server lacks the feature, and for 24 hours afterwards to
+  /// allow a downgrade. The feature's formats must not be written meanwhile.
+  bool allows(gossip::feature_id feature) const {
+    return !blocked_features_[static_cast<std::size_t>(feature)].load(
+        std::memory_order_relaxed);
+  }
+  /// True if a server runs the first release, or may be downgraded to it.
   bool has_older_servers() const {
-    return older_servers_.load(std::memory_order_relaxed);
+    return !allows(gossip::feature_id::later_records);
   }
 
   void set_enforces_agent_tokens(bool enforces) {
@@ -47,7 +54,7 @@ public:
 private:
   shared_cell<std::vector<std::string>> datacenters_{
       std::make_shared<const std::vector<std::string>>()};
-  std::atomic<bool> older_servers_{false};
+  std::array<std::atomic<bool>, gossip::features.size()> blocked_features_{};
   std::atomic<bool> enforces_agent_tokens_{false};
 };
 

@@ -114,11 +114,12 @@ status write_all(const migration& what, const consul_agent& agent,
     return {};
   // No earlier release has run here, so nothing new has to wait.
   storage::posix_disk disk;
-  if (auto ok =
-          storage::replace_file(disk, what.to + "/serf", gossip::features_file,
-                                gossip::encode_since(gossip::known_ever));
-      !ok)
-    return ok;
+  for (const auto& feature : gossip::features)
+    if (auto ok =
+            storage::replace_file(disk, what.to + "/serf", feature.file,
+                                  gossip::encode_since(gossip::known_ever));
+        !ok)
+      return ok;
   if (auto ok = save_token_mode(what.to, gossip::token_mode::required); !ok)
     return ok;
   return write_server(

@@ -37,6 +37,11 @@ bool feature_watch::observe(const feature_use& seen, std::int64_t now) {
   return true;
 }
 
+void add_feature_tags(tag_map& tags, const feature_watches& watches) {
+  for (std::size_t i = 0; i < features.size(); ++i)
+    tags[features[i].tag] = encode_since(watches[i].since());
+}
+
 std::string encode_since(std::int64_t since) {
   PRAETOR_ASSERT(since >= known_ever);
   return std::to_string(since);

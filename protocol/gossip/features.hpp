@@ -16,15 +16,22 @@ struct feature {
   const char* name;
   const char*
       tag; // its value: seconds since 1970; a server without it lacks it
+  /// The file in `DATA_DIR/serf` that persists the value of the tag.
+  const char* file;
   const char* about;
 };
 
+/// A position in `features`.
+enum class feature_id : std::uint8_t { later_records, current_api };
+
 /// New formats on the disk and between nodes go here.
 inline constexpr std::array features = {
-    feature{"later-records", "ft_ce",
+    feature{"later-records", "ft_ce", "features_since",
             "configuration entries and fields of Consul 1.9 and later, "
             "intermediate certificates of secondary datacenters, and the "
             "change history"},
+    feature{"current-api", "ft_ca", "current_api_since",
+            "templated policies and other writes of the Consul 1.22 API"},
 };
 
 /// The value of a server that never ran an earlier release.
@@ -48,7 +55,8 @@ feature_use use_of(const feature& which,
 /// Since when all servers know a feature, as one of them has seen it.
 class feature_watch {
 public:
-  explicit feature_watch(std::int64_t since = known_ever) : since_(since) {}
+  feature_watch() = default;
+  explicit feature_watch(std::int64_t since) : since_(since) {}
 
   std::int64_t since() const { return since_; }
   /// Returns whether `since` has changed: the last server that lacked it was
@@ -56,13 +64,17 @@ public:
   bool observe(const feature_use& seen, std::int64_t now);
 
 private:
-  std::int64_t since_;
+  std::int64_t since_ = known_ever;
   bool is_lacking_ = false;
 };
 
-/// The file that keeps `since` over restarts, in the folder `serf` of the data
-/// directory, and its content.
-inline constexpr const char* features_file = "features_since";
+/// One for each of `features`.
+using feature_watches = std::array<feature_watch, features.size()>;
+
+/// Adds the tag of each feature.
+void add_feature_tags(tag_map& tags, const feature_watches& watches);
+
+/// The value of a feature's tag, and the content of its file.
 std::string encode_since(std::int64_t since);
 /// Nothing if the bytes are not such a content.
 std::optional<std::int64_t> decode_since(std::string_view bytes);

@@ -428,7 +428,7 @@ TEST_CASE_FIXTURE(gateway_fixture, "a leader elsewhere is told whose trace a "
   CHECK(theirs.origins[0].from == tracing::context{1, 2, 3});
   CHECK(theirs.origins[0].age == 100ms);
   CHECK(write.followed->steps.was_held);
-  readers->gossip.set_older_servers(true);
+  readers->gossip.set_allowed(gossip::feature_id::later_records, false);
   CHECK(propose()->value);
   CHECK(theirs.proposals == 1);
   lead("a");

@@ -87,7 +87,7 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
 
 TEST_CASE_FIXTURE(rpc_server_fixture,
                   "nothing ends exactly while a server cannot know") {
-  raft.readers->gossip.set_older_servers(true);
+  raft.readers->gossip.set_allowed(gossip::feature_id::later_records, false);
   for (auto* target : {"/v1/kv/a?ttl=30s", "/v1/kv/a?renew"})
     CHECK(ask("PUT", target)->value->status == 503);
   auto session =
@@ -96,7 +96,7 @@ TEST_CASE_FIXTURE(rpc_server_fixture,
   CHECK(session->value->body.ends_with("upgrade all servers first"));
   CHECK(raft.commands.empty());
   CHECK(ask("PUT", "/v1/kv/a")->value->status == 200);
-  raft.readers->gossip.set_older_servers(false);
+  raft.readers->gossip.set_allowed(gossip::feature_id::later_records, true);
   CHECK(ask("PUT", "/v1/kv/a?ttl=30s")->value->body == "true");
 }
 
