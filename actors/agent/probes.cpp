@@ -31,10 +31,10 @@ probes::probe_rules_ptr make_probe_rules(const agent_config& config) {
   rules->redirect_other_hosts = policy.redirect_other_hosts;
   auto& tls = config.tls;
   if (tls.use_for_checks) {
-    rules->ca_file = tls.ca_file;
-    rules->ca_path = tls.ca_path;
-    rules->cert_file = tls.cert_file;
-    rules->key_file = tls.key_file;
+    rules->ca_file = tls.rpc.ca_file;
+    rules->ca_path = tls.rpc.ca_path;
+    rules->cert_file = tls.rpc.cert_file;
+    rules->key_file = tls.rpc.key_file;
     rules->server_name = tls.server_name;
   }
   return rules;

@@ -293,7 +293,7 @@ status check_security(config_draft& draft) {
     return bad_input("node_meta invalid: " + why);
   if (auto key = http::decode_base64(config.encryption.key); !key)
     return bad_input("encrypt has invalid key: " + key.failure().text);
-  if (config.tls.auto_encrypt_allow_tls)
+  if (config.tls.issues_certificates() || config.tls.auto_config.enabled)
     config.connect.enabled = true; // whose authority signs
   if (auto done = check_authority(config.connect); !done)
     return done;
@@ -302,7 +302,7 @@ status check_security(config_draft& draft) {
     return bad_input("auto_encrypt.tls can only be used on a client.");
   if (!config.server && config.tls.auto_encrypt_allow_tls)
     return bad_input("auto_encrypt.allow_tls can only be used on a server.");
-  if (config.tls.auto_encrypt_allow_tls && !config.tls.verify_incoming_rpc)
+  if (config.tls.auto_encrypt_allow_tls && !config.tls.rpc.verify_incoming)
     config.warnings.push_back(
         "if auto_encrypt.allow_tls is turned on, either verify_incoming or "
         "verify_incoming_rpc should be enabled. It is necessary to turn it "

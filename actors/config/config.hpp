@@ -9,6 +9,7 @@
 // that programs and operators rely on the number and nothing else speaks for
 // another one.
 
+#include "actors/config/tls_settings.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"
 #include "protocol/model/definition.hpp"
@@ -232,32 +233,6 @@ struct acl_settings {
   std::string registration_token; // of definitions in files without one
   std::string dns_token;          // empty: default_token
   friend bool operator==(const acl_settings&, const acl_settings&) = default;
-};
-
-struct tls_settings {
-  std::string ca_file;
-  std::string ca_path;
-  std::string cert_file;
-  std::string key_file;
-  std::string min_version = "tls12"; // older ones are broken
-  std::string cipher_suites;
-  std::string grpc_min_version;   // of ports.grpc_tls; empty: `min_version`
-  std::string grpc_cipher_suites; // of ports.grpc_tls; empty: `cipher_suites`
-  bool prefer_server_cipher_suites = false;
-  bool verify_incoming = false; // off: without certificates nothing works
-  bool verify_incoming_rpc = false;
-  bool verify_incoming_https = false;
-  bool verify_incoming_grpc = false;
-  bool verify_outgoing = false;
-  bool verify_server_hostname = false;
-  std::string server_name;
-  bool use_for_checks = false; // enable_agent_tls_for_checks
-  bool auto_encrypt_tls = false;
-  bool auto_encrypt_allow_tls = false;
-  /// What the certificate names that servers make for this client.
-  std::vector<std::string> auto_encrypt_dns_san;
-  std::vector<std::string> auto_encrypt_ip_san;
-  friend bool operator==(const tls_settings&, const tls_settings&) = default;
 };
 
 struct gossip_encryption_settings {

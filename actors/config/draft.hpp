@@ -5,6 +5,7 @@
 
 #include "actors/config/config.hpp"
 #include "actors/config/reader.hpp"
+#include "actors/config/tls_blocks.hpp"
 
 #include <optional>
 #include <set>
@@ -32,17 +33,6 @@ struct address_texts {
   std::string grpc_tls;
 };
 
-/// What `tls` says of single listeners; a node shows one certificate.
-struct listener_tls {
-  std::optional<bool> verify_incoming;
-  std::optional<bool> verify_incoming_rpc;
-  std::optional<bool> verify_incoming_https;
-  std::optional<bool> verify_incoming_grpc;
-  model::string_map rpc_files; // by the key: "ca_file" and so on
-  model::string_map https_files;
-  model::string_map grpc_files;
-};
-
 struct setting;
 
 struct config_draft {
@@ -50,7 +40,7 @@ struct config_draft {
   address_texts addresses;
   std::optional<bool> leave_on_terminate;
   std::optional<bool> skip_leave_on_interrupt;
-  listener_tls listeners;
+  tls_blocks tls;
   std::string acl_datacenter; // the retired name of primary_datacenter
   std::vector<std::string> prefix_filter;
   model::string_map tagged_addresses;

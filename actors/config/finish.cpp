@@ -6,7 +6,6 @@
 #include "actors/config/draft.hpp"
 #include "actors/config/otel_variables.hpp"
 #include "actors/config/settings.hpp"
-#include "actors/config/tls_files.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/ip_network.hpp"
@@ -87,58 +86,6 @@ void keep_first_of_each(std::vector<std::string>& names) {
   names = std::move(kept);
 }
 
-/// One of the files that `tls` names for a single listener.
-struct tls_file {
-  const char* key;
-  std::string tls_settings::*member;
-};
-constexpr tls_file tls_files[] = {
-    {"ca_file", &tls_settings::ca_file},
-    {"ca_path", &tls_settings::ca_path},
-    {"cert_file", &tls_settings::cert_file},
-    {"key_file", &tls_settings::key_file},
-};
-
-/// A node shows one certificate on all its ports: what `tls` says of single
-/// listeners has to agree.
-void settle_listeners(config_draft& draft) {
-  auto& tls = draft.config.tls;
-  auto& given = draft.listeners;
-  if (draft.config.ports.grpc_tls <= 0)
-    given.grpc_files.clear();
-  for (auto& [section, files] : {std::pair("internal_rpc", &given.rpc_files),
-                                 std::pair("https", &given.https_files),
-                                 std::pair("grpc", &given.grpc_files)})
-    for (auto& [key, member] : tls_files) {
-      auto found = files->find(key);
-      if (found == files->end() || found->second.empty())
-        continue;
-      auto& common = tls.*member;
-      if (common.empty())
-        common = found->second;
-      else if (common != found->second)
-        draft.bad_values.push_back(
-            "tls." + std::string(section) + "." + key +
-            ": must be the same as in tls.defaults (\"" + common +
-            "\"), because an agent uses one certificate for all listeners");
-    }
-  for (auto* version : {&tls.min_version, &tls.grpc_min_version})
-    if (version->starts_with("TLSv1_")) // as `tls` spells it
-      *version = "tls1" + version->substr(6);
-  if (tls.grpc_min_version == "TLS_AUTO")
-    tls.grpc_min_version.clear();
-  if (given.verify_incoming) {
-    tls.verify_incoming_rpc = tls.verify_incoming_https =
-        *given.verify_incoming;
-  }
-  if (given.verify_incoming_rpc)
-    tls.verify_incoming_rpc = *given.verify_incoming_rpc;
-  if (given.verify_incoming_https)
-    tls.verify_incoming_https = *given.verify_incoming_https;
-  tls.verify_incoming_grpc = given.verify_incoming_grpc.value_or(
-      given.verify_incoming.value_or(false));
-}
-
 /// Words that Consul passes over in files, too: a kind that it does not know
 /// makes a service like any other, and a status none at all.
 void settle_definitions(agent_config& config) {
@@ -194,11 +141,7 @@ void derive_settings(config_draft& draft) {
   config.leave_on_terminate = draft.leave_on_terminate.value_or(!config.server);
   config.skip_leave_on_interrupt =
       draft.skip_leave_on_interrupt.value_or(config.server);
-  settle_listeners(draft);
-  auto& tls = config.tls;
-  tls.verify_incoming_rpc |= tls.verify_incoming;
-  tls.verify_incoming_https |= tls.verify_incoming;
-  tls.verify_outgoing |= tls.verify_server_hostname;
+  resolve_tls_blocks(draft);
   derive_prefixes(draft);
   warn_of_idle_settings(draft);
 }
@@ -372,9 +315,6 @@ status finish_config(config_draft& draft) {
       draft.bad_values.push_back(
           "http_config.allowed_hosts: \"" + host +
           "\" is not a valid hostname; omit the scheme and the port");
-  if (auto list = to_cipher_list(config.tls.cipher_suites); !list)
-    draft.bad_values.push_back(
-        "tls_cipher_suites: invalid tls cipher suites: " + list.failure().text);
   settle_lone_server(config);
   settle_definitions(config);
   settle_backups(draft);

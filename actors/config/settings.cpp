@@ -29,7 +29,7 @@ std::string_view setting::section() const {
 std::vector<const setting*> all_settings() {
   std::vector<const setting*> found;
   for (auto group : {node_settings(), service_settings(), security_settings(),
-                     idle_settings()})
+                     certificate_settings(), idle_settings()})
     for (auto& one : group)
       found.push_back(&one);
   return found;

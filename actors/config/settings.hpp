@@ -46,10 +46,11 @@ std::vector<const setting*> all_settings();
 std::vector<const setting*> sorted_settings();
 
 /// The groups: who a node is and where it is reached; how it serves; who may
-/// do what; and keys that nothing acts on.
+/// do what; TLS; and keys that nothing acts on.
 std::span<const setting> node_settings();
 std::span<const setting> service_settings();
 std::span<const setting> security_settings();
+std::span<const setting> certificate_settings();
 std::span<const setting> idle_settings();
 
 /// Adds a warning for each key that was set and has no effect.

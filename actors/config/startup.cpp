@@ -4,7 +4,6 @@
 #include "actors/base/syslog.hpp"
 #include "actors/config/draft.hpp"
 #include "actors/config/runnable.hpp"
-#include "actors/config/tls_files.hpp"
 #include "actors/config/watch_definition.hpp"
 #include "protocol/base/uuid.hpp"
 
@@ -20,22 +19,6 @@ status check_log_level(const std::string& level) {
     return {};
   return bad_input("Invalid log level: " + level +
                    ". Valid log levels are: [TRACE DEBUG INFO WARN ERR ERROR]");
-}
-
-status check_tls(const tls_settings& tls) {
-  constexpr std::array<std::string_view, 4> versions = {"tls10", "tls11",
-                                                        "tls12", "tls13"};
-  for (auto [name, version] :
-       {std::pair("TLSMinVersion", &tls.min_version),
-        std::pair("tls.grpc.tls_min_version", &tls.grpc_min_version)})
-    if (!version->empty() &&
-        std::find(versions.begin(), versions.end(), *version) == versions.end())
-      return bad_input(name + (": value " + *version) +
-                       " not supported, please specify one of "
-                       "[tls10, tls11, tls12, tls13]");
-  if (auto list = to_cipher_list(tls.grpc_cipher_suites); !list)
-    return bad_input("tls.grpc.tls_cipher_suites: " + list.failure().text);
-  return {};
 }
 
 status check_intention_policy(const std::string& policy) {
@@ -76,15 +59,12 @@ status check_startup(const agent_config& config) {
 }
 
 status check_host(const agent_config& config) {
-  if (auto done = check_tls(config.tls); !done)
-    return done;
   if (auto done = check_intention_policy(config.default_intention_policy);
       !done)
     return done;
   if (auto done = check_node_id(config.node_id); !done)
     return done;
-  auto files = read_tls_files(config.tls);
-  return files ? status() : status(files.failure());
+  return check_tls(config);
 }
 
 status check_runnable(const agent_config& config) {

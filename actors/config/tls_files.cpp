@@ -20,7 +20,7 @@ status add_authorities(const std::string& path, tls_identity& into) {
   return {};
 }
 
-status read_authorities(const tls_settings& from, tls_identity& into) {
+status read_authorities(const tls_protocol_settings& from, tls_identity& into) {
   if (!from.ca_file.empty())
     return add_authorities(from.ca_file, into);
   if (from.ca_path.empty())
@@ -38,7 +38,8 @@ status read_authorities(const tls_settings& from, tls_identity& into) {
 
 } // namespace
 
-result<tls_identity> read_tls_files(const tls_settings& from) {
+result<tls_identity> read_tls_files(const tls_protocol_settings& from,
+                                    bool requests_certificate) {
   tls_identity made;
   if (!from.cert_file.empty() && !from.key_file.empty()) {
     auto own = http::read_key_pair(from.cert_file, from.key_file);
@@ -48,17 +49,19 @@ result<tls_identity> read_tls_files(const tls_settings& from) {
   }
   if (auto ok = read_authorities(from, made); !ok)
     return ok.failure();
-  if (from.verify_outgoing && made.authorities.empty())
-    return bad_input("VerifyOutgoing set, and no CA certificate provided!");
-  bool verifies = from.verify_incoming || from.verify_incoming_rpc ||
-                  from.verify_incoming_https;
-  if (verifies && made.authorities.empty())
+  if (from.verify_incoming && made.authorities.empty())
     return bad_input("VerifyIncoming set but no CA certificates were provided");
-  if (verifies && made.own.chain.empty() && !from.auto_encrypt_tls)
+  if (from.verify_incoming && made.own.chain.empty() && !requests_certificate)
     return bad_input(
         "VerifyIncoming requires either a Cert and Key pair in the "
         "configuration file, or auto_encrypt/auto_config be enabled");
   return made;
+}
+
+result<tls_identity> read_rpc_tls_files(const tls_settings& tls) {
+  if (tls.verify_outgoing && tls.rpc.ca_file.empty() && tls.rpc.ca_path.empty())
+    return bad_input("VerifyOutgoing set, and no CA certificate provided!");
+  return read_tls_files(tls.rpc, tls.requests_certificate());
 }
 
 status add_signed(const signed_identity& more, tls_identity& into) {

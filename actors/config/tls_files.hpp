@@ -27,7 +27,10 @@ struct signed_identity {
 
 /// Reads the files. Fails as well where the settings want certificates that
 /// they do not name.
-result<tls_identity> read_tls_files(const tls_settings& from);
+result<tls_identity> read_tls_files(const tls_protocol_settings& from,
+                                    bool requests_certificate);
+/// Reads the files of RPC, where verify_outgoing also requires a CA.
+result<tls_identity> read_rpc_tls_files(const tls_settings& tls);
 
 /// A certificate of the files counts more than a signed one.
 status add_signed(const signed_identity& more, tls_identity& into);

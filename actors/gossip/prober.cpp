@@ -400,6 +400,8 @@ gossip_members_ptr members(const gossip_prober_state& state) {
       found->coordinates.emplace(name, *place);
   found->health_score = core.health_score();
   found->encrypted = !state.seal.ring().empty();
+  if (found->encrypted)
+    found->primary_key = state.seal.ring().keys().front();
   return found;
 }
 

@@ -58,6 +58,7 @@ struct gossip_members {
   std::map<std::string, gossip::coordinate> coordinates; // ours, too
   int health_score = 0;
   bool encrypted = false;
+  std::string primary_key; // raw bytes, for auto_config; empty: none
 };
 using gossip_members_ptr = std::shared_ptr<const gossip_members>;
 

@@ -23,7 +23,7 @@ int number_of(const std::string& version) {
 
 // Versions before 1.2 need SHA-1 signatures, which OpenSSL allows only at its
 // lowest security level.
-status set_ciphers(SSL_CTX& on, const tls_settings& how) {
+status set_ciphers(SSL_CTX& on, const tls_protocol_settings& how) {
   auto list = to_cipher_list(how.cipher_suites);
   if (!list)
     return list.failure();
@@ -54,7 +54,7 @@ status show_identity(SSL_CTX& on, const http::key_pair& own) {
 
 result<tls_context_ptr> make_tls_context(const SSL_METHOD* side,
                                          const tls_identity& own,
-                                         const tls_settings& how) {
+                                         const tls_protocol_settings& how) {
   tls_context_ptr made(SSL_CTX_new(side));
   if (!made)
     return refuse("tls");

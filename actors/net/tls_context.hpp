@@ -15,7 +15,7 @@ using tls_context_ptr = std::unique_ptr<SSL_CTX, praetor::io::tls_deleter>;
 /// `side` is TLS_server_method() or TLS_client_method().
 result<tls_context_ptr> make_tls_context(const SSL_METHOD* side,
                                          const tls_identity& own,
-                                         const tls_settings& how);
+                                         const tls_protocol_settings& how);
 
 /// Makes peers present a certificate that one of our authorities has signed;
 /// that may be an intermediate one.

@@ -36,15 +36,10 @@ int choose_protocol(SSL*, const unsigned char** chosen, unsigned char* size,
 } // namespace
 
 result<std::shared_ptr<const tls_server>>
-tls_server::make(const tls_identity& own, const tls_settings& how,
+tls_server::make(const tls_identity& own, const tls_protocol_settings& how,
                  serves what) {
   bool is_grpc = what == serves::grpc;
-  auto limits = how;
-  if (is_grpc && !how.grpc_min_version.empty())
-    limits.min_version = how.grpc_min_version;
-  if (is_grpc && !how.grpc_cipher_suites.empty())
-    limits.cipher_suites = how.grpc_cipher_suites;
-  auto made = make_tls_context(TLS_server_method(), own, limits);
+  auto made = make_tls_context(TLS_server_method(), own, how);
   if (!made)
     return made.failure();
   auto& on = **made;
@@ -52,7 +47,7 @@ tls_server::make(const tls_identity& own, const tls_settings& how,
   SSL_CTX_set_session_id_context(&on, spoken, spoken[0] + 1u);
   SSL_CTX_set_alpn_select_cb(&on, choose_protocol,
                              const_cast<unsigned char*>(spoken));
-  if (is_grpc ? how.verify_incoming_grpc : how.verify_incoming_https)
+  if (how.verify_incoming)
     if (auto ok = demand_certificates(on, own); !ok)
       return ok.failure();
   return std::shared_ptr<const tls_server>(new tls_server(*std::move(made)));

@@ -27,7 +27,7 @@ public:
 
   /// Uses the node's certificates as the settings say.
   static result<std::shared_ptr<const tls_server>>
-  make(const tls_identity& own, const tls_settings& how,
+  make(const tls_identity& own, const tls_protocol_settings& how,
        serves what = serves::https);
 
   /// Creates our end of a client's connection; null if there is no memory.

@@ -15,7 +15,7 @@ status node_certificates::open(const agent_config& config) {
 }
 
 status node_certificates::configure_links(tls_settings files) {
-  auto own = read_tls_files(files);
+  auto own = read_rpc_tls_files(files);
   if (!own)
     return own.failure();
   std::string authorities;

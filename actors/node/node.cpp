@@ -55,7 +55,10 @@ status node::parts::open_ports() {
 
 // A client without a certificate of its own asks servers for one.
 void node::parts::spawn_certificate_keeper() {
-  if (!config.tls.auto_encrypt_tls || !config.tls.cert_file.empty())
+  auto& tls = config.tls;
+  bool has_files = !tls.rpc.cert_file.empty() && !tls.https.cert_file.empty() &&
+                   !tls.grpc.cert_file.empty();
+  if (!tls.auto_encrypt_tls || has_files)
     return;
   auto* first = loops.front().get();
   auto made = std::make_shared<certificate_keeper_parts>();

@@ -34,7 +34,7 @@ bool names_server(std::string_view name, std::string_view suffix) {
 // ca_file believes the first server, which names some (as Consul).
 result<tls_context_ptr> make_client_context(const tls_identity& own,
                                             const tls_settings& how) {
-  auto made = make_tls_context(TLS_client_method(), own, how);
+  auto made = make_tls_context(TLS_client_method(), own, how.rpc);
   if (made && (how.verify_outgoing || !own.authorities.empty()))
     if (auto ok = demand_certificates(**made, own); !ok)
       return ok.failure();
@@ -49,13 +49,13 @@ link_tls::link_tls(std::string_view domain)
 
 status link_tls::configure(const tls_identity& own, const tls_settings& how) {
   tls_context_ptr out, asking, in;
-  if (how.verify_outgoing || how.auto_encrypt_tls) {
+  if (how.verify_outgoing || how.requests_certificate()) {
     auto made = make_client_context(own, how);
     if (!made)
       return made.failure();
     out = *std::move(made);
   }
-  if (how.auto_encrypt_tls) {
+  if (how.requests_certificate()) {
     tls_identity nobody;
     for (auto& one : own.authorities)
       nobody.authorities.emplace_back(X509_dup(one.get()));
@@ -65,23 +65,23 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
     asking = *std::move(made);
   }
   if (!own.own.chain.empty()) {
-    auto made = make_tls_context(TLS_server_method(), own, how);
+    auto made = make_tls_context(TLS_server_method(), own, how.rpc);
     if (!made)
       return made.failure();
     in = *std::move(made);
-    if (how.verify_incoming_rpc)
+    if (how.rpc.verify_incoming)
       if (auto ok = demand_certificates(*in, own); !ok)
         return ok;
-    if (how.verify_incoming_rpc && how.auto_encrypt_allow_tls)
+    if (how.rpc.verify_incoming && how.issues_certificates())
       SSL_CTX_set_verify(in.get(), SSL_VERIFY_PEER, nullptr); // or show none
   }
   std::lock_guard guard(mutex_);
   out_ = std::move(out);
   asking_ = std::move(asking);
   in_ = std::move(in);
-  demands_ = how.verify_incoming_rpc;
+  demands_ = how.rpc.verify_incoming;
   names_servers_ = how.verify_server_hostname;
-  trusts_mesh_ = how.auto_encrypt_tls || how.auto_encrypt_allow_tls;
+  trusts_mesh_ = how.requests_certificate() || how.issues_certificates();
   return {};
 }
 

@@ -77,8 +77,8 @@ status set_owner(const std::string& path, const unix_socket_settings& to) {
 status http_service::open(const agent_config& config) {
   counts_ = std::make_shared<io::connection_counts>(
       config.limits.http_max_conns_per_client);
-  has_https_ =
-      !config.addresses.https.empty() || !config.addresses.grpc_tls.empty();
+  has_https_ = !config.addresses.https.empty();
+  has_grpc_tls_ = !config.addresses.grpc_tls.empty();
   if (auto ok = configure(config.tls); !ok)
     return ok;
   if (auto ok = open_some(config, false); !ok)
@@ -113,19 +113,25 @@ status http_service::open_some(const agent_config& config, bool is_secure) {
 
 status http_service::configure(const tls_settings& files,
                                const signed_identity& more) {
-  if (!has_https_)
-    return {};
-  auto own = read_tls_files(files);
-  if (!own)
-    return own.failure();
-  // Without its authorities: the mesh's roots sign every service's certificate,
-  // and clients of HTTPS have to show one of those that ca_file names.
-  if (auto ok = add_signed({more.certificate, more.key, {}, false}, *own); !ok)
-    return ok;
-  auto made = io::tls_server::make(*own, files);
+  using serves = io::tls_server::serves;
+  auto make_server = [&](bool is_enabled, const tls_protocol_settings& settings,
+                         serves protocol) -> result<secure_ptr> {
+    if (!is_enabled)
+      return secure_ptr();
+    auto own = read_tls_files(settings, files.requests_certificate());
+    if (!own)
+      return own.failure();
+    // The mesh's roots are left out: they sign every service's certificate, and
+    // API clients must present one from the CA in ca_file.
+    if (auto ok = add_signed({more.certificate, more.key, {}, false}, *own);
+        !ok)
+      return ok.failure();
+    return io::tls_server::make(*own, settings, protocol);
+  };
+  auto made = make_server(has_https_, files.https, serves::https);
   if (!made)
     return made.failure();
-  auto grpc = io::tls_server::make(*own, files, io::tls_server::serves::grpc);
+  auto grpc = make_server(has_grpc_tls_, files.grpc, serves::grpc);
   if (!grpc)
     return grpc.failure();
   std::lock_guard guard(mutex_);

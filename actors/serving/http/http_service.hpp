@@ -42,7 +42,7 @@ public:
   void stop();
 
   using secure_ptr = std::shared_ptr<const io::tls_server>;
-  /// The same certificates for the port of proxies. Any thread.
+  /// The TLS configuration of ports.grpc_tls. Any thread.
   secure_ptr secure_for_grpc();
 
 private:
@@ -60,6 +60,7 @@ private:
   std::vector<std::unique_ptr<io::listener>> listeners_;
   std::vector<std::string> greetings_; // for the log, once they accept
   bool has_https_ = false;
+  bool has_grpc_tls_ = false;
   std::mutex mutex_;  // guards what follows
   secure_ptr secure_; // null without an HTTPS listener
   secure_ptr secure_grpc_;

@@ -68,9 +68,10 @@ std::string acting_sources() {
   auto actors = fs::path(__FILE__).parent_path() / "../../../../actors";
   REQUIRE_MESSAGE(fs::exists(actors),
                   "run from the build directory: ", actors.string());
-  const std::set<std::string> telling = {"addresses.cpp",     "config.cpp",
-                                         "finish.cpp",        "files.cpp",
-                                         "node_settings.cpp", "tls_files.cpp"};
+  const std::set<std::string> telling = {
+      "addresses.cpp",  "config.cpp",        "finish.cpp",
+      "files.cpp",      "node_settings.cpp", "tls_files.cpp",
+      "tls_blocks.cpp", "auto_config.cpp"};
   std::string all;
   for (auto& file : fs::recursive_directory_iterator(actors)) {
     auto path = file.path();
@@ -202,20 +203,19 @@ TEST_CASE("`tls` says the same as the older keys") {
     "verify_server_hostname":true}})");
   REQUIRE(config.has_value());
   auto& tls = config->tls;
-  CHECK(tls.ca_file == "a");
-  CHECK(tls.cert_file == "c");
-  CHECK(tls.key_file == "k");
-  CHECK(tls.min_version == "tls13");
-  CHECK(tls.verify_incoming_rpc);
-  CHECK_FALSE(tls.verify_incoming_https);
+  CHECK(tls.rpc.ca_file == "a");
+  CHECK(tls.rpc.cert_file == "c");
+  CHECK(tls.rpc.key_file == "k");
+  CHECK(tls.rpc.min_version == "tls13");
+  CHECK(tls.rpc.verify_incoming);
+  CHECK_FALSE(tls.https.verify_incoming);
   CHECK(tls.verify_outgoing);
   CHECK(tls.verify_server_hostname);
   auto two = finished(R"("tls":{"defaults":{"cert_file":"a"},
     "https":{"cert_file":"b"}})");
-  CHECK(
-      two.failure().text.find(
-          "tls.https.cert_file: must be the same as in tls.defaults (\"a\")") !=
-      std::string::npos);
+  REQUIRE(two.has_value());
+  CHECK(two->tls.rpc.cert_file == "a");
+  CHECK(two->tls.https.cert_file == "b");
 }
 
 TEST_CASE("a cloud's auto-join is refused by setting and provider") {

@@ -15,7 +15,7 @@ using tests::make_certificate;
 using tests::scratch;
 
 std::string failure_of(const tls_settings& from) {
-  auto read = read_tls_files(from);
+  auto read = read_rpc_tls_files(from);
   return read ? "" : read.failure().text;
 }
 
@@ -30,12 +30,12 @@ TEST_CASE("a certificate, its key and those who vouch for it are read") {
   auto authority = make_authority();
   auto own = make_certificate(authority, "x.test");
   tls_settings from;
-  from.cert_file =
+  from.rpc.cert_file =
       home.write("own.pem", own.certificate + authority.certificate);
-  from.key_file = home.write("own.key", own.key);
-  from.ca_file = home.write("ca.pem", authority.certificate);
-  from.verify_incoming = true;
-  auto read = read_tls_files(from);
+  from.rpc.key_file = home.write("own.key", own.key);
+  from.rpc.ca_file = home.write("ca.pem", authority.certificate);
+  from.rpc.verify_incoming = true;
+  auto read = read_rpc_tls_files(from);
   REQUIRE(read);
   CHECK(read->own.chain.size() == 2);
   CHECK(read->own.key != nullptr);
@@ -48,34 +48,37 @@ TEST_CASE("a folder of authorities is read with the folders in it") {
   home.write("ca/more/two.pem",
              make_authority().certificate + make_authority().certificate);
   tls_settings from;
-  from.ca_path = home.path("ca");
-  auto read = read_tls_files(from);
+  from.rpc.ca_path = home.path("ca");
+  auto read = read_rpc_tls_files(from);
   REQUIRE(read);
   CHECK(read->authorities.size() == 3);
-  from.ca_path = home.path("none");
+  from.rpc.ca_path = home.path("none");
   CHECK(failure_of(from) ==
-        "lstat " + from.ca_path + ": no such file or directory");
-  std::filesystem::create_directory(from.ca_path);
+        "lstat " + from.rpc.ca_path + ": no such file or directory");
+  std::filesystem::create_directory(from.rpc.ca_path);
   CHECK(failure_of(from) == "Error loading from CAPath: no CAs found");
 }
 
 TEST_CASE("files that are missing or no certificates are named") {
   scratch home;
   tls_settings from;
-  from.ca_file = home.path("none");
-  CHECK(failure_of(from) == "Error loading from " + from.ca_file + ": open " +
-                                from.ca_file + ": no such file or directory");
-  from.ca_file = home.path();
+  from.rpc.ca_file = home.path("none");
+  CHECK(failure_of(from) == "Error loading from " + from.rpc.ca_file +
+                                ": open " + from.rpc.ca_file +
+                                ": no such file or directory");
+  from.rpc.ca_file = home.path();
   CHECK(failure_of(from) == "Error loading from " + home.path() + ": read " +
                                 home.path() + ": is a directory");
-  from.ca_file = home.write("junk", "junk\n");
-  CHECK(failure_of(from) == "Couldn't parse PEM in CA file " + from.ca_file);
+  from.rpc.ca_file = home.write("junk", "junk\n");
+  CHECK(failure_of(from) ==
+        "Couldn't parse PEM in CA file " + from.rpc.ca_file);
   from = {};
-  from.cert_file = home.path("junk");
+  from.rpc.cert_file = home.path("junk");
   CHECK(failure_of(from) == ""); // without its key it is not asked for
-  from.key_file = home.path("none");
+  from.rpc.key_file = home.path("none");
   CHECK(failure_of(from) == "Failed to load cert/key pair: open " +
-                                from.key_file + ": no such file or directory");
+                                from.rpc.key_file +
+                                ": no such file or directory");
 }
 
 TEST_CASE("a key that is not the certificate's is refused") {
@@ -104,10 +107,10 @@ TEST_CASE("verifying others wants authorities, and a certificate of one's "
   CHECK(failure_of(from) ==
         "VerifyOutgoing set, and no CA certificate provided!");
   from = {};
-  from.verify_incoming_https = true;
+  from.rpc.verify_incoming = true;
   CHECK(failure_of(from) ==
         "VerifyIncoming set but no CA certificates were provided");
-  from.ca_file = home.write("ca.pem", make_authority().certificate);
+  from.rpc.ca_file = home.write("ca.pem", make_authority().certificate);
   CHECK(failure_of(from) ==
         "VerifyIncoming requires either a Cert and Key pair in the "
         "configuration file, or auto_encrypt/auto_config be enabled");

@@ -23,7 +23,7 @@ struct tls_trial {
   std::optional<tls_stream> client;
   std::string heard; // by the client
 
-  void connect(const tls_settings& how) {
+  void connect(const tls_protocol_settings& how) {
     auto made = tls_server::make(make_identity(own, &authority), how);
     REQUIRE(made);
     server.emplace((*made)->accept());
@@ -114,8 +114,8 @@ TEST_CASE_FIXTURE(tls_trial, "what ends is told after all that was written") {
 
 TEST_CASE_FIXTURE(tls_trial, "clients without a certificate are let in unless "
                              "they are verified") {
-  tls_settings how;
-  how.verify_incoming_https = true;
+  tls_protocol_settings how;
+  how.verify_incoming = true;
   connect(how);
   pass();
   CHECK_FALSE(server->is_open());
@@ -135,7 +135,7 @@ TEST_CASE_FIXTURE(tls_trial, "clients without a certificate are let in unless "
 }
 
 TEST_CASE_FIXTURE(tls_trial, "versions older than the least are refused") {
-  tls_settings how;
+  tls_protocol_settings how;
   how.min_version = "tls13";
   SSL_CTX_set_max_proto_version(clients.get(), TLS1_2_VERSION);
   connect(how);

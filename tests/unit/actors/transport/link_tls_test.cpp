@@ -22,7 +22,7 @@ struct secure_world {
   issued_pair authority = tests::make_authority();
   tls_settings strict = [] {
     tls_settings made;
-    made.verify_outgoing = made.verify_incoming_rpc = true;
+    made.verify_outgoing = made.rpc.verify_incoming = true;
     return made;
   }();
 
@@ -97,7 +97,7 @@ TEST_CASE_FIXTURE(secure_world, "requests cross an encrypted link both ways, "
 TEST_CASE_FIXTURE(secure_world, "who demands TLS refuses plain text, and who "
                                 "does not takes both") {
   auto lenient = strict;
-  lenient.verify_incoming_rpc = false;
+  lenient.rpc.verify_incoming = false;
   auto plain = tests::echo_node("plain");
   auto demands = start(tls("server.dc1.consul", strict));
   auto takes_both = start(tls("server.dc1.consul", lenient));
