@@ -103,6 +103,7 @@ outcome responder::run() {
   auto what = parse_question(query_.name, query_.type, ours());
   if (what.what == asked::kind::outside)
     return refuse();
+  domain_ = what.is_in_alt_domain ? rules_.alt_domain : rules_.domain;
   reply_.extension = query_.extension;
   reply_.authoritative = true;
   reply_.recursion_available = rules_.has_recursors;
@@ -157,10 +158,10 @@ outcome responder::reverse(const asked& what) {
     std::optional<span_ref> target;
     if (!nodes.empty()) {
       target = keep_our_name(reply_, nodes.front()->name, "node",
-                             rules_.datacenter, rules_.domain);
+                             rules_.datacenter, domain_);
     } else if (auto services = view_.services_at(ip); !services.empty()) {
       target = keep_our_name(reply_, services.front(), "service",
-                             rules_.datacenter, rules_.domain);
+                             rules_.datacenter, domain_);
     }
     if (target)
       reply_.answers.push_back(
@@ -173,7 +174,12 @@ outcome responder::reverse(const asked& what) {
   }
   if (rules_.has_recursors)
     return refuse();
-  // Not our zone: we cannot say that there is no such name.
+  if (view_.has_leader()) {
+    reply_.code = rcode::name_error;
+    add_soa(reply_.authority);
+    return finish();
+  }
+  // The catalog may be incomplete, so the address may exist.
   reply_.authoritative = false;
   reply_.recursion_available = true;
   reply_.code = rcode::server_failure;
@@ -189,7 +195,7 @@ void responder::apex() {
 
 void responder::add_name_servers(std::vector<record>& servers,
                                  std::vector<record>& glue) {
-  auto zone = reply_.keep_name(rules_.domain);
+  auto zone = reply_.keep_name(domain_);
   auto entries = view_.has_leader() ? view_.service(servers_service) : nullptr;
   if (!zone || !entries)
     return;
@@ -208,7 +214,7 @@ void responder::add_name_servers(std::vector<record>& servers,
     for (auto& c : name)
       c = to_lower(c);
     auto target =
-        keep_our_name(reply_, name, "node", rules_.datacenter, rules_.domain);
+        keep_our_name(reply_, name, "node", rules_.datacenter, domain_);
     if (!target)
       continue;
     servers.push_back(name_record(*zone, type::ns, *target, ttl));
@@ -221,7 +227,7 @@ void responder::add_name_servers(std::vector<record>& servers,
 }
 
 void responder::add_soa(std::vector<record>& section) {
-  section.push_back(soa_record(reply_, rules_, view_.zone_serial()));
+  section.push_back(soa_record(reply_, rules_, domain_, view_.zone_serial()));
 }
 
 void responder::cut(part& found) {

@@ -4,7 +4,10 @@
 
 #include "dns/responder.hpp"
 
+#include "protocol/model/filter/filter_json.hpp"
+
 #include <algorithm>
+#include <cstdlib>
 #include <functional>
 #include <numeric>
 #include <span>
@@ -161,6 +164,27 @@ place place_of(const model::service_entry& entry, std::uint16_t type,
   return out;
 }
 
+/// The port for an SRV record; none if the instance lacks the named one.
+std::optional<int> srv_port(const model::service& service,
+                            const instance_set& set) {
+  if (set.port_name.empty())
+    return port_of(service, set.from.use_wan);
+  std::size_t position = 0;
+  auto is_named = [&](const std::string& name) {
+    ++position;
+    return equal_ignoring_case(name, set.port_name);
+  };
+  if (!model::json_any(service.later_json, {"Ports", "Name"}, "", is_named))
+    return std::nullopt;
+  int port = 0;
+  model::json_any(service.later_json, {"Ports", "Port"}, "0",
+                  [&](const std::string& number) {
+                    port = std::atoi(number.c_str());
+                    return --position == 0;
+                  });
+  return port;
+}
+
 /// Answers to make room for: one more than may be given, and no more than a
 /// datagram usually holds.
 std::size_t reserved(const instance_set& set, const room& limit) {
@@ -257,17 +281,19 @@ bool responder::add_services(const instance_set& set, const pursuit& asking,
     auto* entry = instances.next();
     if (!entry)
       break;
+    auto port = srv_port(*entry->service, set);
+    if (!port)
+      continue;
     is_any = true;
-    endpoint_key key{port_of(*entry->service, set.from.use_wan),
-                     entry->node->name,
+    endpoint_key key{*port, entry->node->name,
                      address_of(*entry->service, type::any, set.from.use_wan)};
-    if (seen.insert(key) && add_service(*entry, set, asking, out))
+    if (seen.insert(key) && add_service(*entry, *port, set, asking, out))
       bytes += step + out.answers.back().target.size;
   }
   return is_any;
 }
 
-bool responder::add_service(const model::service_entry& entry,
+bool responder::add_service(const model::service_entry& entry, int port,
                             const instance_set& set, const pursuit& asking,
                             part& out) {
   auto at =
@@ -277,20 +303,19 @@ bool responder::add_service(const model::service_entry& entry,
   std::optional<span_ref> home;
   if (at.is_node || tells_meta)
     home = keep_our_name(reply_, entry.node->name, "node", set.from.datacenter,
-                         rules_.domain);
+                         domain_);
   std::optional<span_ref> target;
   if (at.ip && at.is_node)
     target = home;
   else if (at.ip)
     target = keep_our_name(reply_, format_hex(*at.ip), "addr",
-                           set.from.datacenter, rules_.domain);
+                           set.from.datacenter, domain_);
   else if (!at.host.empty())
     target = reply_.keep_name(at.host);
   if (!target)
     return false;
   auto made =
-      srv_record(asking.owner, weight_of(entry),
-                 port_of(*entry.service, set.from.use_wan), *target, set.ttl);
+      srv_record(asking.owner, weight_of(entry), port, *target, set.ttl);
   made.extra_begin = static_cast<std::uint32_t>(out.additional.size());
   if (at.ip) {
     out.additional.push_back(address_record(*target, *at.ip, set.ttl));

@@ -101,6 +101,7 @@ void responder::look_up_service(const asked& what, const pursuit& asking,
   }
   instance_set set{*entries, what.tag, origin_of(what.datacenter)};
   set.ttl = ttl_of_service(rules_, what.name);
+  set.port_name = what.port_name;
   if (!add_instances(set, asking, out))
     unknown_name(out);
 }
@@ -174,18 +175,16 @@ void responder::look_up_prepared(const asked& what, const pursuit& asking,
   set.ttl = result.ttl ? ttl_seconds(*result.ttl)
                        : ttl_of_service(rules_, result.service);
   set.is_ready = true;
+  set.port_name = what.port_name;
   if (!add_instances(set, asking, out))
     unknown_name(out);
 }
 
-// The type does not matter: whoever asks for another one learns the address
-// just the same.
+// A question of another type gets the address in the additional section.
 void responder::look_up_address(const asked& what, const pursuit& asking,
                                 part& out) {
   auto size = what.name.size() / 2;
-  if (size != 4 && size != 16)
-    return;
-  if (what.name.size() % 2 != 0) {
+  if ((size != 4 && size != 16) || what.name.size() % 2 != 0) {
     unknown_name(out);
     return;
   }
@@ -200,8 +199,10 @@ void responder::look_up_address(const asked& what, const pursuit& asking,
     }
     address.bytes[i] = static_cast<std::uint8_t>(high << 4 | low);
   }
-  out.answers.push_back(
-      address_record(asking.owner, address, ttl_seconds(rules_.node_ttl)));
+  auto found =
+      address_record(asking.owner, address, ttl_seconds(rules_.node_ttl));
+  bool is_answer = asking.type == found.type || asking.type == type::any;
+  (is_answer ? out.answers : out.additional).push_back(found);
 }
 
 std::vector<record> responder::follow(std::string_view host, int depth) {

@@ -94,6 +94,27 @@ void fill_service(asked& out, const label_list& labels, std::size_t count) {
   out.tag = labels.text(0, count - 1);
 }
 
+/// Reads labels [from, to): a datacenter alone, or pairs such as "dc2.dc" and
+/// "admin.port". "NAME.peer" matches nothing, as nothing is imported from
+/// peers.
+bool read_qualifiers(asked& out, const label_list& labels, std::size_t from,
+                     std::size_t to) {
+  if (to - from == 1) {
+    out.datacenter = labels.text(from, to);
+    return true;
+  }
+  for (; from + 1 < to; from += 2) {
+    auto keyword = labels.label(from + 1);
+    if (keyword == "dc")
+      out.datacenter = labels.text(from, from + 1);
+    else if (keyword == "port")
+      out.port_name = labels.text(from, from + 1);
+    else
+      return false;
+  }
+  return from == to;
+}
+
 /// `at` is the label that names the kind; those from `rest` to `end` follow
 /// it, and those before `count` precede it.
 asked parse_parts(asked::kind what, const label_list& labels, std::size_t count,
@@ -109,16 +130,34 @@ asked parse_parts(asked::kind what, const label_list& labels, std::size_t count,
     out.what = what;
     return out;
   }
-  if (end - rest > 1)
+  if (!read_qualifiers(out, labels, rest, end))
     return out;
-  out.datacenter = labels.text(rest, end);
   out.what = what;
   if (what == asked::kind::service)
     fill_service(out, labels, count);
   else if (what == asked::kind::connect || what == asked::kind::ingress)
     out.name = labels.text(count - 1, count);
+  else if (what == asked::kind::prepared && count > 1 &&
+           labels.label(0).starts_with('_') &&
+           labels.label(count - 1).starts_with('_'))
+    out.name = labels.text(0, count - 1).substr(1); // _NAME._tcp (RFC 2782)
   else
     out.name = labels.text(0, count); // names of nodes and queries have dots
+  return out;
+}
+
+/// The zone begins at label `end`.
+asked parse_in_zone(const label_list& labels, std::size_t end,
+                    std::uint16_t question_type) {
+  for (std::size_t i = end; i-- > 0;) {
+    auto what = kind_of(labels.label(i));
+    if (what != asked::kind::unknown)
+      return parse_parts(what, labels, i, i + 1, end);
+    if (question_type == type::srv && labels.label(i).starts_with('_'))
+      return parse_parts(asked::kind::service, labels, i + 1, i + 1, end);
+  }
+  asked out;
+  out.what = asked::kind::unknown;
   return out;
 }
 
@@ -129,10 +168,12 @@ asked parse_question(const wire_name& name, std::uint16_t question_type,
   label_list labels(name);
   asked out;
   auto end = labels_before(labels, ours.domain);
+  bool is_in_alt_domain = false;
   if (!ours.alt_domain.empty()) {
     // Where one zone lies inside the other, the smaller one is meant.
     auto other = labels_before(labels, ours.alt_domain);
-    if (other && (!end || *other < *end))
+    is_in_alt_domain = other && (!end || *other < *end);
+    if (is_in_alt_domain)
       end = other;
   }
   if (!end) {
@@ -142,14 +183,8 @@ asked parse_question(const wire_name& name, std::uint16_t question_type,
     }
     return out;
   }
-  for (std::size_t i = *end; i-- > 0;) {
-    auto what = kind_of(labels.label(i));
-    if (what != asked::kind::unknown)
-      return parse_parts(what, labels, i, i + 1, *end);
-    if (question_type == type::srv && labels.label(i).starts_with('_'))
-      return parse_parts(asked::kind::service, labels, i + 1, i + 1, *end);
-  }
-  out.what = asked::kind::unknown;
+  out = parse_in_zone(labels, *end, question_type);
+  out.is_in_alt_domain = is_in_alt_domain;
   return out;
 }
 

@@ -36,6 +36,8 @@ struct asked {
   std::string tag; // empty: any
   /// Empty when the name has none; the node's own is meant.
   std::string datacenter;
+  std::string port_name; // empty: the default port
+  bool is_in_alt_domain = false;
 };
 
 /// Parses the name of a query. The type matters only for SRV, whose names may

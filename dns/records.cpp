@@ -278,10 +278,11 @@ void append_metadata(reply& into, const model::node& node, span_ref owner,
   }
 }
 
-record soa_record(reply& into, const settings& rules, std::uint32_t serial) {
-  auto zone = into.keep_name(rules.domain);
-  auto primary = keep_our_name(into, "ns", {}, {}, rules.domain);
-  auto mailbox = keep_our_name(into, "hostmaster", {}, {}, rules.domain);
+record soa_record(reply& into, const settings& rules, std::string_view domain,
+                  std::uint32_t serial) {
+  auto zone = into.keep_name(domain);
+  auto primary = keep_our_name(into, "ns", {}, {}, domain);
+  auto mailbox = keep_our_name(into, "hostmaster", {}, {}, domain);
   // A domain so long that these do not fit is the root to us.
   auto root = into.keep(std::string_view("\0", 1));
   record out;

@@ -48,7 +48,8 @@ void append_metadata(reply& into, const model::node& node, span_ref owner,
                      std::uint32_t ttl, std::vector<record>& out);
 
 /// The start of authority of our zone.
-record soa_record(reply& into, const settings& rules, std::uint32_t serial);
+record soa_record(reply& into, const settings& rules, std::string_view domain,
+                  std::uint32_t serial);
 
 /// RFC 2782 weight: by the worst check of the instance.
 int weight_of(const model::service_entry& entry);

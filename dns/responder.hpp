@@ -40,6 +40,7 @@ struct instance_set {
   std::uint32_t ttl = 0;
   /// Filtered and in order already.
   bool is_ready = false;
+  std::string_view port_name = {}; // for SRV records; empty: the default port
 };
 
 class responder {
@@ -85,8 +86,8 @@ private:
                      const room& limit, part& out);
   bool add_services(const instance_set& set, const pursuit& asking,
                     const room& limit, part& out);
-  bool add_service(const model::service_entry& entry, const instance_set& set,
-                   const pursuit& asking, part& out);
+  bool add_service(const model::service_entry& entry, int port,
+                   const instance_set& set, const pursuit& asking, part& out);
   void add_alias(std::string_view host, const instance_set& set,
                  const pursuit& asking, part& out);
 
@@ -97,6 +98,8 @@ private:
   prng& chance_;
   const supplement& more_;
   reply reply_;
+  /// The domain of the question, in which the response names its targets.
+  std::string_view domain_;
   int follows_ = 0;
   /// What is missing for an answer; `drop` while nothing is.
   outcome missing_;
