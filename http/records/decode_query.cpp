@@ -31,13 +31,30 @@ struct query_reader : field_reader<query_reader> {
     return true;
   }
 
+  bool read(std::string_view name, std::vector<model::query_target>& targets) {
+    if (!f.is(name))
+      return false;
+    targets.clear();
+    auto place = f.inner("QueryFailoverTarget");
+    return f.list(name, "[]structs.QueryFailoverTarget",
+                  [&](const boost::json::value& item) {
+                    if (!item.is_object())
+                      f.mismatch(item, "structs.QueryFailoverTarget");
+                    auto& target = targets.emplace_back();
+                    read_object(item, place, f.errors(), unknown::refused,
+                                [&](json_field& member) {
+                                  query_reader inner{{member}};
+                                  describe(inner, target);
+                                  return inner.found;
+                                });
+                  });
+  }
+
   template <class T>
   bool read(std::string_view name, T& x) {
     auto match = [&](json_field& g) {
       query_reader inner{{g}};
       describe(inner, x);
-      if (std::is_same_v<T, model::query_failover> && g.empty("Targets"))
-        return true; // of later releases
       return inner.found;
     };
     return parts::nested(f, name, "structs", go_type(x),

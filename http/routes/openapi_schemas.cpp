@@ -66,6 +66,7 @@ model::prepared_query full_query() {
   wanted.service = wanted.near = "text";
   wanted.failover.datacenters = wanted.ignore_check_ids = wanted.tags =
       std::vector<std::string>{"text"};
+  wanted.failover.targets = {{"text", "text"}};
   wanted.node_meta = wanted.service_meta =
       model::string_map{{any_name, "text"}};
   return out;

@@ -98,6 +98,10 @@ std::optional<action> bad_query_id(const call& c) {
   return std::nullopt;
 }
 
+action invalid_query(const error& failure) {
+  return refuse(500, "Invalid prepared query: " + failure.text);
+}
+
 action update_query(const call& c) {
   model::query_put command;
   if (!c.from.body.empty()) {
@@ -108,6 +112,8 @@ action update_query(const call& c) {
   }
   if (auto refused = bad_query_id(c))
     return *refused;
+  if (auto ok = model::check_targets(command.query.wanted.failover); !ok)
+    return invalid_query(ok.failure());
   command.query.id = c.rest;
   command.query.session = canonical_id(command.query.session);
   command.must_exist = true;
@@ -135,7 +141,9 @@ action create_query(const call& c) {
   if (!given->id.empty())
     return refuse(500, "ID must be empty when creating a new prepared query");
   if (auto ok = model::check_query(*given); !ok)
-    return refuse(500, "Invalid prepared query: " + ok.failure().text);
+    return invalid_query(ok.failure());
+  if (auto ok = model::check_targets(given->wanted.failover); !ok)
+    return invalid_query(ok.failure());
   given->id = c.node.make_id();
   given->session = canonical_id(given->session);
   write_action out;

@@ -229,6 +229,8 @@ struct command_limits {
     checker.items(limit, "ServiceMeta", search.service_meta);
     checker.items(limit_on::datacenters, "Failover.Datacenters",
                   search.failover.datacenters);
+    checker.items(limit_on::datacenters, "Failover.Targets",
+                  search.failover.targets);
   }
 
   void operator()(const coordinate_update& x) {

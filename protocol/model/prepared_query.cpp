@@ -6,12 +6,18 @@
 #include "protocol/model/pattern_budget.hpp"
 
 #include <functional>
+#include <span>
 
 namespace praetor::model {
 namespace {
 
 // Replaces a token in answers to those who may not see it.
 constexpr std::string_view redacted_token = "<hidden>";
+
+// A packed peer target is the marker, the peer, the separator and the
+// datacenter.
+constexpr const char* targets_marker = "\1";
+constexpr char target_separator = '\2';
 
 error refuse(std::string text) {
   return fail(errc::bad_input, std::move(text));
@@ -51,6 +57,9 @@ status visit_texts(service_query& wanted, const visitor& visit) {
                            visit);
       !ok)
     return ok;
+  for (auto& target : wanted.failover.targets)
+    if (auto ok = visit(".Failover.Targets", target.datacenter); !ok)
+      return ok;
   if (auto ok = visit_list(".IgnoreCheckIDs", wanted.ignore_check_ids, visit);
       !ok)
     return ok;
@@ -107,6 +116,51 @@ status check_query(const prepared_query& query) {
     return refuse("DNS TTL '" + std::to_string(ttl->count()) +
                   "', must be >=0");
   return {};
+}
+
+status check_targets(const query_failover& failover) {
+  if (!failover.targets.empty() &&
+      (failover.nearest_n != 0 ||
+       (failover.datacenters && !failover.datacenters->empty())))
+    return refuse("Targets cannot be populated with NearestN or Datacenters");
+  for (auto& target : failover.targets) {
+    auto names = target.peer + target.datacenter;
+    if (names.find_first_of("\1\2") != names.npos)
+      return refuse("Failover.Targets cannot contain control characters");
+    // Earlier releases would evaluate the packed text, and might reject it.
+    if (!target.peer.empty() && names.find('$') != names.npos)
+      return refuse("Failover.Targets with a Peer cannot use interpolation");
+  }
+  return {};
+}
+
+query_failover pack_targets(query_failover failover) {
+  if (failover.targets.empty())
+    return failover;
+  auto& names = failover.datacenters.emplace(1, targets_marker);
+  for (auto& [peer, datacenter] : failover.targets)
+    names.push_back(peer.empty() ? datacenter
+                                 : targets_marker + peer + target_separator +
+                                       datacenter);
+  PRAETOR_ASSERT(names.size() == failover.targets.size() + 1);
+  failover.targets.clear();
+  return failover;
+}
+
+void unpack_targets(query_failover& failover) {
+  PRAETOR_ASSERT(failover.targets.empty());
+  auto& names = failover.datacenters;
+  if (!names || names->size() < 2 || names->front() != targets_marker)
+    return;
+  for (auto& name : std::span(*names).subspan(1)) {
+    auto end = name.find(target_separator);
+    if (name.starts_with(targets_marker) && end != name.npos && end > 1)
+      failover.targets.push_back(
+          {name.substr(1, end - 1), name.substr(end + 1)});
+    else
+      failover.targets.push_back({"", name});
+  }
+  names.reset();
 }
 
 result<prepared_query> render(const prepared_query& query,

@@ -20,10 +20,18 @@ struct query_template {
                          const query_template&) = default;
 };
 
+/// A peer takes precedence over a datacenter.
+struct query_target {
+  std::string peer;
+  std::string datacenter;
+  friend bool operator==(const query_target&, const query_target&) = default;
+};
+
 /// Where else to look if there are no instances here.
 struct query_failover {
   int nearest_n = 0;
   std::optional<std::vector<std::string>> datacenters;
+  std::vector<query_target> targets = {}; // excludes the other two fields
   friend bool operator==(const query_failover&,
                          const query_failover&) = default;
 };
@@ -66,6 +74,15 @@ inline bool is_template(const prepared_query& query) {
 /// Validates a query. Errors are worded as in Consul.
 status check_query(const prepared_query& query);
 
+/// Validates `Failover.Targets` before the query enters the log.
+status check_targets(const query_failover& failover);
+
+/// The log and snapshots store the targets in the list of datacenters, after a
+/// marker. Earlier releases skip the marker and the peers as unknown
+/// datacenters, so they store the same bytes and fail over in the same order.
+query_failover pack_targets(query_failover failover);
+void unpack_targets(query_failover& failover);
+
 /// The query that a template stands for under one name.
 result<prepared_query> render(const prepared_query& query,
                               std::string_view name, pattern_compiler compile);
@@ -99,7 +116,7 @@ struct query_found {
 inline bool needs_failover(const query_found& found) {
   auto& wanted = found.query.wanted.failover;
   return found.entries.empty() &&
-         (wanted.nearest_n > 0 ||
+         (wanted.nearest_n > 0 || !wanted.targets.empty() ||
           (wanted.datacenters && !wanted.datacenters->empty()));
 }
 

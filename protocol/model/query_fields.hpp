@@ -15,11 +15,27 @@ void describe(V& v, T& x) {
   v.field("RemoveEmptyTags", remove_empty_tags, blank::shown);
 }
 
+template <class V, is_a<query_target> T>
+void describe(V& v, T& x) {
+  auto& [peer, datacenter] = x;
+  v.field("Peer", peer, blank::shown);
+  v.field("Datacenter", datacenter, blank::shown);
+}
+
 template <class V, is_a<query_failover> T>
 void describe(V& v, T& x) {
-  auto& [nearest_n, datacenters] = x;
+  auto& [nearest_n, datacenters, targets] = x;
   v.field("NearestN", nearest_n, blank::shown);
-  v.field("Datacenters", datacenters, blank::shown);
+  if constexpr (std::is_same_v<V, archive::plain<archive::reader>>) {
+    v.value(datacenters);
+    unpack_targets(x);
+  } else if constexpr (requires { V::is_in_log_order; }) {
+    const auto packed = pack_targets(x);
+    v.value(packed.datacenters);
+  } else {
+    v.field("Datacenters", datacenters, blank::shown);
+    v.field("Targets", targets, blank::left_out);
+  }
 }
 
 template <class V, is_a<service_query> T>
