@@ -228,13 +228,13 @@ private:
   status change_service(const std::string& id) const {
     auto* known = service(id);
     if (!known)
-      return fail(errc::not_found, "Unknown service ID \"" + id + "\"");
+      return unknown_local_id("service", id);
     return stored_service_write(known->name, "the service with this ID");
   }
   status change_check(const std::string& id) const {
     auto* known = check(id);
     if (!known)
-      return fail(errc::not_found, "Unknown check \"" + id + "\"");
+      return unknown_local_id("check", id);
     return known->service_name.empty()
                ? node_write()
                : stored_service_write(known->service_name,
@@ -270,8 +270,15 @@ status may_command(const model::authorizer& who,
   return std::visit(request_check(who, node, local), asked);
 }
 
+error unknown_local_id(const std::string& kind, const std::string& id) {
+  return fail(errc::not_found, "Unknown " + kind + " ID \"" + id +
+                                   "\". Ensure that the " + kind +
+                                   " ID is passed, not the " + kind + " name.");
+}
+
 http::rendered_ptr refuse_command(const error& why) {
-  return http::error_reply(http::status_of(why.code), why.text);
+  return http::error_reply(
+      why.code == errc::not_found ? 404 : http::status_of(why.code), why.text);
 }
 
 http::rendered_ptr refuse(const model::authorizer& who,

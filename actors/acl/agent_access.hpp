@@ -23,4 +23,8 @@ http::rendered_ptr refuse(const model::authorizer& who,
                           const http::agent::request& asked,
                           const model::local_state& local);
 
+/// The error for a "service" or "check" that is not registered with this agent.
+/// Clients match on Consul's wording.
+error unknown_local_id(const std::string& kind, const std::string& id);
+
 } // namespace praetor::actors

@@ -114,13 +114,13 @@ struct call_handler {
     return definition;
   }
 
+  agent_reply not_registered(const char* kind, const std::string& id) {
+    return answer_now(self, refuse_command(unknown_local_id(kind, id)));
+  }
+
   agent_reply operator()(const http::agent::deregister_service& asked) {
-    if (!state().local.services.contains(asked.id)) {
-      log::warn("agent: Failed to deregister service: service={} "
-                "error=\"Service does not exist\"",
-                asked.id);
-      return answer_now(self, http::empty_reply(200));
-    }
+    if (!state().local.services.contains(asked.id))
+      return not_registered("service", asked.id);
     auto sidecar = registered_sidecar(state().local, asked.id);
     return settle([&](auto whose) {
       if (!sidecar.empty())
@@ -151,7 +151,7 @@ struct call_handler {
 
   agent_reply operator()(const http::agent::deregister_check& asked) {
     if (!state().local.checks.contains(asked.id))
-      return answer_now(self, http::empty_reply(200));
+      return not_registered("check", asked.id);
     return settle([&](auto whose) {
       state().core.remove_check(asked.id, whose);
       return status();
@@ -160,8 +160,9 @@ struct call_handler {
 
   agent_reply operator()(const http::agent::update_check& asked) {
     auto found = state().local.checks.find(asked.id);
-    if (found == state().local.checks.end() ||
-        found->second.definition.ttl() <= span{})
+    if (found == state().local.checks.end())
+      return not_registered("check", asked.id);
+    if (found->second.definition.ttl() <= span{})
       return answer_now(
           self, error_reply(500, "CheckID \"" + asked.id +
                                      "\" does not have associated TTL"));
@@ -190,10 +191,10 @@ struct call_handler {
   agent_reply maintain(const std::string& service, bool enable,
                        const std::string& reason) {
     auto definition = model::maintenance_check(service, reason);
+    if (state().local.checks.contains(definition.id) == enable)
+      return answer_now(self, http::empty_reply(200));
     if (!enable)
       return (*this)(http::agent::deregister_check{definition.id});
-    if (state().local.checks.contains(definition.id))
-      return answer_now(self, http::empty_reply(200));
     return put_check(with_token(definition), "maintenance");
   }
 
