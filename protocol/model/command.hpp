@@ -33,7 +33,7 @@ inline constexpr span time_to_live_min = std::chrono::seconds(1);
 inline constexpr span time_to_live_max = std::chrono::hours(24 * 365);
 
 /// The number of operations in one transaction (Consul's limit).
-inline constexpr std::size_t txn_operations_max = 64;
+inline constexpr std::size_t txn_operations_max = 128;
 
 enum class kv_verb : std::uint8_t {
   set,

@@ -56,6 +56,27 @@ modify_index prefix_changed(const state& from, std::string_view prefix) {
   return newest == 0 ? kv_changed(from) : newest;
 }
 
+model::interest interest_of(const state& from, const model::read_query& query) {
+  auto interest = model::watched_by(query);
+  auto has_keys = [&](std::string_view prefix) {
+    return std::ranges::any_of(from.shards, [&](auto& shard) {
+      return shard.newest_entry(prefix) > 0;
+    });
+  };
+  bool is_list = query.kind == model::query_kind::kv_list ||
+                 query.kind == model::query_kind::kv_keys;
+  if (!is_list || query.delta_after || has_keys(query.name))
+    return interest;
+  std::vector<std::string_view> folders;
+  for (std::size_t i = 0; i < query.name.size(); ++i)
+    if (query.name[i] == '/')
+      folders.emplace_back(query.name.data(), i + 1);
+  auto first_empty = std::ranges::partition_point(folders, has_keys);
+  interest.key = first_empty == folders.begin() ? "" : *std::prev(first_empty);
+  PRAETOR_ASSERT(query.name.starts_with(interest.key));
+  return interest;
+}
+
 model::key_list fold_keys(const state& from, std::string_view prefix,
                           std::string_view separator) {
   model::key_list keys;

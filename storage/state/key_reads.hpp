@@ -27,6 +27,12 @@ modify_index kv_or_limit_changed(const state& from);
 /// The index of the newest change there, without a list of the entries.
 modify_index prefix_changed(const state& from, std::string_view prefix);
 
+/// The changes that wake a blocking query in this state. A list of a prefix
+/// without keys watches the nearest enclosing folder that has keys, much as
+/// Consul watches the nearest node of its radix tree. Spring Cloud Consul polls
+/// several prefixes in turn, and relies on that.
+model::interest interest_of(const state& from, const model::read_query& query);
+
 /// The keys with a prefix, cut after the first separator that follows it, and
 /// each once.
 model::key_list fold_keys(const state& from, std::string_view prefix,
