@@ -108,6 +108,17 @@ void propose(member_reconciler_ptr self, const model::command& command,
           [=](caf::error&) { self->state.dirty.insert(about); });
 }
 
+// Gossip distinguishes names by letter case, and the catalog does not. After an
+// agent's name changed in case only, its former member must not affect the
+// node.
+bool has_live_namesake(const member_reconciler_state& state,
+                       const std::string& name) {
+  return std::ranges::any_of(state.members, [&](auto& entry) {
+    return entry.second.status == member_status::alive &&
+           model::equal_folded(entry.first, name);
+  });
+}
+
 void reconcile(member_reconciler_ptr self, const std::string& name) {
   auto& state = self->state;
   auto found = state.members.find(name);
@@ -119,7 +130,9 @@ void reconcile(member_reconciler_ptr self, const std::string& name) {
   auto newest = state.readers->state.newest();
   for (auto& command :
        storage::to_show(newest->catalog, view_of(state, found->second)))
-    propose(self, command, name);
+    if (found->second.status == member_status::alive ||
+        !has_live_namesake(state, name))
+      propose(self, command, name);
 }
 
 void reconcile_all(member_reconciler_ptr self) {

@@ -38,7 +38,8 @@ std::string registration_fault(const catalog_registration& given) {
       return "Invalid service address";
   }
   for (auto& check : given.checks)
-    if (!check.node.empty() && check.node != given.node.name)
+    if (!check.node.empty() &&
+        !model::equal_folded(check.node, given.node.name))
       return "check node \"" + check.node + "\" does not match node \"" +
              given.node.name + "\"";
   if (!given.service)
@@ -116,12 +117,12 @@ action catalog_services(const call& c) {
 
 action catalog_service(const call& c) {
   return read(c, query_kind::catalog_service,
-              {.missing = "Missing service name"});
+              {.missing = "Missing service name", .merges = true});
 }
 
 action catalog_connect(const call& c) {
   return read(c, query_kind::catalog_connect,
-              {.missing = "Missing service name"});
+              {.missing = "Missing service name", .merges = true});
 }
 
 action catalog_node(const call& c) {
@@ -129,8 +130,9 @@ action catalog_node(const call& c) {
 }
 
 action catalog_node_services(const call& c) {
-  return read(c, query_kind::catalog_node,
-              {.missing = "Missing node name", .as_list = true});
+  return read(
+      c, query_kind::catalog_node,
+      {.missing = "Missing node name", .as_list = true, .merges = true});
 }
 
 action catalog_gateway_services(const call& c) {

@@ -16,8 +16,9 @@ action health_checks(const call& c) {
 }
 
 action health_ingress(const call& c) {
-  return read(c, query_kind::ingress_service,
-              {.missing = "Missing service name", .passing = true});
+  return read(
+      c, query_kind::ingress_service,
+      {.missing = "Missing service name", .passing = true, .merges = true});
 }
 
 action health_state(const call& c) {
@@ -25,21 +26,18 @@ action health_state(const call& c) {
 }
 
 action health_service(const call& c) {
-  auto asked = read(c, query_kind::health_service,
-                    {.missing = "Missing service name", .passing = true});
-  // Later releases of Consul add to proxies what configuration entries say.
-  constexpr const char* merges = "merge-central-config";
-  if (auto* wanted = std::get_if<read_action>(&asked)) {
-    if (c.from.has_query(merges))
-      wanted->query.options.emplace_back(merges, "");
+  auto asked = read(
+      c, query_kind::health_service,
+      {.missing = "Missing service name", .passing = true, .merges = true});
+  if (auto* wanted = std::get_if<read_action>(&asked))
     read_delta(c, *wanted);
-  }
   return asked;
 }
 
 action health_connect(const call& c) {
-  return read(c, query_kind::health_connect,
-              {.missing = "Missing service name", .passing = true});
+  return read(
+      c, query_kind::health_connect,
+      {.missing = "Missing service name", .passing = true, .merges = true});
 }
 
 } // namespace praetor::http::routes

@@ -16,6 +16,8 @@ struct read_rules {
   /// The primary datacenter has the records of all, so it must not send a
   /// request back to the one that `?dc` names.
   bool is_of_primary = false;
+  /// Whether `?merge-central-config` is understood.
+  bool merges = false;
 };
 
 /// The answer to a read that failed behind the route: it knows no leader.
@@ -72,6 +74,8 @@ inline action read(const call& c, model::query_kind kind,
       return refuse(400, "Invalid value for ?passing");
     out.query.passing_only = *on;
   }
+  if (rules.merges && c.from.has_query(model::merge_option))
+    out.query.options.emplace_back(model::merge_option, "");
   out.options = parsed.read;
   out.pretty = parsed.pretty;
   out.as_list = rules.as_list;

@@ -11,17 +11,11 @@ namespace {
 
 /// A result that is filtered by node metadata also changes with the nodes.
 std::vector<std::string> narrowed(const read_query& query, std::string by) {
-  if (query.node_meta.empty())
+  bool filters_instances =
+      query.kind == query_kind::catalog_services && !query.filter.empty();
+  if (query.node_meta.empty() && !filters_instances)
     return {std::move(by)};
   return {std::move(by), topic::all_nodes};
-}
-
-/// A query with options includes proxy settings from configuration entries, so
-/// its result changes with those, too.
-std::vector<std::string> with_entries(const read_query& query, std::string by) {
-  if (query.options.empty())
-    return {std::move(by)};
-  return {std::move(by), topic::all_config};
 }
 
 std::vector<std::string> topics_of_others(const read_query& query) {
@@ -64,7 +58,7 @@ std::vector<std::string> topics_of(const read_query& query) {
     return narrowed(query, topic::all_services);
   case query_kind::catalog_service:
   case query_kind::health_service:
-    return with_entries(query, topic::service(name));
+    return {topic::service(name)};
   case query_kind::catalog_connect:
   case query_kind::health_connect:
     return {topic::connect(name), topic::gateways};
@@ -149,8 +143,17 @@ interest watched_by(const read_query& query) {
   case query_kind::kv_keys:
     return {interest::shape::key_prefix, query.name, {}};
   default:
-    return {interest::shape::topics, {}, topics_of(query)};
+    break;
   }
+  auto topics = topics_of(query);
+  if (merges_central_config(query))
+    topics.emplace_back(topic::all_config);
+  return {interest::shape::topics, {}, std::move(topics)};
+}
+
+bool merges_central_config(const read_query& query) {
+  return std::ranges::any_of(
+      query.options, [](auto& option) { return option.first == merge_option; });
 }
 
 bool reads_key(const read_query& query, std::string_view key) {

@@ -221,6 +221,11 @@ struct interest {
 
 interest watched_by(const read_query& query);
 
+/// The option, and query parameter, that adds the defaults from config entries
+/// to the proxies in a result.
+inline constexpr const char* merge_option = "merge-central-config";
+bool merges_central_config(const read_query& query);
+
 /// Whether the query names that key or a prefix of it.
 bool reads_key(const read_query& query, std::string_view key);
 /// Whether it asks for the instances, the checks or the changes of that

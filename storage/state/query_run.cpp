@@ -78,7 +78,7 @@ void put_in_front(std::vector<model::service_entry>& entries,
   PRAETOR_ASSERT(!node.empty());
   auto depth = std::min(entries.size(), own_node_depth_max);
   for (std::size_t i = 0; i < depth; ++i)
-    if (entries[i].node->name == node) {
+    if (model::equal_folded(entries[i].node->name, node)) {
       std::swap(entries[0], entries[i]);
       return;
     }

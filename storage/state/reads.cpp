@@ -7,7 +7,6 @@
 #include "storage/state/mesh_reads.hpp"
 
 #include <algorithm>
-#include <queue>
 #include <set>
 
 namespace praetor::storage {
@@ -45,7 +44,6 @@ bool all_pass(const model::service_entry& entry) {
 // which proxies reach it.
 std::vector<catalog_table::service_ptr>
 find_instances(const state& from, const read_query& query) {
-  using model::entry_kind;
   if (!query.option("peer").empty())
     return {}; // no service is imported from a peer
   switch (query.kind) {
@@ -121,11 +119,15 @@ model::node_info_list find_nodes(const state& from, const read_query& query) {
   return found;
 }
 
-model::entry_list all_entries(const state& from) {
+model::entry_list
+all_entries(const state& from,
+            const decltype(read_query::node_meta)& node_meta = {}) {
   model::entry_list found;
   from.catalog.each_service_from(
       "", [&](const std::string&, const catalog_table::service_ptr& one) {
-        found.push_back(from.catalog.entry_of(one));
+        if (auto entry = from.catalog.entry_of(one);
+            has_meta(*entry.node, node_meta))
+          found.push_back(std::move(entry));
         return true;
       });
   return found;
@@ -219,6 +221,8 @@ decltype(read_answer::records) records_of(const state& from,
     return nodes;
   }
   case query_kind::catalog_services:
+    if (!query.filter.empty())
+      return all_entries(from, query.node_meta); // `filtered` groups them
     return catalog.service_tags(query.node_meta);
   case query_kind::catalog_service:
   case query_kind::health_service:
@@ -315,13 +319,8 @@ modify_index kv_index_of(const state& from, const read_query& query) {
                                           : prefix_changed(from, name);
 }
 
-// If the query wants the proxy settings from configuration entries, their
-// changes count, too.
-modify_index health_changed(const state& from, const read_query& query) {
-  auto index = from.catalog.service_changed(query.name, true);
-  return query.options.empty()
-             ? index
-             : std::max(index, mesh_of(from).entries_changed());
+modify_index defaults_changed(const state& from, const read_query& query) {
+  return merges_central_config(query) ? mesh_of(from).entries_changed() : 0;
 }
 
 modify_index dump_changed(const state& from, const read_query& query) {
@@ -360,7 +359,7 @@ modify_index index_of(const state& from, const read_query& query) {
     break;
   case query_kind::catalog_services:
     index = catalog.services_changed();
-    if (!query.node_meta.empty())
+    if (!query.node_meta.empty() || !query.filter.empty())
       index = std::max(index, catalog.nodes_changed());
     break;
   case query_kind::catalog_node:
@@ -370,7 +369,7 @@ modify_index index_of(const state& from, const read_query& query) {
     index = catalog.service_changed(query.name, false);
     break;
   case query_kind::health_service:
-    index = health_changed(from, query);
+    index = catalog.service_changed(query.name, true);
     break;
   case query_kind::catalog_connect:
   case query_kind::health_connect:
@@ -411,7 +410,7 @@ modify_index index_of(const state& from, const read_query& query) {
   default:
     index = other_index(from, query);
   }
-  return at_least(from, index);
+  return at_least(from, std::max(index, defaults_changed(from, query)));
 }
 
 modify_index version_of(const state& of, const read_query& query) {

@@ -56,7 +56,6 @@ bool asked(const filter& by, const service_entry& about) {
   case record_kind::check:
     return !about.checks.empty() && matches(by, *about.checks[0]);
   case record_kind::node_service:
-  case record_kind::service_name:
     return matches(by, *about.service);
   case record_kind::catalog_service:
   case record_kind::service_entry:

@@ -16,14 +16,20 @@ http::rendered_ptr refusal(const error& why) {
 }
 
 // What the configuration entries say of proxies, in their records.
-void add_defaults(model::entry_list& found, const storage::mesh_table& from) {
-  for (auto& one : found) {
-    if (!http::takes_defaults(*one.service))
-      continue;
-    auto shown = std::make_shared<model::service>(*one.service);
-    shown->proxy = http::with_defaults(*shown, from);
-    one.service = std::move(shown);
-  }
+void add_defaults(model::answer_records& found,
+                  const storage::mesh_table& from) {
+  auto merge = [&](std::shared_ptr<const model::service>& service) {
+    if (!http::takes_defaults(*service))
+      return;
+    auto merged = std::make_shared<model::service>(*service);
+    merged->proxy = http::with_defaults(*merged, from);
+    service = std::move(merged);
+  };
+  if (auto* node = std::get_if<model::node_services>(&found))
+    std::ranges::for_each(node->services, merge);
+  else
+    for (auto& entry : std::get<model::entry_list>(found))
+      merge(entry.service);
 }
 
 // How many records there are, of lists that lose those that may not be seen.
@@ -93,10 +99,8 @@ http::rendered_ptr encode_read(const http::read_action& asked,
     is_filtered = !asked.options.token.empty() &&
                   std::visit(counter{}, found.records) < all;
   }
-  if (asked.query.kind == model::query_kind::health_service &&
-      !asked.query.options.empty())
-    add_defaults(std::get<model::entry_list>(found.records),
-                 storage::mesh_of(state));
+  if (merges_central_config(asked.query))
+    add_defaults(found.records, storage::mesh_of(state));
   auto wanted =
       model::filtered(std::move(found), asked.query, http::compile_pattern);
   if (!wanted)

@@ -198,8 +198,7 @@ bool matches(const filter& by, const node& what) {
 }
 
 bool matches(const filter& by, const service& what) {
-  PRAETOR_ASSERT(by.kind == record_kind::node_service ||
-                 by.kind == record_kind::service_name);
+  PRAETOR_ASSERT(by.kind == record_kind::node_service);
   return evaluate(by, [&](const filter_comparison& about) {
     return ask(service_fields(), what, about);
   });

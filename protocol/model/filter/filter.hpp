@@ -34,7 +34,6 @@ struct member {
 enum class record_kind : std::uint8_t {
   node,             // ID, Node, Meta.KEY, ...
   catalog_service,  // a node and a service in one: Node, ServiceName, ...
-  service_name,     // ServiceName and ServiceTags only
   node_service,     // ID, Service, Tags, ...
   check,            // CheckID, Status, ...
   service_entry,    // Node.*, Service.*, Checks.*
@@ -103,7 +102,6 @@ result<filter> parse_filter(std::string_view text, record_kind kind,
                             pattern_compiler compile);
 
 bool matches(const filter& by, const node& what);
-/// For node_service and for service_name.
 bool matches(const filter& by, const service& what);
 bool matches(const filter& by, const check& what);
 /// For service_entry and for catalog_service.

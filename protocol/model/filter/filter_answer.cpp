@@ -5,6 +5,7 @@
 #include "protocol/model/mesh/mesh_answer.hpp"
 
 #include <optional>
+#include <set>
 
 namespace praetor::model {
 
@@ -15,7 +16,6 @@ std::optional<record_kind> kind_of_records(query_kind kind) {
   case query_kind::catalog_nodes:
     return record_kind::node;
   case query_kind::catalog_services:
-    return record_kind::service_name;
   case query_kind::catalog_service:
   case query_kind::catalog_connect:
     return record_kind::catalog_service;
@@ -94,14 +94,7 @@ struct by_filter {
   void operator()(entry_list& list) const {
     std::erase_if(list, [&](auto& one) { return !matches(by, one); });
   }
-  void operator()(tags_by_service& services) const {
-    std::erase_if(services, [&](auto& one) {
-      service seen;
-      seen.name = one.first;
-      seen.tags = one.second;
-      return !matches(by, seen);
-    });
-  }
+  void operator()(tags_by_service&) const {}
 
 private:
   template <class List>
@@ -112,6 +105,19 @@ private:
     });
   }
 };
+
+tags_by_service group_by_service(const entry_list& instances) {
+  tags_by_service services;
+  std::set<std::pair<std::string_view, std::string_view>> seen;
+  for (auto& entry : instances) {
+    PRAETOR_ASSERT(entry.service);
+    auto& tags = services[entry.service->name];
+    for (auto& tag : entry.service->tags)
+      if (seen.emplace(entry.service->name, tag).second)
+        tags.push_back(tag);
+  }
+  return services;
+}
 
 } // namespace
 
@@ -125,6 +131,8 @@ result<read_answer> filtered(read_answer answer, const read_query& query,
     return by.failure();
   PRAETOR_ASSERT(by->kind == *kind);
   std::visit(by_filter{*by}, answer.records);
+  if (query.kind == query_kind::catalog_services)
+    answer.records = group_by_service(std::get<entry_list>(answer.records));
   return answer;
 }
 

@@ -65,6 +65,7 @@ const service_address* address_of(const service& x, const std::string& key) {
 }
 
 constexpr record_field<node> of_nodes[] = {
+    {"PeerName", text, [](auto&, auto& j) { return j.text(""); }},
     {"ID", text, [](auto& x, auto& j) { return j.text(x.id); }},
     {"Node", text, [](auto& x, auto& j) { return j.text(x.name); }},
     {"Address", text, [](auto& x, auto& j) { return j.text(x.address); }},
@@ -114,6 +115,28 @@ constexpr record_field<service> of_services[] = {
      [](auto& x, auto& j) { return j.text(x.proxy->local_address); }},
     {"Proxy.LocalServicePort", number,
      [](auto& x, auto& j) { return j.number(x.proxy->local_port); }},
+    {"PeerName", text, [](auto&, auto& j) { return j.text(""); }},
+    {"SocketPath", text,
+     [](auto& x, auto& j) { return j.text(x.socket_path); }},
+    {"Proxy.Mode", text,
+     [](auto& x, auto& j) {
+       return json_text<&service_proxy::later_json>(x, j, {"Mode"});
+     }},
+    {"Proxy.LocalServiceSocketPath", text,
+     [](auto& x, auto& j) {
+       return json_text<&service_proxy::later_json>(x, j,
+                                                    {"LocalServiceSocketPath"});
+     }},
+    {"Proxy.TransparentProxy.OutboundListenerPort", number,
+     [](auto& x, auto& j) {
+       return json_number<&service_proxy::later_json>(
+           x, j, {"TransparentProxy", "OutboundListenerPort"});
+     }},
+    {"Proxy.TransparentProxy.DialedDirectly", boolean,
+     [](auto& x, auto& j) {
+       return json_boolean<&service_proxy::later_json>(
+           x, j, {"TransparentProxy", "DialedDirectly"});
+     }},
     {"Proxy.MeshGateway.Mode", text,
      [](auto& x, auto& j) { return j.text(x.proxy->mesh_gateway_mode); }},
     {"Proxy.Upstreams", records,
@@ -132,6 +155,20 @@ constexpr record_field<service> of_services[] = {
      [](auto& x, auto& j) { return upstream_text(x, j, "Datacenter"); }},
     {"Proxy.Upstreams.LocalBindAddress", text,
      [](auto& x, auto& j) { return upstream_text(x, j, "LocalBindAddress"); }},
+    {"Proxy.Upstreams.DestinationPartition", text,
+     [](auto& x, auto& j) {
+       return upstream_text(x, j, "DestinationPartition");
+     }},
+    {"Proxy.Upstreams.DestinationPeer", text,
+     [](auto& x, auto& j) { return upstream_text(x, j, "DestinationPeer"); }},
+    {"Proxy.Upstreams.LocalBindSocketPath", text,
+     [](auto& x, auto& j) {
+       return upstream_text(x, j, "LocalBindSocketPath");
+     }},
+    {"Proxy.Upstreams.LocalBindSocketMode", text,
+     [](auto& x, auto& j) {
+       return upstream_text(x, j, "LocalBindSocketMode");
+     }},
     {"Proxy.Upstreams.LocalBindPort", number,
      [](auto& x, auto& j) {
        return has_upstreams(x) && json_number<&service_proxy::upstreams_json>(
@@ -169,6 +206,7 @@ constexpr record_field<service> of_services[] = {
 };
 
 constexpr record_field<check> of_checks[] = {
+    {"PeerName", text, [](auto&, auto& j) { return j.text(""); }},
     {"Node", text, [](auto& x, auto& j) { return j.text(x.node); }},
     {"CheckID", text, [](auto& x, auto& j) { return j.text(x.id); }},
     {"Name", text, [](auto& x, auto& j) { return j.text(x.name); }},

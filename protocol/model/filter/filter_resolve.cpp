@@ -133,10 +133,6 @@ resolved_selector resolve(record_kind kind,
     return find_in_entry(selector);
   case record_kind::catalog_service:
     return find_in_catalog_service(selector);
-  case record_kind::service_name:
-    if (selector[0] != "ServiceName" && selector[0] != "ServiceTags")
-      return {};
-    return find_in_catalog_service(selector);
   }
   PRAETOR_ASSERT(false);
   return {};
