@@ -52,6 +52,8 @@ struct read_options {
   bool cached = false;
   /// On whose behalf; only where access control is on, as in all actions.
   std::string token = {};
+  /// A stale read needs a leader contact this recent; 0: no limit.
+  span max_stale{};
 };
 
 /// In what shape records are shown, where there are several.
@@ -205,6 +207,7 @@ struct leave {};
 struct force_leave {
   std::string name;
   bool prune = false; // and forget it
+  bool wan = false;   // only in the WAN pool
 };
 struct join {
   std::string address;

@@ -58,6 +58,11 @@ rendered_ptr parse_wait(const request& from, const node_context& node,
   return nullptr;
 }
 
+bool is_discovery(const request& from) {
+  return from.path.starts_with("/v1/catalog") ||
+         from.path.starts_with("/v1/health");
+}
+
 rendered_ptr parse_consistency(const request& from, read_options& options) {
   bool stale = from.has_query("stale");
   bool consistent = from.has_query("consistent");
@@ -68,6 +73,8 @@ rendered_ptr parse_consistency(const request& from, read_options& options) {
       return error_reply(400, "Invalid max_stale value \"" + std::string(text) +
                                   "\"");
     stale = stale || *longest > span{};
+    if (is_discovery(from)) // Consul applies the limit to no other reads
+      options.max_stale = *longest;
   }
   if (stale && consistent)
     return error_reply(
@@ -91,10 +98,10 @@ void apply_settings(const request& from, const node_context& node,
   bool wishes = options.cached || from.has_query("stale") ||
                 from.has_query("consistent") || from.has_query("leader") ||
                 from.has_query("max_stale");
-  bool discovers = from.path.starts_with("/v1/catalog") ||
-                   from.path.starts_with("/v1/health");
-  if (!wishes && discovers)
-    options.level = consistency::stale;
+  if (wishes || !is_discovery(from))
+    return;
+  options.level = consistency::stale;
+  options.max_stale = node.discovery_max_stale;
 }
 
 } // namespace

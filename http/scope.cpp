@@ -47,11 +47,6 @@ constexpr std::string_view peer_prefixes[] = {
     "/v1/catalog/connect/", "/v1/catalog/service/", "/v1/health/connect/",
     "/v1/health/ingress/", "/v1/health/service/"};
 
-constexpr std::string_view no_namespaces =
-    "Namespaces are a Consul Enterprise feature";
-constexpr std::string_view no_partitions =
-    "Partitions are a Consul Enterprise feature";
-
 scoping scoping_of(const request& from) {
   for (auto& [prefix, kind] : scoping_by_prefix)
     if (from.path.starts_with(prefix))
@@ -81,8 +76,8 @@ std::string_view scope_parameter_fault(const request& from,
   if (name == "partition")
     return is_default_scope(value) || ignores_partition(from) ? ""
                                                               : no_partitions;
-  if (name == "sameness-group")
-    return "Sameness groups are a Consul Enterprise feature";
+  if (name == "sameness-group" || name == "sg")
+    return no_sameness_groups;
   if (name != "peer")
     return {};
   if (std::ranges::none_of(peer_prefixes, [&](auto prefix) {

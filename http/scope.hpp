@@ -9,6 +9,13 @@
 
 namespace praetor::http {
 
+inline constexpr std::string_view no_namespaces =
+    "Namespaces are a Consul Enterprise feature";
+inline constexpr std::string_view no_partitions =
+    "Partitions are a Consul Enterprise feature";
+inline constexpr std::string_view no_sameness_groups =
+    "Sameness groups are a Consul Enterprise feature";
+
 /// Whether the name of a namespace or partition is empty or "default".
 bool is_default_scope(std::string_view name);
 

@@ -279,6 +279,11 @@ bool read_target(request& head) {
   head.raw_path = parts->path;
   head.raw_query = parts->query;
   head.query_malformed = !parse_query(parts->query, head.query);
+  // `datacenter` is an alias that overrides `dc`, except where agents resolve
+  // tokens: there it names the datacenter whose rules they want.
+  if (std::string alias(head.query_value("datacenter"));
+      !alias.empty() && !head.path.starts_with("/v1/internal/acl/"))
+    head.query.emplace(head.query.begin(), "dc", std::move(alias));
   return true;
 }
 

@@ -182,6 +182,8 @@ private:
 std::string wrong_type(const boost::json::value& got, std::string_view place,
                        std::string_view go_type);
 std::string unknown_field(std::string_view name);
+/// Reports a member that no field matched, with the reason if Consul has it.
+void reject_unknown_member(json_field& member);
 
 /// Walks the fields of an object. Null is an object without fields; for other
 /// types the caller has reported already.
@@ -196,7 +198,7 @@ void read_object(const boost::json::value& value, const json_place& place,
       return;
     json_field field(name, one, place, errors);
     if (!match(field) && policy == unknown::refused)
-      errors.save(unknown_field(name));
+      reject_unknown_member(field);
   }
 }
 

@@ -58,6 +58,9 @@ bool definition(json_field& f, parts::dialect spelling, model::check_spec& out,
     bool grpc_use_tls = false;
     int output_max_size = 0;
     read_object(value, place, errors, unknown::ignored, [&](json_field& g) {
+      if (g.is("SessionName") && !g.empty("SessionName"))
+        errors.end("Invalid field: \"SessionName\" - praetor does not support "
+                   "checks that follow a session");
       return g.string("HTTP", out.http) ||
              g.boolean("TLSSkipVerify", out.tls_skip_verify) ||
              g.header("Header", out.header) || g.string("Method", out.method) ||
@@ -152,7 +155,8 @@ void parts::node_service(const bj::value& value, const json_place& place,
     describe(reader, out);
     return reader.found ||
            (in_transaction &&
-            (f.string("ContentHash", unused) || default_namespace(f))) ||
+            (f.string("ContentHash", unused) ||
+             f.string("Datacenter", unused) || default_namespace(f))) ||
            take_later(f, later_record::service, out.later_json);
   });
   settle_port(out);
@@ -169,7 +173,7 @@ void parts::health_check(const bj::value& value, const json_place& place,
   read_object(value, place, errors, unknown::refused, [&](json_field& f) {
     catalog_reader reader{{f}, spelling, nullptr, &kinds};
     describe(reader, out);
-    return reader.found || f.empty("ExposedPort") ||
+    return reader.found || f.empty("Interval") || f.empty("Timeout") ||
            (in_transaction && default_namespace(f));
   });
   if (out.status.empty())

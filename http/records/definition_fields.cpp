@@ -59,7 +59,7 @@ field_list check_fields(model::check_definition& check, check_scope scope) {
       {"disable_redirects", "DisableRedirects", &check.disable_redirects,
        api_too},
       {"tcp", "TCP", &check.tcp},
-      {"tcp_use_tls", "TCPUseTLS", &check.tcp_use_tls},
+      {"tcp_use_tls", "TCPUseTLS", &check.tcp_use_tls, api_too},
       {"udp", "UDP", &check.udp},
       {"grpc", "GRPC", &check.grpc},
       {"grpc_use_tls", "GRPCUseTLS", &check.grpc_use_tls, api_too},

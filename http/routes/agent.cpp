@@ -143,8 +143,9 @@ action agent_join(const call& c) {
 }
 
 action agent_force_leave(const call& c) {
-  return ask(
-      c, agent::force_leave{std::string(c.rest), c.from.has_query("prune")});
+  return ask(c,
+             agent::force_leave{std::string(c.rest), c.from.has_query("prune"),
+                                c.from.has_query("wan")});
 }
 
 action agent_maintenance(const call& c) {

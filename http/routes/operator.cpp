@@ -178,8 +178,16 @@ action operator_watchers(const call& c) {
 
 action operator_usage(const call& c) {
   auto asked = read(c, model::query_kind::usage, {.tells_consistency = false});
-  if (auto* read = std::get_if<read_action>(&asked))
-    read->datacenter = c.node.datacenter;
+  auto* read = std::get_if<read_action>(&asked);
+  if (!read)
+    return asked;
+  read->datacenter = c.node.datacenter;
+  if (!c.from.has_query("global"))
+    return asked;
+  if (read->options.index > 0)
+    return refuse(400, "?global cannot be combined with ?index: each "
+                       "datacenter has its own index");
+  read->query.options = {{"global", "true"}};
   return asked;
 }
 

@@ -4,6 +4,7 @@
 #include "http/routes/origins.hpp"
 #include "http/routes/request_metric.hpp"
 #include "http/routes/routes.hpp"
+#include "http/routes/unsupported.hpp"
 #include "http/scope.hpp"
 #include "http/uri.hpp"
 
@@ -95,6 +96,8 @@ action redirect(const request& from, const std::string& path) {
 }
 
 action at_root(const request& from, const node_context& node) {
+  if (auto rejection = reject_unsupported_route(from.path))
+    return reply(rejection);
   if (from.path != "/")
     return reply(empty_reply(404));
   if (node.ui)

@@ -125,8 +125,12 @@ void force_leave(caf::scheduled_actor* self, const agent_context& context,
                  const authorized<http::agent::force_leave>& call,
                  const reply_callback& respond) {
   auto& name = call.request.name;
+  auto& pool = call.request.wan ? context.wan : context.lan;
+  if (call.request.wan && !pool)
+    return respond(http::error_reply(
+        500, "Must be a server to force-leave a node from the WAN cluster"));
   log::info("agent: Force leaving node: node={}", name);
-  if (context.wan) {
+  if (context.wan && !call.request.wan) {
     auto suffix = "." + context.config().datacenter;
     auto wan_name = name.ends_with(suffix) ? name : name + suffix;
     // Only the result in the LAN pool is reported to the caller.
@@ -134,7 +138,7 @@ void force_leave(caf::scheduled_actor* self, const agent_context& context,
             gossip_force_leave{wan_name, call.request.prune})
         .then([](const error&) {}, [](caf::error&) {});
   }
-  request(self, context.lan, at::remove::value,
+  request(self, pool, at::remove::value,
           gossip_force_leave{name, call.request.prune})
       .then(
           [name, respond](const error& failure) {
