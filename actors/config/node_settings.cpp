@@ -142,6 +142,7 @@ model::node make_node_record(const agent_config& config,
   record.tagged_addresses = config.addresses.tagged;
   record.meta = config.node_meta;
   record.meta->emplace("consul-network-segment", config.segment);
+  record.meta->emplace("consul-version", api_version);
   return record;
 }
 

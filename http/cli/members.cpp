@@ -51,12 +51,15 @@ cluster_member member_from(const json::value& v) {
   return out;
 }
 
-row plain_row(const cluster_member& m) {
+row plain_row(const cluster_member& m, bool with_release) {
   auto role = m.tag("role");
   if (role != "node" && role != "consul")
     return {m.name, m.address, m.status, "unknown", "", "", "", ""};
   auto build = m.tag("build");
   build = build.empty() ? "< 0.3" : build.substr(0, build.find(':'));
+  // Scripts count the columns, so the release is the version's build metadata.
+  if (auto release = m.tag("praetor"); with_release && !release.empty())
+    build += "+praetor." + release;
   return {
       m.name, m.address,    m.status,    role == "node" ? "client" : "server",
       build,  m.tag("vsn"), m.tag("dc"), m.tag("segment")};
@@ -132,7 +135,8 @@ int members(call& c) {
     rows.push_back({"Node", "Address", "Status", "Type", "Build", "Protocol",
                     "DC", "Segment"});
   for (const auto& m : *found)
-    rows.push_back(in_detail ? detailed_row(m) : plain_row(m));
+    rows.push_back(in_detail ? detailed_row(m)
+                             : plain_row(m, !c.self.consul_version.empty()));
   return c.say(columns(rows));
 }
 

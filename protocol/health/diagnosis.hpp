@@ -24,7 +24,7 @@ struct usage {
 struct agent_facts {
   std::string name;      // of its node, or its address while it does not answer
   std::string silence;   // why it does not answer; empty: it does
-  bool is_older = false; // its release cannot tell what follows
+  bool is_older = false; // its release lacks a feature of this one
   /// Its time, compared with that of one server; absent: not a server.
   std::optional<std::int64_t> clock_ms;
   std::int64_t clock_error = 0; // at most so much of that is the network's

@@ -3,6 +3,7 @@
 #include "actors/agent/diagnostics/debug_config.hpp"
 #include "actors/agent/membership/members.hpp"
 #include "actors/base/host_limits.hpp"
+#include "actors/base/version.hpp"
 #include "actors/config/node_settings.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/snapshot_file.hpp"
@@ -92,6 +93,7 @@ http::self_info describe_self(const agent_context& context,
   info.node = inputs.local.node;
   info.datacenter = config.datacenter;
   info.version = context.info->version;
+  info.release = product_version;
   info.debug_config = describe_config(*context.info);
   info.coordinate = inputs.coordinate.place;
   info.member = local_member(*context.info, false);

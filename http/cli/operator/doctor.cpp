@@ -171,9 +171,12 @@ void add_proxies(const client::client& api, cluster_facts& facts) {
 void add_leader_facts(const client::client& api, const json::value& members,
                       cluster_facts& facts) {
   auto autopilot = read(api, "autopilot", autopilot_path, facts);
-  for (const auto& [which, use] : features_of(members, autopilot))
+  for (const auto& [which, use] : features_of(members, autopilot)) {
     if (use.without.empty() && !use.is_on(seconds_now()))
       facts.upgrade_seconds = use.from - seconds_now();
+    for (auto& agent : facts.agents)
+      agent.is_older |= std::ranges::count(use.without, agent.name) > 0;
+  }
   facts.voters = voters_from(
       read(api, "server health", "/v1/operator/autopilot/state", facts));
   auto backups = read(api, "backups", "/v1/snapshot/backups", facts);

@@ -101,6 +101,7 @@ void write_agent_stats(json_writer& json, const self_info& info) {
   json.end_object();
   json.key("build");
   json.begin_object();
+  json.field("praetor", info.release);
   json.field("prerelease", "");
   json.field("revision", "");
   json.field("version", info.version);

@@ -41,7 +41,8 @@ struct raft_stats {
 struct self_info {
   model::node node;
   std::string datacenter;
-  std::string version;
+  std::string version; // of Consul
+  std::string release; // of praetor
   debug::settings debug_config;
   model::coordinate coordinate;
   model::member member;
