@@ -9,7 +9,21 @@
 namespace praetor::actors {
 namespace {
 
-void note_blocked(agent_state& state, const std::string& what) {
+const char* blocked_sync_metric(const model::command& command) {
+  if (auto* removal = std::get_if<model::catalog_deregister>(&command))
+    return removal->service_id.empty() ? "acl.blocked.check.deregistration"
+                                       : "acl.blocked.service.deregistration";
+  auto* update = std::get_if<model::catalog_register>(&command);
+  if (update && update->service)
+    return "acl.blocked.service.registration";
+  return update && !update->checks.empty() ? "acl.blocked.check.registration"
+                                           : "acl.blocked.node.registration";
+}
+
+void note_blocked(agent_state& state, const model::command& command,
+                  const std::string& what) {
+  state.context->metrics->count(blocked_sync_metric(command),
+                                state.context->time->now());
   state.blocked.insert(what);
   log::warn("agent: Sync blocked by ACLs: {}; check the token of the "
             "registration, and the agent token (praetor acl set-agent-token)",
@@ -107,7 +121,7 @@ void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
         std::holds_alternative<model::catalog_deregister>(sync->command))
       return send_with(self, sync, self->state.context->agent_token());
     if (is_denied)
-      note_blocked(self->state, sync->text);
+      note_blocked(self->state, sync->command, sync->text);
     finish(self, *sync);
   };
   auto send_now = [=] {

@@ -38,6 +38,10 @@ public:
         out[one.id] = one;
     return out;
   }
+  std::size_t streams() const {
+    std::lock_guard guard(mutex_);
+    return all_.size();
+  }
   /// The streams whose proxy has rejected a part of its configuration.
   std::size_t rejecting() const {
     std::lock_guard guard(mutex_);

@@ -10,6 +10,7 @@
 #include "actors/messages/raft_status.hpp"
 #include "actors/messages/shutdown_status.hpp"
 
+#include <atomic>
 #include <memory>
 
 namespace praetor::actors {
@@ -20,6 +21,8 @@ struct shared_state {
   disk_status disk;
   gossip_status gossip;
   shutdown_status shutdown;
+  /// A gauge that the `blocking_queries` actors of all loops update.
+  mutable std::atomic<std::uint64_t> blocked_queries{0};
 
   /// Publishes a leadership change. A leaving follower is removed from the Raft
   /// configuration and then loses its leader. It retains the last known leader

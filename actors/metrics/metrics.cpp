@@ -28,6 +28,21 @@ bool is_shown(const telemetry_settings& rules, std::string_view name) {
   return allowed < 0 && blocked < 0 ? rules.filter_default : allowed > blocked;
 }
 
+bool label_route_timer(std::string& name, metric_labels& labels) {
+  constexpr std::string_view prefix = "http.";
+  auto method_end = name.find('.', prefix.size());
+  if (!name.starts_with(prefix) || method_end == name.npos)
+    return false;
+  auto path = name.substr(method_end + 1);
+  if (path.ends_with("._"))
+    path.pop_back();
+  std::ranges::replace(path, '.', '_');
+  labels = {{"method", name.substr(prefix.size(), method_end - prefix.size())},
+            {"path", std::move(path)}};
+  name = "api.http";
+  return true;
+}
+
 void metrics_registry::count(std::string_view name, instant now,
                              std::uint64_t times) {
   note(metric_kind::counter, name, static_cast<double>(times), now);
@@ -43,10 +58,12 @@ void metrics_registry::time(std::string_view name, span took, instant now) {
   note(metric_kind::timer, name, milliseconds(took).count(), now);
 }
 
-void metrics_registry::set(std::string name, double value) {
+void metrics_registry::set(std::string name, double value,
+                           metric_labels labels) {
   std::lock_guard guard(mutex_);
   if (is_sent_ && unsent_.size() < measurements_max)
-    unsent_.push_back({metric_kind::gauge, std::move(name), value});
+    unsent_.push_back(
+        {metric_kind::gauge, std::move(name), value, std::move(labels)});
 }
 
 void metrics_registry::hold(const std::string& name, std::uint64_t value) {

@@ -5,6 +5,7 @@
 // to statsd and its like.
 
 #include "actors/config/config.hpp"
+#include "protocol/base/metric_labels.hpp"
 #include "protocol/base/recent_values.hpp"
 #include "protocol/base/tally.hpp"
 
@@ -32,12 +33,25 @@ struct measurement {
   metric_kind kind = metric_kind::gauge;
   std::string name; // without the prefix
   double value = 0;
+  metric_labels labels = {};
   friend bool operator==(const measurement&, const measurement&) = default;
 };
 
 /// Whether the configured prefix rules let a metric pass, by its full name. The
 /// longest matching rule wins; a prefix that is in both lists is blocked.
 bool is_shown(const telemetry_settings& rules, std::string_view name);
+
+/// Converts the timer of one HTTP route, such as http.GET.v1.kv._, to api.http
+/// with the labels `method` and `path`. Returns false for any other name.
+bool label_route_timer(std::string& name, metric_labels& labels);
+
+/// Appends the labeled form of each route timer, so that both names exist.
+template <class Metric>
+void add_labeled_route_timers(std::vector<Metric>& metrics) {
+  for (std::size_t i = 0, count = metrics.size(); i < count; ++i)
+    if (auto copy = metrics[i]; label_route_timer(copy.name, copy.labels))
+      metrics.push_back(std::move(copy));
+}
 
 class metrics_registry {
 public:
@@ -49,7 +63,7 @@ public:
   void expect(const std::string& counter);
   void time(std::string_view name, span took, instant now);
   /// Sets a gauge, for the sender only: the agent computes gauges when asked.
-  void set(std::string name, double value);
+  void set(std::string name, double value, metric_labels labels = {});
   /// Sets a gauge that only its owner knows, until it is set again or dropped.
   void hold(const std::string& name, std::uint64_t value);
   /// Sets it to the mean of the latest values, in which newer ones count more.

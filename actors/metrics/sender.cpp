@@ -35,6 +35,7 @@ void send(metrics_sender_ptr self, std::size_t number,
 void on_tick(metrics_sender_ptr self) {
   auto& parts = *self->state.parts;
   auto given = parts.from->take();
+  add_labeled_route_timers(given);
   for (std::size_t i = 0; i < parts.sinks.size(); ++i)
     send(self, i, given);
   self->delayed_send(self, metrics_flush, at::tick::value);
@@ -75,7 +76,9 @@ std::shared_ptr<metrics_registry> spawn_metrics(caf::actor_system& system,
   auto sinks = make_sinks(config.telemetry);
   auto made = std::make_shared<metrics_registry>(!sinks.empty());
   for (auto* rare : {"raft.state.candidate", "raft.state.leader",
-                     "serf.member.failed", "serf.member.left"})
+                     "serf.member.failed", "serf.member.left",
+                     "serf.member.flap", "client.rpc", "client.rpc.exceeded",
+                     "client.rpc.failed", "rpc.request", "rpc.request_error"})
     made->expect(rare);
   if (sinks.empty())
     return made;

@@ -37,11 +37,22 @@ std::string full_name(const statsd_naming& naming, const measurement& one) {
   return name + "." + one.name;
 }
 
-std::string tags_of(const telemetry_settings& rules) {
+std::string tags_of(const telemetry_settings& rules,
+                    const metric_labels& labels) {
   std::string text;
   for (auto& one : rules.dogstatsd_tags)
     text += (text.empty() ? "|#" : ",") + one;
+  for (auto& [name, value] : labels)
+    text += (text.empty() ? "|#" : ",") + name + ":" + clean(value);
   return text;
+}
+
+// Plain statsd has no tags, so the values of labels extend the name.
+std::string with_label_values(std::string name, const metric_labels& labels) {
+  for (auto& [label, value] : labels)
+    if (!value.empty())
+      name += "." + value;
+  return name;
 }
 
 } // namespace
@@ -51,15 +62,16 @@ std::vector<std::string> statsd_lines(const statsd_naming& naming,
   std::vector<std::string> lines;
   for (auto& one : given)
     if (auto name = full_name(naming, one); is_shown(naming.rules, name))
-      lines.push_back(fmt::format("{}:{:.6f}|{}\n", clean(std::move(name)),
-                                  one.value, type_of(one.kind)));
+      lines.push_back(
+          fmt::format("{}:{:.6f}|{}\n",
+                      clean(with_label_values(std::move(name), one.labels)),
+                      one.value, type_of(one.kind)));
   return lines;
 }
 
 std::vector<std::string>
 dogstatsd_lines(const statsd_naming& naming,
                 const std::vector<measurement>& given) {
-  auto tags = tags_of(naming.rules);
   std::vector<std::string> lines;
   for (auto& one : given) {
     if (!is_shown(naming.rules, full_name(naming, one)))
@@ -69,7 +81,7 @@ dogstatsd_lines(const statsd_naming& naming,
                      : fmt::format("{:.6f}", one.value);
     lines.push_back(fmt::format("{}.{}:{}|{}{}", naming.rules.metrics_prefix,
                                 clean(one.name), value, type_of(one.kind),
-                                tags));
+                                tags_of(naming.rules, one.labels)));
   }
   return lines;
 }

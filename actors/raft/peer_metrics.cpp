@@ -112,6 +112,7 @@ void measure_cluster(raft_peer_ptr self) {
   auto& state = self->state;
   auto& core = *state.core;
   auto& measured = *state.measured;
+  measured.hold("raft.last_index", core.last_index().value);
   if (!core.is_leader()) {
     measured.drop(healthy_gauge);
     measured.drop(tolerance_gauge);

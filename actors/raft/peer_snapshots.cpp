@@ -19,6 +19,12 @@ bool is_alone(const raft_peer_state& state) {
          members.voters.size() == 1;
 }
 
+void time_since(const raft_peer_state& state, const char* metric,
+                instant began) {
+  auto now = state.time->now();
+  state.measured->time(metric, now - began, now);
+}
+
 // Its memory needs no entry that has been applied.
 void forget_applied(raft_peer_ptr self, const applied& done) {
   auto& state = self->state;
@@ -106,7 +112,8 @@ void apply_next(raft_peer_ptr self) {
   });
   request(self, state.keeper, at::apply::value, committed{std::move(part)})
       .then(
-          [=](const applied& done) {
+          [=, began = state.time->now()](const applied& done) {
+            time_since(self->state, "raft.fsm.apply", began);
             on_applied(self, done, reached, members);
             apply_next(self);
           },
@@ -153,13 +160,17 @@ void snapshot_if_due(raft_peer_ptr self) {
   request(self, state.snapshots, at::snapshot::value,
           snapshot_request{std::move(newest).shared(), *in_term,
                            std::move(members)})
-      .then([self](const snapshot_done& done) { on_snapshot(self, done); },
-            // The log has everything still; the next try comes in its time.
-            [self](caf::error& why) {
-              self->state.snapshot_under_way = false;
-              log::warn("agent.raft: failed to write a snapshot: {}",
-                        self->system().render(why));
-            });
+      .then(
+          [self, began = state.time->now()](const snapshot_done& done) {
+            time_since(self->state, "raft.snapshot.takeSnapshot", began);
+            on_snapshot(self, done);
+          },
+          // The log has everything still; the next try comes in its time.
+          [self](caf::error& why) {
+            self->state.snapshot_under_way = false;
+            log::warn("agent.raft: failed to write a snapshot: {}",
+                      self->system().render(why));
+          });
 }
 
 void send_piece(raft_peer_ptr self, const raft::install_snapshot& message) {
@@ -213,7 +224,8 @@ void take_snapshot(raft_peer_ptr self, raft::output& out) {
   auto mark = out.install->mark;
   request(self, state.snapshots, at::install::value, mark)
       .then(
-          [=](const state_ptr& found) {
+          [=, began = state.time->now()](const state_ptr& found) {
+            time_since(self->state, "raft.rpc.installSnapshot", began);
             log::info("agent.raft: installed the leader's snapshot: index={}",
                       mark.last.index.value);
             load(self, mark, found);

@@ -93,6 +93,7 @@ watcher take(blocking_queries_state& state, group* from, std::uint64_t ticket,
   state.numbers.erase({one.who->id(), one.number});
   state.time->cancel(one.timer);
   --state.watchers;
+  --state.readers->source().blocked_queries;
   if (state.gone.size() == watchers_listed_max)
     state.gone.pop_front();
   state.gone.push_back({std::move(one.client), from->asked,
@@ -338,6 +339,7 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   state.tickets.emplace(ticket, slot.get());
   state.numbers.emplace(std::pair{asked.who->id(), asked.number}, ticket);
   ++state.watchers;
+  ++state.readers->source().blocked_queries;
   subscribe(self);
 }
 

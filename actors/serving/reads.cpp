@@ -66,6 +66,7 @@ void answer_here(const open_request& to, const serving_parts& with,
 
 template <class Action>
 void read(const open_request& to, const serving_parts& with, Action&& asked) {
+  with.count_request("rpc.query");
   // The usual read allocates nothing on its way.
   if (!with.access && is_fresh(with, asked.options))
     return answer_here(to, with, std::move(asked));

@@ -39,7 +39,7 @@ void request_times::begin_measuring(const serving_parts& with,
                                     const http::request& asked) {
   notes_ = begin_notes(with, asked);
   // Only where somebody gathers such times: it costs a fiftieth of a read.
-  if (!is_timed(with) || !is_timed_method(asked.method_text))
+  if (!with.measures_requests() || !is_timed_method(asked.method_text))
     return;
   metric_ = http::request_metric(asked);
   began_ = with.time->now();

@@ -24,7 +24,7 @@ void end_notes(const serving_parts& with, request_notes_ptr notes, int status);
 class request_times {
 public:
   void begin(const serving_parts& with, const http::request& asked) {
-    if (with.traces || is_timed(with))
+    if (with.traces || with.measures_requests())
       begin_measuring(with, asked);
   }
   void end(const serving_parts& with, int status) {
@@ -38,9 +38,6 @@ public:
   tracing::request_notes* notes() const { return notes_.get(); }
 
 private:
-  static bool is_timed(const serving_parts& with) {
-    return with.measured->is_sent() || with.node_context->prometheus;
-  }
   void begin_measuring(const serving_parts& with, const http::request& asked);
   void end_measuring(const serving_parts& with, int status);
 

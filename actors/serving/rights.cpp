@@ -28,6 +28,20 @@ void when_begun(const open_request& to, const serving_parts& with,
       .then(if_awaited<model::outcome>(to, done), answer_failure(to));
 }
 
+// Wraps the continuation of a token's resolution so that it records the timer.
+std::function<void()> measure_resolution(const serving_parts& with,
+                                         const std::string& token,
+                                         std::function<void()> resolved) {
+  if (!with.access->is_known_here(token))
+    with.count_request(with.access->must_ask(token) ? "acl.token.cache_miss"
+                                                    : "acl.token.cache_hit");
+  return [&with, began = with.time->now(), resolved = std::move(resolved)] {
+    auto now = with.time->now();
+    with.measured->time("acl.ResolveToken", now - began, now);
+    resolved();
+  };
+}
+
 } // namespace
 
 on_failure answer_failure(const open_request& to) {
@@ -70,6 +84,8 @@ void when_known(const open_request& to, const serving_parts& with,
                 const std::string& token, std::function<void()> act) {
   if (!with.access)
     return act();
+  if (with.measures_requests())
+    act = measure_resolution(with, token, std::move(act));
   if (with.access->must_ask(token))
     return ask_rights(to.actor(), {with.access, with.cluster, with.datacenters},
                       token, [to, act = std::move(act)] {

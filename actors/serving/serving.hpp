@@ -41,6 +41,16 @@ struct serving_parts {
   std::function<wall_ns()> wall;
   /// What is known of the backups that the leader makes.
   std::shared_ptr<const backup_reports> backups = no_backups();
+
+  /// Metrics that every request would update take a lock, so they are recorded
+  /// only if Prometheus or a sink is configured.
+  bool measures_requests() const {
+    return measured->is_sent() || node_context->prometheus;
+  }
+  void count_request(std::string_view metric) const {
+    if (measures_requests())
+      measured->count(metric, time->now());
+  }
 };
 
 /// What an answer says of where it comes from.

@@ -27,6 +27,11 @@ public:
     times.push_back(now);
   }
 
+  bool has_failed_since(const std::string& member, instant since) const {
+    auto found = known_.find(member);
+    return found != known_.end() && found->second.back() >= since;
+  }
+
   /// The members that failed within the hour before `now`.
   std::map<std::string, std::size_t> counts(instant now) const {
     std::map<std::string, std::size_t> found;

@@ -11,10 +11,10 @@ PREFIX = "consul."
 ROW = re.compile(r"^\| `([^`]+)` \| (gauge|counter|timer) \|([^|]*)\|",
                  re.MULTILINE)
 # A source file can record a metric only if it has one of these words.
-RECORDS_METRICS = re.compile(r"metric|measured|gauge")
+RECORDS_METRICS = re.compile(r"metric|measured|gauge|count_request")
 # A name is one string literal, or has a variable between two literals.
 VARIABLE_PART = re.compile(r'\." \+ [^";]+ \+ "\.')
-NAME = re.compile(r'"([a-z][a-z_-]*(?:\.(?:[a-zA-Z_]+|<>))+|process_\w+)"')
+NAME = re.compile(r'"([a-z][a-z_-]*(?:\.(?:[a-zA-Z_-]+|<>))+|process_\w+)"')
 # The router builds this name from the route table.
 ROUTE_TIMER = "http.<>"
 
@@ -30,7 +30,7 @@ def documented():
 
 
 def names_in_source():
-    names = {ROUTE_TIMER}
+    names = {ROUTE_TIMER, "version"}  # NAME matches only dotted names
     for path in (SOURCES / "actors").rglob("*.[ch]pp"):
         text = path.read_text()
         # The dotted strings in config/ are the names of settings.

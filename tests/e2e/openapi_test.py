@@ -12,6 +12,7 @@ from node import check, equal, HTTP_PORT, main, Node, test, until
 LEAVE = "/v1/agent/leave"
 # Called apart, because it streams for as long as the client listens.
 MONITOR = "/v1/agent/monitor"
+STREAMS = (MONITOR, "/v1/agent/metrics/stream")
 TYPES = {"object": dict, "array": list, "boolean": bool, "string": str,
          "integer": int, "number": (int, float), "null": type(None)}
 NAME = "x"  # the name of all records that `prepare` makes
@@ -133,7 +134,7 @@ def _(binary):
     equal(document["openapi"], "3.1.0", "version")
     statuses = {}
     for path, method, _ in operations(document):
-        if path not in (LEAVE, MONITOR):
+        if path not in (LEAVE, *STREAMS):
             statuses[method, path] = call(node, document, path, method)
     good = [what for what, status in statuses.items() if status == 200]
     check(len(good) > 50, f"only {len(good)} of {len(statuses)} succeeded")
@@ -148,7 +149,7 @@ def _(binary):
     document = node.get("/v1/openapi.json")
     samples = {"boolean": "true", "integer": "1"}
     for path, method, operation in operations(document):
-        if method != "GET" or path == MONITOR:
+        if method != "GET" or path in STREAMS:
             continue
         for one in operation.get("parameters", []):
             one = resolve(document, one)

@@ -88,7 +88,8 @@ def send(node, method, path, body, secret):
         client.request(method, path, body,
                        {"X-Consul-Token": secret} if secret else {})
         response = client.getresponse()
-        is_stream = response.status == 200 and "/agent/monitor" in path
+        is_stream = response.status == 200 and (
+            "/agent/monitor" in path or "/metrics/stream" in path)
         return Answer(response.status, response.headers,
                       b"" if is_stream else response.read())
 

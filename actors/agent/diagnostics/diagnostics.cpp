@@ -56,15 +56,19 @@ void get_host(diagnostics_ptr, const authorized<http::agent::host>& call,
 
 // -- metrics ------------------------------------------------------------------
 
-void with_gauges(diagnostics_ptr self, std::function<void(gauge_list)> done,
-                 on_failure failed) {
-  request(self, self->state.sources.agent, at::summary::value)
-      .then(
-          [self, done = std::move(done)](const local_summary& local) {
-            done(collect_gauges(*self->state.context, local,
-                                self->state.member_failures));
-          },
-          std::move(failed));
+void with_gauges(diagnostics_ptr self,
+                 const std::function<void(gauge_list)>& done,
+                 const on_failure& failed) {
+  auto on_members = [=](const gossip_members_ptr& lan) {
+    auto on_summary = [=](const local_summary& local) {
+      done(collect_gauges(*self->state.context, local, *lan,
+                          self->state.member_failures));
+    };
+    request(self, self->state.sources.agent, at::summary::value)
+        .then(on_summary, failed);
+  };
+  request(self, self->state.context->lan, at::read::value)
+      .then(on_members, failed);
 }
 
 http::rendered_ptr json_metrics_response(const agent_context& context,
@@ -96,11 +100,15 @@ void push_gauges(diagnostics_ptr self) {
       self,
       [self](const gauge_list& gauges) {
         auto& context = *self->state.context;
-        for (auto& gauge : gauges)
-          context.metrics->set(gauge.member.empty()
-                                   ? gauge.name
-                                   : gauge.name + "." + gauge.member,
-                               static_cast<double>(gauge.value));
+        for (auto& gauge : gauges) {
+          auto value = static_cast<double>(gauge.value);
+          // DogStatsD users rely on the member being part of this name.
+          if (gauge.name == member_failures_gauge)
+            context.metrics->set(gauge.name + "." + gauge.labels.front().second,
+                                 value);
+          else
+            context.metrics->set(gauge.name, value, gauge.labels);
+        }
         context.time->remind(self, gauges_interval, at::tick::value);
       },
       [](caf::error&) {}); // the agent has exited
@@ -124,6 +132,9 @@ const char* member_change_metric(gossip::change change) {
   return "serf.member.update";
 }
 
+// A member flaps if it returns this soon after a failure (Serf's value).
+constexpr span flap_window = std::chrono::minutes(1);
+
 void count_gossip_event(diagnostics_state& state, const pool_event& event) {
   auto& metrics = *state.context->metrics;
   auto now = state.context->time->now();
@@ -131,6 +142,10 @@ void count_gossip_event(diagnostics_state& state, const pool_event& event) {
     metrics.count(member_change_metric(change->what), now);
     if (change->what == gossip::change::failed)
       state.member_failures.note(change->who.name, now);
+    if (change->what == gossip::change::joined &&
+        state.member_failures.has_failed_since(change->who.name,
+                                               now - flap_window))
+      metrics.count("serf.member.flap", now);
   } else if (std::holds_alternative<gossip::user_event>(event.what)) {
     metrics.count("serf.events", now);
   }

@@ -1,7 +1,9 @@
 #include "actors/agent/diagnostics/metrics.hpp"
 
+#include "actors/agent/diagnostics/cluster_gauges.hpp"
 #include "actors/base/descriptors.hpp"
 #include "actors/base/host_limits.hpp"
+#include "actors/base/version.hpp"
 #include "actors/metrics/process.hpp"
 #include "actors/runtime/loop_name.hpp"
 #include "storage/state/member_catalog.hpp"
@@ -64,23 +66,14 @@ void add_runtime_gauges(const agent_context& context, gauge_list& gauges) {
   }
 }
 
-void add_state_gauges(const storage::state& state, gauge_list& gauges) {
-  auto query = storage::evaluate(state, {.kind = model::query_kind::usage});
-  auto& usage = std::get<model::usage_counts>(query.records);
-  std::uint64_t keys = 0;
-  for (auto& shard : state.shards)
-    keys += shard.size();
-  gauges.push_back({"state.kv_entries", keys});
-  gauges.push_back({"state.nodes", usage.nodes});
-  gauges.push_back({"state.service_instances", usage.instances});
-  gauges.push_back({"state.services", usage.names});
-  gauges.push_back({"state.sessions", state.catalog.sessions().size()});
-  gauges.push_back({"raft.applied_index", state.applied});
-}
-
 void add_server_gauges(const agent_context& context, gauge_list& gauges) {
   auto leadership = context.published->raft.current_leadership();
   gauges.push_back({"raft.is_leader", leadership->is_leader ? 1u : 0u});
+  if (context.config().server) {
+    gauges.push_back({"server.isLeader", leadership->is_leader ? 1u : 0u});
+    gauges.push_back(
+        {"rpc.queries_blocking", context.published->blocked_queries.load()});
+  }
   gauges.push_back({"raft.leader_known", leadership->leader_known ? 1u : 0u});
   if (auto disk = context.published->disk.space(); disk.total > 0) {
     gauges.push_back({"raft.disk.free_bytes", disk.free});
@@ -120,7 +113,7 @@ read_series(const agent_context& context, metric_kind kind, bool include_idle) {
 } // namespace
 
 gauge_list collect_gauges(const agent_context& context,
-                          const local_summary& local,
+                          const local_summary& local, const gossip_members& lan,
                           const gossip::recent_failures& member_failures) {
   gauge_list gauges = {
       {"acl.blocked_records", local.acl_blocked_records},
@@ -129,18 +122,21 @@ gauge_list collect_gauges(const agent_context& context,
       {"agent.checks.passing", local.passing_checks},
       {"agent.checks.warning", local.warning_checks},
       {"agent.services", local.service_ids.size()},
+      {"praetor.version", 1, {{"version", product_version}}},
+      {"version", 1, {{"version", api_version}, {"pre_release", ""}}},
+      {"xds.server.streams", context.proxies->streams()},
       {"xds.server.streams_rejecting", context.proxies->rejecting()},
   };
   auto state = context.published->state.newest();
-  add_state_gauges(*state, gauges);
+  add_state_gauges(*state, context.unix_seconds(), gauges);
+  add_member_gauges(lan, gauges);
   add_server_gauges(context, gauges);
   add_runtime_gauges(context, gauges);
   if (auto expiry = context.certificate_expiry(); expiry > 0)
     gauges.push_back({"agent.tls.cert.expiry",
-                      static_cast<std::uint64_t>(std::max<std::int64_t>(
-                          0, expiry - context.unix_seconds()))});
+                      seconds_until(expiry, context.unix_seconds())});
   for (auto& [member, count] : member_failures.counts(context.time->now()))
-    gauges.push_back({"serf.member.failures", count, member});
+    gauges.push_back({member_failures_gauge, count, {{"member", member}}});
   // Servers of another cluster in the pool make this cluster unhealthy. The
   // Raft peer, which sets the gauge, cannot see them.
   for (auto& [name, value] : context.metrics->held())
@@ -155,22 +151,19 @@ gauge_list collect_gauges(const agent_context& context,
 
 http::metrics_snapshot recent_metrics(const agent_context& context,
                                       gauge_list gauges) {
+  auto timers = read_series(context, metric_kind::timer, false);
+  add_labeled_route_timers(timers);
   return {prefix_and_filter(context, std::move(gauges)),
           prefix_and_filter(context,
                             read_series(context, metric_kind::counter, false)),
-          prefix_and_filter(context,
-                            read_series(context, metric_kind::timer, false))};
+          prefix_and_filter(context, std::move(timers))};
 }
 
 http::metrics_snapshot cumulative_metrics(const agent_context& context,
                                           gauge_list gauges) {
-  // The timers of all HTTP routes form one metric, with the route as labels.
-  constexpr std::string_view route_prefix = "http.";
   auto timers = read_series(context, metric_kind::timer, true);
   for (auto& timer : timers)
-    if (timer.name.starts_with(route_prefix))
-      timer.route =
-          std::exchange(timer.name, "api.http").substr(route_prefix.size());
+    label_route_timer(timer.name, timer.labels);
   return {prefix_and_filter(context, std::move(gauges)),
           prefix_and_filter(context,
                             read_series(context, metric_kind::counter, true)),

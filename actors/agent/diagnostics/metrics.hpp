@@ -11,9 +11,11 @@ namespace praetor::actors {
 
 using gauge_list = std::vector<http::gauge_value>;
 
+inline constexpr const char* member_failures_gauge = "serf.member.failures";
+
 /// Computes all gauges, sorted by name and without the metrics prefix.
 gauge_list collect_gauges(const agent_context& context,
-                          const local_summary& local,
+                          const local_summary& local, const gossip_members& lan,
                           const gossip::recent_failures& member_failures);
 
 /// For the JSON format: the gauges, and the counters and timers with values in

@@ -18,10 +18,26 @@ struct event_subscribers {
 };
 thread_local event_subscribers loop_subscribers;
 
-void begin_event_stream(http_session_state& state) {
+bool is_metrics_stream(const http::request& query) {
+  return query.path == "/v1/agent/metrics/stream" &&
+         query.verb == http::method::get;
+}
+
+// Repeating the request authorizes its token again for each summary.
+void schedule_next_summary(http_session_ptr self, const http::request& query) {
+  auto& time = *self->state.services->time;
+  // The margin covers the resolution of the timer.
+  auto not_before = time.now() + metrics_interval - query_delay_max;
+  self->state.activity =
+      between_events{std::make_shared<http::request>(query), not_before};
+  time.remind(self, metrics_interval, at::written::value);
+}
+
+void begin_event_stream(http_session_state& state,
+                        const http::rendered& first) {
   ++loop_subscribers.count;
   http::response head;
-  head.headers = {{"Content-Type", http::event_stream},
+  head.headers = {{"Content-Type", first.content_type},
                   {"Cache-Control", "no-cache"},
                   // Otherwise nginx buffers the events.
                   {"X-Accel-Buffering", "no"}};
@@ -56,19 +72,32 @@ void end_event_stream(http_session_state& state) {
   state.activity.emplace<awaiting_request>();
 }
 
-void send_events(http_session_state& state, const http::request& query,
+bool is_stream_part(const http::request& query,
+                    const http::rendered& response) {
+  return response.content_type == http::event_stream ||
+         (response.status == 200 && is_metrics_stream(query));
+}
+
+void send_events(http_session_ptr self, const http::request& query,
                  const http::rendered& response,
                  const http::read_source* source) {
+  auto& state = self->state;
   if (response.status != 200) {
     end_event_stream(state);
-    state.connection->stream(http::error_event(
-        response.body ? std::string_view(*response.body) : std::string_view()));
+    if (!is_metrics_stream(query))
+      state.connection->stream(
+          http::error_event(response.body ? std::string_view(*response.body)
+                                          : std::string_view()));
     return state.connection->end_stream();
   }
   if (!is_streaming_events(state.activity))
-    begin_event_stream(state);
+    begin_event_stream(state, response);
   // Sharing the body keeps it counted in `unsent_answers` until it is written.
   state.connection->stream_shared(response.body);
+  if (is_metrics_stream(query)) {
+    state.connection->stream("\n");
+    return schedule_next_summary(self, query);
+  }
   auto index = source ? source->index : response.index;
   state.activity = between_events{
       std::make_shared<http::request>(http::routes::next_round(query, index))};

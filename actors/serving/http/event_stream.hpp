@@ -8,9 +8,12 @@
 
 namespace praetor::actors {
 
+/// True for server-sent events, and for a summary of the metrics stream.
+bool is_stream_part(const http::request& query, const http::rendered& response);
+
 /// Sends `response`, the result of the active request `query`, and prepares the
 /// next query. An error response closes the stream; SSE clients reconnect.
-void send_events(http_session_state& state, const http::request& query,
+void send_events(http_session_ptr self, const http::request& query,
                  const http::rendered& response,
                  const http::read_source* source);
 

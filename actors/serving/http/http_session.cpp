@@ -16,6 +16,7 @@
 #include "actors/serving/http/log_follower.hpp"
 #include "actors/serving/http/session_deadline.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
+#include "actors/serving/rpc/server_client.hpp"
 #include "http/options.hpp"
 #include "http/routes/router.hpp"
 
@@ -71,9 +72,8 @@ void complete_request(http_session_ptr self, const http::rendered_ptr& response,
     log::debug("agent.http: Request finished: method={} url={} from={}",
                completed->method_text, completed->target,
                state.stream->peer_address());
-  if (active.continues_event_stream ||
-      response->content_type == http::event_stream)
-    return send_events(state, *completed, *response, source);
+  if (active.continues_event_stream || is_stream_part(*completed, *response))
+    return send_events(self, *completed, *response, source);
   state.activity.emplace<awaiting_request>();
   state.connection->respond(http::finish(
       *completed, *state.services->node_context, response, source, matched));
@@ -85,7 +85,8 @@ void send_response(http_session_ptr self, const http::rendered_ptr& response,
                    const http::read_source* source = nullptr,
                    bool matched = true) {
   auto& active = self->state.active();
-  if (!matched || !takes_long_to_compress(*active.request, *response))
+  if (!matched || !takes_long_to_compress(*active.request, *response) ||
+      is_stream_part(*active.request, *response))
     return complete_request(self, response, source, matched);
   drop_accepted_codings(*active.request);
   if (auto cached = find_compressed(*response))
@@ -203,7 +204,12 @@ void forward_to_server(http_session_ptr self, bool is_for_other_dc = false) {
   auto rpc = begin_forwarding(self, forward_relay::cluster_client);
   rpc.shows_wan_addresses =
       is_for_other_dc && services.node_context->translate_wan_addresses;
-  auto handle_reply = [self](const remote_reply& reply) {
+  auto handle_reply = [self, &services](const remote_reply& reply) {
+    if (reply.failure.code != errc::ok)
+      services.measured->count(reply.failure.text == rate_exceeded
+                                   ? "client.rpc.exceeded"
+                                   : "client.rpc.failed",
+                               services.time->now());
     send_remote_reply(self, reply);
   };
   call_relay(self, services.cluster, handle_reply, std::move(rpc));
@@ -217,6 +223,7 @@ void forward_to_datacenter(http_session_ptr self,
     return forward_to_server(self, true);
   if (!services.datacenters)
     return send_response(self, action.refused);
+  services.count_request("rpc.cross-dc");
   auto rpc = begin_forwarding(self, forward_relay::datacenter_router);
   rpc.shows_wan_addresses = services.node_context->translate_wan_addresses;
   auto handle_reply = [self,
@@ -280,6 +287,8 @@ void route_request(http_session_ptr self, const std::string& token) {
 bool activate_next_request(http_session_ptr self) {
   auto& state = self->state;
   if (auto* stream = std::get_if<between_events>(&state.activity)) {
+    if (state.services->time->now() < stream->not_before)
+      return false;
     state.activity = active_request{.request = std::move(stream->next_query),
                                     .continues_event_stream = true};
     return true;

@@ -22,7 +22,9 @@ void clear_deadline(http_session_state& state) {
 
 void update_deadline(http_session_ptr self, bool has_backlog) {
   auto& state = self->state;
-  bool is_receiving = !state.connection->idle() && !state.is<active_request>();
+  bool is_receiving = !state.connection->idle() &&
+                      !state.is<active_request>() &&
+                      !state.is<between_events>();
   if (!has_backlog && !is_receiving && !is_half_closed(state.phase))
     return clear_deadline(state);
   if (state.deadline.is_set())

@@ -136,6 +136,7 @@ struct active_request {
 /// An event stream is open, and its next query has not started yet.
 struct between_events {
   std::shared_ptr<http::request> next_query;
+  instant not_before{};
 };
 
 /// The agent's log is streamed to the client until the connection closes.

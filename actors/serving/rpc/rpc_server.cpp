@@ -106,6 +106,7 @@ void forward(rpc_server_ptr self, const open_request& to,
   auto& state = self->state;
   if (!state.with->datacenters)
     return to.answer(where.refused);
+  state.with->count_request("rpc.cross-dc");
   state.calls.at(to.number).is_remote = true;
   leave_for_node(to, *state.with, asked.headers);
   auto done = [self, to, refused = where.refused](const remote_reply& given) {
@@ -239,6 +240,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto request = request_of(asked);
   bool is_known = asked.ticket != 0 && state.numbers.contains(asked.ticket);
   if (!http::read_target(request) || is_known) {
+    state.with->count_request("rpc.request_error");
     promise.deliver(refusal(400, "the forwarded request is malformed"));
     return promise;
   }
@@ -367,6 +369,7 @@ begin_call(rpc_server_ptr self, model::author requester,
                              " is reached"));
     return std::nullopt;
   }
+  state.with->count_request("rpc.request");
   auto number = state.next_number++;
   auto& opened = state.calls[number];
   opened.by = std::move(requester);

@@ -17,8 +17,6 @@ using client_job = server_client_state::job;
 using job_ptr = server_client_state::job_ptr;
 using server = server_client_state::server;
 
-constexpr const char* rate_exceeded = "RPC rate limit exceeded"; // Consul's
-
 error no_servers() {
   return fail(errc::no_leader, "No known Consul servers"); // Consul's words
 }

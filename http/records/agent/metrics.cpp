@@ -23,16 +23,23 @@ std::string escape_label(const std::string& value) {
   return escaped;
 }
 
-// Converts "GET.v1.kv._" to `method="GET",path="v1_kv_"`.
-std::string route_labels(std::string route) {
-  if (route.empty())
-    return {};
-  if (route.ends_with("._"))
-    route.pop_back();
-  auto method = route.substr(0, route.find('.'));
-  route.erase(0, method.size() + 1);
-  std::replace(route.begin(), route.end(), '.', '_');
-  return "method=\"" + escape_label(method) + "\",path=\"" + route + "\"";
+std::string prometheus_labels(const metric_labels& labels) {
+  std::string text;
+  for (auto& [name, value] : labels) {
+    text += text.empty() ? "" : ",";
+    text += name + "=\"" + escape_label(value) + '"';
+  }
+  return text;
+}
+
+void write_labels(json_writer& json, const metric_labels& labels) {
+  json.key("Labels");
+  json.begin_object();
+  for (auto& [name, value] : labels) {
+    json.key_text(name);
+    json.string(value);
+  }
+  json.end_object();
 }
 
 class prometheus_writer {
@@ -61,7 +68,7 @@ public:
 
   void summary(const metric_series& timer) {
     family(timer.name, "summary");
-    auto labels = route_labels(timer.route);
+    auto labels = prometheus_labels(timer.labels);
     for (auto* quantile : {"0.5", "0.9", "0.99"}) {
       auto value = timer.latest.quantile(std::strtod(quantile, nullptr));
       sample(labels + (labels.empty() ? "" : ",") + "quantile=\"" + quantile +
@@ -100,8 +107,7 @@ void write_series(json_writer& json, const std::vector<metric_series>& metrics,
     write_double("Max", recent.most);
     write_double("Mean", recent.mean());
     write_double("Stddev", recent.deviation());
-    json.key("Labels");
-    json.raw("{}");
+    write_labels(json, series.labels);
     json.end_object();
   }
   json.end_array();
@@ -133,11 +139,7 @@ rendered_ptr render_metrics(const metrics_snapshot& metrics, span interval,
     json.begin_object();
     json.field("Name", gauge.name);
     json.field("Value", gauge.value);
-    json.key("Labels");
-    json.begin_object();
-    if (!gauge.member.empty())
-      json.field("member", gauge.member);
-    json.end_object();
+    write_labels(json, gauge.labels);
     json.end_object();
   }
   json.end_array();
@@ -156,10 +158,7 @@ rendered_ptr render_prometheus(const metrics_snapshot& metrics,
   prometheus_writer writer;
   for (auto& gauge : metrics.gauges) {
     writer.family(gauge.name, "gauge");
-    writer.sample(gauge.member.empty()
-                      ? ""
-                      : "member=\"" + escape_label(gauge.member) + "\"",
-                  std::to_string(gauge.value));
+    writer.sample(prometheus_labels(gauge.labels), std::to_string(gauge.value));
   }
   for (auto& counter : metrics.counters) {
     writer.family(counter.name, "counter");

@@ -4,6 +4,7 @@
 // format, and the actor profile of /debug/pprof/goroutine.
 
 #include "http/action.hpp"
+#include "protocol/base/metric_labels.hpp"
 #include "protocol/base/recent_values.hpp"
 #include "protocol/base/tally.hpp"
 
@@ -12,15 +13,13 @@ namespace praetor::http {
 struct gauge_value {
   std::string name;
   std::uint64_t value = 0;
-  std::string member = {}; // the `member` label; empty for no label
+  metric_labels labels = {};
 };
 
 /// The statistics of a counter or a timer.
 struct metric_series {
   std::string name;
-  /// For the timer of an HTTP route, such as "GET.v1.kv._". Prometheus gets it
-  /// as the labels `method` and `path`.
-  std::string route;
+  metric_labels labels;
   tally recent;         // over the last aggregation interval
   tally total;          // since the agent started
   recent_values latest; // the samples from which quantiles are computed

@@ -36,17 +36,18 @@ TEST_CASE("used host memory excludes buffers and caches") {
 
 TEST_CASE("Prometheus samples with one name share one family header") {
   metrics_snapshot metrics;
-  metrics.gauges = {{"c.failures", 1, "a"}, {"c.failures", 2, "b\""}};
+  metrics.gauges = {{"c.failures", 1, {{"member", "a"}}},
+                    {"c.failures", 2, {{"member", "b\""}}}};
   CHECK(*render_prometheus(metrics, {})->body ==
         "# HELP c_failures c_failures\n# TYPE c_failures gauge\n"
         "c_failures{member=\"a\"} 1\nc_failures{member=\"b\\\"\"} 2\n");
 }
 
-TEST_CASE("the route of an HTTP timer becomes Prometheus labels") {
+TEST_CASE("the labels of a timer precede its quantile") {
   metrics_snapshot metrics;
   auto& timer = metrics.timers.emplace_back();
   timer.name = "api.http";
-  timer.route = "GET.v1.kv._";
+  timer.labels = {{"method", "GET"}, {"path", "v1_kv_"}};
   CHECK(body_contains(render_prometheus(metrics, {}),
                       "api_http_count{method=\"GET\",path=\"v1_kv_\"} 0\n"));
 }

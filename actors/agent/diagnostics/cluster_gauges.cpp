@@ -1,0 +1,98 @@
+#include "actors/agent/diagnostics/cluster_gauges.hpp"
+
+#include "http/pki/certificates.hpp"
+#include "storage/state/mesh_table.hpp"
+
+#include <algorithm>
+
+namespace praetor::actors {
+namespace {
+
+void add_ca_gauges(const model::mesh_root& root, std::int64_t unix_seconds,
+                   gauge_list& gauges) {
+  auto add = [&](const char* name, const std::string& pem) {
+    if (auto chain = http::parse_certificates(pem); !chain.empty())
+      gauges.push_back(
+          {name, seconds_until(http::validity_of(*chain.front()).before,
+                               unix_seconds)});
+  };
+  add("mesh.active-root-ca.expiry", root.certificate);
+  // A root with its own key has intermediates only for cross-signing.
+  bool root_signs = root.intermediates.empty() ||
+                    http::parse_key_pair(root.certificate, root.private_key);
+  add("mesh.active-signing-ca.expiry",
+      root_signs ? root.certificate : root.intermediates.front());
+}
+
+void add_config_entry_gauges(const storage::mesh_table& mesh,
+                             gauge_list& gauges) {
+  std::map<std::string_view, std::uint64_t> counts;
+  for (auto kind : model::entry_kind_names)
+    counts[kind] = 0;
+  for (auto& entry : mesh.entries())
+    ++counts[name_of(kind_of(*entry))];
+  for (auto& [kind, count] : counts)
+    gauges.push_back(
+        {"state.config_entries", count, {{"kind", std::string(kind)}}});
+}
+
+} // namespace
+
+std::uint64_t seconds_until(std::int64_t expiry, std::int64_t unix_seconds) {
+  return static_cast<std::uint64_t>(
+      std::max<std::int64_t>(0, expiry - unix_seconds));
+}
+
+void add_state_gauges(const storage::state& state, std::int64_t unix_seconds,
+                      gauge_list& gauges) {
+  auto query = storage::evaluate(state, {.kind = model::query_kind::usage});
+  auto& usage = std::get<model::usage_counts>(query.records);
+  std::uint64_t keys = 0;
+  for (auto& shard : state.shards)
+    keys += shard.size();
+  auto sessions = state.catalog.sessions();
+  std::uint64_t ttl_sessions = 0;
+  for (auto& session : sessions)
+    ttl_sessions += session->ttl.empty() ? 0 : 1;
+  gauges.push_back({"state.kv_entries", keys});
+  gauges.push_back({"state.nodes", usage.nodes});
+  gauges.push_back({"state.service_instances", usage.instances});
+  gauges.push_back({"state.billable_service_instances", usage.billable});
+  gauges.push_back({"state.services", usage.names});
+  gauges.push_back({"state.sessions", sessions.size()});
+  gauges.push_back({"session_ttl.active", ttl_sessions});
+  gauges.push_back({"raft.applied_index", state.applied});
+  for (auto& [kind, count] : usage.mesh_instances)
+    gauges.push_back({"state.connect_instances", count, {{"kind", kind}}});
+  if (!state.mesh)
+    return;
+  add_config_entry_gauges(*state.mesh, gauges);
+  if (auto& authority = state.mesh->authority())
+    if (auto* root = authority->active())
+      add_ca_gauges(*root, unix_seconds, gauges);
+}
+
+void add_member_gauges(const gossip_members& pool, gauge_list& gauges) {
+  std::uint64_t servers = 0;
+  std::uint64_t clients = 0;
+  std::map<std::string, std::uint64_t> by_state{
+      {"alive", 0}, {"dead", 0}, {"left", 0}};
+  for (auto& [name, member] : pool.members) {
+    if (!gossip::is_present(member)) {
+      ++by_state[member.status == gossip::member_status::failed ? "dead"
+                                                                : "left"];
+      continue;
+    }
+    ++by_state["alive"];
+    ++(gossip::tag_of(member.tags, "role") == "consul" ? servers : clients);
+  }
+  gauges.push_back({"members.servers", servers});
+  gauges.push_back({"members.clients", clients});
+  gauges.push_back({"memberlist.health.score",
+                    static_cast<std::uint64_t>(pool.health_score)});
+  for (auto& [state, count] : by_state)
+    gauges.push_back(
+        {"memberlist.node.instances", count, {{"node_state", state}}});
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,116 @@
+#!/usr/bin/env python3
+"""The version and the metrics that Consul's dashboards and alerts read."""
+
+import http.client
+import json
+import re
+import socket
+
+from node import DEADLINE, Node, check, contains, equal, main, run, test, until
+
+PROMETHEUS = {"telemetry": {"prometheus_retention_time": "1m"}}
+ROOT = {"X-Consul-Token": "root"}
+ACL = {"enabled": True, "default_policy": "deny"}
+SERVER_ACL = {**ACL, "tokens": {"initial_management": "root"}}
+
+
+def scrape(node):
+    text = node.http("GET", "/v1/agent/metrics?format=prometheus",
+                     headers=ROOT).ok().text
+    return {name: float(value) for name, value in
+            re.findall(r"^consul_(\S+) (\S+)$", text, re.MULTILINE)}
+
+
+def await_metric(node, name, value):
+    until(f"{name} is {value}", lambda: scrape(node).get(name) == value)
+
+
+@test("an agent reports the Consul version and its own release")
+def versions(binary):
+    release, version = re.findall(r" v(\S+)", run(binary, "version").out)[:2]
+    node = Node(binary, config=PROMETHEUS).start()
+    until("the node's metadata", lambda: node.get(
+        f"/v1/catalog/nodes?node-meta=consul-version:{version}"))
+    equal(node.get("/v1/agent/self")["Config"]["Version"], version)
+    contains(node.cli("members").ok().out, f" {version}+praetor.{release} ")
+    contains(node.cli("info").ok().out, f"praetor = {release}\n")
+    metrics = scrape(node)
+    equal(metrics[f'version{{version="{version}",pre_release=""}}'], 1)
+    equal(metrics[f'praetor_version{{version="{release}"}}'], 1)
+
+
+@test("gauges follow the state and the blocking queries")
+def state_gauges(binary):
+    node = Node(binary, config=PROMETHEUS).start()
+    node.put("/v1/config", {"Kind": "service-defaults", "Name": "web"})
+    node.put("/v1/kv/key", "value")
+    await_metric(node, 'state_config_entries{kind="service-defaults"}', 1)
+    await_metric(node, "server_isLeader", 1)
+    for name in "root", "signing":
+        gauge = f"mesh_active_{name}_ca_expiry"
+        until(gauge, lambda gauge=gauge: scrape(node).get(gauge, 0) > 86400)
+    index = node.http("GET", "/v1/kv/key").index
+    with node.connect() as watcher:
+        watcher.sendall(f"GET /v1/kv/key?index={index} HTTP/1.1\r\n"
+                        "Host: agent\r\n\r\n".encode())
+        await_metric(node, "rpc_queries_blocking", 1)
+        node.put("/v1/kv/key", "changed")
+        await_metric(node, "rpc_queries_blocking", 0)
+
+
+@test("a client agent and its server count members, requests and denials")
+def client_counters(binary, home):
+    server = Node(binary, config={**PROMETHEUS, "acl": SERVER_ACL}).start()
+    client = Node(binary, "-node=client", f"-retry-join={server.address}",
+                  config={**PROMETHEUS, "acl": ACL}, data_dir=home).start()
+    await_metric(server, "members_clients", 1)
+    equal(scrape(server)["members_servers"], 1)
+    check(scrape(server)["rpc_request"] > 0, "forwarded requests are counted")
+    until("a sync without a token is counted",
+          lambda: scrape(client).get("acl_blocked_node_registration"))
+    before = scrape(client)
+    check("server_isLeader" not in before, "a client reports no leadership")
+    check(before["acl_token_cache_hit"] > 0, "the token is cached")
+    server.stop()
+    equal(client.http("GET", "/v1/kv/key", headers=ROOT).status, 500)
+    equal(scrape(client)["client_rpc_failed"], before["client_rpc_failed"] + 1)
+
+
+@test("DogStatsD receives labels as tags")
+def dogstatsd_tags(binary):
+    with socket.socket(type=socket.SOCK_DGRAM) as sink:
+        sink.bind(("127.0.0.1", 0))
+        sink.settimeout(DEADLINE)
+        address = f"127.0.0.1:{sink.getsockname()[1]}"
+        node = Node(binary, config={"telemetry": {"dogstatsd_addr": address}})
+        node.start()
+
+        def has_timer():
+            node.put("/v1/kv/key", "value")
+            return re.search(rb"consul.api.http:\S+\|#method:PUT,path:v1_kv_",
+                             sink.recv(65536))
+        until("the labeled timer", has_timer, every=0)
+
+
+@test("the metrics stream repeats until its token is deleted", extended=True)
+def stream(binary, home):
+    node = Node(binary, "-server", "-bootstrap", data_dir=home,
+                config={"acl": SERVER_ACL}).start()
+    token = node.put("/v1/acl/token", headers=ROOT, body={
+        "Policies": [{"Name": "global-management"}]}).json()
+    connection = http.client.HTTPConnection(node.address, 8500, timeout=60)
+    connection.request("GET", "/v1/agent/metrics/stream", headers={
+        "X-Consul-Token": token["SecretID"], "Accept-Encoding": "gzip"})
+    response = connection.getresponse()
+    for keys in 0, 1:
+        gauges = json.loads(response.readline())["Gauges"]
+        contains(gauges, {"Name": "consul.state.kv_entries", "Value": keys,
+                          "Labels": {}})
+        node.put("/v1/kv/key", "value", headers=ROOT)
+    node.http("DELETE", f"/v1/acl/token/{token['AccessorID']}",
+              headers=ROOT).ok()
+    equal(response.read(), b"", "the rest of the stream")
+
+
+if __name__ == "__main__":
+    main()
