@@ -10,6 +10,7 @@
 #include "http/json/read.hpp"
 #include "http/records/decode_acl.hpp"
 #include "protocol/base/uuid.hpp"
+#include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
@@ -180,6 +181,7 @@ void note_failure(acl_copier_ptr self, std::size_t which,
   auto& state = self->state;
   state.copies[which].has_failed = true;
   state.last_error = state.wall();
+  state.last_error_message = why;
   log::warn("agent.server.replication.acl: ACL replication error: path={} "
             "error=\"{}\"",
             kinds[which].list, why);
@@ -215,6 +217,26 @@ std::string fault_of(const remote_reply& given) {
   return given.status == 200 ? "" : given.body;
 }
 
+bool allows_current_acls(const acl_copier_state& state) {
+  return state.readers->gossip.allows(gossip::feature_id::current_api);
+}
+
+// While the gate is closed, a record is copied without its templated policies.
+// Skipping it instead would preserve permissions that the primary has revoked.
+status prepare_copy(acl_copier_state& state, std::size_t which,
+                    model::acl_change& change) {
+  bool is_open = allows_current_acls(state);
+  auto* grants = grants_of(change);
+  if (!is_open && grants && !grants->templates.empty()) {
+    grants->templates.clear();
+    if (!std::exchange(state.copies[which].waits_for_gate, true))
+      log::warn("agent.server.replication.acl: templated policies are not "
+                "replicated until the feature current-api is enabled (see "
+                "'praetor operator features')");
+  }
+  return pass_acl_gate(change, is_open);
+}
+
 // Proposes them one after the other.
 void propose(acl_copier_ptr self, std::size_t which,
              std::shared_ptr<changes> all, std::size_t next,
@@ -227,6 +249,10 @@ void propose(acl_copier_ptr self, std::size_t which,
       model::is_of_later_release((*all)[next])) {
     self->state.copies[which].index = 0;
     return propose(self, which, all, next + 1, done);
+  }
+  if (auto ok = prepare_copy(self->state, which, (*all)[next]); !ok) {
+    note_failure(self, which, ok.failure().text);
+    return done();
   }
   auto bytes = std::make_shared<const std::string>(
       model::encode(model::command((*all)[next])));
@@ -338,6 +364,9 @@ void on_list(acl_copier_ptr self, std::size_t which,
 void ask_list(acl_copier_ptr self, std::size_t which) {
   auto& copy = self->state.copies[which];
   copy.wanted.clear();
+  if (allows_current_acls(self->state) &&
+      std::exchange(copy.waits_for_gate, false))
+    copy.index = 0;
   ask_primary(self,
               kinds[which].list + ("?index=" + std::to_string(copy.index)),
               [=](const remote_reply& given) { on_list(self, which, given); });
@@ -367,7 +396,25 @@ http::acl_replication describe(const acl_copier_state& state) {
   out.tokens = state.copies[tokens].index;
   out.last_success = state.last_success;
   out.last_error = state.last_error;
+  out.last_error_message = state.last_error_message;
   return out;
+}
+
+// Between servers, the error message travels as a second line of `source`, once
+// all of them know to split it off.
+http::acl_replication report_for_follower(const acl_copier_state& state) {
+  auto report = describe(state);
+  if (allows_current_acls(state) && !report.last_error_message.empty())
+    report.source += '\n' + report.last_error_message;
+  return report;
+}
+
+http::acl_replication report_from_leader(http::acl_replication report) {
+  if (auto end = report.source.find('\n'); end != std::string::npos) {
+    report.last_error_message = report.source.substr(end + 1);
+    report.source.resize(end);
+  }
+  return report;
 }
 
 } // namespace
@@ -392,7 +439,8 @@ acl_copier(acl_copier_ptr self, std::shared_ptr<acl_copier_parts> parts) {
         auto promise = self->make_response_promise<http::acl_replication>();
         auto leader = state.readers->raft.current_leadership()->leader_address;
         if (state.leads || !may_ask || leader.empty() || !state.carrier) {
-          promise.deliver(describe(state));
+          promise.deliver(may_ask ? describe(state)
+                                  : report_for_follower(state));
           return promise;
         }
         auto there = caf::actor_cast<acl_copier_actor>(
@@ -400,7 +448,7 @@ acl_copier(acl_copier_ptr self, std::shared_ptr<acl_copier_parts> parts) {
         request(self, there, at::report::value, false)
             .then(
                 [=](const http::acl_replication& given) mutable {
-                  promise.deliver(given);
+                  promise.deliver(report_from_leader(given));
                 },
                 [=](caf::error&) mutable {
                   promise.deliver(describe(self->state));

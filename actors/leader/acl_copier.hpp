@@ -46,6 +46,7 @@ struct acl_copier_state : acl_copier_parts {
     std::deque<std::string> wanted; // ids of records that differ
     bool has_failed = false;        // some record could not be copied
     bool has_begun = false;
+    bool waits_for_gate = false; // a record was copied without its templates
   };
   std::array<copy, 3> copies;
   bool leads = false;
@@ -53,6 +54,7 @@ struct acl_copier_state : acl_copier_parts {
   std::uint64_t last_ticket = 0;
   wall_ns last_success = 0;
   wall_ns last_error = 0;
+  std::string last_error_message;
   prng chance{1};
 };
 

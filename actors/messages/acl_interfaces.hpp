@@ -11,7 +11,8 @@ namespace praetor::http {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, acl_replication& x) {
   auto& [enabled, running, source, policies, roles, tokens, last_success,
-         last_error] = x;
+         last_error, last_error_message] = x;
+  // The wire format has no field for the message: see `report_for_follower`.
   return f(enabled, running, source, policies, roles, tokens, last_success,
            last_error);
 }

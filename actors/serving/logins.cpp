@@ -39,7 +39,9 @@ void log_in(const open_request& to, const serving_parts& with,
   auto now = with.readers->newest();
   auto method = now->acl.auth_method(asked.auth_method);
   if (!method)
-    return refuse(to, model::token_not_found());
+    return refuse(to,
+                  fail(errc::denied, "ACL not found: auth method \"" +
+                                         asked.auth_method + "\" not found"));
   auto check = http::make_check(*method, asked.bearer, asked.now);
   if (!check)
     return refuse(to, check.failure());

@@ -6,10 +6,12 @@
 #include "http/records/render_acl.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
+#include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
+#include "storage/state/acl_checks.hpp"
 #include "storage/state/tree_reads.hpp"
 
 namespace praetor::actors {
@@ -27,9 +29,6 @@ status check_patterns(const model::command& command) {
                      "failed compiling template: " + ok.failure().text);
   }
   auto* change = std::get_if<model::acl_change>(&command);
-  if (auto* policy =
-          change ? std::get_if<model::acl_policy_put>(&change->what) : nullptr)
-    return model::check_mesh_rules(policy->policy.rules);
   auto* put = change ? std::get_if<model::acl_binding_rule_put>(&change->what)
                      : nullptr;
   return put ? model::check_selector(put->rule.selector, http::compile_pattern)
@@ -70,6 +69,32 @@ void mark(model::command& command, const storage::acl_table& acl) {
   auto method = acl.auth_method(old ? old->auth_method : put->rule.auth_method);
   *put = model::put_rule(std::move(put->rule), method ? method->type : "",
                          put->must_exist);
+}
+
+// Validates an ACL command and adapts it to the releases of the servers.
+// Returns the response that rejects it, or null.
+http::rendered_ptr prepare_acl_write(const open_request& to,
+                                     const serving_parts& with,
+                                     model::command& command) {
+  auto* change = std::get_if<model::acl_change>(&command);
+  if (!change)
+    return nullptr;
+  auto newest = with.readers->newest();
+  storage::assign_datacenter(command, newest->acl, to.acl_datacenter());
+  bool is_open =
+      with.readers->source().gossip.allows(gossip::feature_id::current_api);
+  if (auto* grants = grants_of(*change); grants && !is_open)
+    templates_to_identities(*grants, with.node_context->datacenter);
+  auto ok = storage::check_acl_change(*change, newest->acl);
+  if (ok)
+    ok = pass_acl_gate(*change, is_open);
+  if (ok)
+    return nullptr;
+  auto& why = ok.failure();
+  // Vault compares the whole body, and agents prefix a forwarded `error_reply`.
+  return why.code == errc::not_found
+             ? http::text_reply(why.text, 404)
+             : http::error_reply(http::status_of(why.code), why.text);
 }
 
 // Shows a record that was written just now.
@@ -221,10 +246,8 @@ void send_write(const open_request& to, const serving_parts& with,
     refused.failure = ok.failure();
     return to.answer(http::render(asked.response, refused));
   }
-  if (std::holds_alternative<model::acl_change>(asked.command)) {
-    auto newest = with.readers->newest();
-    storage::assign_datacenter(asked.command, newest->acl, to.acl_datacenter());
-  }
+  if (auto rejection = prepare_acl_write(to, with, asked.command))
+    return to.answer(rejection);
   auto followed = leave_for_log(to, with);
   proposal bytes{encode_for(to, with, asked), followed};
   // The leader's session expirer knows the lock delays, and counts the time.

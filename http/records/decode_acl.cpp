@@ -2,6 +2,7 @@
 
 #include "http/json/field_reader.hpp"
 #include "http/records/decode_parts.hpp"
+#include "protocol/base/ascii.hpp"
 #include "protocol/model/acl/acl_fields.hpp"
 
 namespace praetor::http {
@@ -34,26 +35,31 @@ bool structs(json_field& f, std::string_view name, std::string_view go_type,
   });
 }
 
-bool variables(json_field& f, std::string& name) {
+bool variables(json_field& f, std::string_view name,
+               std::optional<model::template_variables>& out) {
   return parts::nested(
-      f, "TemplateVariables", "structs", "ACLTemplatedPolicyVariables",
+      f, name, "structs", "ACLTemplatedPolicyVariables",
       [&](const bj::value& value, const json_place& place,
           decode_errors& errors) {
+        out.emplace();
         read_object(value, place, errors, unknown::refused,
-                    [&](json_field& g) { return g.string("Name", name); });
+                    [&](json_field& g) { return g.string("Name", out->name); });
       });
 }
 
-bool templates(json_field& f, std::vector<template_link>& out) {
-  return structs(f, "TemplatedPolicies", "[]*structs.ACLTemplatedPolicy",
-                 "ACLTemplatedPolicy", [&] {
-                   return [&one = out.emplace_back()](json_field& g) {
-                     return g.string("TemplateName", one.name) ||
-                            g.skipped("TemplateID") ||
-                            variables(g, one.variable) ||
-                            g.strings("Datacenters", one.datacenters);
-                   };
-                 });
+// Adds the reason if the unknown field is one of Consul's.
+error with_acl_hint(error why) {
+  constexpr const char* namespaces =
+      "Namespaces are a Consul Enterprise feature";
+  constexpr std::pair<const char*, const char*> reasons[] = {
+      {"AuthMethodNamespace", namespaces},
+      {"NamespaceRules", namespaces},
+      {"Partition", "Partitions are a Consul Enterprise feature"},
+      {"TokenNameFormat", "praetor does not give names to login tokens"}};
+  for (auto [field, reason] : reasons)
+    if (why.text == unknown_field(field))
+      why.text += std::string(" - ") + reason;
+  return with_hint(std::move(why));
 }
 
 using ids = std::vector<std::string>;
@@ -78,6 +84,13 @@ struct acl_reader : field_reader<acl_reader> {
   }
   bool read(std::string_view name, std::vector<model::node_identity>& out) {
     return read_list(name, "[]*structs.", "ACLNodeIdentity", out);
+  }
+  bool read(std::string_view name, std::vector<model::templated_policy>& out) {
+    return read_list(name, "[]*structs.", "ACLTemplatedPolicy", out);
+  }
+  bool read(std::string_view name,
+            std::optional<model::template_variables>& out) {
+    return variables(f, name, out);
   }
 
   template <class T>
@@ -143,7 +156,7 @@ result<Record> read_record(std::string_view body, std::string_view go_type,
     return reader.found;
   });
   if (!ok)
-    return with_hint(ok.failure());
+    return with_acl_hint(ok.failure());
   if constexpr (requires { out.hash; })
     out.hash.clear();
   out.created = out.modified = 0;
@@ -159,10 +172,10 @@ result<token_request> read_acl_token(std::string_view body) {
     acl_reader reader{{f}, &out.policies, &out.roles, "ACLToken"};
     reader.field("ExpirationTTL", out.ttl, model::blank::left_out);
     describe(reader, token);
-    return reader.found || templates(f, out.templates);
+    return reader.found;
   });
   if (!ok)
-    return with_hint(ok.failure());
+    return with_acl_hint(ok.failure());
   token.hash.clear();
   token.made = 0;
   token.created = token.modified = 0;
@@ -179,10 +192,10 @@ result<role_request> read_acl_role(std::string_view body) {
   auto ok = read_strict(body, hashed_type, {}, [&](json_field& f) {
     acl_reader reader{{f}, &out.policies, nullptr, "ACLRole"};
     describe(reader, role);
-    return reader.found || templates(f, out.templates);
+    return reader.found;
   });
   if (!ok)
-    return with_hint(ok.failure());
+    return with_acl_hint(ok.failure());
   role.hash.clear();
   role.created = role.modified = 0;
   return out;
@@ -192,14 +205,28 @@ result<std::string> read_template_variable(std::string_view body) {
   std::string out;
   if (body.empty())
     return out;
+  std::optional<model::template_variables> nested;
   auto ok =
       read_strict(body, "structs.ACLTemplatedPolicyVariables",
                   {"ACLTemplatedPolicyVariables", {}}, [&](json_field& f) {
-                    return f.string("Name", out) || variables(f, out);
+                    return f.string("Name", out) ||
+                           variables(f, "TemplateVariables", nested);
                   });
   if (!ok)
     return ok.failure();
-  return out;
+  return nested ? nested->name : out;
+}
+
+result<std::string> read_bootstrap_secret(std::string_view body) {
+  std::string secret;
+  if (trimmed(body).empty())
+    return secret;
+  auto ok = read_strict(
+      body, "api.BootstrapRequest", {"BootstrapRequest", {}},
+      [&](json_field& f) { return f.string("BootstrapSecret", secret); });
+  if (!ok)
+    return ok.failure();
+  return secret;
 }
 
 result<model::acl_binding_rule> read_binding_rule(std::string_view body) {
@@ -236,7 +263,7 @@ result<login_request> read_login(std::string_view body) {
                                  f.string_map("Meta", meta);
                         });
   if (!ok)
-    return with_hint(ok.failure());
+    return with_acl_hint(ok.failure());
   if (meta)
     out.meta = *std::move(meta);
   return out;

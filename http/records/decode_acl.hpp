@@ -4,7 +4,6 @@
 // alone.
 
 #include "http/action.hpp"
-#include "http/records/templated_policies.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/model/acl/acl.hpp"
 
@@ -21,7 +20,6 @@ struct token_request {
   std::vector<model::acl_link> policies;
   std::vector<model::acl_link> roles;
   span ttl{};
-  std::vector<template_link> templates;
 };
 result<token_request> read_acl_token(std::string_view body);
 
@@ -30,7 +28,6 @@ result<model::acl_policy> read_acl_policy(std::string_view body);
 struct role_request {
   model::acl_role role;
   std::vector<model::acl_link> policies;
-  std::vector<template_link> templates;
 };
 result<role_request> read_acl_role(std::string_view body);
 
@@ -54,6 +51,9 @@ result<login_request> read_login(std::string_view body);
 /// POST /v1/internal/acl/authorize.
 result<std::vector<acl::authorization>>
 read_authorizations(std::string_view body);
+
+/// PUT /v1/acl/bootstrap: the chosen secret, or an empty string.
+result<std::string> read_bootstrap_secret(std::string_view body);
 
 /// PUT /v1/agent/token/NAME.
 result<std::string> read_agent_token(std::string_view body);

@@ -18,13 +18,12 @@ using model::acl_kind;
 struct acl_field_writer : field_writer {
   const model::acl_records& found;
 
-  using field_writer::detail;
   using field_writer::field;
 
   template <std::size_t N, class T>
-  void detail(const char (&name)[N], const model::secret_text<T>& x,
-              model::blank empty) {
-    detail(name, found.hides_secrets ? model::hidden_secret : x.text, empty);
+  void field(const char (&name)[N], const model::secret_text<T>& x,
+             model::blank empty) {
+    field(name, found.hides_secrets ? model::hidden_secret : x.text, empty);
   }
   template <std::size_t N, class T>
   void field(const char (&name)[N], const model::policy_links<T>& x,
@@ -68,7 +67,7 @@ public:
       return write_legacy(one);
     json_.begin_object();
     if (asked_.form == read_form::first_token)
-      fields_.detail("ID", model::secret_text{one.secret}, model::blank::shown);
+      fields_.field("ID", model::secret_text{one.secret}, model::blank::shown);
     describe(fields_, one);
     if (fields_.in_list && !one.rules.empty())
       json_.field("Legacy", true);
@@ -103,16 +102,22 @@ private:
     json_.field("ResolvedByAgent", asked_.query.option("agent"));
   }
 
-  // The policies that identities stand for.
+  // The policies that identities and templates stand for.
   static void imply(const model::acl_grants& grants,
                     std::vector<model::acl_policy>& to) {
-    constexpr const char* description = "synthetic policy";
-    for (auto& one : grants.services)
-      to.push_back(synthetic_policy(write_acl_rules(rules_of(one)), description,
-                                    one.datacenters));
-    for (auto& one : grants.nodes)
-      to.push_back(synthetic_policy(write_acl_rules(rules_of(one)), description,
-                                    {one.datacenter}));
+    auto add = [&](const model::templated_policy& link) {
+      if (auto policy = synthetic_policy(link))
+        to.push_back(*std::move(policy));
+    };
+    for (auto& [name, datacenters] : grants.services)
+      add({model::service_template, model::template_variables{name},
+           datacenters});
+    for (auto& [name, datacenter] : grants.nodes)
+      add({model::node_template,
+           model::template_variables{name},
+           {datacenter}});
+    for (auto& link : grants.templates)
+      add(link);
   }
 
   void write_legacy(const model::acl_token& one) {
@@ -158,10 +163,11 @@ rendered_ptr missing(const read_action& asked, modify_index index) {
   if (auto fault = name ? uuid_fault(asked.query.name) : ""; !fault.empty())
     return error_reply(500,
                        std::string("failed acl ") + name + " lookup: " + fault);
-  bool is_told = kind == acl_kind::token || kind == acl_kind::policy ||
-                 kind == acl_kind::token_of_secret ||
-                 kind == acl_kind::policy_of_name;
-  if (is_told)
+  if (kind == acl_kind::policy || kind == acl_kind::policy_of_name)
+    return with_index(
+        text_reply("Requested policy does not exist: ACL not found", 404),
+        index);
+  if (kind == acl_kind::token || kind == acl_kind::token_of_secret)
     return with_index(error_reply(403, model::token_not_found().text), index);
   return empty_reply(404);
 }

@@ -81,6 +81,12 @@ void write_grants(json_writer& json, const model::acl_grants& x) {
   for (auto& one : x.nodes)
     nodes.push_back(one.node);
   write_names(json, "NodeIdentities", nodes);
+  std::vector<std::string> templates;
+  for (auto& link : x.templates)
+    templates.push_back(link.name +
+                        (link.variables ? ":" + link.variables->name : ""));
+  if (!templates.empty())
+    write_names(json, "TemplatedPolicies", templates);
 }
 void write_shown(json_writer& json, const model::acl_token& x) {
   json.begin_object();
@@ -117,6 +123,12 @@ void write_shown(json_writer& json, const model::acl_binding_rule& x) {
   json.field("Selector", x.selector);
   json.field("BindType", x.bind_type);
   json.field("BindName", x.bind_name);
+  if (x.bind_variables) {
+    json.key("BindVars");
+    json.begin_object();
+    json.field("name", x.bind_variables->name);
+    json.end_object();
+  }
   json.end_object();
 }
 void write_shown(json_writer& json, const model::acl_auth_method& x) {

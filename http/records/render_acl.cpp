@@ -90,6 +90,7 @@ rendered_ptr render_replication(const acl_replication& what, bool pretty) {
   json.field("ReplicatedTokenIndex", what.tokens);
   json.field("LastSuccess", time(what.last_success));
   json.field("LastError", time(what.last_error));
+  json.field("LastErrorMessage", what.last_error_message);
   json.end_object();
   return json_reply(std::move(body), pretty);
 }
@@ -127,6 +128,7 @@ accept_login(const acl::login& asked, const model::acl_auth_method& by,
   token.local = by.token_locality != "global";
   token.grants.services = std::move(bound->services);
   token.grants.nodes = std::move(bound->nodes);
+  token.grants.templates = std::move(bound->templates);
   write_action out;
   out.command = model::acl_change{std::move(change)};
   out.response.pretty = pretty;

@@ -31,6 +31,7 @@ struct acl_replication {
   modify_index tokens = 0;
   wall_ns last_success = 0;
   wall_ns last_error = 0;
+  std::string last_error_message = {};
 };
 rendered_ptr render_replication(const acl_replication& what, bool pretty);
 

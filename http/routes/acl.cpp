@@ -3,7 +3,9 @@
 
 #include "http/routes/acl.hpp"
 #include "http/auth/credentials.hpp"
+#include "protocol/base/uuid.hpp"
 #include "protocol/model/acl/acl_links.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 
 namespace praetor::http::routes {
@@ -99,7 +101,7 @@ action put_token(const call& c) {
   change.ttl = given->ttl;
   change.now = c.node.wall_time();
   auto& token = change.token;
-  if (auto ok = grant(given->templates, c.node.datacenter, token.grants); !ok)
+  if (auto ok = normalize_templates(token.grants.templates); !ok)
     return bad_request("Invalid TemplatedPolicies: " + ok.failure().text);
   if (!c.rest.empty()) {
     if (!token.accessor.empty() && token.accessor != c.rest)
@@ -127,6 +129,7 @@ action clone_token(const call& c, std::string_view source) {
   change.token.accessor = c.node.make_id();
   change.token.secret = c.node.make_id();
   change.token.description = std::move(given->token.description);
+  change.token.name = std::move(given->token.name);
   auto id = change.token.accessor;
   return write_and_show(c, std::move(change), acl_kind::token, id);
 }
@@ -136,10 +139,17 @@ action clone_token(const call& c, std::string_view source) {
 action acl_bootstrap(const call& c) {
   if (auto early = settled(c))
     return *early;
+  auto secret = read_bootstrap_secret(c.from.body);
+  if (!secret)
+    return bad_request("Request decoding failed: " + secret.failure().text);
+  if (!secret->empty() && !is_uuid(*secret))
+    return bad_request("Invalid BootstrapSecret: it must be a UUID");
+  if (secret->starts_with(model::reserved_id_prefix))
+    return bad_request("Invalid BootstrapSecret: this UUID is reserved");
   model::acl_token_put change;
   change.how = model::acl_token_put::kind::bootstrap;
   change.token.accessor = c.node.make_id();
-  change.token.secret = c.node.make_id();
+  change.token.secret = secret->empty() ? c.node.make_id() : *secret;
   change.now = c.node.wall_time();
   if (c.node.bootstrap_reset)
     change.reset_index = c.node.bootstrap_reset();
@@ -154,6 +164,9 @@ action acl_bootstrap(const call& c) {
 // -- tokens ------------------------------------------------------------------
 
 action acl_tokens(const call& c) {
+  if (!c.from.query_value("authmethod-ns").empty())
+    return bad_request("Invalid query parameter: \"authmethod-ns\" - "
+                       "Namespaces are a Consul Enterprise feature");
   return read_linked(c, acl_kind::token,
                      {{"policy", acl_selector::policy},
                       {"role", acl_selector::role},
@@ -217,7 +230,12 @@ action acl_policy(const call& c) {
 action acl_policy_named(const call& c) {
   if (auto early = settled(c))
     return *early;
-  return read_one(c, acl_kind::policy_of_name, c.rest, "Missing policy Name");
+  // Consul's Go client escapes the name twice.
+  constexpr std::string_view escaped_slash = "%2f";
+  auto name = model::fold(c.rest);
+  if (auto at = name.find(escaped_slash); at != name.npos)
+    name.replace(at, escaped_slash.size(), "/");
+  return read_one(c, acl_kind::policy_of_name, name, "Missing policy Name");
 }
 
 action acl_roles(const call& c) {
@@ -236,8 +254,7 @@ action acl_role(const call& c) {
     return bad_request("Role decoding failed: " + given.failure().text);
   if (!take_id(c, given->role.id))
     return differs("Role ID");
-  if (auto ok = grant(given->templates, c.node.datacenter, given->role.grants);
-      !ok)
+  if (auto ok = normalize_templates(given->role.grants.templates); !ok)
     return bad_request("Invalid TemplatedPolicies: " + ok.failure().text);
   model::acl_role_put change{std::move(given->role), std::move(given->policies),
                              !c.rest.empty()};

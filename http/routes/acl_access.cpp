@@ -44,7 +44,7 @@ action acl_logout(const call& c) {
   if (auto early = settled(c))
     return *early;
   if (c.token.empty())
-    return refuse(403, "ACL not found");
+    return refuse(401, "Supplied token does not exist");
   return make_write(c, model::acl_remove{model::acl_remove::kind::login_token,
                                          c.token, c.token, 0});
 }

@@ -8,6 +8,8 @@
 namespace praetor::http::routes {
 namespace {
 
+using model::policy_template;
+
 // The answer for those who may read access control.
 action tell(const call& c, std::string body) {
   return acl_action{
@@ -17,7 +19,7 @@ action tell(const call& c, std::string body) {
 std::variant<const policy_template*, action> template_of(const call& c) {
   if (c.rest.empty())
     return bad_request("Missing templated policy Name");
-  if (auto* found = find_policy_template(c.rest))
+  if (auto* found = model::find_policy_template(c.rest))
     return found;
   return bad_request("Invalid templated policy Name: " + std::string(c.rest));
 }
@@ -30,7 +32,7 @@ action acl_templates(const call& c) {
   std::string body;
   json_writer json(body, pretty(c));
   json.begin_object();
-  for (auto& one : policy_templates()) {
+  for (auto& one : model::policy_templates()) {
     json.key_text(one.name);
     write(json, one);
   }
@@ -60,16 +62,13 @@ action acl_template_preview(const call& c) {
   auto name = read_template_variable(c.from.body);
   if (!name)
     return bad_request("Failed to decode request body: " + name.failure().text);
-  auto rules = fill_in(one, *name);
-  if (!rules)
-    return bad_request(rules.failure().text);
+  auto policy = synthetic_policy(
+      {std::string(one.name), model::template_variables{*name}});
+  if (!policy)
+    return bad_request(policy.failure().text);
   std::string body;
   json_writer json(body, pretty(c));
-  write_acl_policy(json,
-                   synthetic_policy(*std::move(rules),
-                                    "synthetic policy generated from templated "
-                                    "policy: " +
-                                        std::string(one.name)));
+  write_acl_policy(json, *policy);
   return tell(c, std::move(body));
 }
 

@@ -86,6 +86,11 @@ private:
     x = from.text(name) == "delete" ? model::session_behavior::remove
                                     : model::session_behavior::release;
   }
+  void read(std::string_view name,
+            std::optional<model::template_variables>& x) {
+    if (is_there(from, name))
+      read(name, x.emplace());
+  }
   // An absent coordinate has no vector, and is as invalid as that.
   void read(std::string_view name, model::coordinate& x) {
     map_fields inner{part(from, name)};

@@ -1,6 +1,7 @@
 #include "storage/state/acl_access.hpp"
 
 #include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
@@ -52,6 +53,9 @@ private:
     for (auto& one : grants.nodes)
       if (one.datacenter == datacenter_)
         merge(rules_, rules_of(one));
+    for (auto& link : grants.templates)
+      if (auto text = render_template(link); text && is_meant(link.datacenters))
+        add(*text, model::rule_syntax::current);
   }
 
   // Rules in the table can be parsed, because they were checked before they

@@ -228,7 +228,10 @@ status acl_changer::operator()(const model::acl_binding_rule_put& asked) {
   auto blank = method->type == "kubernetes" && !is_later
                    ? model::acl_identity()
                    : model::blank_identity(*method);
-  if (auto ok = check_binding(made, blank); !ok)
+  // A rule that binds a template was validated before it was proposed.
+  bool is_validated = made.modified == model::by_current_rules &&
+                      made.bind_type == model::template_bind_type;
+  if (auto ok = is_validated ? status() : check_binding(made, blank); !ok)
     return ok;
   set(std::move(made), on_.indexes_.binding_rules);
   return {};
@@ -253,10 +256,9 @@ status acl_changer::operator()(const model::acl_auth_method_put& asked) {
   if (made.type != "jwt" && made.type != "kubernetes")
     return invalid("Type should be one of: [jwt kubernetes]");
   auto ttl = made.max_token_ttl;
-  if (ttl != span{} && ttl > model::token_ttl_max)
+  if (auto limit = model::token_ttl_limit(made.modified); ttl > limit)
     return refuse_change("MaxTokenTTL " + format_duration(ttl) +
-                         " cannot be more than " +
-                         format_duration(model::token_ttl_max));
+                         " cannot be more than " + format_duration(limit));
   if (ttl != span{} && ttl < model::token_ttl_min)
     return refuse_change("MaxTokenTTL " + format_duration(ttl) +
                          " cannot be less than " +

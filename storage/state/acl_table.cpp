@@ -2,6 +2,7 @@
 
 #include "protocol/base/blake2b.hpp"
 #include "protocol/model/acl/acl_links.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 
 #include <algorithm>
 #include <set>
@@ -49,6 +50,15 @@ bool has(const std::vector<std::string>& ids, const std::string& wanted) {
   });
 }
 
+bool grants_service(const model::acl_grants& grants, const std::string& name) {
+  auto is_identity = [&](auto& identity) { return identity.service == name; };
+  auto is_template = [&](auto& link) {
+    return link.name == model::service_template && variable_of(link) == name;
+  };
+  return std::ranges::any_of(grants.services, is_identity) ||
+         std::ranges::any_of(grants.templates, is_template);
+}
+
 // Which tokens and roles a list is about.
 struct linked_to {
   const model::read_query& query;
@@ -63,12 +73,8 @@ struct linked_to {
       return has(one.roles, query.name);
     case acl_selector::auth_method:
       return model::equal_folded(one.auth_method, query.name);
-    case acl_selector::service: {
-      auto& all = one.grants.services;
-      return std::any_of(all.begin(), all.end(), [&](auto& identity) {
-        return identity.service == query.name;
-      });
-    }
+    case acl_selector::service:
+      return grants_service(one.grants, fold(query.name));
     }
     return false;
   }
@@ -300,6 +306,11 @@ std::string text_of(const model::acl_grants& grants,
   }
   for (auto& one : grants.nodes)
     text += one.node + one.datacenter;
+  for (auto& link : grants.templates) {
+    text += link.id + link.name + variable_of(link);
+    for (auto& name : link.datacenters)
+      text += name;
+  }
   return text;
 }
 

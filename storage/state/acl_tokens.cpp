@@ -70,8 +70,7 @@ status acl_changer::operator()(const acl_token_put& asked) {
     return ok;
   if (!made.rules.empty())
     return refuse_change("Rules cannot be specified for this token");
-  bool has_rights = !made.grants.policies.empty() || !made.roles.empty() ||
-                    !made.grants.services.empty() || !made.grants.nodes.empty();
+  bool has_rights = !made.roles.empty() || made.grants != model::acl_grants();
   if (asked.how == kind::login && !has_rights)
     return fail(errc::denied,
                 "Permission denied: no binding rule of the auth method grants "
@@ -123,8 +122,9 @@ status acl_changer::set_end(span ttl, model::acl_token& made) {
     return refuse_change(
         "Token Expiration TTL and Expiration Time cannot both be "
         "set");
-  if (ttl > span{})
-    made.expires = made.made + ttl.count();
+  if (ttl > span{} &&
+      __builtin_add_overflow(made.made, ttl.count(), &made.expires))
+    return refuse_change("ExpirationTime cannot be after the year 2261");
   if (made.expires == 0)
     return {};
   PRAETOR_ASSERT(ttl >= span{});
@@ -132,9 +132,9 @@ status acl_changer::set_end(span ttl, model::acl_token& made) {
     return refuse_change("ExpirationTime cannot be before CreateTime");
   span left{made.expires - made.made};
   auto was = " in the future (was " + format_duration(left) + ")";
-  if (left > model::token_ttl_max)
+  if (auto limit = model::token_ttl_limit(made.modified); left > limit)
     return refuse_change("ExpirationTime cannot be more than " +
-                         format_duration(model::token_ttl_max) + was);
+                         format_duration(limit) + was);
   if (left < model::token_ttl_min)
     return refuse_change("ExpirationTime cannot be less than " +
                          format_duration(model::token_ttl_min) + was);

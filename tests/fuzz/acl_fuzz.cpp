@@ -4,7 +4,9 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
+#include "protocol/model/acl/acl_fields.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 
 using namespace praetor;
 using namespace praetor::model;
@@ -29,5 +31,22 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   rule.bind_type = "role";
   (void)check_binding(rule, {{{"name", ""}}, {{"groups", {}}}});
   (void)check_binding(rule, {{{"name", ""}}, {}, true});
+  (void)check_new_rules(text);
+  rule.bind_type = template_bind_type;
+  rule.selector.clear();
+  rule.bind_name = "builtin/api-gateway";
+  rule.bind_variables = template_variables{text};
+  (void)check_template_binding(rule, {{{"name", ""}}, {}});
+  if (auto rendered = render_template({rule.bind_name, rule.bind_variables}))
+    PRAETOR_ASSERT(parse_acl_rules(*rendered) && check_new_rules(*rendered));
+  // The input as a stored link to a template.
+  acl_role role;
+  role.grants.policies = {later::mark + text};
+  auto bytes = archive::written(
+      [&](archive::writer& out) { fields(out, std::as_const(role)); });
+  archive::reader in{byte_reader(bytes)};
+  acl_role decoded;
+  fields(in, decoded);
+  PRAETOR_ASSERT(!in.failed());
   return 0;
 }

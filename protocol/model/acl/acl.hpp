@@ -39,11 +39,28 @@ struct node_identity {
   friend bool operator==(const node_identity&, const node_identity&) = default;
 };
 
+struct template_variables {
+  std::string name;
+  friend bool operator==(const template_variables&,
+                         const template_variables&) = default;
+};
+
+/// Grants the rules of a built-in template (acl_templates.hpp).
+struct templated_policy {
+  std::string name;
+  std::optional<template_variables> variables = {};
+  std::vector<std::string> datacenters = {}; // empty: all
+  std::string id = {};                       // of the template
+  friend bool operator==(const templated_policy&,
+                         const templated_policy&) = default;
+};
+
 /// The sources of the rights of a token or role.
 struct acl_grants {
   std::vector<std::string> policies; // ids
   std::vector<service_identity> services;
   std::vector<node_identity> nodes;
+  std::vector<templated_policy> templates = {};
   friend bool operator==(const acl_grants&, const acl_grants&) = default;
 };
 
@@ -91,6 +108,8 @@ struct acl_role {
   friend bool operator==(const acl_role&, const acl_role&) = default;
 };
 
+inline constexpr const char* template_bind_type = "templated-policy";
+
 /// Gives rights to logins whose credentials an auth method has accepted.
 struct acl_binding_rule {
   std::string id;
@@ -101,6 +120,8 @@ struct acl_binding_rule {
   std::string bind_name; // may refer to the identity
   modify_index created = 0;
   modify_index modified = 0;
+  /// Only with `template_bind_type`. The values may refer to the identity.
+  std::optional<template_variables> bind_variables = {};
   friend bool operator==(const acl_binding_rule&,
                          const acl_binding_rule&) = default;
 };
@@ -132,7 +153,8 @@ inline constexpr const char* reserved_id_prefix =
 /// token.
 inline constexpr const char* anonymous_secret = "anonymous";
 
-/// The shortest and the longest lifetime of a token that expires.
+/// The shortest and the longest lifetime of a token that expires. See also
+/// `token_ttl_limit`.
 inline constexpr span token_ttl_min = std::chrono::minutes(1);
 inline constexpr span token_ttl_max = std::chrono::hours(24);
 
@@ -142,6 +164,16 @@ inline constexpr span token_ttl_max = std::chrono::hours(24);
 /// release would refuse it: then later rules hold for it. The same text in an
 /// old log stays refused, whoever applies it.
 inline constexpr modify_index by_later_rules = ~modify_index{0};
+/// The `modified` of a token, auth method or binding rule that is written
+/// under the rules of the feature gate `current-api` (acl_gate.hpp).
+inline constexpr modify_index by_current_rules = by_later_rules - 1;
+
+/// The longest token lifetime in a command whose record has this `modified`.
+/// 200 years keep expiration times within the range of `wall_ns`.
+constexpr span token_ttl_limit(modify_index modified) {
+  return modified == by_current_rules ? std::chrono::hours(200 * 365 * 24)
+                                      : token_ttl_max;
+}
 
 /// Creates a token, or replaces the one with its accessor. The node that
 /// proposes the command sets its times.

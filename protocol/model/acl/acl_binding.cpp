@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/hcl/hcl.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/filter/filter_fields.hpp"
 #include "protocol/model/filter/filter_grammar.hpp"
 #include "protocol/model/filter/filter_text.hpp"
@@ -140,6 +141,19 @@ result<std::string> name_for(const std::string& pattern,
   return parsed->evaluate(scope);
 }
 
+result<templated_policy> template_for(const acl_binding_rule& rule,
+                                      const acl_identity& who) {
+  PRAETOR_ASSERT(rule.bind_type == template_bind_type);
+  templated_policy link{rule.bind_name};
+  if (rule.bind_variables) {
+    auto value = name_for(rule.bind_variables->name, who);
+    if (!value)
+      return value.failure();
+    link.variables = template_variables{*std::move(value)};
+  }
+  return link;
+}
+
 bool may_be_bound(const std::string& type, std::string name) {
   if (type == "policy") {
     if (auto slash = name.find('/'); slash != name.npos)
@@ -200,6 +214,21 @@ status check_selector(const std::string& selector, pattern_compiler compile) {
   return selector_status(selector, nullptr, compile);
 }
 
+status check_template_binding(const acl_binding_rule& rule,
+                              acl_identity blank) {
+  if (auto ok = selector_status(rule.selector, &blank, nullptr); !ok)
+    return ok;
+  for (auto& [name, value] : blank.values)
+    value = "fake";
+  auto link = template_for(rule, blank);
+  auto rules = link ? render_template(*link) : link.failure();
+  if (!rules)
+    return fail(errc::bad_input,
+                "Invalid Binding Rule: invalid BindName or BindVars: " +
+                    rules.failure().text);
+  return {};
+}
+
 status check_binding(const acl_binding_rule& rule, const acl_identity& blank) {
   auto refuse = [](const std::string& why) {
     return fail(errc::bad_input, "Invalid Binding Rule: " + why);
@@ -240,6 +269,14 @@ result<bound_rights> bind(const std::vector<acl_binding_rule_ptr>& rules,
     if (!by || !matches(*by, who))
       continue; // an invalid selector matches nobody
     auto& type = rule->bind_type;
+    if (type == template_bind_type) {
+      auto link = template_for(*rule, who);
+      if (!link)
+        return fail(errc::bad_input,
+                    "failed to interpolate BindVars: " + link.failure().text);
+      out.templates.push_back(*std::move(link));
+      continue;
+    }
     auto name = name_for(rule->bind_name, who);
     if (!name)
       return fail(errc::bad_input,
@@ -259,6 +296,8 @@ result<bound_rights> bind(const std::vector<acl_binding_rule_ptr>& rules,
     else
       out.roles.push_back(*name);
   }
+  if (auto ok = normalize_templates(out.templates); !ok)
+    return ok.failure();
   return out;
 }
 

@@ -29,6 +29,9 @@ acl_identity blank_identity(const acl_auth_method& method);
 /// Errors are worded as Consul's. Regular expressions in the selector are not
 /// checked: applying the log uses this.
 status check_binding(const acl_binding_rule& rule, const acl_identity& blank);
+/// Checks a rule of `template_bind_type` before it is proposed. Applying the
+/// log must not depend on the templates that a release knows.
+status check_template_binding(const acl_binding_rule& rule, acl_identity blank);
 /// Checks a selector with its regular expressions, before its rule enters the
 /// log.
 status check_selector(const std::string& selector, pattern_compiler compile);
@@ -40,6 +43,7 @@ struct bound_rights {
   std::vector<node_identity> nodes;
   std::vector<std::string> roles;
   std::vector<std::string> policies;
+  std::vector<templated_policy> templates = {};
   friend bool operator==(const bound_rights&, const bound_rights&) = default;
 };
 

@@ -20,10 +20,6 @@ struct role_links {
 };
 
 template <class Archive, class T>
-void describe(archive::plain<Archive>& v, policy_links<T>& x) {
-  v.value(x.ids);
-}
-template <class Archive, class T>
 void describe(archive::plain<Archive>& v, role_links<T>& x) {
   v.value(x.ids);
 }
@@ -49,12 +45,53 @@ void describe(V& v, T& x) {
   v.field("Datacenter", datacenter, blank::shown);
 }
 
+template <class V, is_a<template_variables> T>
+void describe(V& v, T& x) {
+  auto& [name] = x;
+  // Consul's API and its snapshots spell this field differently.
+  if constexpr (requires { v.json; })
+    v.field("name", name, blank::left_out);
+  else
+    v.field("Name", name, blank::left_out);
+}
+
+template <class V, is_a<templated_policy> T>
+void describe(V& v, T& x) {
+  auto& [name, variables, datacenters, id] = x;
+  v.field("TemplateID", id, blank::left_out);
+  v.field("TemplateName", name, blank::left_out);
+  v.field("TemplateVariables", variables, blank::left_out);
+  v.field("Datacenters", datacenters, blank::left_out);
+}
+
+/// The log and snapshots store templated policies among the policy IDs. To an
+/// older release they are links to deleted policies, which grant nothing.
+void stored_policies(archive::plain<archive::writer>& out,
+                     const acl_grants& grants);
+void stored_policies(archive::plain<archive::reader>& in, acl_grants& grants);
+
+/// The log and snapshots store the bind variables after the bind name.
+void stored_bind_name(archive::plain<archive::writer>& out,
+                      const acl_binding_rule& rule);
+void stored_bind_name(archive::plain<archive::reader>& in,
+                      acl_binding_rule& rule);
+
+template <class V, is_a<acl_grants> T>
+void describe_policies(V& v, T& x) {
+  if constexpr (requires { V::is_in_log_order; })
+    stored_policies(v, x);
+  else
+    v.field("Policies", policy_links{x.policies}, blank::left_out);
+}
+
 /// The grants of a token or role, without its policies.
 template <class V, is_a<acl_grants> T>
 void describe_identities(V& v, T& x) {
-  auto& [policies, services, nodes] = x;
+  auto& [policies, services, nodes, templates] = x;
   v.field("ServiceIdentities", services, blank::left_out);
   v.field("NodeIdentities", nodes, blank::left_out);
+  if constexpr (!requires { V::is_in_log_order; })
+    v.field("TemplatedPolicies", templates, blank::left_out);
 }
 
 template <class V, class Hash, class Index>
@@ -69,12 +106,12 @@ void describe(V& v, T& x) {
   auto& [accessor, secret, description, grants, roles, local, method, expires,
          made, type, rules, hash, created, modified, title, datacenter] = x;
   v.field("AccessorID", accessor, blank::shown);
-  v.detail("SecretID", secret_text{secret}, blank::shown);
+  v.field("SecretID", secret_text{secret}, blank::shown);
   field_with_later(v, "Description", description, blank::shown, title,
                    datacenter);
   if constexpr (!requires { V::is_in_log_order; })
     v.field("Name", title, blank::left_out);
-  v.field("Policies", policy_links{grants.policies}, blank::left_out);
+  describe_policies(v, grants);
   swapped(
       v, [&] { describe_identities(v, x.grants); },
       [&] { v.field("Roles", role_links{x.roles}, blank::left_out); });
@@ -109,20 +146,26 @@ void describe(V& v, T& x) {
   v.field("ID", id, blank::shown);
   v.field("Name", name, blank::shown);
   v.field("Description", description, blank::shown);
-  v.field("Policies", policy_links{grants.policies}, blank::left_out);
+  describe_policies(v, grants);
   describe_identities(v, grants);
   describe_end(v, hash, created, modified);
 }
 
 template <class V, is_a<acl_binding_rule> T>
 void describe(V& v, T& x) {
-  auto& [id, description, method, selector, type, name, created, modified] = x;
+  auto& [id, description, method, selector, type, name, created, modified,
+         variables] = x;
   v.field("ID", id, blank::shown);
   v.field("Description", description, blank::shown);
   v.field("AuthMethod", method, blank::shown);
   v.field("Selector", selector, blank::shown);
   v.field("BindType", type, blank::shown);
-  v.field("BindName", name, blank::shown);
+  if constexpr (requires { V::is_in_log_order; }) {
+    stored_bind_name(v, x);
+  } else {
+    v.field("BindName", name, blank::shown);
+    v.field("BindVars", variables, blank::left_out);
+  }
   v.field("CreateIndex", created, blank::shown);
   v.field("ModifyIndex", modified, blank::shown);
 }
@@ -139,8 +182,8 @@ void describe(V& v, T& x) {
         v.field("DisplayName", x.display_name, blank::left_out);
         v.field("Description", x.description, blank::left_out);
       },
-      [&] { v.detail("MaxTokenTTL", x.max_token_ttl, blank::left_out); });
-  v.detail("TokenLocality", locality, blank::left_out);
+      [&] { v.field("MaxTokenTTL", x.max_token_ttl, blank::left_out); });
+  v.field("TokenLocality", locality, blank::left_out);
   v.detail("Config", object_text{config}, blank::shown);
   v.field("CreateIndex", created, blank::shown);
   v.field("ModifyIndex", modified, blank::shown);

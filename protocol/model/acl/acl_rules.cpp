@@ -5,6 +5,7 @@
 #include "protocol/model/query.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace praetor::model {
 namespace {
@@ -27,6 +28,13 @@ constexpr resource_words words[] = {
 
 constexpr std::pair<const char*, resource> mesh_words[] = {
     {"mesh", resource::mesh}, {"peering", resource::peering}};
+
+constexpr std::string_view unnamed_rules[] = {"acl", "keyring", "mesh",
+                                              "operator", "peering"};
+
+constexpr const char* valid_rules_hint =
+    "expected acl, keyring, mesh, operator, peering, or one of agent, event, "
+    "key, node, query, service and session, with or without _prefix";
 
 std::string quoted_name(std::string_view text) {
   std::string out = "\"";
@@ -87,6 +95,7 @@ struct written_rule {
   std::string name;
   std::string policy;
   std::string intentions;
+  bool is_in_list = false; // {"key": {"NAME": [{"policy": ...}]}}
 };
 
 class rule_reader {
@@ -114,19 +123,75 @@ public:
       return ok.failure();
     if (syntax_ == rule_syntax::current)
       for (auto [name, what] : mesh_words)
-        if (!read_plain(name, what))
+        if (auto ok = read_plain(name, what); !ok) {
+          tolerate(ok.failure());
           out_.plain[static_cast<std::size_t>(what)] = access::deny;
+        }
+    note_unknown_rules();
     return std::move(out_);
   }
 
-  status check_mesh() {
-    for (auto [name, what] : mesh_words)
-      if (auto ok = read_plain(name, what); !ok)
-        return ok;
-    return {};
-  }
+  /// The first mistake that `read` has tolerated.
+  const status& mistake() const { return mistake_; }
 
 private:
+  void tolerate(error why) {
+    PRAETOR_ASSERT(why.code != errc::ok);
+    if (mistake_)
+      mistake_ = std::move(why);
+  }
+  void tolerate(const hcl_token& at, const std::string& why) {
+    if (mistake_)
+      tolerate(unreadable("At " + at.place + ": " + why));
+  }
+
+  void note_repeated(const hcl_token& key, std::set<std::string>& seen) {
+    if (!seen.insert(fold(key.value)).second)
+      tolerate(key,
+               quoted_name(key.value) +
+                   " was already set. Each argument can only be defined once");
+  }
+
+  void note_unknown_rules() {
+    constexpr std::string_view suffix = "_prefix";
+    std::set<std::string> seen;
+    for (auto& item : items_) {
+      auto& key = item.keys.front();
+      auto name = fold(key.value);
+      if (std::ranges::count(unnamed_rules, name) > 0) {
+        note_repeated(key, seen);
+        continue;
+      }
+      if (name.ends_with(suffix))
+        name.resize(name.size() - suffix.size());
+      // Consul has removed workload identities, but still accepts their rules.
+      if (name == "identity" || std::ranges::any_of(words, [&](auto& known) {
+            return name == known.name;
+          }))
+        continue;
+      bool is_enterprise = name == "namespace" || name == "partition";
+      tolerate(key,
+               "unknown rule " + quoted_name(key.value) + ": " +
+                   (is_enterprise ? name + "s are a Consul Enterprise feature"
+                                  : valid_rules_hint));
+    }
+  }
+
+  void note_unknown_fields(const std::string& rule,
+                           const std::vector<hcl_item>& fields) {
+    bool is_service = rule.starts_with("service");
+    std::set<std::string> seen;
+    for (auto& field : fields) {
+      auto& key = field.keys.front();
+      if (!equal_folded(key.value, "policy") &&
+          !(is_service && equal_folded(key.value, "intentions")))
+        tolerate(key, "unknown field " + quoted_name(key.value) + " in the " +
+                          rule + " rule: expected policy" +
+                          (is_service ? " or intentions" : ""));
+      note_repeated(key, seen);
+    }
+  }
+
   status read_plain(const std::string& name, resource what) {
     auto given = text_of(items_, name, "root." + name);
     if (!given)
@@ -155,6 +220,7 @@ private:
       auto intentions = text_of(fields, "intentions", place + "Intentions");
       if (!intentions)
         return intentions.failure();
+      note_unknown_fields(name, fields);
       out.push_back({label, *policy, *intentions});
       return {};
     };
@@ -169,11 +235,24 @@ private:
       objects.push_back(&element);
     if (value.kind == hcl_kind::object)
       objects.push_back(&value);
-    for (auto* object : objects)
-      for (auto& inner : object->items)
+    auto usage = "expected " + name + " \"NAME\" { policy = ... }";
+    for (auto* object : objects) {
+      if (object->kind != hcl_kind::object)
+        tolerate(item.keys.front(), usage);
+      for (auto& inner : object->items) {
+        auto& label = inner.keys.front();
+        if (inner.value.kind == hcl_kind::scalar)
+          tolerate(label, usage);
         if (inner.value.kind == hcl_kind::object)
-          if (auto ok = add(inner.keys.front().value, inner.value.items); !ok)
+          if (auto ok = add(label.value, inner.value.items); !ok)
             return ok;
+        for (auto& body : inner.value.elements) {
+          if (!add(label.value, body.items))
+            out.push_back({label.value, "", ""});
+          out.back().is_in_list = true;
+        }
+      }
+    }
     return {};
   }
 
@@ -185,8 +264,14 @@ private:
         if (auto ok = collect(item, name, found); !ok)
           return ok;
     for (auto& one : found)
-      if (auto ok = take(about, name, one, is_prefix); !ok)
-        return ok;
+      if (auto ok = take(about, name, one, is_prefix); !ok) {
+        if (!one.is_in_list)
+          return ok;
+        // Earlier releases skip this form, so the log must still accept it.
+        tolerate(ok.failure());
+        auto denied = take(about, name, {one.name, "deny", ""}, is_prefix);
+        PRAETOR_ASSERT(denied);
+      }
     return {};
   }
 
@@ -228,6 +313,7 @@ private:
   const std::vector<hcl_item>& items_;
   rule_syntax syntax_;
   acl_rules out_;
+  status mistake_;
 };
 
 const char* name_of(access one) {
@@ -312,12 +398,14 @@ result<acl_rules> parse_acl_rules(std::string_view text, rule_syntax syntax) {
   return rules;
 }
 
-status check_mesh_rules(std::string_view text) {
+status check_new_rules(std::string_view text) {
   if (text.size() > acl_rules_bytes_max)
     return {}; // `parse_acl_rules` reports it, as it does syntax errors
   auto parsed = parse_hcl(text);
-  return parsed ? rule_reader(*parsed, rule_syntax::current).check_mesh()
-                : status();
+  if (!parsed)
+    return {};
+  rule_reader reader(*parsed, rule_syntax::current);
+  return reader.read() ? reader.mistake() : status();
 }
 
 std::string write_acl_rules(const acl_rules& rules) {

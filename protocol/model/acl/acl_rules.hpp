@@ -1,6 +1,6 @@
 #pragma once
 
-// Parses and writes the rules of ACL policies: HCL or JSON, as in Consul 1.8.
+// Parses and writes the rules of ACL policies: HCL or JSON.
 
 #include "protocol/base/result.hpp"
 #include "protocol/model/acl/acl.hpp"
@@ -17,10 +17,11 @@ inline constexpr std::size_t acl_rules_bytes_max = std::size_t{512} << 10;
 result<acl_rules> parse_acl_rules(std::string_view text,
                                   rule_syntax syntax = rule_syntax::current);
 
-/// Rejects an invalid `mesh` or `peering` rule in a policy that is about to be
-/// proposed. `parse_acl_rules` reads such a rule as "deny" instead: the log and
-/// stored policies may contain it, because earlier releases ignore both.
-status check_mesh_rules(std::string_view text);
+/// Rejects, in a policy that is about to be proposed, what `parse_acl_rules`
+/// must tolerate because stored policies contain it: unknown names, repeated
+/// attributes, and invalid rules that earlier releases ignore. The parser reads
+/// the latter as "deny".
+status check_new_rules(std::string_view text);
 
 /// Writes rules as text that parses to the same rules.
 std::string write_acl_rules(const acl_rules& rules);

@@ -52,9 +52,9 @@ TEST_CASE("a second policy that reads the mesh does not narrow management") {
 
 TEST_CASE("an invalid mesh rule is rejected when new, and denies when stored") {
   auto rules = R"(mesh = "zap" operator = "write")";
-  CHECK(check_mesh_rules(rules).failure().text ==
+  CHECK(check_new_rules(rules).failure().text ==
         R"(Invalid mesh policy: "zap")");
-  CHECK(check_mesh_rules(R"(mesh = "read" peering = "deny")"));
+  CHECK(check_new_rules(R"(mesh = "read" peering = "deny")"));
   CHECK(token(rules).allows(resource::operators, access::write));
   CHECK_FALSE(token(rules).allows(resource::mesh, access::read));
 }

@@ -1,0 +1,75 @@
+#include "protocol/model/acl/acl_gate.hpp"
+
+#include "protocol/base/assert.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
+#include "protocol/model/command.hpp"
+
+#include <utility>
+
+namespace praetor::model {
+namespace {
+
+error acl_gate_closed(const std::string& feature) {
+  return fail(errc::unavailable,
+              feature + " are not available until 24 hours after the last "
+                        "server is upgraded (see 'praetor operator features')");
+}
+
+bool is_long_lived(const acl_token_put& put) {
+  auto expires = span(put.token.expires);
+  return put.ttl > token_ttl_max ||
+         (put.how != acl_token_put::kind::update && expires > span{} &&
+          expires - token_ttl_max > span(put.now));
+}
+
+} // namespace
+
+acl_grants* grants_of(acl_change& change) {
+  PRAETOR_ASSERT(!change.what.valueless_by_exception());
+  if (auto* put = std::get_if<acl_token_put>(&change.what))
+    return &put->token.grants;
+  auto* put = std::get_if<acl_role_put>(&change.what);
+  return put ? &put->role.grants : nullptr;
+}
+
+status pass_acl_gate(acl_change& change, bool is_open) {
+  auto* token = std::get_if<acl_token_put>(&change.what);
+  auto* method = std::get_if<acl_auth_method_put>(&change.what);
+  auto* binding = std::get_if<acl_binding_rule_put>(&change.what);
+  modify_index marker = is_open ? by_current_rules : 0;
+  if (token)
+    token->token.modified = marker;
+  if (method)
+    method->method.modified = marker;
+  bool binds_template =
+      binding && binding->rule.bind_type == template_bind_type;
+  if (binds_template)
+    binding->rule.modified = marker;
+  if (is_open)
+    return {};
+  const auto* grants = grants_of(change);
+  if (binds_template || (grants && !grants->templates.empty()))
+    return acl_gate_closed("templated policies");
+  if ((token && is_long_lived(*token)) ||
+      (method && method->method.max_token_ttl > token_ttl_max))
+    return acl_gate_closed("token lifetimes above 24 hours");
+  return {};
+}
+
+void templates_to_identities(acl_grants& grants,
+                             const std::string& datacenter) {
+  for (auto& link : std::exchange(grants.templates, {})) {
+    if (link.name == service_template) {
+      grants.services.push_back({variable_of(link), link.datacenters});
+    } else if (link.name == node_template) {
+      if (link.datacenters.empty())
+        link.datacenters.push_back(datacenter);
+      for (const auto& scope : link.datacenters)
+        grants.nodes.push_back({variable_of(link), scope});
+    } else {
+      grants.templates.push_back(std::move(link));
+    }
+  }
+}
+
+} // namespace praetor::model

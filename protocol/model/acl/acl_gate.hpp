@@ -1,0 +1,25 @@
+#pragma once
+
+// The ACL writes behind the feature gate `current-api`: templated policies, and
+// token lifetimes above `token_ttl_max`.
+
+#include "protocol/base/result.hpp"
+#include "protocol/model/acl/acl.hpp"
+
+namespace praetor::model {
+
+struct acl_change;
+
+/// Every ACL change passes through here before it is proposed. An open gate
+/// marks it with `by_current_rules`. A closed gate rejects a change that older
+/// servers would apply differently.
+status pass_acl_gate(acl_change& change, bool is_open);
+
+/// The grants of the token or role that a change writes, or null.
+acl_grants* grants_of(acl_change& change);
+
+/// Replaces the links to `builtin/service` and `builtin/node` with identities,
+/// as older releases do. A node without datacenters gets `datacenter`.
+void templates_to_identities(acl_grants& grants, const std::string& datacenter);
+
+} // namespace praetor::model

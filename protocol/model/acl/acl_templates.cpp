@@ -1,0 +1,128 @@
+#include "protocol/model/acl/acl_templates.hpp"
+
+#include "protocol/base/assert.hpp"
+#include "protocol/model/acl/acl_binding.hpp"
+#include "protocol/model/filter/filter_text.hpp"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+namespace praetor::model {
+namespace {
+
+constexpr std::string_view name_placeholder = "{{.Name}}";
+constexpr std::size_t template_variable_max = 256;
+
+// The IDs are Consul's, and are part of the hashes of tokens and roles.
+constexpr policy_template builtin_templates[] = {
+    {"builtin/api-gateway", "00000000-0000-0000-0000-000000000008",
+     "Lets an API gateway register itself and read the catalog and the mesh "
+     "configuration.",
+     "\nmesh = \"read\""
+     "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nservice_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nservice \"{{.Name}}\" {\n\tpolicy = \"write\"\n}"},
+    {"builtin/dns", "00000000-0000-0000-0000-000000000005",
+     "Lets DNS lookups read nodes, services and prepared queries.",
+     "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nservice_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nquery_prefix \"\" {\n\tpolicy = \"read\"\n}"},
+    {node_template, "00000000-0000-0000-0000-000000000004",
+     "Lets an agent register its node and read services.",
+     "\nnode \"{{.Name}}\" {\n\tpolicy = \"write\"\n}"
+     "\nservice_prefix \"\" {\n\tpolicy = \"read\"\n}"},
+    {"builtin/nomad-client", "00000000-0000-0000-0000-000000000009",
+     "Lets a Nomad client register services and read keys.",
+     "\nagent_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nservice_prefix \"\" {\n\tpolicy = \"write\"\n}"
+     "\nkey_prefix \"\" {\n\tpolicy = \"read\"\n}"},
+    {"builtin/nomad-server", "00000000-0000-0000-0000-000000000006",
+     "Lets a Nomad server register services and manage ACLs.",
+     "\nacl = \"write\""
+     "\nagent_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nservice_prefix \"\" {\n\tpolicy = \"write\"\n}"},
+    {service_template, "00000000-0000-0000-0000-000000000003",
+     "Lets a service and its sidecar proxy register themselves and discover "
+     "other services.",
+     "\nservice \"{{.Name}}\" {\n\tpolicy = \"write\"\n}"
+     "\nservice \"{{.Name}}-sidecar-proxy\" {\n\tpolicy = \"write\"\n}"
+     "\nservice_prefix \"\" {\n\tpolicy = \"read\"\n}"
+     "\nnode_prefix \"\" {\n\tpolicy = \"read\"\n}"},
+};
+
+status check_template_variable(const templated_policy& link) {
+  auto value = variable_of(link);
+  auto subject = "templated policy " + model::quoted(link.name);
+  if (value.empty())
+    return fail(errc::bad_input, subject + " requires the variable \"name\"");
+  bool is_identity =
+      link.name == service_template || link.name == node_template;
+  if (is_identity ? is_identity_name(value)
+                  : is_acl_name(value, template_variable_max))
+    return {};
+  return fail(errc::bad_input,
+              subject + " has an invalid name. Only " +
+                  (is_identity ? "lowercase " : "") +
+                  "alphanumeric characters, '-' and '_' are allowed, up to " +
+                  std::to_string(template_variable_max));
+}
+
+} // namespace
+
+bool policy_template::has_variable() const {
+  return rules.find(name_placeholder) != std::string_view::npos;
+}
+
+std::span<const policy_template> policy_templates() {
+  return builtin_templates;
+}
+
+const policy_template* find_policy_template(std::string_view name) {
+  const auto* found =
+      std::ranges::find(builtin_templates, name, &policy_template::name);
+  return found == std::end(builtin_templates) ? nullptr : found;
+}
+
+std::string variable_of(const templated_policy& link) {
+  return link.variables ? link.variables->name : "";
+}
+
+result<std::string> render_template(const templated_policy& link) {
+  const auto* source = find_policy_template(link.name);
+  if (!source)
+    return fail(errc::bad_input,
+                "unknown templated policy " + model::quoted(link.name));
+  std::string rules(source->rules);
+  if (!source->has_variable())
+    return rules;
+  if (auto ok = check_template_variable(link); !ok)
+    return ok.failure();
+  auto value = variable_of(link);
+  PRAETOR_ASSERT(value.find_first_of("\"\\{") == std::string::npos);
+  for (auto at = rules.find(name_placeholder); at != std::string::npos;
+       at = rules.find(name_placeholder, at))
+    rules.replace(at, name_placeholder.size(), value);
+  return rules;
+}
+
+status normalize_templates(std::vector<templated_policy>& links) {
+  std::set<std::tuple<std::string, std::string, std::vector<std::string>>> seen;
+  std::vector<templated_policy> distinct;
+  for (auto link : links) {
+    if (auto rules = render_template(link); !rules)
+      return rules.failure();
+    const auto* source = find_policy_template(link.name);
+    PRAETOR_ASSERT(source);
+    link.id = source->id;
+    if (seen.emplace(link.name, variable_of(link), link.datacenters).second)
+      distinct.push_back(std::move(link));
+  }
+  PRAETOR_ASSERT(distinct.empty() == links.empty());
+  links = std::move(distinct);
+  return {};
+}
+
+} // namespace praetor::model

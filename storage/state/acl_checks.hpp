@@ -1,0 +1,14 @@
+#pragma once
+
+// Checks of ACL changes before they are proposed. Unlike those in
+// acl_apply.cpp, they may differ between releases.
+
+#include "storage/state/acl_table.hpp"
+
+namespace praetor::storage {
+
+/// Fails with `errc::not_found` if the record to delete does not exist.
+status check_acl_change(const model::acl_change& change,
+                        const acl_table& table);
+
+} // namespace praetor::storage
