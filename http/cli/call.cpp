@@ -2,6 +2,7 @@
 
 #include "http/cli/examples.hpp"
 #include "http/cli/text.hpp"
+#include "http/cli/unsupported.hpp"
 #include "http/json/text_file.hpp"
 #include "http/text_layout.hpp"
 #include "protocol/base/ascii.hpp"
@@ -48,6 +49,7 @@ call::call(const command& what, std::vector<std::string> words, bool help,
     : to(to_streams), self(product), config(tools), node(of_node), what_(what),
       words_(std::move(words)), help_(help) {
   declare_connection();
+  reject_unsupported_flags(what_, flags);
 }
 
 void call::declare_connection() {

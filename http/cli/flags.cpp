@@ -164,6 +164,30 @@ void flag_set::pairs(const std::string& name,
   add(name, std::move(out));
 }
 
+void flag_set::reject(std::string pattern, std::string reason,
+                      std::string allowed_value) {
+  rejections_.push_back(
+      {std::move(pattern), std::move(reason), std::move(allowed_value)});
+}
+
+status
+flag_set::check_undeclared(const std::string& name,
+                           const std::optional<std::string>& value) const {
+  for (const auto& [pattern, reason, allowed_value] : rejections_) {
+    auto star = pattern.find('*');
+    if (name.substr(0, star) != pattern.substr(0, star))
+      continue;
+    if (!allowed_value.empty() && (value == allowed_value || value == ""))
+      return {};
+    return bad_input("The flag -" + name + " is not supported: " + reason);
+  }
+  std::vector<std::string_view> names;
+  for (const auto& known : flags_)
+    names.push_back(known.first);
+  return bad_input("flag provided but not defined: -" + name +
+                   did_you_mean("-", name, names));
+}
+
 status flag_set::take(const std::string& word,
                       const std::vector<std::string>& words,
                       std::size_t& next) {
@@ -177,11 +201,9 @@ status flag_set::take(const std::string& word,
   }
   auto found = flags_.find(name);
   if (found == flags_.end()) {
-    std::vector<std::string_view> names;
-    for (const auto& known : flags_)
-      names.push_back(known.first);
-    return bad_input("flag provided but not defined: -" + name +
-                     did_you_mean("-", name, names));
+    if (!value && next < words.size())
+      value = words[next++];
+    return check_undeclared(name, value);
   }
   const auto& what = found->second;
   if (!value && what.is_boolean)

@@ -43,6 +43,10 @@ public:
   void pairs(const std::string& name, std::map<std::string, std::string>& to,
              std::string help);
   void add(const std::string& name, flag what);
+  /// Reports an undeclared flag as unsupported, unless it has `allowed_value`.
+  /// A `*` at the end of the pattern matches any suffix.
+  void reject(std::string pattern, std::string reason,
+              std::string allowed_value = {});
 
   /// Reads the flags and leaves the arguments; the error is Go's first line,
   /// such as "flag provided but not defined: -x".
@@ -55,10 +59,19 @@ public:
   std::string help() const;
 
 private:
+  struct rejection {
+    std::string pattern;
+    std::string reason;
+    std::string allowed_value;
+  };
+
+  status check_undeclared(const std::string& name,
+                          const std::optional<std::string>& value) const;
   status take(const std::string& word, const std::vector<std::string>& words,
               std::size_t& next);
 
   std::map<std::string, flag> flags_;
+  std::vector<rejection> rejections_;
   std::vector<std::string> arguments_;
 };
 

@@ -3,6 +3,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/examples.hpp"
+#include "http/cli/unsupported.hpp"
 #include "http/text_layout.hpp"
 #include "protocol/base/public_text.hpp"
 
@@ -162,6 +163,10 @@ int run(const std::vector<std::string>& arguments, const streams& to,
   }
   std::vector<std::string> words(
       arguments.begin() + static_cast<std::ptrdiff_t>(first), arguments.end());
+  if (auto supported = check_command_supported(words); !supported) {
+    to.err << supported.failure().text << '\n';
+    return 1;
+  }
   std::size_t used = 0;
   const auto* found = descend(words, used);
   if (found == nullptr) {

@@ -1,6 +1,7 @@
 #include "http/cli/text.hpp"
 
 #include "http/json/read.hpp"
+#include "protocol/base/ascii.hpp"
 
 #include <boost/json.hpp>
 
@@ -85,6 +86,17 @@ std::uint64_t number_of(const json::value& object, std::string_view name) {
   if (v.is_uint64())
     return v.get_uint64();
   return v.is_int64() ? static_cast<std::uint64_t>(v.get_int64()) : 0;
+}
+
+std::vector<std::string> split_list(std::string_view list, char separator) {
+  std::vector<std::string> items;
+  for (std::size_t start = 0; start < list.size();) {
+    auto end = std::min(list.find(separator, start), list.size());
+    if (auto item = trimmed(list.substr(start, end - start)); !item.empty())
+      items.emplace_back(item);
+    start = end + 1;
+  }
+  return items;
 }
 
 } // namespace praetor::http::cli

@@ -28,4 +28,7 @@ bool truth_of(const boost::json::value& object, std::string_view name);
 std::uint64_t number_of(const boost::json::value& object,
                         std::string_view name);
 
+/// Splits a list such as "a, b" and trims its items. Empty items are dropped.
+std::vector<std::string> split_list(std::string_view list, char separator);
+
 } // namespace praetor::http::cli
