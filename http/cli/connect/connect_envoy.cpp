@@ -2,11 +2,10 @@
 // prints what it is started with.
 
 #include "http/cli/commands.hpp"
-#include "http/cli/connect/envoy_bootstrap.hpp"
-#include "http/cli/connect/envoy_gateway.hpp"
-#include "http/cli/connect/sidecars.hpp"
+#include "http/cli/connect/envoy_options.hpp"
 #include "http/cli/text.hpp"
 #include "http/xds/versions.hpp"
+#include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
 
@@ -27,94 +26,25 @@ namespace {
 
 constexpr int usual_port = 8502;
 
-struct envoy_options {
-  std::string id = environment_text("CONNECT_PROXY_ID");
-  std::string sidecar = environment_text("CONNECT_SIDECAR_FOR");
-  std::string grpc_address =
-      client::look_up(client::process_environment(), "GRPC_ADDR").value_or("");
-  std::string admin = "localhost:19000";
-  std::string admin_log = "/dev/null";
-  std::string binary = "envoy";
-  std::string grpc_authorities =
-      client::look_up(client::process_environment(), "GRPC_CACERT")
-          .value_or("");
-  std::string version;
-  gateway_options gateway;
-  bool ignores_version = false;
-  bool only_prints = false;
-  bool without_config = false;
-  bool is_mesh_gateway = false;
-  bool exposes_servers = false;
+void log_bootstrap_step(call& c, const envoy_options& how,
+                        const std::string& message) {
+  if (how.logs_steps)
+    c.to.err << "[DEBUG] " << printable(message) << std::endl;
+}
 
-  void declare(flag_set& flags) {
-    flags.text("proxy-id", id, "Service ID of the proxy on the local agent.");
-    flags.text("sidecar-for", sidecar,
-               "ID of the local service instance whose sidecar proxy to run.");
-    flags.text(
-        "grpc-addr", grpc_address,
-        "Address of the agent's gRPC (xDS) port: HOST:PORT, https://HOST:PORT "
-        "or unix://PATH. Defaults to the port that the agent reports.");
-    flags.text(
-        "grpc-ca-file", grpc_authorities,
-        "CA file for verifying the agent's gRPC port. Defaults to -ca-file.");
-    flags.text("admin-bind", admin,
-               "Address of Envoy's admin API, which gives full control of the "
-               "proxy without authentication. Defaults to localhost:19000.");
-    flags.text("admin-access-log-path", admin_log,
-               "Access log file of Envoy's admin API. Defaults to /dev/null.");
-    flags.text("envoy-binary", binary,
-               "Path of the Envoy binary. Defaults to envoy in PATH.");
-    flags.boolean(
-        "bootstrap", only_prints,
-        "Print the bootstrap configuration as JSON instead of starting Envoy.");
-    flags.boolean("no-central-config", without_config,
-                  "Ignore the proxy's Proxy.Config and the proxy-defaults "
-                  "entry when generating the bootstrap configuration.");
-    gateway.declare(flags);
-    flags.boolean("mesh-gateway", is_mesh_gateway,
-                  "Deprecated: use -gateway=mesh.");
-    flags.boolean("expose-servers", exposes_servers,
-                  "Not supported: servers of different datacenters must "
-                  "connect directly.");
-    flags.text("envoy-version", version,
-               "Envoy version to check for compatibility. Defaults to the "
-               "output of envoy --version.");
-    flags.boolean(
-        "ignore-envoy-compatibility", ignores_version,
-        "Start Envoy even if it is older than the supported versions.");
-    flags.text("namespace", unused_,
-               "Has no effect: namespaces are not supported.");
-  }
-
-  /// The error about flags that exclude each other, or null.
-  const char* problem() const {
-    auto& gateway = this->gateway.kind;
-    bool registers = this->gateway.registers;
-    if (is_mesh_gateway && !gateway.empty())
-      return "The mesh-gateway flag is deprecated and cannot be used alongside "
-             "the gateway flag";
-    bool is_mesh = is_mesh_gateway || gateway == "mesh";
-    if (exposes_servers && !is_mesh)
-      return "'-expose-servers' can only be used for mesh gateways";
-    if (exposes_servers && !registers)
-      return "'-expose-servers' requires '-register'";
-    if (!gateway.empty() && !is_mesh && gateway != "terminating" &&
-        gateway != "ingress")
-      return "Gateway must be one of: terminating, mesh, or ingress";
-    bool is_gateway = is_mesh_gateway || !gateway.empty();
-    if (id.empty() && sidecar.empty() && !is_gateway)
-      return "No proxy ID specified. One of -proxy-id, -sidecar-for, or "
-             "-gateway is required";
-    if (registers && !is_gateway)
-      return "Auto-Registration can only be used for gateways";
-    return exposes_servers ? "'-expose-servers' is not supported: federate "
-                             "datacenters with retry_join_wan instead"
-                           : nullptr;
-  }
-
-private:
-  std::string unused_;
-};
+/// Reads CAs as -ca-file and -ca-path do. Returns "" if neither is specified.
+result<std::string> read_ca_flags(const std::string& file,
+                                  const std::string& directory) {
+  client::overrides flags;
+  flags.ca_file = file;
+  flags.ca_path = directory;
+  auto settings = client::resolve(flags, [](auto&) { return std::nullopt; });
+  if (!settings)
+    return settings.failure();
+  if (!directory.empty() && settings->authorities.empty())
+    return bad_input("the directory contains no certificates: " + directory);
+  return settings->authorities;
+}
 
 // Asks the agent for the port. Proxies are served at the addresses for clients,
 // so the one that the command uses will do.
@@ -145,20 +75,22 @@ result<std::string> find_agent(const client::client& api,
 
 status add_agent(const client::client& api, const envoy_options& how,
                  envoy_bootstrap& to) {
-  auto trusted = how.grpc_authorities.empty()
-                     ? result<std::string>(api.how().authorities)
-                     : client::read_pem(how.grpc_authorities);
+  auto trusted = read_ca_flags(how.grpc_ca_file, how.grpc_ca_path);
   if (!trusted)
-    return named("-grpc-ca-file", trusted.failure());
+    return named(how.grpc_ca_file.empty() ? "-grpc-ca-path" : "-grpc-ca-file",
+                 trusted.failure());
+  bool has_grpc_ca = !trusted->empty();
+  if (!has_grpc_ca)
+    trusted = api.how().authorities;
   auto address = how.grpc_address.empty() ? find_agent(api, !trusted->empty())
                                           : how.grpc_address;
   auto place = address ? parse_place(*address) : address.failure();
   if (!place)
     return place.failure();
   to.agent = *place;
-  bool is_named_secure = !how.grpc_address.empty() &&
-                         !how.grpc_authorities.empty() &&
-                         address->find("://") == address->npos;
+  // HOST:PORT and unix:// do not say whether to use TLS, so the CA flags do.
+  bool is_named_secure = has_grpc_ca && !how.grpc_address.empty() &&
+                         !address->starts_with("http://");
   if (!address->starts_with("https://") && !is_named_secure)
     return {};
   if (trusted->empty())
@@ -180,22 +112,34 @@ json::object config_of(const client::client& api, const json::value& service) {
     if (auto* more = member_of(*all, "Config").if_object())
       for (auto& [key, value] : *more)
         out.emplace(key, value);
-  // Its listeners have other ports; this one is for its check.
-  if (auto port = number_of(service, "Port");
-      port != 0 && text_of(service, "Kind") == "ingress-gateway") {
-    auto* bound = out.if_contains("envoy_gateway_bind_addresses");
-    auto& at = bound && bound->is_object() && !bound->get_object().empty()
-                   ? bound->get_object().begin()->value()
-                   : service;
-    out.emplace("envoy_ready_bind_addr",
-                "[" + text_of(at, "Address") +
-                    "]:" + std::to_string(number_of(at, "Port")));
-  }
   return out;
 }
 
-result<json::value> bootstrap_of(const client::client& api,
+status add_listener_options(call& c, const envoy_options& how,
+                            const json::value& service, envoy_bootstrap& to) {
+  constexpr const char* ready_key = "envoy_ready_bind_addr";
+  auto& config = to.config.get_object();
+  if (how.ready_port != 0) {
+    config[ready_key] = health::join_host_port(how.ready_address,
+                                               std::to_string(how.ready_port));
+  } else if (text_of(service, "Kind") == "ingress-gateway") {
+    auto address = ingress_ready_address(c, how.gateway, service, to.config);
+    if (!address)
+      return address.failure();
+    config.emplace(ready_key, *address);
+  }
+  auto ca_pem = read_ca_flags(how.prometheus_ca_file, how.prometheus_ca_path);
+  if (!ca_pem)
+    return named("failed to read the Prometheus listener's CA",
+                 ca_pem.failure());
+  to.prometheus = how.prometheus;
+  to.prometheus.ca_pem = *ca_pem;
+  return {};
+}
+
+result<json::value> bootstrap_of(call& c, const client::client& api,
                                  const envoy_options& how) {
+  log_bootstrap_step(c, how, "Reading the registration of proxy " + how.id);
   auto ask = api.write("GET", "/v1/agent/service/");
   ask.id = how.id;
   auto service = fetch(api, ask);
@@ -212,14 +156,27 @@ result<json::value> bootstrap_of(const client::client& api,
     return fail(errc::bad_input, "service is not a Connect proxy or gateway");
   if (auto ok = add_agent(api, how, from); !ok)
     return ok.failure();
-  auto admin = parse_place(how.admin);
+  auto xds_address =
+      from.agent.path.empty()
+          ? health::join_host_port(from.agent.address,
+                                   std::to_string(from.agent.port))
+          : from.agent.path;
+  log_bootstrap_step(
+      c, how,
+      "Using xDS at " + xds_address +
+          (from.authorities.empty() ? " without TLS" : " with TLS"));
+  auto admin = parse_place(how.admin, 0); // with port 0, Envoy picks a free one
   if (!admin)
     return named("-admin-bind", admin.failure());
   from.admin = *admin;
-  from.admin_log = how.admin_log;
+  if (!how.admin_log.empty())
+    from.admin_log = how.admin_log;
   from.token = api.how().token;
-  if (!how.without_config)
-    from.config = config_of(api, *service);
+  from.config = how.without_config ? json::object() : config_of(api, *service);
+  if (auto ok = add_listener_options(c, how, *service, from); !ok)
+    return ok.failure();
+  log_bootstrap_step(c, how,
+                     "Generating the bootstrap for service " + from.service);
   return make_bootstrap(from);
 }
 
@@ -362,7 +319,7 @@ int connect_envoy(call& c) {
       return refuse_marked(c, id.failure().text);
     how.id = *id;
   }
-  auto made = bootstrap_of(*api, how);
+  auto made = bootstrap_of(c, *api, how);
   if (!made)
     return refuse_marked(c, made.failure().text);
   if (how.only_prints)

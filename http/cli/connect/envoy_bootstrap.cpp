@@ -16,6 +16,7 @@ namespace {
 
 constexpr const char* agent_cluster = "local_agent";
 constexpr const char* admin_cluster = "self_admin";
+constexpr const char* prometheus_cluster = "prometheus_backend";
 constexpr const char* type_prefix = "type.googleapis.com/envoy.";
 
 std::string type_of(const char* name) {
@@ -40,20 +41,22 @@ json::object cluster(const char* name, const listening_place& at) {
              json::array{{{"lb_endpoints", json::array{endpoint}}}}}}}};
 }
 
-json::value agent_tls(const envoy_bootstrap& from) {
+json::value tls_socket(const char* context_type, const char* protocol,
+                       const std::string& ca_pem, const std::string& cert_file,
+                       const std::string& key_file) {
   json::object common;
-  common["alpn_protocols"] = json::array{"h2"};
+  common["alpn_protocols"] = json::array{protocol};
   common["validation_context"].emplace_object()["trusted_ca"] =
-      json::object{{"inline_string", from.authorities}};
+      json::object{{"inline_string", ca_pem}};
   auto file = [](auto& name) { return json::object{{"filename", name}}; };
-  if (!from.certificate_file.empty())
+  if (!cert_file.empty())
     common["tls_certificates"].emplace_array().push_back(
-        {{"certificate_chain", file(from.certificate_file)},
-         {"private_key", file(from.key_file)}});
+        {{"certificate_chain", file(cert_file)},
+         {"private_key", file(key_file)}});
   return {{"name", "tls"},
           {"typed_config",
            {{"@type",
-             type_of("extensions.transport_sockets.tls.v3.UpstreamTlsContext")},
+             type_of("extensions.transport_sockets.tls.v3.") + context_type},
             {"common_tls_context", common}}}};
 }
 
@@ -63,7 +66,9 @@ json::value agent(const envoy_bootstrap& from) {
       {"connection_keepalive", {{"interval", "30s"}, {"timeout", "10s"}}}};
   auto out = cluster(agent_cluster, from.agent);
   if (!from.authorities.empty())
-    out["transport_socket"] = agent_tls(from);
+    out["transport_socket"] =
+        tls_socket("UpstreamTlsContext", "h2", from.authorities,
+                   from.certificate_file, from.key_file);
   out["typed_extension_protocol_options"] = {
       {"envoy.extensions.upstreams.http.v3.HttpProtocolOptions",
        {{"@type", type_of("extensions.upstreams.http.v3.HttpProtocolOptions")},
@@ -100,17 +105,26 @@ json::value runtime_layers() {
   return runtime;
 }
 
+struct exposed_admin_path {
+  const char* config_key; // holds the listener's address
+  std::string name;
+  const char* match; // "path" or "prefix"
+  std::string path;
+  const char* admin_path;
+  const char* cluster = admin_cluster;
+  json::object filter_chain = {}; // without its filters
+};
+
 // Lets others read one path of the admin interface, and nothing else there.
-result<json::value> statistics_listener(const std::string& name,
-                                        const std::string& at,
-                                        const json::object& match,
-                                        const char* path) {
+result<json::value> statistics_listener(const exposed_admin_path& exposed,
+                                        const std::string& at) {
   auto place = parse_place(at);
   if (!place)
     return place.failure();
   json::value route = {
-      {"match", match},
-      {"route", {{"cluster", admin_cluster}, {"prefix_rewrite", path}}}};
+      {"match", json::object{{exposed.match, exposed.path}}},
+      {"route",
+       {{"cluster", exposed.cluster}, {"prefix_rewrite", exposed.admin_path}}}};
   json::value host = {{"name", admin_cluster},
                       {"domains", json::array{"*"}},
                       {"routes", json::array{route}}};
@@ -121,16 +135,17 @@ result<json::value> statistics_listener(const std::string& name,
   json::value manager = {
       {"@type", type_of("extensions.filters.network.http_connection_manager.v3."
                         "HttpConnectionManager")},
-      {"stat_prefix", name},
+      {"stat_prefix", exposed.name},
       {"route_config", {{"virtual_hosts", json::array{host}}}},
       {"http_filters", json::array{router}}};
   json::value filter = {
       {"name", "envoy.filters.network.http_connection_manager"},
       {"typed_config", manager}};
-  return json::value{
-      {"name", name + "_listener"},
-      {"address", address_of(*place)},
-      {"filter_chains", json::array{{{"filters", json::array{filter}}}}}};
+  auto chain = exposed.filter_chain;
+  chain["filters"].emplace_array().push_back(filter);
+  return json::value{{"name", exposed.name + "_listener"},
+                     {"address", address_of(*place)},
+                     {"filter_chains", json::array(1, chain)}};
 }
 
 // Text that holds one JSON value, or several parted by commas.
@@ -148,23 +163,35 @@ status add_given(const json::value& config, const char* key, json::array& to) {
 
 status add_statistics(const envoy_bootstrap& from, json::array& clusters,
                       json::array& listeners) {
-  struct offer {
-    const char *key, *name, *match, *path, *admin_path;
-  };
-  for (auto one :
-       {offer{"envoy_prometheus_bind_addr", "envoy_prometheus_metrics", "path",
-              "/metrics", "/stats/prometheus"},
-        offer{"envoy_stats_bind_addr", "envoy_metrics", "prefix", "/stats",
-              "/stats"},
-        offer{"envoy_ready_bind_addr", "envoy_ready", "path", "/ready",
-              "/ready"}}) {
-    auto at = text_of(from.config, one.key);
+  const auto& options = from.prometheus;
+  exposed_admin_path prometheus{"envoy_prometheus_bind_addr",
+                                "envoy_prometheus_metrics", "path",
+                                options.scrape_path, "/stats/prometheus"};
+  if (!options.backend_port.empty()) {
+    auto backend = split_place("127.0.0.1:" + options.backend_port);
+    if (!backend)
+      return named("-prometheus-backend-port", backend.failure());
+    clusters.push_back(cluster(prometheus_cluster, *backend));
+    prometheus.cluster = prometheus_cluster;
+  }
+  if (!options.cert_file.empty())
+    prometheus.filter_chain["transport_socket"] =
+        tls_socket("DownstreamTlsContext", "http/1.1", options.ca_pem,
+                   options.cert_file, options.key_file);
+  const exposed_admin_path paths[] = {
+      prometheus,
+      {"envoy_stats_bind_addr", "envoy_metrics", "prefix", "/stats", "/stats"},
+      {"envoy_ready_bind_addr", "envoy_ready", "path", "/ready", "/ready"}};
+  for (const auto& exposed : paths) {
+    auto at = text_of(from.config, exposed.config_key);
     if (at.empty())
       continue;
-    auto made = statistics_listener(one.name, at, {{one.match, one.path}},
-                                    one.admin_path);
+    if (from.admin.port == 0 && from.admin.path.empty())
+      return bad_input("-admin-bind needs a port other than 0: the listener " +
+                       exposed.name + " forwards to it");
+    auto made = statistics_listener(exposed, at);
     if (!made)
-      return named(one.key, made.failure());
+      return named(exposed.config_key, made.failure());
     listeners.push_back(*std::move(made));
   }
   if (!listeners.empty())
@@ -251,6 +278,8 @@ result<json::value> fill_template(std::string text,
       {".AdminBindAddress", from.admin.address},
       {".AdminBindPort", std::to_string(from.admin.port)},
       {".LocalAgentClusterName", agent_cluster},
+      {".PrometheusScrapePath", from.prometheus.scrape_path},
+      {".PrometheusBackendPort", from.prometheus.backend_port},
       {".Token", from.token}};
   for (auto at = text.find("{{"); at != text.npos; at = text.find("{{", at)) {
     auto end = std::min(text.find("}}", at), text.size());
@@ -294,27 +323,28 @@ std::optional<std::string> resolve_host(const std::string& host) {
   return found ? std::optional(*found) : std::nullopt;
 }
 
-result<listening_place> split_place(const std::string& text) {
+result<listening_place> split_place(const std::string& text, int port_min) {
   auto parts = health::split_host_port(text);
   if (!parts)
     return fail(errc::bad_input, "address " + text + ": expected HOST:PORT");
   listening_place out;
   auto* end = parts->port.data() + parts->port.size();
   auto [at, why] = std::from_chars(parts->port.data(), end, out.port);
-  if (at != end || why != std::errc() || out.port < 1 || out.port > 65535)
-    return fail(errc::bad_input,
-                "address " + text +
-                    ": the port must be an integer from 1 to 65535");
+  if (at != end || why != std::errc() || out.port < port_min ||
+      out.port > 65535)
+    return fail(errc::bad_input, "address " + text +
+                                     ": the port must be an integer from " +
+                                     std::to_string(port_min) + " to 65535");
   out.address = parts->host;
   return out;
 }
 
-result<listening_place> parse_place(const std::string& text) {
+result<listening_place> parse_place(const std::string& text, int port_min) {
   auto scheme = text.find("://");
   auto rest = scheme == text.npos ? text : text.substr(scheme + 3);
   if (text.starts_with("unix://"))
     return listening_place{{}, 0, rest};
-  auto out = split_place(rest);
+  auto out = split_place(rest, port_min);
   if (!out)
     return out;
   auto address = resolve(out->address.empty() ? "0.0.0.0" : out->address);

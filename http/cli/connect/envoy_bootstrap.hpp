@@ -18,6 +18,15 @@ struct listening_place {
   std::string path; // not empty: a unix socket
 };
 
+/// Options of the listener at `envoy_prometheus_bind_addr`.
+struct prometheus_listener {
+  std::string scrape_path = "/metrics";
+  std::string backend_port; // on 127.0.0.1; empty: Envoy's admin API
+  std::string cert_file;    // empty: no TLS
+  std::string key_file;
+  std::string ca_pem;
+};
+
 struct envoy_bootstrap {
   std::string proxy;   // the id of its registration
   std::string service; // for which it stands
@@ -31,6 +40,7 @@ struct envoy_bootstrap {
   std::string certificate_file;
   std::string key_file;
   boost::json::value config; // of the proxy, as it is registered
+  prometheus_listener prometheus;
 };
 
 /// For Envoy's API version 3. Of the proxy's configuration, what concerns
@@ -38,12 +48,12 @@ struct envoy_bootstrap {
 result<boost::json::value> make_bootstrap(const envoy_bootstrap& from);
 
 /// "HOST:PORT"; the host stays as it is, and may be empty.
-result<listening_place> split_place(const std::string& text);
+result<listening_place> split_place(const std::string& text, int port_min = 1);
 /// The address of a name, or the address itself.
 std::optional<std::string> resolve_host(const std::string& host);
 
 /// "127.0.0.1:8502", "http://localhost:8502" or "unix:///path". Envoy wants
 /// addresses, so names are resolved.
-result<listening_place> parse_place(const std::string& text);
+result<listening_place> parse_place(const std::string& text, int port_min = 1);
 
 } // namespace praetor::http::cli

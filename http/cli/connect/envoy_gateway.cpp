@@ -3,6 +3,7 @@
 #include "http/cli/connect/envoy_bootstrap.hpp"
 #include "http/cli/connect/sidecars.hpp"
 #include "http/cli/text.hpp"
+#include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
 
@@ -113,7 +114,8 @@ void gateway_options::declare(flag_set& flags) {
   flags.text(
       "address", address,
       "LAN address to register for the gateway, as HOST:PORT. The host may be "
-      "an address template. Defaults to the node's address and port 8443.");
+      "an address template. Defaults to the node's address and port 8443. An "
+      "ingress gateway serves /ready there, also without -register.");
   flags.text("wan-address", wan_address,
              "WAN address to register for the gateway, as HOST:PORT.");
   flags.texts("bind-address", bindings,
@@ -121,6 +123,29 @@ void gateway_options::declare(flag_set& flags) {
   flags.text("deregister-after-critical", deregister_after,
              "Deregister the gateway after its health check has been critical "
              "for this duration.");
+}
+
+result<std::string> ingress_ready_address(call& c, const gateway_options& how,
+                                          const json::value& service,
+                                          const json::value& config) {
+  json::value address = service;
+  const auto* bindings =
+      member_of(config, "envoy_gateway_bind_addresses").if_object();
+  if (!how.registers && !how.address.empty()) {
+    // Nomad registers the gateway with the port of an ingress listener, and
+    // passes a free port in -address.
+    auto& fields = address.emplace_object();
+    if (auto ok = put_address(c, "-address", how.address, fields); !ok)
+      return ok.failure();
+    if (text_at(fields, "Address").empty())
+      fields["Address"] = "127.0.0.1";
+  } else if (number_of(service, "Port") == 0) {
+    return std::string();
+  } else if (bindings != nullptr && !bindings->empty()) {
+    address = bindings->begin()->value();
+  }
+  return health::join_host_port(text_of(address, "Address"),
+                                std::to_string(number_of(address, "Port")));
 }
 
 result<std::string> settle_gateway(call& c, const client::client& api,

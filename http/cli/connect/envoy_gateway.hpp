@@ -24,4 +24,10 @@ result<std::string> settle_gateway(call& c, const client::client& api,
                                    const gateway_options& how,
                                    const std::string& id);
 
+/// Returns the HOST:PORT at which an ingress gateway serves /ready, or "" if it
+/// has no port. `service` is its registration and `config` its proxy config.
+result<std::string> ingress_ready_address(call& c, const gateway_options& how,
+                                          const boost::json::value& service,
+                                          const boost::json::value& config);
+
 } // namespace praetor::http::cli
