@@ -13,6 +13,11 @@ namespace json = boost::json;
 
 namespace {
 
+// A local service has no Raft index. Its content hash takes the index's place.
+bool blocks_on_hash(const http::watch_query& watch) {
+  return watch.type == "agent_service";
+}
+
 std::string target_of(const watch_runner_state& state) {
   auto& watch = state.parts->watch;
   auto question = http::question_of(watch.what);
@@ -22,7 +27,8 @@ std::string target_of(const watch_runner_state& state) {
   if (watch.stale)
     query.emplace_back("stale", "");
   if (!state.index.empty())
-    query.emplace_back("index", state.index);
+    query.emplace_back(blocks_on_hash(watch.what) ? "hash" : "index",
+                       state.index);
   auto target = http::client::escape_path(question.path);
   char mark = '?';
   for (auto& [name, value] : query) {
@@ -91,7 +97,7 @@ void on_answer(watch_runner_ptr self, const own_api::answer& got) {
     data = http::data_of(what, parsed);
   }
   state.failures = 0;
-  state.index = got.index;
+  state.index = blocks_on_hash(what) ? got.hash : got.index;
   auto text = http::compact(data);
   // The index moves for other data too; only a change is worth a run.
   // An answer without an index would come at once again.

@@ -96,12 +96,6 @@ void watch_service::configure(const agent_config& config) {
     if (watch->is_old_handler)
       log::warn("agent: The 'handler' field in watches has been deprecated "
                 "and replaced with the 'args' field.");
-    if (watch->args.empty() && !watch->callee) {
-      log::warn("agent: ignoring a watch: the type {} does not support "
-                "blocking queries",
-                watch->what.type);
-      continue;
-    }
     auto before =
         std::find_if(running_.begin(), running_.end(), [&](auto& one) {
           return one.actor && one.watch == *watch;

@@ -151,6 +151,10 @@ void read_type(taker& in, watch_definition& to) {
     in.text("service", what.service);
   if (type == "checks")
     in.text("state", what.state);
+  if (type == "agent_service")
+    in.text("service_id", what.service_id);
+  if (http::supports_filter(what))
+    in.text("filter", what.filter);
   if (is_event)
     in.text("name", what.name);
   if (type == "service") {
@@ -212,22 +216,14 @@ result<watch_definition> read_watch(const json::object& from) {
       return callee.failure();
     made.callee = *std::move(callee);
   }
-  bool has_index = type != "agent_service";
-  std::string unused;
-  if (!has_index)
-    in.text("service_id", unused);
   read_type(in, made);
   auto problem = in.problem();
-  if (problem.empty() && has_index)
+  if (problem.empty())
     problem = http::problem_of(made.what);
   if (!problem.empty())
     return bad_input(problem);
   if (auto ok = read_handler(in, handler_type, made); !ok)
     return ok.failure();
-  if (!has_index) {
-    made.args.clear();
-    made.callee.reset();
-  }
   return made;
 }
 

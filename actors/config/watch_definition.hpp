@@ -36,8 +36,7 @@ struct watch_definition {
                          const watch_definition&) = default;
 };
 
-/// Reads a definition, which is compact JSON. A type without an index, which
-/// no handler hears of, comes out without args and callee.
+/// Reads a definition, which is compact JSON.
 result<watch_definition> parse_watch(const std::string& text);
 
 } // namespace praetor::actors

@@ -36,6 +36,9 @@ struct watch_options : watch_query {
     to.text("passingonly", passing,
             "Set to true to include only instances whose checks are passing, "
             "for -type=service.");
+    to.text("filter", filter,
+            "Filter expression, for the types services, nodes, service and "
+            "checks.");
     to.texts("tag", tags, "Service tag to filter by, for -type=service.");
   }
 };
@@ -48,7 +51,7 @@ std::string strangers(const watch_options& w) {
     std::string_view type;
     std::string_view other = type;
   };
-  std::string out;
+  std::string out = w.filter.empty() || supports_filter(w) ? "" : "filter";
   for (auto& one : {given{"key", !w.key.empty(), "key"},
                     given{"name", !w.name.empty(), "event"},
                     given{"passingonly", !w.passing.empty(), "service"},

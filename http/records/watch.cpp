@@ -56,32 +56,15 @@ json::value with_definitions(const watch_query& w, json::value answer) {
   return answer;
 }
 
-} // namespace
-
-std::string problem_of(const watch_query& w) {
-  if (w.type == "key")
-    return w.key.empty() ? "Must specify a single key to watch" : "";
-  if (w.type == "keyprefix")
-    return w.prefix.empty() ? "Must specify a single prefix to watch" : "";
-  if (w.type == "service")
-    return w.service.empty() ? "Must specify a single service to watch" : "";
-  if (w.type == "checks")
-    return !w.service.empty() && !w.state.empty()
-               ? "Cannot specify service and state"
-               : "";
-  for (auto plain : {"services", "nodes", "event"})
-    if (w.type == plain)
-      return "";
-  return "Unsupported watch type: " + w.type;
-}
-
-watch_question question_of(const watch_query& w) {
+watch_question unfiltered_question(const watch_query& w) {
   if (w.type == "key")
     return {"/v1/kv/" + w.key, {}};
   if (w.type == "keyprefix")
     return {"/v1/kv/" + w.prefix, {{"recurse", ""}}};
   if (w.type == "services")
     return {"/v1/catalog/services", {}};
+  if (w.type == "agent_service")
+    return {"/v1/agent/service/" + w.service_id, {}};
   if (w.type == "nodes")
     return {"/v1/catalog/nodes", {}};
   if (w.type == "checks" && !w.service.empty())
@@ -101,6 +84,37 @@ watch_question question_of(const watch_query& w) {
   if (w.passing_only)
     asked.query.emplace_back("passing", "1");
   return asked;
+}
+
+} // namespace
+
+std::string problem_of(const watch_query& w) {
+  if (w.type == "key")
+    return w.key.empty() ? "Must specify a single key to watch" : "";
+  if (w.type == "keyprefix")
+    return w.prefix.empty() ? "Must specify a single prefix to watch" : "";
+  if (w.type == "service")
+    return w.service.empty() ? "Must specify a single service to watch" : "";
+  if (w.type == "checks")
+    return !w.service.empty() && !w.state.empty()
+               ? "Cannot specify service and state"
+               : "";
+  for (auto plain : {"services", "nodes", "event", "agent_service"})
+    if (w.type == plain)
+      return "";
+  return "Unsupported watch type: " + w.type;
+}
+
+watch_question question_of(const watch_query& w) {
+  auto question = unfiltered_question(w);
+  if (!w.filter.empty())
+    question.query.emplace_back("filter", w.filter);
+  return question;
+}
+
+bool supports_filter(const watch_query& watch) {
+  return watch.type == "services" || watch.type == "nodes" ||
+         watch.type == "service" || watch.type == "checks";
 }
 
 bool asks_for_keys(const watch_query& w) {

@@ -20,6 +20,8 @@ struct watch_query {
   std::string name; // of events
   std::vector<std::string> tags;
   bool passing_only = false;
+  std::string filter = {};
+  std::string service_id = {}; // of the type agent_service
   friend bool operator==(const watch_query&, const watch_query&) = default;
 };
 
@@ -33,6 +35,9 @@ struct watch_question {
 
 /// What to ask the API; 404 is an answer for keys.
 watch_question question_of(const watch_query& wanted);
+
+/// Whether watches of this type accept a filter expression.
+bool supports_filter(const watch_query& watch);
 
 /// Whether the answer is about keys, whose absence is data.
 bool asks_for_keys(const watch_query& wanted);
