@@ -153,6 +153,10 @@ int leave(call& c) {
 
 int force_leave(call& c) {
   bool prune = false;
+  bool wan = false;
+  c.flags.boolean("wan", wan,
+                  "Apply only to the WAN gossip pool, whose members are named "
+                  "NODE.DATACENTER.");
   c.flags.boolean("prune", prune, "Also remove the node from the member list.");
   if (auto code = c.parse())
     return *code;
@@ -164,6 +168,8 @@ int force_leave(call& c) {
   auto ask = put("/v1/agent/force-leave/" + c.arguments()[0]);
   if (prune)
     ask.query.emplace_back("prune", "1");
+  if (wan)
+    ask.query.emplace_back("wan", "1");
   auto done = api->call_ok(ask);
   if (!done)
     return c.refuse("Error force leaving: " + done.failure().text);

@@ -73,12 +73,15 @@ row detailed_row(const cluster_member& m) {
 }
 
 result<std::vector<cluster_member>> fetch_members(client::client& api, bool wan,
-                                                  const std::string& segment) {
+                                                  const std::string& segment,
+                                                  const std::string& filter) {
   client::request ask;
   ask.path = "/v1/agent/members";
   if (wan)
     ask.query.emplace_back("wan", "1");
   ask.query.emplace_back("segment", segment);
+  if (!filter.empty())
+    ask.query.emplace_back("filter", filter);
   auto got = api.call_ok(ask);
   if (!got)
     return got.failure();
@@ -98,6 +101,10 @@ int members(call& c) {
   bool wan = false;
   std::string segment = "_all";
   std::string status = ".*";
+  std::string filter;
+  c.flags.text("filter", filter,
+               "Filter expression that members must match, such as 'Tags.role "
+               "== consul'.");
   c.flags.boolean("detailed", in_detail, "Print the tags of each member.");
   c.flags.boolean("wan", wan,
                   "List the WAN gossip pool: the servers of all datacenters.");
@@ -115,7 +122,7 @@ int members(call& c) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
-  auto found = fetch_members(*api, wan, segment);
+  auto found = fetch_members(*api, wan, segment, filter);
   if (!found)
     return c.refuse("Error retrieving members: " + found.failure().text);
   std::erase_if(*found, [&](const cluster_member& m) {

@@ -20,6 +20,7 @@ struct registration {
   std::string id;
   std::string kind;
   std::string address;
+  std::string socket_path;
   std::int64_t port = 0;
   std::vector<std::string> tags;
   std::map<std::string, std::string> meta;
@@ -35,6 +36,8 @@ struct registration {
     to.text("address", address,
             "Address of the service. Defaults to the node's address.");
     to.number("port", port, "Port of the service.");
+    to.text("socket", socket_path,
+            "Unix socket of the service, instead of -address and -port.");
     to.texts("tag", tags, "Tag to add to the service.");
     to.pairs("meta", meta, "Metadata to set on the service.");
     to.pairs("tagged-address", tagged,
@@ -76,6 +79,8 @@ result<json::value> body_of(const registration& r) {
     out["Port"] = r.port;
   if (!r.address.empty())
     out["Address"] = r.address;
+  if (!r.socket_path.empty())
+    out["SocketPath"] = r.socket_path;
   json::object tagged;
   for (const auto& [name, text] : r.tagged) {
     auto address = tagged_address(text);
@@ -162,6 +167,8 @@ int services_register(call& c) {
     return all ? register_all(c, *all)
                : c.refuse("Error: " + all.failure().text);
   }
+  if (!r.socket_path.empty() && (r.port != 0 || !r.address.empty()))
+    return c.misuse("-socket cannot be combined with -address or -port");
   auto body = body_of(r);
   if (!body)
     return c.refuse("Invalid Tagged Address: " + body.failure().text);

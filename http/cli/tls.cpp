@@ -2,6 +2,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/pki/issue.hpp"
+#include "protocol/base/ascii.hpp"
 
 #include <ostream>
 #include <unistd.h>
@@ -128,16 +129,34 @@ int tls_ca_create(call& c) {
   c.flags.texts("additional-name-constraint", names,
                 "Additional DNS name that the CA can sign for. Requires "
                 "-name-constraint.");
+  std::string common_name;
+  std::string cluster_id;
+  c.flags.text("common-name", common_name,
+               "Common name of the CA. Defaults to Praetor Agent CA and the "
+               "serial number.");
+  c.flags.text(
+      "cluster-id", cluster_id,
+      "Cluster ID. Adds the URI spiffe://ID.DOMAIN to the certificate.");
   if (auto code = c.parse())
     return *code;
   if (days < 1 || days > days_max)
     return refuse_days(c, days);
+  constexpr std::size_t common_name_max = 64; // RFC 5280
+  if (common_name.size() > common_name_max)
+    return c.refuse("-common-name must not be longer than " +
+                    std::to_string(common_name_max) + " bytes");
+  if (!consists_of(cluster_id, "-._"))
+    return c.refuse("-cluster-id must contain only letters, digits, dashes, "
+                    "dots and underscores");
   auto file = domain + "-agent-ca.pem";
   auto key_file = domain + "-agent-ca-key.pem";
   for (auto& one : {file, key_file})
     if (is_there(one))
       return c.refuse(one + " already exists.");
   authority_request asked{"Praetor Agent CA", static_cast<int>(days), {}};
+  asked.common_name = common_name;
+  if (!cluster_id.empty())
+    asked.uri = "spiffe://" + cluster_id + "." + domain;
   if (is_limited) {
     asked.names = std::move(names);
     asked.names.push_back(domain);

@@ -159,8 +159,11 @@ result<settings> resolve(const overrides& flags, const environment& env) {
     if (auto split = split_address(address, out); !split)
       return split.failure();
   out.token = pick(flags.token, "HTTP_TOKEN");
-  // A token file beats a token, wherever either was named.
-  auto token_file = given(flags.token_file, "HTTP_TOKEN_FILE");
+  // Flags override the environment. Within each, a token file overrides a
+  // token.
+  auto token_file = flags.token.value_or("").empty()
+                        ? given(flags.token_file, "HTTP_TOKEN_FILE")
+                        : flags.token_file.value_or("");
   if (!token_file.empty())
     if (auto read = read_token(token_file, out); !read)
       return read.failure();

@@ -27,7 +27,8 @@ void last(certificate_maker& made, int days) {
 
 result<issued_pair> issue_authority(const authority_request& wanted) {
   certificate_maker made;
-  made.name(wanted.name + " " + made.number());
+  made.name(wanted.common_name.empty() ? wanted.name + " " + made.number()
+                                       : wanted.common_name);
   last(made, wanted.days);
   std::vector<certificate_extension> all = {
       {NID_key_usage, "critical,digitalSignature,keyCertSign,cRLSign"},
@@ -38,6 +39,8 @@ result<issued_pair> issue_authority(const authority_request& wanted) {
     append(names, "permitted;DNS:", one);
   if (!names.empty())
     all.push_back({NID_name_constraints, "critical," + names});
+  if (!wanted.uri.empty())
+    all.push_back({NID_subject_alt_name, "URI:" + wanted.uri});
   made.extend(all, made.one());
   return made.sign(made.one(), made.key());
 }

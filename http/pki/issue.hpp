@@ -21,6 +21,8 @@ struct authority_request {
   int days = 0;
   /// Domains for which it may sign certificates; empty: all.
   std::vector<std::string> names;
+  std::string common_name = {}; // replaces `name` and the serial number
+  std::string uri = {};         // a subject alternative name
 };
 
 struct certificate_request {

@@ -3,6 +3,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/kv/kv_entries.hpp"
 #include "http/json/base64.hpp"
+#include "protocol/base/ascii.hpp"
 
 #include <ostream>
 
@@ -200,6 +201,10 @@ int kv_delete(call& c) {
 }
 
 int kv_import(call& c) {
+  std::string prefix;
+  c.flags.text(
+      "prefix", prefix,
+      "Prefix for the imported keys. A slash separates it from each key.");
   if (auto code = c.parse())
     return *code;
   const auto& words = c.arguments();
@@ -221,7 +226,10 @@ int kv_import(call& c) {
   auto entries = read_kv_entries(*data);
   if (!entries)
     return c.refuse(entries.failure().text);
-  for (const auto& entry : *entries) {
+  prefix = std::string(trimmed(prefix, "/"));
+  for (auto& entry : *entries) {
+    if (!prefix.empty())
+      entry.key = prefix + (entry.key.starts_with('/') ? "" : "/") + entry.key;
     auto what = api->write("PUT", "/v1/kv/" + entry.key);
     if (entry.flags != 0)
       what.query.emplace_back("flags", std::to_string(entry.flags));

@@ -53,8 +53,11 @@ struct debug_options {
              ")";
     const std::vector<std::string> known{"metrics", "logs",  "pprof",
                                          "host",    "agent", "cluster"};
+    if (wants("ports"))
+      return "the target ports is not supported: use troubleshoot ports";
+    // Current Consul calls the target "cluster" "members".
     for (const auto& what : capture)
-      if (std::find(known.begin(), known.end(), what) == known.end())
+      if (what != "members" && std::ranges::count(known, what) == 0)
         return "target not found: " + what;
     if (capture.empty())
       capture = known;
@@ -136,6 +139,8 @@ struct collector {
       fetch("agent.json", "/v1/agent/self", false);
     if (options.wants("cluster"))
       fetch("cluster.json", "/v1/agent/members", true);
+    if (options.wants("members"))
+      fetch("members.json", "/v1/agent/members", true);
   }
 
   /// Reads the agent's log until `end`. A timer stops the request, because an
@@ -283,9 +288,10 @@ int debug(call& c) {
   c.flags.boolean("archive", options.archive,
                   "Write a .tar.gz archive. Set to false to write a directory. "
                   "Defaults to true.");
-  c.flags.texts("capture", options.capture,
-                "Data to capture: agent, host, cluster, metrics, logs or "
-                "pprof. Defaults to all.");
+  c.flags.texts(
+      "capture", options.capture,
+      "Data to capture: agent, host, cluster (or members), metrics, logs or "
+      "pprof. Defaults to all.");
   c.flags.duration("duration", options.duration,
                    "Total capture time, at least 10s. Defaults to 2m.");
   c.flags.duration("interval", options.interval,
