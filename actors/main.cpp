@@ -20,6 +20,7 @@
 #include "actors/node/trim_memory.hpp"
 #include "actors/offline/migrate.hpp"
 #include "actors/offline/recover.hpp"
+#include "actors/offline/snapshot_records.hpp"
 #include "actors/sim/command.hpp"
 #include "http/cli/cli.hpp"
 #include "http/cli/completion.hpp"
@@ -377,7 +378,9 @@ int main(int argc, char** argv) {
       args, console, self,
       {praetor::actors::validate_config, praetor::actors::explain_config},
       {praetor::actors::migrate, praetor::actors::recover_servers,
-       praetor::actors::start_builtin_proxy, [](const std::string& text) {
+       praetor::actors::start_builtin_proxy,
+       [](const std::string& text) {
          return expand_template(text, praetor::actors::read_interfaces());
-       }});
+       },
+       praetor::actors::measure_snapshot, praetor::actors::decode_snapshot});
 }

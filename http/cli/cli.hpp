@@ -3,6 +3,7 @@
 // praetor's command line: every command but `agent` is a client of the HTTP
 // API of a running agent.
 
+#include "http/records/snapshot_archive.hpp"
 #include "protocol/base/result.hpp"
 
 #include <functional>
@@ -72,6 +73,10 @@ struct recovery {
 
 class proxy_engine;
 
+/// Receives a record of a snapshot. Only KV entries have a key.
+using record_size_visitor = std::function<void(
+    std::string_view type, std::size_t size, std::string_view key)>;
+
 /// Commands that do the work of a node themselves, and so are in actors/ as
 /// well. The first two work on the data folder of an agent that is stopped, and
 /// return the exit code.
@@ -84,6 +89,12 @@ struct node_commands {
       start_proxy = {};
   /// Replaces address templates, such as `{{ GetPrivateIP }}`.
   std::function<result<std::string>(const std::string&)> expand_address = {};
+  /// Visits every record of a snapshot.
+  std::function<status(const state_archive&, const record_size_visitor&)>
+      measure_snapshot = {};
+  /// Prints every record of a snapshot as a line of JSON.
+  std::function<status(const state_archive&, const streams&)> decode_snapshot =
+      {};
 };
 
 /// Runs the command that the arguments (without argv[0]) name, and returns

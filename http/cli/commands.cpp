@@ -5,11 +5,14 @@
 namespace praetor::http::cli {
 namespace {
 
+constexpr command command_group(const char* path, const char* synopsis) {
+  constexpr const char* arguments = "<subcommand> [options] [args]";
+  return {path, synopsis, arguments, "", connection::none, nullptr};
+}
+
 const command command_table[] = {
-    {"acl", "Manage ACLs", "<subcommand> [options] [args]", "",
-     connection::none, nullptr},
-    {"acl auth-method", "Manage ACL auth methods",
-     "<subcommand> [options] [args]", "", connection::none, nullptr},
+    command_group("acl", "Manage ACLs"),
+    command_group("acl auth-method", "Manage ACL auth methods"),
     {"acl auth-method create", "Create an auth method",
      "-name NAME -type TYPE [options]",
      "Creates an auth method, which lets clients exchange a credential from "
@@ -25,8 +28,7 @@ const command command_table[] = {
     {"acl auth-method update", "Update an auth method", "-name NAME [options]",
      "Updates an auth method. Unspecified fields keep their values.",
      connection::spaces, acl_method_update},
-    {"acl binding-rule", "Manage ACL binding rules",
-     "<subcommand> [options] [args]", "", connection::none, nullptr},
+    command_group("acl binding-rule", "Manage ACL binding rules"),
     {"acl binding-rule create", "Create a binding rule", "[options]",
      "Creates a binding rule, which grants permissions to clients that log in "
      "with an auth method.",
@@ -46,8 +48,7 @@ const command command_table[] = {
      "Creates the initial management token, which has all permissions. The ACL "
      "system can be bootstrapped only once.",
      connection::servers, acl_bootstrap},
-    {"acl policy", "Manage ACL policies", "<subcommand> [options] [args]", "",
-     connection::none, nullptr},
+    command_group("acl policy", "Manage ACL policies"),
     {"acl policy create", "Create a policy", "-name NAME [options]",
      "Creates a policy: a named set of rules for tokens and roles.",
      connection::spaces, acl_policy_create},
@@ -61,8 +62,7 @@ const command command_table[] = {
     {"acl policy update", "Update a policy", "[options]",
      "Updates a policy. Unspecified fields keep their values.",
      connection::spaces, acl_policy_update},
-    {"acl role", "Manage ACL roles", "<subcommand> [options] [args]", "",
-     connection::none, nullptr},
+    command_group("acl role", "Manage ACL roles"),
     {"acl role create", "Create a role", "-name NAME [options]",
      "Creates a role: a named set of policies and identities for tokens.",
      connection::spaces, acl_role_create},
@@ -82,8 +82,7 @@ const command command_table[] = {
      "recovery, replication, dns or config_file_service_registration. TOKEN is "
      "a secret ID, @FILE, or - for standard input.",
      connection::servers, acl_set_agent_token},
-    {"acl token", "Manage ACL tokens", "<subcommand> [options] [args]", "",
-     connection::none, nullptr},
+    command_group("acl token", "Manage ACL tokens"),
     {"acl token clone", "Clone a token", "[options]",
      "Creates a token with the same permissions as an existing token.",
      connection::spaces, acl_token_clone},
@@ -108,8 +107,7 @@ const command command_table[] = {
     {"agent", "Run an agent", "[options]",
      "Starts a server or client agent and runs until it is interrupted.",
      connection::none, agent},
-    {"catalog", "Query the catalog", "<subcommand> [options] [args]", "",
-     connection::none, nullptr},
+    command_group("catalog", "Query the catalog"),
     {"catalog datacenters", "List datacenters", "[options]",
      "Lists all known datacenters, sorted by round-trip time.",
      connection::servers, catalog_datacenters},
@@ -127,8 +125,7 @@ const command command_table[] = {
      "restarts. If some changes are no longer retained, a warning is printed "
      "on standard error.",
      connection::servers, changes},
-    {"config", "Manage config entries", "<subcommand> [options] [args]", "",
-     connection::none, nullptr},
+    command_group("config", "Manage config entries"),
     {"config delete", "Delete a config entry",
      "[options] -kind <config kind> -name <config name>",
      "Deletes a config entry. Succeeds even if the entry does not exist.",
@@ -145,10 +142,8 @@ const command command_table[] = {
      "Creates or updates a config entry from an HCL or JSON file, or from "
      "standard input if the argument is -.",
      connection::spaces, config_write},
-    {"connect", "Manage the service mesh", "<subcommand> [options] [args]", "",
-     connection::none, nullptr},
-    {"connect ca", "Manage the service mesh CA",
-     "<subcommand> [options] [args]", "", connection::none, nullptr},
+    command_group("connect", "Manage the service mesh"),
+    command_group("connect ca", "Manage the service mesh CA"),
     {"connect ca get-config", "Show the CA configuration", "[options]",
      "Prints the service mesh CA configuration as JSON.", connection::servers,
      connect_ca_get},
@@ -211,8 +206,7 @@ const command command_table[] = {
     {"info", "Show agent statistics", "[options]",
      "Prints the agent's Raft, gossip and runtime statistics.",
      connection::agent, info},
-    {"intention", "Manage service mesh intentions",
-     "<subcommand> [options] [args]", "", connection::none, nullptr},
+    command_group("intention", "Manage service mesh intentions"),
     {"intention check", "Check whether a connection is allowed",
      "[options] SRC DST",
      "Checks whether service SRC may connect to service DST. The exit code is "
@@ -230,6 +224,9 @@ const command command_table[] = {
      "Prints the intention from SRC to DST. A single argument is treated as an "
      "intention ID.",
      connection::servers, intention_get},
+    {"intention list", "List intentions", "[options]",
+     "Lists all intentions. The exit code is 2 if there are none.",
+     connection::servers, intention_list},
     {"intention match", "List the intentions that match a service",
      "[options] SRC|DST",
      "Lists the intentions that match a service, in order of precedence.",
@@ -245,8 +242,7 @@ const command command_table[] = {
      "Lists or changes the gossip encryption keys of all members. Specify "
      "exactly one of -list, -list-primary, -install, -use and -remove.",
      connection::agent, keyring},
-    {"kv", "Read and write the KV store", "<subcommand> [options] [args]", "",
-     connection::none, nullptr},
+    command_group("kv", "Read and write the KV store"),
     {"kv delete", "Delete keys", "[options] KEY_OR_PREFIX",
      "Deletes a key or, with -recurse, all keys with a prefix. Succeeds even "
      "if the key does not exist.",
@@ -332,10 +328,8 @@ const command command_table[] = {
      "Streams the agent's log. The log level is independent of the agent's "
      "configured level.",
      connection::agent, monitor},
-    {"operator", "Cluster operator tools", "<subcommand> [options]", "",
-     connection::none, nullptr},
-    {"operator autopilot", "Inspect and configure Autopilot",
-     "<subcommand> [options]", "", connection::none, nullptr},
+    command_group("operator", "Cluster operator tools"),
+    command_group("operator autopilot", "Inspect and configure Autopilot"),
     {"operator autopilot get-config", "Show the Autopilot configuration",
      "[options]", "Prints the current Autopilot configuration.",
      connection::servers, autopilot_get_config},
@@ -354,14 +348,20 @@ const command command_table[] = {
      "features without waiting, run `operator autopilot set-config "
      "-disable-upgrade-migration=true`.",
      connection::servers, operator_features},
-    {"operator raft", "Manage Raft peers", "<subcommand> [options]", "",
-     connection::none, nullptr},
+    command_group("operator raft", "Manage Raft peers"),
     {"operator raft list-peers", "List Raft peers", "[options]",
      "Lists the servers in the current Raft configuration.",
      connection::servers, raft_list_peers},
     {"operator raft remove-peer", "Remove a Raft peer", "[options]",
      "Removes a permanently failed server from the Raft configuration.",
      connection::servers, raft_remove_peer},
+    {"operator raft transfer-leader", "Transfer Raft leadership", "[options]",
+     "Makes another voting server the leader.", connection::servers,
+     raft_transfer_leader},
+    command_group("operator usage", "Show cluster usage"),
+    {"operator usage instances", "Count service instances", "[options]",
+     "Prints the number of services, service instances and nodes.",
+     connection::servers, operator_usage_instances},
     {"recover", "Recover from lost quorum or damaged data", "[options] DIR...",
      "Inspects the data directories of stopped servers and prints a recovery "
      "plan, including any data that would be lost. Pass the directories of all "
@@ -379,8 +379,7 @@ const command command_table[] = {
      "Estimates the round-trip time between two nodes from their network "
      "coordinates. The second node defaults to the local agent.",
      connection::agent, rtt},
-    {"services", "Manage the local agent's services",
-     "<subcommand> [options] [args]", "", connection::none, nullptr},
+    command_group("services", "Manage the local agent's services"),
     {"services deregister", "Deregister services", "[options] [FILE...]",
      "Deregisters the services defined in the files, or the service specified "
      "by -id, from the local agent.",
@@ -397,8 +396,7 @@ const command command_table[] = {
      "Runs servers in virtual time under injected faults and checks their "
      "invariants. `sim -h` lists the options.",
      connection::none, run_by_main},
-    {"snapshot", "Save, restore and inspect snapshots",
-     "<subcommand> [options] [args]", "", connection::none, nullptr},
+    command_group("snapshot", "Save, restore and inspect snapshots"),
     {"snapshot agent", "Save snapshots periodically", "[options]",
      "Saves a snapshot whenever the newest one in the directory is older than "
      "the interval, and deletes the oldest snapshots. Multiple snapshot agents "
@@ -406,9 +404,12 @@ const command command_table[] = {
      "saves one snapshot and exits.\nServers can save snapshots without this "
      "command: set snapshot.path in their configuration.",
      connection::servers, snapshot_agent},
+    {"snapshot decode", "Print a snapshot's records as JSON", "FILE",
+     "Prints one JSON object per record, including tokens and private keys.",
+     connection::none, snapshot_decode},
     {"snapshot inspect", "Inspect a snapshot file", "[options] FILE",
-     "Verifies a snapshot file and prints its metadata.", connection::none,
-     snapshot_inspect},
+     "Verifies a snapshot file and prints its metadata and record sizes.",
+     connection::none, snapshot_inspect},
     {"snapshot restore", "Restore a snapshot", "[options] FILE",
      "Replaces the cluster state with the contents of a snapshot. With -only, "
      "replaces only the specified part. Records in the restored state that "
@@ -420,18 +421,27 @@ const command command_table[] = {
      connection::servers, snapshot_save},
     {"tls", "Create TLS certificates and CAs",
      "<subcommand> <subcommand> [options]", "", connection::none, nullptr},
-    {"tls ca", "Manage the CA for agent TLS", "<subcommand> [options]", "",
-     connection::none, nullptr},
+    command_group("tls ca", "Manage the CA for agent TLS"),
     {"tls ca create", "Create a CA", "[options]",
      "Creates a certificate authority (CA) and writes its certificate and "
      "private key to the current directory.",
      connection::none, tls_ca_create},
-    {"tls cert", "Manage TLS certificates", "<subcommand> [options]", "",
-     connection::none, nullptr},
+    command_group("tls cert", "Manage TLS certificates"),
     {"tls cert create", "Create a certificate", "[options]",
      "Creates a certificate signed by the CA from tls ca create, and writes it "
      "and its private key to the current directory.",
      connection::none, tls_cert_create},
+    command_group("troubleshoot", "Diagnose proxies and network ports"),
+    {"troubleshoot ports", "Check a host's TCP ports", "[options]",
+     "Prints whether each TCP port accepts connections.", connection::none,
+     troubleshoot_ports},
+    {"troubleshoot proxy", "Diagnose an upstream of Envoy", "[options]",
+     "Checks Envoy's certificates and error counters, and an upstream's "
+     "listener, routes, clusters and endpoints. A ! marks each problem.",
+     connection::none, troubleshoot_proxy},
+    {"troubleshoot upstreams", "List the upstreams of Envoy", "[options]",
+     "Lists the IDs of the upstreams that a running Envoy listens for.",
+     connection::none, troubleshoot_upstreams},
     {"validate", "Validate configuration files",
      "[options] FILE_OR_DIRECTORY... [AGENT OPTIONS]",
      "Validates configuration files as the agent does at startup. The exit "

@@ -2,6 +2,7 @@
 // state that keeps its invariants and can be written and read as one of ours.
 
 #include "protocol/base/assert.hpp"
+#include "storage/consul/record_scan.hpp"
 #include "storage/consul/state.hpp"
 #include "storage/state/codec.hpp"
 
@@ -14,6 +15,12 @@ using namespace praetor;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   std::string_view bytes(reinterpret_cast<const char*>(data), size);
+  for (auto scan :
+       {storage::scan_consul_records, storage::scan_native_records}) {
+    std::size_t total = 0;
+    auto ok = scan(bytes, [&](auto& record) { total += record.size; });
+    PRAETOR_ASSERT(ok && total > 0 ? total == size : total <= size);
+  }
   auto found = storage::read_consul_state(bytes);
   if (!found)
     return 0;

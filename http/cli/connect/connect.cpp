@@ -133,17 +133,20 @@ int allow_gateway(call& c, const client::client& api, const exposure& what,
   if (!old)
     return c.refuse("Error looking up existing intention: " +
                     old.failure().text);
-  if (text_of(*old, "Action") == "allow")
+  // Replacing HTTP permissions with "allow" would widen the access.
+  if (text_of(*old, "Action") == "allow" ||
+      !items_of(member_of(*old, "Permissions")).empty())
     return c.say("Intention already exists for " + between);
   bool is_new = old->is_null();
   auto done =
-      write_intention(api, json::object{{"ID", text_of(*old, "ID")},
-                                        {"SourceName", gateway.name},
-                                        {"SourceNS", gateway.name_space},
-                                        {"DestinationName", service.name},
-                                        {"DestinationNS", service.name_space},
-                                        {"SourceType", "consul"},
-                                        {"Action", "allow"}});
+      write_intention(api,
+                      json::object{{"SourceName", gateway.name},
+                                   {"SourceNS", gateway.name_space},
+                                   {"DestinationName", service.name},
+                                   {"DestinationNS", service.name_space},
+                                   {"SourceType", "consul"},
+                                   {"Action", "allow"}},
+                      *old);
   if (!done)
     return c.refuse(std::string(is_new ? "Error creating" : "Error updating") +
                     " intention: " + done.failure().text);
@@ -167,6 +170,11 @@ int connect_ca_set(call& c) {
   std::string file;
   c.flags.text("config-file", file,
                "JSON file that contains the CA configuration. Required.");
+  bool skips_cross_signing = false;
+  c.flags.boolean(
+      "force-without-cross-signing", skips_cross_signing,
+      "Change the root even if the current CA cannot cross-sign the new one. "
+      "Connections may fail until all proxies have new certificates.");
   auto api = c.begin(no_problem, no_client);
   if (!api)
     return api.exit_code();
@@ -180,6 +188,8 @@ int connect_ca_set(call& c) {
                        : result<json::object>(parsed.failure());
   if (!config)
     return c.refuse("Error parsing config file: " + config.failure().text);
+  if (skips_cross_signing || truth_of(*parsed, "ForceWithoutCrossSigning"))
+    (*config)["ForceWithoutCrossSigning"] = true;
   auto ask = api->write("PUT", authority_path);
   ask.body = compact(*config) + "\n";
   auto done = api->call_ok(ask);

@@ -53,6 +53,9 @@ read_intentions(const std::vector<std::string>& files) {
                       : result<json::object>(parsed.failure());
     if (!one)
       return fail(errc::bad_input, file + ": " + one.failure().text);
+    if (!items_of(member_of(*parsed, "Permissions")).empty())
+      return bad_input(file + ": Permissions is not supported: write a "
+                              "service-intentions entry with config write");
     out.emplace_back(*std::move(one));
   }
   return out;
@@ -84,8 +87,8 @@ named_intention(const std::vector<std::string>& words, const char* action,
 }
 
 /// Creates an intention, or replaces the one between the same two.
-int put_intention(call& c, const client::client& api, json::value intention,
-                  bool replaces) {
+int put_intention(call& c, const client::client& api,
+                  const json::value& intention, bool replaces) {
   auto source = side_of(intention, "Source");
   auto destination = side_of(intention, "Destination");
   auto between = " intention with source " + health::quote(source) +
@@ -98,24 +101,37 @@ int put_intention(call& c, const client::client& api, json::value intention,
           health::quote(source) + " and destination " +
           health::quote(destination) + ": " + old.failure().text);
     if (!old->is_null()) {
-      intention.get_object()["ID"] = text_of(*old, "ID");
-      auto done = write_intention(api, intention);
+      auto done = write_intention(api, intention, *old);
       return done ? 0
                   : c.refuse("Error replacing" + between + done.failure().text);
     }
   }
-  auto done = write_intention(api, intention);
+  auto done = write_intention(api, intention, nullptr);
   auto words = describe_intention(intention);
   return done ? c.say("Created: " + words)
               : c.refuse("Error creating intention " + health::quote(words) +
                          ": " + done.failure().text);
 }
 
-/// The id in the only argument, or of the intention between two services.
-result<std::string> chosen_id(const client::client& api,
-                              const std::vector<std::string>& words) {
+/// A request for a stored intention. Intentions from config entries have no ID,
+/// and are addressed by their source and destination.
+client::request intention_request(const client::client& api, const char* method,
+                                  const json::value& intention) {
+  auto id = text_of(intention, "ID");
+  auto request = api.write(method, path + ("/" + (id.empty() ? "exact" : id)));
+  if (id.empty()) {
+    request.query.emplace_back("source", side_of(intention, "Source"));
+    request.query.emplace_back("destination",
+                               side_of(intention, "Destination"));
+  }
+  return request;
+}
+
+/// Identifies an intention by one argument, its ID, or by two service names.
+result<json::value> chosen_intention(const client::client& api,
+                                     const std::vector<std::string>& words) {
   if (words.size() == 1)
-    return words[0];
+    return json::value(json::object{{"ID", words[0]}});
   if (words.size() != 2)
     return fail(errc::bad_input, "command requires exactly 1 or 2 arguments");
   auto found = find_intention(api, words[0], words[1]);
@@ -126,16 +142,15 @@ result<std::string> chosen_id(const client::client& api,
                                      health::quote(words[0]) +
                                      " and destination " +
                                      health::quote(words[1]) + " not found.");
-  return text_of(*found, "ID");
+  return found;
 }
 
 std::string table_of(const json::value& intention) {
   std::vector<row> rows{{"Source:", side_of(intention, "Source")},
-                        {"Destination:", side_of(intention, "Destination")},
-                        {"Action:", text_of(intention, "Action")},
-                        {"ID:", text_of(intention, "ID")}};
-  if (auto text = text_of(intention, "Description"); !text.empty())
-    rows.push_back({"Description:", text});
+                        {"Destination:", side_of(intention, "Destination")}};
+  for (std::string field : {"Action", "ID", "Description"})
+    if (auto text = text_of(intention, field); !text.empty())
+      rows.push_back({field + ":", text});
   const auto& meta = member_of(intention, "Meta");
   if (meta.is_object())
     for (const auto& [key, value] : meta.get_object())
@@ -164,9 +179,12 @@ std::string side_of(const json::value& intention, const std::string& side) {
 }
 
 std::string describe_intention(const json::value& intention) {
+  auto action = text_of(intention, "Action");
+  if (auto count = items_of(member_of(intention, "Permissions")).size())
+    action =
+        std::to_string(count) + (count == 1 ? " permission" : " permissions");
   return printable(side_of(intention, "Source") + " => " +
-                   side_of(intention, "Destination") + " (" +
-                   text_of(intention, "Action") + ")");
+                   side_of(intention, "Destination") + " (" + action + ")");
 }
 
 result<json::value> find_intention(const client::client& api,
@@ -183,10 +201,13 @@ result<json::value> find_intention(const client::client& api,
 }
 
 result<client::response> write_intention(const client::client& api,
-                                         const json::value& intention) {
-  auto id = text_of(intention, "ID");
-  auto ask = id.empty() ? api.write("POST", path)
-                        : api.write("PUT", path + ("/" + id));
+                                         json::value intention,
+                                         const json::value& existing) {
+  if (!existing.is_null())
+    intention.get_object()["ID"] = text_of(existing, "ID");
+  auto ask = existing.is_null() && text_of(intention, "ID").empty()
+                 ? api.write("POST", path)
+                 : intention_request(api, "PUT", intention);
   ask.body = compact(laid_out(intention_layout, intention)) + "\n";
   return api.call_ok(ask);
 }
@@ -231,14 +252,15 @@ int intention_get(call& c) {
   auto api = c.begin();
   if (!api)
     return api.exit_code();
-  auto id = chosen_id(*api, c.arguments());
-  if (!id)
-    return c.refuse("Error: " + id.failure().text);
-  auto got = api->call(api->write("GET", path + ("/" + *id)));
+  auto intention = chosen_intention(*api, c.arguments());
+  if (!intention)
+    return c.refuse("Error: " + intention.failure().text);
+  auto got = api->call(intention_request(*api, "GET", *intention));
   if (!got)
     return c.refuse("Error reading the intention: " + got.failure().text);
   if (got->status == 404)
-    return c.refuse("Error: Intention " + health::quote(*id) + " not found.");
+    return c.refuse("Error: Intention " + health::quote(c.arguments()[0]) +
+                    " not found.");
   if (got->status != 200)
     return c.refuse("Error reading the intention: Unexpected response " +
                     std::to_string(got->status) + ": " + got->body);
@@ -252,10 +274,10 @@ int intention_delete(call& c) {
   auto api = c.begin();
   if (!api)
     return api.exit_code();
-  auto id = chosen_id(*api, c.arguments());
-  if (!id)
-    return c.refuse("Error: " + id.failure().text);
-  auto done = api->call_ok(api->write("DELETE", path + ("/" + *id)));
+  auto intention = chosen_intention(*api, c.arguments());
+  if (!intention)
+    return c.refuse("Error: " + intention.failure().text);
+  auto done = api->call_ok(intention_request(*api, "DELETE", *intention));
   return done ? c.say("Intention deleted.")
               : c.refuse("Error reading the intention: " + done.failure().text);
 }
@@ -285,6 +307,26 @@ int intention_check(call& c) {
   bool is_allowed = member_of(*answer, "Allowed") == true;
   c.say(is_allowed ? "Allowed" : "Denied");
   return is_allowed ? 0 : 1;
+}
+
+int intention_list(call& c) {
+  auto api = c.begin([&] { return c.excess(0); });
+  if (!api)
+    return api.exit_code();
+  auto intentions = fetch(*api, api->read(path));
+  if (!intentions)
+    return c.refuse("Failed to list intentions: " + intentions.failure().text);
+  std::vector<row> rows{
+      {"ID", "Source", "Action", "Destination", "Precedence"}};
+  for (const auto& intention : items_of(*intentions))
+    rows.push_back({text_of(intention, "ID"), text_of(intention, "SourceName"),
+                    text_of(intention, "Action"),
+                    text_of(intention, "DestinationName"),
+                    std::to_string(number_of(intention, "Precedence"))});
+  if (rows.size() > 1)
+    return c.say(columns(rows));
+  c.refuse("There are no intentions.");
+  return 2;
 }
 
 int intention_match(call& c) {

@@ -32,8 +32,9 @@ result<boost::json::value> find_intention(const client::client& api,
                                           const std::string& source,
                                           const std::string& destination);
 
-/// Creates the intention, or replaces the one that has its id.
+/// Replaces `existing` with the intention, or creates it if `existing` is null.
 result<client::response> write_intention(const client::client& api,
-                                         const boost::json::value& intention);
+                                         boost::json::value intention,
+                                         const boost::json::value& existing);
 
 } // namespace praetor::http::cli

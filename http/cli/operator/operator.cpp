@@ -265,6 +265,24 @@ int raft_remove_peer(call& c) {
                           : "Removed peer with id \"" + id + "\"");
 }
 
+int raft_transfer_leader(call& c) {
+  std::string id;
+  c.flags.text("id", id,
+               "ID of the server to become the leader. By default, the leader "
+               "chooses a voter.");
+  auto api = c.begin([&] { return c.excess(0); });
+  if (!api)
+    return api.exit_code();
+  auto request = api->write("POST", "/v1/operator/raft/transfer-leader");
+  if (!id.empty())
+    request.query.emplace_back("id", id);
+  auto response = fetch(*api, request);
+  if (response && truth_of(*response, "Success"))
+    return c.say("Success");
+  return c.refuse("Failed to transfer leadership: " +
+                  (response ? compact(*response) : response.failure().text));
+}
+
 int autopilot_get_config(call& c) {
   auto api = c.begin();
   if (!api)

@@ -1,25 +1,64 @@
-// snapshot save, restore and inspect.
+// snapshot save and restore.
 
 #include "http/cli/commands.hpp"
 #include "http/cli/snapshot/snapshot_file.hpp"
 #include "http/cli/text.hpp"
 #include "http/records/snapshot_archive.hpp"
 
-#include <optional>
+#include <algorithm>
+#include <filesystem>
 #include <ostream>
 
 namespace praetor::http::cli {
 namespace {
 
-// Checks for the only argument, the file; returns an exit code if it is wrong.
-std::optional<int> parse_file_name(call& c) {
-  if (auto code = c.parse())
-    return code;
-  if (c.arguments().empty())
-    return c.refuse("Missing FILE argument");
-  if (c.arguments().size() > 1)
-    return c.refuse(c.excess(1));
-  return std::nullopt;
+constexpr std::string_view file_name_fields[] = {"version", "dc", "node",
+                                                 "status"};
+
+result<std::string> file_name_field(const client::client& api,
+                                    std::string_view field) {
+  if (field == "version") {
+    auto state = fetch(api, api.read("/v1/operator/autopilot/state"));
+    if (!state)
+      return state.failure();
+    return text_of(
+        member_of(member_of(*state, "Servers"), text_of(*state, "Leader")),
+        "Version");
+  }
+  if (field == "dc" && !api.how().datacenter.empty())
+    return api.how().datacenter;
+  client::request request;
+  request.path = "/v1/agent/self";
+  auto agent = fetch(api, request);
+  if (!agent)
+    return agent.failure();
+  if (field != "status")
+    return text_of(member_of(*agent, "Config"),
+                   field == "dc" ? "Datacenter" : "NodeName");
+  const auto& stats = member_of(member_of(*agent, "Stats"), "consul");
+  return std::string(text_of(stats, "leader") == "true" ? "leader"
+                                                        : "follower");
+}
+
+/// Inserts the fields of -append-filename before the file's extension.
+result<std::string> extended_file_name(const client::client& api,
+                                       std::string name,
+                                       const std::vector<std::string>& fields) {
+  for (const auto& field : fields)
+    if (std::ranges::count(file_name_fields, field) == 0)
+      return bad_input("unknown field \"" + field +
+                       "\": expected version, dc, node or status");
+  auto extension = std::filesystem::path(name).extension().string();
+  for (auto field : file_name_fields) {
+    if (std::ranges::count(fields, field) == 0)
+      continue;
+    auto value = file_name_field(api, field);
+    if (!value)
+      return value;
+    std::ranges::replace(*value, '/', '_'); // must not change the directory
+    name.insert(name.size() - extension.size(), "-" + *value);
+  }
+  return name;
 }
 
 /// What a restore of parts has changed, as the agent tells it.
@@ -50,6 +89,11 @@ int snapshot_save(call& c) {
   c.flags.text("format", format,
                "Snapshot format: praetor, or consul for a snapshot that Consul "
                "1.8 or later can restore. Defaults to praetor.");
+  std::string name_fields;
+  c.flags.text(
+      "append-filename", name_fields,
+      "Comma-separated fields to insert before the file's extension: version "
+      "(of the leader), dc, node and status (leader or follower).");
   if (auto code = parse_file_name(c))
     return *code;
   bool for_consul = format == "consul";
@@ -58,20 +102,23 @@ int snapshot_save(call& c) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
+  auto path =
+      extended_file_name(*api, c.arguments()[0], split_list(name_fields, ','));
+  if (!path)
+    return c.refuse("Failed to apply -append-filename: " + path.failure().text);
   auto ask = api->read("/v1/snapshot");
   if (for_consul)
     ask.query.emplace_back("format", format);
   auto got = api->call_ok(ask);
   if (!got)
     return c.refuse("Error saving snapshot: " + got.failure().text);
-  const auto& name = c.arguments()[0];
   if (for_consul) {
     auto archive = read_archive(got->body);
     if (archive && !archive->facts.producer.empty())
       return c.refuse("Error saving snapshot: the servers' version does not "
                       "support -format=consul; upgrade the servers first");
   }
-  if (auto ok = write_snapshot(name, name + ".unverified", got->body); !ok)
+  if (auto ok = write_snapshot(*path, *path + ".unverified", got->body); !ok)
     return c.refuse(ok.failure().text);
   tell_left_out(c, *got, for_consul ? "Consul 1.8" : "praetor");
   auto index = got->headers["x-consul-index"];
@@ -106,23 +153,6 @@ int snapshot_restore(call& c) {
   }
   tell_left_out(c, *done, "praetor");
   return c.say("Restored snapshot");
-}
-
-int snapshot_inspect(call& c) {
-  if (auto code = parse_file_name(c))
-    return *code;
-  auto bytes = client::read_file(c.arguments()[0]);
-  if (!bytes)
-    return c.refuse("Error opening snapshot file: " + bytes.failure().text);
-  auto archive = read_archive(*bytes);
-  if (!archive)
-    return c.refuse("Error verifying snapshot: " + archive.failure().text);
-  auto& facts = archive->facts;
-  return c.say("ID           " + facts.id + "\nSize         " +
-               std::to_string(facts.size) + "\nIndex        " +
-               std::to_string(facts.index) + "\nTerm         " +
-               std::to_string(facts.term) + "\nVersion      " +
-               std::to_string(facts.version) + "\n");
 }
 
 } // namespace praetor::http::cli

@@ -9,6 +9,16 @@
 
 namespace praetor::http::cli {
 
+std::optional<int> parse_file_name(call& c) {
+  if (auto code = c.parse())
+    return code;
+  if (c.arguments().empty())
+    return c.refuse("Missing FILE argument");
+  if (c.arguments().size() > 1)
+    return c.refuse(c.excess(1));
+  return std::nullopt;
+}
+
 status write_snapshot(const std::string& name, const std::string& unverified,
                       std::string_view bytes) {
   auto give_up = [&](const std::string& why) {

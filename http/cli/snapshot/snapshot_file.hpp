@@ -1,11 +1,15 @@
 #pragma once
 
-#include "protocol/base/result.hpp"
+#include "http/cli/call.hpp"
 
 #include <string>
 #include <string_view>
 
 namespace praetor::http::cli {
+
+/// Parses the words of a command whose only argument is a snapshot file.
+/// Returns an exit code if the command is over.
+std::optional<int> parse_file_name(call& c);
 
 /// Writes a snapshot under another name, reads it again and renames it, so that
 /// an incomplete one never has the name that was asked for. Nothing is left of

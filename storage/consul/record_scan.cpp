@@ -1,0 +1,141 @@
+#include "storage/consul/record_scan.hpp"
+
+#include "protocol/base/assert.hpp"
+#include "protocol/base/bytes.hpp"
+#include "storage/state/codec.hpp"
+
+#include <map>
+
+namespace praetor::storage {
+namespace {
+
+std::string consul_record_type(unsigned kind) {
+  static const std::map<unsigned, const char*> names{
+      {0, "Register"},
+      {2, "KVS"},
+      {3, "Session"},
+      {4, "ACL"},
+      {5, "Tombstone"},
+      {6, "CoordinateBatchUpdate"},
+      {7, "PreparedQuery"},
+      {9, "Autopilot"},
+      {10, "Area"},
+      {11, "ACLBootstrap"},
+      {12, "Intention"},
+      {13, "ConnectCA"},
+      {14, "ConnectCAProviderState"},
+      {15, "ConnectCAConfig"},
+      {16, "Index"},
+      {17, "ACLToken"},
+      {19, "ACLPolicy"},
+      {22, "ConfigEntry"},
+      {23, "ACLRole"},
+      {25, "ACLBindingRule"},
+      {27, "ACLAuthMethod"},
+      {29, "ChunkingState"},
+      {30, "FederationState"},
+      {31, "SystemMetadata"},
+      {32, "ServiceVirtualIP"},
+      {33, "FreeVirtualIP"},
+      {34, "KindServiceName"},
+      {35, "Peering"},
+      {38, "PeeringTrustBundle"},
+      {40, "PeeringSecret"},
+      {42, "Resource"},
+      {44, "Census"}};
+  auto found = names.find(kind);
+  return found == names.end() ? "Unknown(" + std::to_string(kind) + ")"
+                              : found->second;
+}
+
+std::string_view native_record_type(state_record kind, byte_reader body) {
+  // ACL and mesh records begin with the number of their table.
+  auto table_name = [](unsigned table,
+                       std::initializer_list<const char*> names) {
+    return table < names.size() ? names.begin()[table] : "Unknown";
+  };
+  switch (kind) {
+  case state_record::begin:
+  case state_record::service_index:
+  case state_record::connect_index:
+  case state_record::end:
+    return "Index";
+  case state_record::kv_entry:
+    return "KVS";
+  case state_record::tombstone:
+    return "Tombstone";
+  case state_record::node:
+  case state_record::service:
+  case state_record::check:
+    return "Register";
+  case state_record::session:
+    return "Session";
+  case state_record::autopilot:
+    return "Autopilot";
+  case state_record::prepared_query:
+    return "PreparedQuery";
+  case state_record::restore_part:
+    return "ChunkingState";
+  case state_record::coordinate:
+    return "CoordinateBatchUpdate";
+  case state_record::acl:
+    return table_name(body.u8(), {"Index", "ACLToken", "ACLPolicy", "ACLRole",
+                                  "ACLBindingRule", "ACLAuthMethod"});
+  case state_record::mesh:
+    return table_name(byte_reader(body.view()).u8() - unsigned{'0'},
+                      {"Index", "ConfigEntry", "Intention", "ConnectCA"});
+  case state_record::journal:
+    return "ChangeHistory";
+  case state_record::key_limit:
+    return "KeyTTL";
+  case state_record::session_limit:
+    return "SessionTTL";
+  }
+  return "Unknown";
+}
+
+} // namespace
+
+status scan_consul_records(std::string_view bytes,
+                           const scanned_record_visitor& visit) {
+  PRAETOR_ASSERT(visit);
+  auto uncounted = bytes.size();
+  if (auto header = read_msgpack(bytes); !header)
+    return named("invalid header", header.failure());
+  while (!bytes.empty()) {
+    auto type = consul_record_type(static_cast<unsigned char>(bytes[0]));
+    bytes.remove_prefix(1);
+    auto data = read_msgpack(bytes);
+    if (!data)
+      return named("invalid record of type " + type, data.failure());
+    PRAETOR_ASSERT(bytes.size() < uncounted);
+    auto key = type == "KVS" ? data->text("Key") : "";
+    visit({type, uncounted - bytes.size(), key, &*data});
+    uncounted = bytes.size();
+  }
+  return {};
+}
+
+status scan_native_records(std::string_view bytes,
+                           const scanned_record_visitor& visit) {
+  PRAETOR_ASSERT(visit);
+  while (!bytes.empty()) {
+    byte_reader frame(bytes);
+    auto length = frame.u32();
+    if (frame.failed() || length == 0 || length > frame.left())
+      return fail(errc::corrupt,
+                  "invalid record length: " + std::to_string(length) +
+                      " with " + std::to_string(frame.left()) +
+                      " bytes remaining");
+    auto size = sizeof length + length;
+    PRAETOR_ASSERT(size <= bytes.size());
+    byte_reader body(bytes.substr(sizeof length, length));
+    auto kind = static_cast<state_record>(body.u8());
+    auto type = native_record_type(kind, body);
+    visit({type, size, kind == state_record::kv_entry ? body.view() : ""});
+    bytes.remove_prefix(size);
+  }
+  return {};
+}
+
+} // namespace praetor::storage
