@@ -27,7 +27,9 @@ def event_loops(binary):
 def explained(binary, home):
     path = home / "agent.hcl"
     path.write_text(f'data_dir = "{home}"\nbind_addr = "127.0.0.1"\n')
-    output = run(binary, "validate", "-explain", str(path), PRAETOR_POLL="0")
+    # validate reads the environment only if it is given flags of the agent.
+    output = run(binary, "validate", "-explain", str(path), "-server",
+                 PRAETOR_POLL="0")
     line = next(line for line in output.out.splitlines()
                 if line.startswith("performance.busy_polling"))
     contains(line, "false")
