@@ -15,6 +15,7 @@
 #include "actors/lab/agent_process.hpp"
 #include "actors/lab/command.hpp"
 #include "actors/node/agent_events.hpp"
+#include "actors/node/auto_config_client.hpp"
 #include "actors/node/builtin_proxy.hpp"
 #include "actors/node/node.hpp"
 #include "actors/node/trim_memory.hpp"
@@ -91,7 +92,7 @@ void print_banner(const agent_config& c, const node& running,
       c.ports.https, c.ports.grpc > 0 ? c.ports.grpc : c.ports.grpc_tls,
       c.ports.dns, c.addresses.advertise.c_str(), c.ports.serf_lan,
       c.ports.serf_wan, yes_or_no(running.encrypts_gossip()),
-      yes_or_no(c.tls.verify_outgoing), yes_or_no(c.tls.verify_incoming),
+      yes_or_no(c.tls.verify_outgoing), yes_or_no(c.tls.rpc.verify_incoming),
       yes_or_no(c.tls.auto_encrypt_tls));
   std::fflush(stdout);
 }
@@ -251,6 +252,25 @@ std::string with_name(std::string usage, const std::string& name) {
   return at == usage.npos ? usage : usage.replace(at, own.size(), name);
 }
 
+// With auto_config, the first start has to complete the configuration.
+result<std::unique_ptr<node>> make_node(agent_config config,
+                                        const arguments& args,
+                                        std::shared_ptr<log_hub> hub) {
+  if (config.tls.auto_config.enabled && !config.tls.auto_config.is_applied) {
+    if (auto ok = fetch_auto_config(config, events); !ok)
+      return fail(ok.failure().code, "auto_config: " + ok.failure().text);
+    auto complete = reload_config(args);
+    if (!complete)
+      return complete.failure();
+    if (auto ok = check_host(*complete); !ok)
+      return ok.failure();
+    if (auto ok = check_runnable(*complete); !ok)
+      return ok.failure();
+    config = *std::move(complete);
+  }
+  return node::make(std::move(config), std::move(hub));
+}
+
 int run_agent(const arguments& args, const http::cli::product& self) {
   if (auto ok = events.open(); !ok)
     return fail_start(ok.failure().text);
@@ -279,7 +299,7 @@ int run_agent(const arguments& args, const http::cli::product& self) {
   bool quiet = config->log.json;
   if (!quiet)
     std::printf("==> Starting %s agent...\n", self.name.c_str());
-  auto made = node::make(*std::move(config), hub);
+  auto made = make_node(*std::move(config), args, hub);
   if (!made)
     return fail_start("Error starting agent: " + made.failure().text);
   auto& running = **made;

@@ -6,6 +6,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/certificates/signer.hpp"
+#include "actors/messages/auto_config_interfaces.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
@@ -52,7 +53,7 @@ span time_to_renewal(certificate_keeper_state& state,
 void on_no_signer(certificate_keeper_ptr self, const std::string& server,
                   const caf::error& why) {
   auto& state = self->state;
-  if (state.has_certificate)
+  if (state.has_certificate || state.intro_token)
     return;
   if (why == caf::sec::remote_lookup_failed && !state.is_open) {
     log::warn("agent.auto_encrypt: the server does not issue certificates, "
@@ -95,6 +96,31 @@ status take(certificate_keeper_ptr self, const certificate_reply& given,
   return {};
 }
 
+// The control lane presents no certificate, since the current one may be
+// invalid. An auto_config agent must present it for a renewal, and falls back
+// to its intro token after every server has rejected that.
+certificate_signer_actor choose_signer(certificate_keeper_state& state,
+                                       const std::string& address,
+                                       std::string& token) {
+  auto reach = [&](caf::atom_value name, io::priority lane) {
+    return caf::actor_cast<certificate_signer_actor>(
+        state.carrier->reach(address, name, lane));
+  };
+  if (!state.intro_token)
+    return reach(certificate_signer_name, io::priority::control);
+  auto round =
+      static_cast<std::size_t>(state.failures) / state.known.servers.size();
+  if (!state.is_open || round % 2 == 1) {
+    auto intro = state.intro_token();
+    if (intro) {
+      token = *std::move(intro);
+      return reach(auto_config_server_name, io::priority::control);
+    }
+    log::warn("agent.auto_config: {}", intro.failure().text);
+  }
+  return reach(certificate_signer_name, io::priority::bulk);
+}
+
 void ask(certificate_keeper_ptr self) {
   auto& state = self->state;
   auto& servers = state.known.servers;
@@ -113,9 +139,7 @@ void ask(certificate_keeper_ptr self) {
   asked.request = std::move(made->request);
   asked.dns_names = state.dns_names;
   asked.addresses = state.addresses;
-  // This lane shows no certificate: the one that we have may be of no use.
-  auto signer = caf::actor_cast<certificate_signer_actor>(state.carrier->reach(
-      address, certificate_signer_name, io::priority::control));
+  auto signer = choose_signer(state, address, asked.token);
   state.is_asking = true;
   request(self, signer, std::move(asked))
       .then(
@@ -175,6 +199,7 @@ certificate_keeper(certificate_keeper_ptr self,
   PRAETOR_ASSERT(state.cluster && state.carrier && state.time);
   PRAETOR_ASSERT(state.tokens && state.use && state.switch_tls);
   state.chance = prng(state.seed);
+  state.is_open = state.has_saved_certificate;
   return {
       [=](at::update, const server_list& now) {
         auto& state = self->state;

@@ -31,6 +31,10 @@ struct certificate_keeper_parts {
   /// Has the node dial without TLS, or with it again. False: it verifies its
   /// peers, and so needs TLS.
   std::function<bool()> switch_tls;
+  /// Set with auto_config only.
+  std::function<result<std::string>()> intro_token;
+  /// Whether the agent can reach the servers before the first renewal.
+  bool has_saved_certificate = false;
   std::uint64_t seed = 1;
 };
 

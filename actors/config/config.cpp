@@ -1,6 +1,7 @@
 #include "actors/config/config.hpp"
 
 #include "actors/base/environment.hpp"
+#include "actors/config/auto_config_data.hpp"
 #include "actors/config/container.hpp"
 #include "actors/config/draft.hpp"
 #include "actors/config/files.hpp"
@@ -69,6 +70,9 @@ result<config_draft> build_draft(const agent_flags& flags,
   auto& config = builder.draft.config;
   if (flags.dev_mode)
     preset_dev_mode(builder.draft);
+  config.tls.auto_config.is_applied = !flags.auto_config.empty();
+  if (auto done = read_settings(flags.auto_config, builder.draft); !done)
+    return done.failure();
   if (auto done = builder.read(flags.lists, flags); !done)
     return done.failure();
   auto sources =
@@ -144,6 +148,12 @@ result<agent_config> read_config(const std::vector<std::string>& args,
     return environment_variable(name.c_str());
   });
   auto draft = build_draft(*flags);
+  // The first pass finds the data directory, which has the saved settings.
+  if (draft && draft->config.tls.auto_config.enabled)
+    if (auto saved = load_auto_settings(draft->config)) {
+      flags->auto_config = *std::move(saved);
+      draft = build_draft(*flags);
+    }
   if (!draft)
     return draft.failure();
   if (auto done = check_startup(draft->config); !done)
@@ -164,7 +174,13 @@ result<agent_config> load_config(const std::vector<std::string>& args,
 
 result<agent_config> reload_config(const std::vector<std::string>& args) {
   std::ostringstream unused;
-  return read_config(args, unused);
+  auto config = read_config(args, unused);
+  // Continuing would drop the agent token and the servers' TLS settings.
+  if (config && config->tls.auto_config.enabled &&
+      !config->tls.auto_config.is_applied)
+    return bad_input("auto_config: data_dir has no valid settings for this "
+                     "node; restart the agent to request them");
+  return config;
 }
 
 } // namespace praetor::actors

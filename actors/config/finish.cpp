@@ -3,6 +3,7 @@
 // are collected and told together after all plain checks have passed.
 
 #include "actors/config/addresses.hpp"
+#include "actors/config/auto_config.hpp"
 #include "actors/config/draft.hpp"
 #include "actors/config/otel_variables.hpp"
 #include "actors/config/settings.hpp"
@@ -322,6 +323,8 @@ status finish_config(config_draft& draft) {
   check_journal(draft);
   check_traces(draft);
   if (auto done = check_settings_of(draft); !done)
+    return done;
+  if (auto done = finish_auto_config(config); !done)
     return done;
   advise_on_servers(config);
   if (config.checks_policy.enable_scripts && !config.acl.enabled &&

@@ -18,6 +18,8 @@ struct agent_flags : http::cli::agent_options {
   bool help_requested = false;
   /// Configuration from the environment, applied right after the files.
   std::string local_config;
+  /// The settings from auto_config, which every other source overrides.
+  boost::json::object auto_config;
   /// For each setting in `lists` or `values` that came from the environment,
   /// the name of the variable.
   std::map<std::string, std::string> variables;

@@ -76,9 +76,6 @@ constexpr setting idle_table[] = {
                 "use retry_join_wan to federate datacenters"),
     IDLE("primary_gateways_interval", span{},
          "use retry_join_wan to federate datacenters"),
-    rows::idle_section("auto_config",
-                       "set node_name, encrypt and the TLS certificates in "
-                       "configuration files instead"),
     rows::idle_section("cloud", "HashiCorp Cloud Platform is not supported"),
     rows::idle_section("consul", built_in),
     rows::idle_section("locality", "locality-aware routing is not supported"),

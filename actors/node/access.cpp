@@ -67,15 +67,17 @@ void node_access::spawn_caller(caf::actor_system& system, io::loop& on) {
       on.drain();
     });
   };
-  auto caller = io::spawn_main(system, &on, api_caller, std::move(made));
-  for (auto& one : each_)
-    one->set_caller(caf::actor_cast<caf::strong_actor_ptr>(caller), outside);
+  caller = caf::actor_cast<caf::strong_actor_ptr>(
+      io::spawn_main(system, &on, api_caller, std::move(made)));
+  caller_means_ = outside;
 }
 
 void node_access::spawn(caf::actor_system& system,
                         const std::vector<std::unique_ptr<io::loop>>& loops,
                         const agent_config& config, const server& core) {
   tokens = std::make_shared<token_store>(first_tokens(config));
+  if (config.server)
+    spawn_caller(system, *loops.front());
   if (!config.acl.enabled)
     return;
   auto rules = make_access_rules(config);
@@ -94,8 +96,8 @@ void node_access::spawn(caf::actor_system& system,
     };
   for (auto& on : loops)
     each_.push_back(std::make_unique<access_control>(rules, tokens, on.get()));
-  if (config.server)
-    spawn_caller(system, *loops.front());
+  for (auto& control : each_)
+    control->set_caller(caller, caller_means_);
   if (!rules.asks_others)
     spawn_acl_housekeeper(system, *loops.front(), config, core);
 }

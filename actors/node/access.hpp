@@ -10,6 +10,8 @@ namespace praetor::actors {
 
 struct node_access {
   std::shared_ptr<token_store> tokens;
+  /// The `api_caller` of a server.
+  caf::strong_actor_ptr caller;
 
   /// What the node has when it starts; leaders keep the records, too.
   void spawn(caf::actor_system& system,
@@ -23,6 +25,7 @@ struct node_access {
 
 private:
   void spawn_caller(caf::actor_system& system, io::loop& on);
+  std::shared_ptr<void> caller_means_; // its HTTP client
   std::vector<std::unique_ptr<access_control>> each_;
 };
 

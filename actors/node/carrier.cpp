@@ -4,6 +4,7 @@
 #include "actors/certificates/signer.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/leader/acl_copier.hpp"
+#include "actors/messages/auto_config_interfaces.hpp"
 #include "actors/raft/bootstrapper.hpp"
 #include "actors/raft/leader_client.hpp"
 #include "actors/raft/peer.hpp"
@@ -95,7 +96,10 @@ make_carrier(caf::actor_system& system, io::loop& on,
   chosen.tls = std::move(tls);
   chosen.for_servers = {raft_name, sessions_name, bootstrapper_name,
                         acl_copier_name};
-  chosen.for_strangers = {certificate_signer_name};
+  chosen.for_strangers = {auto_config_server_name};
+  // With auto_config alone, the signer only renews certificates.
+  if (config.tls.auto_encrypt_allow_tls)
+    chosen.for_strangers.push_back(certificate_signer_name);
   chosen.limits.accepted_of_one_max = config.limits.rpc_max_conns_per_client;
   chosen.limits.handshake_max = config.limits.rpc_handshake_timeout;
   return as_carrier(io::link::make(system, on, std::move(chosen)));

@@ -1,12 +1,40 @@
 #include "actors/node/certificates.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/random.hpp"
 #include "actors/base/wall_clock.hpp"
+#include "actors/certificates/keeper.hpp"
 #include "actors/certificates/signer.hpp"
+#include "actors/config/auto_config_data.hpp"
+#include "actors/config/intro_token.hpp"
+#include "actors/node/auto_config_server.hpp"
 #include "actors/node/parts.hpp"
 #include "http/pki/maker.hpp"
 
 namespace praetor::actors {
+namespace {
+
+// Loads the saved certificate, and makes the keeper save each new one.
+void use_auto_config(certificate_keeper_parts& keeper,
+                     const agent_config& config) {
+  auto& settings = config.tls.auto_config;
+  keeper.dns_names = settings.dns_sans;
+  keeper.addresses = settings.ip_sans;
+  keeper.intro_token = [settings] { return read_intro_token(settings); };
+  auto saved = load_auto_certificate(config.data_dir);
+  auto loaded = saved ? keeper.use(*std::move(saved)) : saved.failure();
+  keeper.has_saved_certificate = loaded.has_value();
+  if (!loaded)
+    log::warn("agent.auto_config: failed to load the saved certificate: {}",
+              loaded.failure().text);
+  keeper.use = [use = keeper.use,
+                data_dir = config.data_dir](const signed_identity& identity) {
+    auto ok = use(identity);
+    return ok ? save_auto_certificate(data_dir, identity) : ok;
+  };
+}
+
+} // namespace
 
 status node_certificates::open(const agent_config& config) {
   links_ = std::make_shared<io::link_tls>(config.domain);
@@ -81,13 +109,18 @@ signed_identity node_certificates::own() const {
   return made;
 }
 
+tls_settings node_certificates::settings() const {
+  std::lock_guard guard(mutex_);
+  return files_;
+}
+
 std::int64_t node_certificates::end_of_files() const {
   std::lock_guard guard(mutex_);
   return end_of_files_;
 }
 
 void node::parts::spawn_signer() {
-  if (!config.tls.auto_encrypt_allow_tls)
+  if (!config.tls.issues_certificates())
     return;
   auto* first = loops.front().get();
   auto made = std::make_shared<certificate_signer_parts>();
@@ -103,6 +136,7 @@ void node::parts::spawn_signer() {
     return certificates.add(std::move(more), http);
   };
   made->own = [this] { return certificates.own(); };
+  spawn_auto_config_server(*made);
   auto signer =
       io::spawn_main(system, first, certificate_signer, std::move(made));
   caf::anon_send(core.keeper, at::subscribe::value,
@@ -110,5 +144,60 @@ void node::parts::spawn_signer() {
   carrier->offer(certificate_signer_name, caf::actor_cast<caf::actor>(signer));
 }
 
-// The collector is the operator's own: it may be where checks may not call.
+void node::parts::spawn_auto_config_server(
+    const certificate_signer_parts& signing) {
+  auto& authorization = config.tls.auto_config.authorization;
+  if (!authorization.enabled)
+    return;
+  auto* first = loops.front().get();
+  auto verifier = make_intro_verifier(authorization);
+  PRAETOR_ASSERT(verifier.has_value()); // checked with the configuration
+  // A second signer, for agents that have an intro token and no ACL token.
+  auto without_acls = std::make_shared<certificate_signer_parts>(signing);
+  without_acls->rights.access = nullptr;
+  without_acls->use = [](const signed_identity&) { return status(); };
+  auto setup = std::make_shared<auto_config_server_parts>();
+  setup->config = config;
+  setup->tls = [this] { return certificates.settings(); };
+  setup->verifier = *std::move(verifier);
+  setup->caller = caf::actor_cast<api_caller_actor>(access.caller);
+  setup->signer = io::spawn_main(system, first, certificate_signer,
+                                 std::move(without_acls));
+  setup->lan = gossip.lan;
+  setup->rights = signing.rights;
+  setup->tokens = access.tokens;
+  setup->time = first;
+  auto actor =
+      io::spawn_main(system, first, auto_config_server, std::move(setup));
+  carrier->offer(auto_config_server_name, caf::actor_cast<caf::actor>(actor));
+}
+
+// A client without a certificate of its own asks servers for one.
+void node::parts::spawn_certificate_keeper() {
+  auto& tls = config.tls;
+  bool has_files = !tls.rpc.cert_file.empty() && !tls.https.cert_file.empty() &&
+                   !tls.grpc.cert_file.empty();
+  if (!tls.requests_certificate() || has_files)
+    return;
+  auto* first = loops.front().get();
+  auto made = std::make_shared<certificate_keeper_parts>();
+  made->node = config.node_name;
+  made->datacenter = config.datacenter;
+  made->dns_names = config.tls.auto_encrypt_dns_san;
+  made->addresses = config.tls.auto_encrypt_ip_san;
+  made->tokens = access.tokens;
+  made->cluster = core.cluster;
+  made->carrier = carrier.get();
+  made->time = first;
+  made->use = [this](signed_identity more) {
+    return certificates.add(std::move(more), http);
+  };
+  made->switch_tls = [this] { return certificates.switch_tls(); };
+  made->seed = random_seed();
+  if (tls.auto_config.enabled)
+    use_auto_config(*made, config);
+  gossip.certificates =
+      io::spawn_main(system, first, certificate_keeper, std::move(made));
+}
+
 } // namespace praetor::actors

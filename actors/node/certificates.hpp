@@ -30,6 +30,8 @@ public:
   /// What agents have to know of this server: whom it trusts by its files, and
   /// whether servers must have their name.
   signed_identity own() const;
+  /// The settings as of the last reload.
+  tls_settings settings() const;
   /// When that of the files ends, in seconds since 1970; 0: there is none.
   std::int64_t end_of_files() const;
   const std::shared_ptr<io::link_tls>& links() const { return links_; }

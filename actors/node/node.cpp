@@ -10,8 +10,6 @@
 #include "actors/base/random.hpp"
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
-#include "actors/certificates/keeper.hpp"
-#include "actors/certificates/signer.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/leader/acl_copier.hpp"
 #include "actors/metrics/sender.hpp"
@@ -51,32 +49,6 @@ status node::parts::open_ports() {
     udp_sockets.push_back(*socket);
   }
   return {};
-}
-
-// A client without a certificate of its own asks servers for one.
-void node::parts::spawn_certificate_keeper() {
-  auto& tls = config.tls;
-  bool has_files = !tls.rpc.cert_file.empty() && !tls.https.cert_file.empty() &&
-                   !tls.grpc.cert_file.empty();
-  if (!tls.auto_encrypt_tls || has_files)
-    return;
-  auto* first = loops.front().get();
-  auto made = std::make_shared<certificate_keeper_parts>();
-  made->node = config.node_name;
-  made->datacenter = config.datacenter;
-  made->dns_names = config.tls.auto_encrypt_dns_san;
-  made->addresses = config.tls.auto_encrypt_ip_san;
-  made->tokens = access.tokens;
-  made->cluster = core.cluster;
-  made->carrier = carrier.get();
-  made->time = first;
-  made->use = [this](signed_identity more) {
-    return certificates.add(std::move(more), http);
-  };
-  made->switch_tls = [this] { return certificates.switch_tls(); };
-  made->seed = random_seed();
-  gossip.certificates =
-      io::spawn_main(system, first, certificate_keeper, std::move(made));
 }
 
 void node::parts::spawn_acl_copier() {
@@ -436,6 +408,7 @@ void node::parts::keep_fixed(agent_config& fresh) const {
   // The actors that ask for certificates, or sign them, are spawned then.
   fresh.tls.auto_encrypt_tls = config.tls.auto_encrypt_tls;
   fresh.tls.auto_encrypt_allow_tls = config.tls.auto_encrypt_allow_tls;
+  fresh.tls.auto_config = config.tls.auto_config;
 }
 
 void node::define(const agent_config& config,

@@ -6,6 +6,7 @@
 #include "actors/agent/agent.hpp"
 #include "actors/agent/probes.hpp"
 #include "actors/agent/watch_service.hpp"
+#include "actors/certificates/signer.hpp"
 #include "actors/config/loop_plan.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/dns/dns_service.hpp"
@@ -104,6 +105,7 @@ public:
   void spawn_rpc_server();
   void spawn_acl_copier();
   void spawn_signer();
+  void spawn_auto_config_server(const certificate_signer_parts& signing);
   void spawn_certificate_keeper();
   void spawn_bootstrapper();
   void spawn_agent(std::function<void()> on_leave,

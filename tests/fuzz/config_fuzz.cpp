@@ -2,6 +2,7 @@
 // The first byte chooses the grammar. Nothing may crash, and what is accepted
 // must go through the checks without trouble.
 
+#include "actors/config/auto_config_data.hpp"
 #include "actors/config/draft.hpp"
 #include "actors/config/files.hpp"
 #include "actors/config/origins.hpp"
@@ -27,6 +28,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   praetor::http::client::overrides how;
   (void)praetor::http::cli::read_agent_file(source.text, agent, how)
       .has_value();
+  (void)decode_auto_settings(source.text, {}).has_value();
   auto parsed = parse_source(source);
   if (!parsed)
     return 0;

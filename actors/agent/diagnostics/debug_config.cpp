@@ -177,9 +177,30 @@ void add_access(settings& fields, const agent_config& config) {
       .set("VerifyIncomingRPC", tls.rpc.verify_incoming)
       .set("VerifyOutgoing", tls.verify_outgoing)
       .set("VerifyServerHostname", tls.verify_server_hostname);
-  settings auto_config; // auto_config is unsupported
-  auto_config.set("Authorizer", settings().set("Enabled", false))
-      .set("Enabled", false)
+  auto protocol = [](const tls_protocol_settings& values) {
+    settings block;
+    block.set("CAFile", values.ca_file)
+        .set("CAPath", values.ca_path)
+        .set("CertFile", values.cert_file)
+        .set("TLSMinVersion", "TLSv1_" + values.min_version.substr(4))
+        .set("VerifyIncoming", values.verify_incoming)
+        .hide("KeyFile");
+    return block;
+  };
+  fields.set("TLS", settings()
+                        .set("AutoTLS", tls.requests_certificate())
+                        .set("GRPC", protocol(tls.grpc))
+                        .set("HTTPS", protocol(tls.https))
+                        .set("InternalRPC",
+                             protocol(tls.rpc)
+                                 .set("VerifyOutgoing", tls.verify_outgoing)
+                                 .set("VerifyServerHostname",
+                                      tls.verify_server_hostname)));
+  settings auto_config;
+  auto_config
+      .set("Authorizer",
+           settings().set("Enabled", tls.auto_config.authorization.enabled))
+      .set("Enabled", tls.auto_config.enabled)
       .hide("IntroToken");
   fields.set("AutoConfig", auto_config);
 }

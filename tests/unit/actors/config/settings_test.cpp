@@ -71,7 +71,7 @@ std::string acting_sources() {
   const std::set<std::string> telling = {
       "addresses.cpp",  "config.cpp",        "finish.cpp",
       "files.cpp",      "node_settings.cpp", "tls_files.cpp",
-      "tls_blocks.cpp", "auto_config.cpp"};
+      "tls_blocks.cpp", "auto_config.cpp",   "intro_token.cpp"};
   std::string all;
   for (auto& file : fs::recursive_directory_iterator(actors)) {
     auto path = file.path();

@@ -1,0 +1,15 @@
+#pragma once
+
+// The first start of a client agent with auto_config.
+
+#include "actors/config/config.hpp"
+#include "actors/node/agent_events.hpp"
+
+namespace praetor::actors {
+
+/// Requests the agent's certificate and settings, and saves them in the data
+/// directory. Retries until a server provides them or a signal ends the agent.
+/// Call it on the main thread, before the node exists.
+status fetch_auto_config(const agent_config& config, agent_events& events);
+
+} // namespace praetor::actors
