@@ -14,6 +14,7 @@ import subprocess
 
 from advisories import ROOT, Client, acl_settings, grant, start_with_acls
 from cluster import certificates
+from jwt_issuer import Issuer
 from link import Link, atom, record, string, text
 from node import Node, check, dns_question, equal, main, run, test, until
 
@@ -25,6 +26,7 @@ OFFERED = {
     "portal": ("rpc_server_name", "rpc_server_actor"),
     "gateway": ("cluster_client_name", "cluster_client_actor"),
     "signer": ("certificate_signer_name", "certificate_signer_actor"),
+    "autoconfig": ("auto_config_server_name", "auto_config_server_actor"),
     "raft": ("raft_name", "raft_peer_actor"),
     "sessions": ("sessions_name", "session_expirer_actor"),
     "joiner": ("bootstrapper_name", "bootstrapper_actor"),
@@ -159,6 +161,10 @@ def sign(site, token):
     return [request], shows(b"BEGIN CERTIFICATE")
 
 
+def enroll(site, token):
+    return [atom("join"), *sign(site, token)[0]], shows(b"acl.tokens.agent")
+
+
 def denied(*values):
     """A message whose response must say that it is denied."""
     is_served = shows(b"Permission denied")
@@ -215,6 +221,10 @@ EXPECTATIONS = {
         "tick": [(ignored(atom("tick")), NONE)],
         "subscribe, leadership_listener_actor": LOCAL,
         "publish, state_update": LOCAL},
+    # No ACL token can replace the intro token.
+    "autoconfig": {
+        "certificate_request": [(sign, NONE)],
+        "join, certificate_request": [(enroll, NONE)]},
     "signer": {
         "certificate_request": [(sign, WRITERS)],
         "publish, state_update": LOCAL}}
@@ -241,6 +251,9 @@ def start_sites(binary, home, tls):
         run(binary, "tls", "cert", "create", "-server", "-dc=dc2").ok()
     settings = {**tls["server"], "primary_datacenter": "dc1",
                 "connect": {"enabled": True},
+                "auto_config": {"authorization": {"enabled": True, "static": {
+                    "jwt_validation_pub_keys": [
+                        Issuer(home, "intro").public_pem()]}}},
                 "auto_encrypt": {"allow_tls": True}}
     alone = "-server", "-bootstrap-expect=1"
     primary = start_with_acls(binary, *alone, "-node=east",
