@@ -76,7 +76,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   if (size == 0)
     return 0;
-  constexpr std::uint8_t kinds = 9;
+  constexpr std::uint8_t kinds = 8;
   auto kind = static_cast<record_kind>(data[0] % kinds);
   std::string_view text(reinterpret_cast<const char*>(data) + 1, size - 1);
   auto by = parse_filter(text, kind, http::compile_pattern);

@@ -141,9 +141,10 @@ TEST_CASE("an agent's services and checks are their owners'") {
   CHECK(fault("", agent::update_check{"c", "passing", ""}) ==
         lacks + "'service:write' on the service of this check");
   CHECK(fault(owner, agent::update_check{"c", "passing", ""}) == "");
-  CHECK(fault("", agent::deregister_check{"x"}) == "Unknown check \"x\"");
+  CHECK(fault("", agent::deregister_check{"x"}) ==
+        unknown_local_id("check", "x").text);
   CHECK(fault("", agent::deregister_service{"x"}) ==
-        "Unknown service ID \"x\"");
+        unknown_local_id("service", "x").text);
   CHECK(fault("", agent::self{}) == lacks + "'agent:read' on this agent");
   CHECK(fault(R"(agent "n1" { policy = "read" })", agent::self{}) == "");
   CHECK(fault(R"(agent "n1" { policy = "read" })", agent::reload{}) ==

@@ -36,10 +36,25 @@ TEST_CASE_FIXTURE(watch_fixture,
   raft.set_key("b/x", "1");
   watch(1, query_kind::kv_list, "a/");
   watch(2, query_kind::kv_list, "b/");
-  watch(3, query_kind::kv_keys, "a/x/");
+  watch(3, query_kind::kv_keys, "a/x");
   watch(4, query_kind::kv_list, "");
   raft.set_key("a/y/z", "1");
   CHECK(answered() == numbers{1, 4});
+}
+
+TEST_CASE_FIXTURE(
+    watch_fixture,
+    "an empty prefix is woken from the nearest folder with keys") {
+  raft.set_key("config/web/port", "1");
+  watch(1, query_kind::kv_list, "config/web,dev/");
+  watch(2, query_kind::kv_keys, "config/none/deeper/");
+  watch(3, query_kind::kv_list, "none/");
+  watch(4, query_kind::kv_list, "config/web/");
+  raft.set_key("other", "1");
+  CHECK(answered() == numbers{3});
+  heard.clear();
+  raft.set_key("config/db/port", "1");
+  CHECK(answered() == numbers{1, 2});
 }
 
 TEST_CASE_FIXTURE(watch_fixture, "a deletion wakes who watches the prefix") {

@@ -123,7 +123,7 @@ TEST_CASE("a transaction has at most so many operations") {
   auto most = model::txn_operations_max;
   CHECK(asked(at, listed(item("set"), most)).operations.size() == most);
   CHECK(refused(at, listed(item("set"), most + 1)) ==
-        "413 Transaction contains too many operations (65 > 64)");
+        "413 Transaction contains too many operations (129 > 128)");
   // Those without a content count as well.
   CHECK(refused(at, listed("{}", most + 1)).starts_with("413"));
 }

@@ -110,13 +110,21 @@ TEST_CASE("a node stays when all of its services go") {
   CHECK(kept(query_kind::catalog_node, found, "ID == s3").services.empty());
 }
 
-TEST_CASE("names of services are filtered by name and tags") {
-  tags_by_service services = {{"db", {}}, {"web", {"v1"}}};
-  auto kind = query_kind::catalog_services;
-  CHECK(kept(kind, services, "ServiceName == db") ==
-        tags_by_service{{"db", {}}});
-  CHECK(kept(kind, services, "v1 in ServiceTags") ==
-        tags_by_service{{"web", {"v1"}}});
+TEST_CASE("names of services are filtered by their instances") {
+  auto instance = [](const char* host, const char* tag) {
+    auto web = named_service("web");
+    web.tags = {"all", tag};
+    return service_entry{shared(named_node(host)), shared(web), {}};
+  };
+  read_answer answer;
+  answer.records =
+      entry_list{instance("a", "v1"), instance("b", "v2"), instance("c", "v3")};
+  auto out = filtered(
+      answer, {.kind = query_kind::catalog_services, .filter = "Node != b"},
+      http::compile_pattern);
+  REQUIRE(out);
+  CHECK(std::get<tags_by_service>(out->records) ==
+        tags_by_service{{"web", {"all", "v1", "v3"}}});
 }
 
 TEST_CASE("without a filter, or where none is known, nothing changes") {

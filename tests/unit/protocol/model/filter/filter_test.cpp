@@ -299,8 +299,6 @@ TEST_CASE("a selector that leads nowhere is named up to where it fails") {
         "Selector \"Checks.Definition\" is not valid");
   CHECK(refusal("Port == 80", record_kind::service_entry) ==
         "Selector \"Port\" is not valid");
-  CHECK(refusal("ID == a", record_kind::service_name) ==
-        "Selector \"ID\" is not valid");
 }
 
 TEST_CASE("operators must suit the field") {
