@@ -6,6 +6,7 @@
 
 #include "http/replies.hpp"
 #include "storage/state/changes.hpp"
+#include "storage/state/key_reads.hpp"
 
 #include <algorithm>
 
@@ -73,6 +74,21 @@ void unlink(blocking_queries_state& state, group* one) {
       remove_from(state.by_topic, topic, one);
     break;
   }
+}
+
+// The watched prefix depends on which keys exist. The group must stay where it
+// is while pending changes may still look for it there.
+void update_prefix(blocking_queries_state& state, group* waiting,
+                   const storage::state& newest) {
+  if (waiting->interest.what != model::interest::shape::key_prefix ||
+      !state.changes.empty())
+    return;
+  auto interest = storage::interest_of(newest, waiting->asked->query);
+  if (interest.key == waiting->interest.key)
+    return;
+  unlink(state, waiting);
+  waiting->interest = std::move(interest);
+  link(state, waiting);
 }
 
 void drop_if_empty(blocking_queries_state& state, group* one) {
@@ -327,8 +343,10 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
     slot = std::make_unique<group>();
     slot->serial = state.next_ticket;
     slot->asked = asked.asked;
-    slot->interest = model::watched_by(wanted.query);
+    slot->interest = storage::interest_of(*newest, wanted.query);
     link(state, slot.get());
+  } else {
+    update_prefix(state, slot.get(), *newest);
   }
   auto ticket = state.next_ticket++;
   auto timer = state.time->remind(self, stretched(state, wanted.options.wait),

@@ -5,6 +5,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/cluster_status.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/serving/global_usage.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -14,6 +15,9 @@ void show(const open_request& to, const serving_parts& with,
           http::cache_use cache) {
   if (what->status == 404 && what->index == 0)
     return to.answer(what);
+  if (asked.query.kind == model::query_kind::usage && what->status == 200 &&
+      !asked.query.option("global").empty())
+    return respond_with_global_usage(to, with, asked, *what);
   auto source = source_of(with, asked, *what, cache);
   to.answer(what, tells_source(asked, *what) ? &source : nullptr);
 }
@@ -64,9 +68,18 @@ void answer_here(const open_request& to, const serving_parts& with,
             if_awaited<model::query_found>(to, done), answer_failure(to));
 }
 
+bool exceeds_max_stale(const serving_parts& with,
+                       const http::read_options& options) {
+  auto& raft = with.readers->source().raft;
+  return options.max_stale > span{} && !raft.is_leader() &&
+         with.time->now() - raft.last_contact() > options.max_stale;
+}
+
 template <class Action>
 void read(const open_request& to, const serving_parts& with, Action&& asked) {
   with.count_request("rpc.query");
+  if (exceeds_max_stale(with, asked.options))
+    asked.options.level = http::consistency::leader;
   // The usual read allocates nothing on its way.
   if (!with.access && is_fresh(with, asked.options))
     return answer_here(to, with, std::move(asked));
