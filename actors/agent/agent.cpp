@@ -217,11 +217,16 @@ struct call_handler {
 
   agent_reply operator()(const http::agent::list_services& asked) {
     return answer_now(self, http::render_local_services(
-                                state().local, asked.filter, who, pretty));
+                                state().local, state().node.datacenter,
+                                asked.filter, who, pretty));
   }
   agent_reply operator()(const http::agent::list_checks& asked) {
-    return answer_now(self, http::render_local_checks(
-                                state().local, asked.filter, who, pretty));
+    std::map<std::string, int> exposed_ports;
+    for (auto& [id, exposed] : state().exposed_checks)
+      exposed_ports[id] = exposed.path.listener_port;
+    return answer_now(self,
+                      http::render_local_checks(state().local, exposed_ports,
+                                                asked.filter, who, pretty));
   }
 
   agent_reply operator()(const http::agent::get_service& asked) {
@@ -229,12 +234,14 @@ struct call_handler {
   }
 
   agent_reply operator()(const http::agent::health_by_id& asked) {
-    return answer_now(self,
-                      http::render_local_health(state().local, asked, pretty));
+    return answer_now(self, http::render_local_health(state().local,
+                                                      state().node.datacenter,
+                                                      asked, pretty));
   }
   agent_reply operator()(const http::agent::health_by_name& asked) {
-    return answer_now(self,
-                      http::render_local_health(state().local, asked, pretty));
+    return answer_now(self, http::render_local_health(state().local,
+                                                      state().node.datacenter,
+                                                      asked, pretty));
   }
   agent_reply operator()(const http::agent::list_proxies&) {
     return answer_now(self, list_local_proxies(state(), pretty));

@@ -27,7 +27,8 @@ bool is_service_unchanged(const agent_state& state,
 http::rendered_ptr service_response(const agent_state& state,
                                     const std::string& id, bool pretty) {
   auto service = visible_service(state, id);
-  return service ? http::render_local_service(*service, pretty)
+  return service ? http::render_local_service(*service, state.node.datacenter,
+                                              pretty)
                  : http::error_reply(404, "unknown service ID: " + id);
 }
 

@@ -3,6 +3,7 @@
 
 #include "http/records/decode_parts.hpp"
 #include "http/records/definition_fields.hpp"
+#include "http/records/proxies.hpp"
 
 #include <array>
 #include <utility>
@@ -82,6 +83,8 @@ void encode_upstream(json_writer& json, const schema::upstream& upstream,
   json.field("DestinationType", type.empty() ? default_type : type);
   if (!upstream.destination_namespace.empty())
     json.field("DestinationNamespace", upstream.destination_namespace);
+  if (!upstream.destination_partition.empty())
+    json.field("DestinationPartition", upstream.destination_partition);
   json.field("DestinationName", upstream.destination_name);
   json.field("Datacenter", upstream.datacenter);
   if (!upstream.local_bind_address.empty())
@@ -247,6 +250,10 @@ struct member_decoder {
       schema::upstream upstream;
       decode_opaque(member, item, "structs.Upstream",
                     upstream_fields(upstream));
+      if (auto fault = upstream_scope_fault(upstream.destination_peer,
+                                            upstream.destination_partition);
+          !fault.empty())
+        member.errors().end(std::move(fault));
       encode_upstream(json, upstream, context.default_upstream_type);
     });
     json.end_array();

@@ -96,6 +96,8 @@ using field_list = std::vector<field>;
 struct upstream {
   std::string destination_type;
   std::string destination_namespace;
+  std::string destination_partition;
+  std::string destination_peer;
   std::string destination_name;
   std::string datacenter;
   std::string local_bind_address;

@@ -243,7 +243,8 @@ void write_node_service(json_writer& json, const model::service& service) {
 }
 
 void write_agent_service(json_writer& json, const model::service& service,
-                         std::string_view content_hash) {
+                         std::string_view content_hash,
+                         std::string_view datacenter) {
   catalog_writer fields{{json}, false, true};
   json.begin_object();
   fields.field("Kind", service.kind, blank::left_out);
@@ -265,7 +266,20 @@ void write_agent_service(json_writer& json, const model::service& service,
   if (service.connect_native)
     fields.field("Connect", model::connect_options{service.connect_native},
                  blank::shown);
+  if (!datacenter.empty())
+    json.field("Datacenter", datacenter);
   fields.members(service.later_json);
+  json.end_object();
+}
+
+void write_agent_check(json_writer& json, const model::check& check,
+                       span interval, span timeout, int exposed_port) {
+  catalog_writer fields{{json}};
+  json.begin_object();
+  describe(fields, check);
+  fields.field("Interval", interval, blank::left_out);
+  fields.field("Timeout", timeout, blank::left_out);
+  fields.field("ExposedPort", exposed_port, blank::left_out);
   json.end_object();
 }
 

@@ -3,6 +3,7 @@
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/records/mesh_checks.hpp"
+#include "http/scope.hpp"
 #include "protocol/model/local_state.hpp"
 
 #include <set>
@@ -31,7 +32,8 @@ std::string fault_of_upstream(const bj::object& one) {
   if (number_at(one, "LocalBindPort") == 0 &&
       text_at(one, "LocalBindSocketPath").empty())
     return "upstream local bind port cannot be zero";
-  return {};
+  return upstream_scope_fault(text_at(one, "DestinationPeer"),
+                              text_at(one, "DestinationPartition"));
 }
 
 void check_upstreams(const bj::array& all, faults& found) {
@@ -106,6 +108,14 @@ void check_paths(const bj::array& all, faults& found) {
 }
 
 } // namespace
+
+std::string upstream_scope_fault(std::string_view peer,
+                                 std::string_view partition) {
+  if (!peer.empty())
+    return "Invalid field: \"DestinationPeer\" - praetor does not support "
+           "cluster peering";
+  return partition_fault("DestinationPartition", partition);
+}
 
 std::string proxy_fault(const model::service& what) {
   if (auto fault = stored_proxy_fault(what); !fault.empty())

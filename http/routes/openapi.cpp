@@ -48,6 +48,7 @@ constexpr parameter parameters[] = {
     {"format", "string",
      "The response format: text for agent health, prometheus for metrics, "
      "consul for snapshots"},
+    {"global", "flag", "Include all known datacenters"},
     {"hash", "string", "Block until the content hash differs from this value"},
     {"history", "flag",
      "Return the versions of the key that the change history contains"},

@@ -190,6 +190,11 @@ void write_schemas(json_writer& json) {
            R"("required":["Complete","Removed","Changed"]})");
   write_schema(json, "Node", full_node(), {}, show);
   write_schema(json, "HealthCheck", full_check(), {}, show);
+  write_schema(json, "AgentCheck", full_check(), {},
+               [](json_writer& to, const model::check& check) {
+                 int extra = check == model::check{} ? 0 : 1;
+                 write_agent_check(to, check, span(extra), span(extra), extra);
+               });
   write_schema(json, "Session", full_session(), {},
                [](json_writer& to, const model::session& one) {
                  write(to, one, !one.node_checks.empty());
@@ -206,8 +211,8 @@ void write_schemas(json_writer& json) {
   write_schema(json, "AgentService", full_service(), {},
                [](json_writer& to, const model::service& one) {
                  // The one of an agent without upstreams shows all the same.
-                 write_agent_service(to, one,
-                                     one.id.empty() ? "" : "content hash");
+                 write_agent_service(
+                     to, one, one.id.empty() ? "" : "content hash", "dc1");
                });
 }
 

@@ -66,11 +66,12 @@ rendered_ptr with_reason(const rendered_ptr& response,
 }
 
 void write_service_health(json_writer& json, const model::local_state& local,
+                          std::string_view datacenter,
                           const model::service& service) {
   json.begin_object();
   json.field("AggregatedStatus", aggregate_status(local, service.id));
   json.key("Service");
-  write_agent_service(json, service);
+  write_agent_service(json, service, {}, datacenter);
   json.key("Checks");
   json.begin_array();
   for (auto* check : local.checks_around({service.id}))
@@ -101,6 +102,7 @@ rendered_ptr render_unknown_service(const agent::health_by_id& query,
 } // namespace
 
 rendered_ptr render_local_services(const model::local_state& local,
+                                   std::string_view datacenter,
                                    const std::string& filter,
                                    const model::rights& rights, bool pretty) {
   auto expression = model::parse_filter(
@@ -116,15 +118,17 @@ rendered_ptr render_local_services(const model::local_state& local,
         !may_read_service(rights, service.name))
       continue;
     json.key_text(service.id);
-    write_agent_service(json, service);
+    write_agent_service(json, service, {}, datacenter);
   }
   json.end_object();
   return json_reply(std::move(body), pretty);
 }
 
-rendered_ptr render_local_checks(const model::local_state& local,
-                                 const std::string& filter,
-                                 const model::rights& rights, bool pretty) {
+rendered_ptr
+render_local_checks(const model::local_state& local,
+                    const std::map<std::string, int>& exposed_ports,
+                    const std::string& filter, const model::rights& rights,
+                    bool pretty) {
   auto expression =
       model::parse_filter(filter, model::record_kind::check, compile_pattern);
   if (!expression)
@@ -139,7 +143,10 @@ rendered_ptr render_local_checks(const model::local_state& local,
     auto record = check.record;
     record.definition = {}; // Consul leaves it empty in this endpoint
     json.key_text(record.id);
-    write(json, record);
+    auto definition = check.definition.open();
+    auto exposed = exposed_ports.find(id);
+    write_agent_check(json, record, definition.interval, definition.timeout,
+                      exposed == exposed_ports.end() ? 0 : exposed->second);
   }
   json.end_object();
   return json_reply(std::move(body), pretty);
@@ -152,11 +159,12 @@ std::string service_content_hash(const model::service& service) {
   return fnv1a_hex(text);
 }
 
-rendered_ptr render_local_service(const model::service& service, bool pretty) {
+rendered_ptr render_local_service(const model::service& service,
+                                  std::string_view datacenter, bool pretty) {
   auto hash = service_content_hash(service);
   std::string body;
   json_writer json(body, pretty);
-  write_agent_service(json, service, hash);
+  write_agent_service(json, service, hash, datacenter);
   auto response =
       std::make_shared<rendered>(*json_reply(std::move(body), pretty));
   response->headers.push_back({"X-Consul-Contenthash", hash});
@@ -164,6 +172,7 @@ rendered_ptr render_local_service(const model::service& service, bool pretty) {
 }
 
 rendered_ptr render_local_health(const model::local_state& local,
+                                 std::string_view datacenter,
                                  const agent::health_by_id& query,
                                  bool pretty) {
   auto found = local.services.find(query.id);
@@ -175,11 +184,13 @@ rendered_ptr render_local_health(const model::local_state& local,
     return with_reason(text_reply(status, code), status);
   std::string body;
   json_writer json(body, pretty);
-  write_service_health(json, local, found->second.definition.service);
+  write_service_health(json, local, datacenter,
+                       found->second.definition.service);
   return with_reason(json_reply(std::move(body), pretty, code), status);
 }
 
 rendered_ptr render_local_health(const model::local_state& local,
+                                 std::string_view datacenter,
                                  const agent::health_by_name& query,
                                  bool pretty) {
   auto instances = local.instances_of(query.name);
@@ -190,7 +201,7 @@ rendered_ptr render_local_health(const model::local_state& local,
   json.begin_array();
   for (auto* instance : instances) {
     auto& service = instance->definition.service;
-    write_service_health(json, local, service);
+    write_service_health(json, local, datacenter, service);
     auto status = aggregate_status(local, service.id);
     if (health_status_code(status) > code) {
       code = health_status_code(status);
