@@ -28,7 +28,7 @@ ROOMS = {
                "gossip", "agent", "proxies", "offline", "node", "sim", "lab",
                ""],
     "http": ["ui", "", "json", "xds", "pki", "auth", "records", "routes",
-             "client", "cli"],
+             "client", "ca", "cloud", "cli"],
     "storage": ["state", "disk", "consul"],
 }
 # Within protocol/: raft, gossip and health stand beside one another.

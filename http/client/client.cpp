@@ -31,7 +31,7 @@ std::size_t on_body(char* data, std::size_t size, std::size_t count,
   if (t.what->sink && status == 200)
     return t.what->sink(bytes) ? bytes.size() : 0;
   t.got.body.append(bytes);
-  return bytes.size();
+  return t.got.body.size() > t.what->response_bytes_max ? 0 : bytes.size();
 }
 
 std::size_t on_header(char* data, std::size_t size, std::size_t count,
@@ -131,6 +131,13 @@ void set_security(CURL* handle, const settings& how) {
     text(CURLOPT_CAPATH, how.ca_path);
   text(CURLOPT_SSLCERT, how.client_cert);
   text(CURLOPT_SSLKEY, how.client_key);
+  if (!how.trusts_system_directory)
+    curl().easy_setopt(handle, CURLOPT_CAPATH, nullptr);
+  curl_blob identity{const_cast<char*>(how.client_pem.data()),
+                     how.client_pem.size(), CURL_BLOB_COPY};
+  if (!how.client_pem.empty())
+    for (auto option : {CURLOPT_SSLCERT_BLOB, CURLOPT_SSLKEY_BLOB})
+      curl().easy_setopt(handle, option, &identity);
   if (!how.verify) {
     curl().easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
     curl().easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
@@ -147,6 +154,8 @@ void set_request(CURL* handle, transfer& t, char* detail) {
   curl().easy_setopt(handle, CURLOPT_PATH_AS_IS, 1L);
   curl().easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
   curl().easy_setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, connect_timeout_ms);
+  curl().easy_setopt(handle, CURLOPT_TIMEOUT_MS,
+                     static_cast<long>(what.timeout.count()));
   curl().easy_setopt(handle, CURLOPT_WRITEFUNCTION, on_body);
   curl().easy_setopt(handle, CURLOPT_WRITEDATA, &t);
   curl().easy_setopt(handle, CURLOPT_HEADERFUNCTION, on_header);
@@ -197,7 +206,8 @@ std::string target(const client& self, const request& what,
     return how.scheme + "://localhost" + url.substr(slash);
   }
   auto bare = host_without_port(how.host);
-  if (bare == "localhost" || bare == "[::1]" || bare.rfind("127.", 0) == 0)
+  if (!how.uses_proxy || bare == "localhost" || bare == "[::1]" ||
+      bare.rfind("127.", 0) == 0)
     curl().easy_setopt(handle, CURLOPT_PROXY, "");
   if (how.scheme == "https" && !how.tls_server_name.empty()) {
     auto there = host_and_port(how);
@@ -248,6 +258,8 @@ error unexpected(const response& got) {
 std::string client::url(const request& what) const {
   auto host =
       how_.socket_path.empty() ? how_.host : escaped(how_.socket_path, "-_.~");
+  if (!what.target.empty())
+    return how_.scheme + "://" + host + what.target;
   auto out = how_.scheme + "://" + host + escape_path(what.path) +
              escaped(what.id, "-_.~$&+,:;=@");
   auto query = what.query;
@@ -295,12 +307,18 @@ result<response> client::call(const request& what) const {
   set_request(handle.get(), t, detail);
   set_security(handle.get(), how_);
   auto headers = headers_of(how_);
+  for (auto& line : what.headers)
+    add(headers, line);
   curl().easy_setopt(handle.get(), CURLOPT_HTTPHEADER, headers.get());
   header_list connect_to;
   auto to = target(*this, what, connect_to, handle.get());
   curl().easy_setopt(handle.get(), CURLOPT_URL, to.c_str());
   auto code = curl().easy_perform(handle.get());
   curl().easy_getinfo(handle.get(), CURLINFO_RESPONSE_CODE, &t.got.status);
+  if (t.got.body.size() > what.response_bytes_max)
+    return fail(errc::too_large,
+                "the response of " + how_.host + " exceeds the limit of " +
+                    std::to_string(what.response_bytes_max) + " bytes");
   if (code == CURLE_ABORTED_BY_CALLBACK || code == CURLE_WRITE_ERROR)
     return fail(errc::unavailable, "the request was canceled");
   if (code != CURLE_OK)

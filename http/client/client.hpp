@@ -27,6 +27,11 @@ struct request {
   std::function<bool(std::string_view)> sink;
   /// Once true, the call ends early with errc::unavailable.
   const std::atomic<bool>* stop = nullptr;
+  /// If not empty, the encoded path and query, instead of the fields above.
+  std::string target = {};
+  std::vector<std::string> headers = {};  // each "Name: value"
+  std::chrono::milliseconds timeout = {}; // of the whole call; 0: none
+  std::size_t response_bytes_max = std::string::npos;
 };
 
 struct response {

@@ -51,6 +51,11 @@ struct settings {
   bool stale = false;
   bool verify = true;
   std::vector<std::string> warnings; // environment values that were ignored
+  /// A client certificate and its key as PEM, instead of the two files.
+  std::string client_pem = {};
+  /// Whether the system's CA directory is trusted in addition to `authorities`.
+  bool trusts_system_directory = true;
+  bool uses_proxy = true; // the one that the environment names
 };
 
 /// A variable of the environment, or nothing.
