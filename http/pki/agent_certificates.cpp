@@ -44,13 +44,26 @@ bool has_spiffe_path(X509& certificate, Test wanted) {
   });
 }
 
-} // namespace
-
-result<private_key_ptr> requested_key(const std::string& pem) {
+owned<X509_REQ> parse_signing_request(const std::string& pem) {
   owned<BIO> in(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
-  owned<X509_REQ> request(
+  return owned<X509_REQ>(
       in ? PEM_read_bio_X509_REQ(in.get(), nullptr, nullptr, nullptr)
          : nullptr);
+}
+
+} // namespace
+
+bool requests_no_names(const std::string& pem) {
+  auto request = parse_signing_request(pem);
+  ERR_clear_error();
+  // Another parser might choose a different block of a longer text.
+  return request && to_pem(request.get()) == pem &&
+         X509_REQ_get_attr_count(request.get()) <= 0 &&
+         X509_NAME_entry_count(X509_REQ_get_subject_name(request.get())) == 0;
+}
+
+result<private_key_ptr> requested_key(const std::string& pem) {
+  auto request = parse_signing_request(pem);
   private_key_ptr key(request ? X509_REQ_get_pubkey(request.get()) : nullptr);
   bool good = key && X509_REQ_verify(request.get(), key.get()) == 1;
   ERR_clear_error();
@@ -74,9 +87,7 @@ result<signing_request> make_signing_request() {
   return signing_request{std::move(text), to_pem(key.get())};
 }
 
-result<agent_certificate>
-issue_agent_certificate(const agent_certificate_request& wanted) {
-  PRAETOR_ASSERT(wanted.authority.active());
+result<subject_names> agent_names(const agent_certificate_request& wanted) {
   if (wanted.dns_names.size() > agent_names_max ||
       wanted.addresses.size() > agent_names_max)
     return bad_input("dns_san and ip_san have " +
@@ -88,13 +99,6 @@ issue_agent_certificate(const agent_certificate_request& wanted) {
     if (!is_dns_name(one))
       return bad_input("dns_san: \"" + one.substr(0, dns_name_max) +
                        "\" is not a valid DNS name");
-  auto key = requested_key(wanted.request);
-  if (!key)
-    return key.failure();
-  auto name = wanted.node;
-  std::erase_if(name, [](char c) { return !is_dns_name({&c, 1}); });
-  certificate_maker made(*std::move(key));
-  made.name(mesh_name(std::move(name), "agnt", wanted.authority.cluster_id));
   subject_names names;
   names.uri = "spiffe://" + wanted.authority.trust_domain() +
               std::string(client_agent_path) + "dc/" +
@@ -106,8 +110,24 @@ issue_agent_certificate(const agent_certificate_request& wanted) {
   names.addresses = {"127.0.0.1", "::1"};
   names.addresses.insert(names.addresses.end(), wanted.addresses.begin(),
                          wanted.addresses.end());
-  auto issued = sign_for_mesh(made, "hash", names, wanted.authority, wanted.ttl,
-                              wanted.now);
+  return names;
+}
+
+result<agent_certificate>
+issue_agent_certificate(const agent_certificate_request& wanted) {
+  PRAETOR_ASSERT(wanted.authority.active());
+  auto names = agent_names(wanted);
+  if (!names)
+    return names.failure();
+  auto key = requested_key(wanted.request);
+  if (!key)
+    return key.failure();
+  auto name = wanted.node;
+  std::erase_if(name, [](char c) { return !is_dns_name({&c, 1}); });
+  certificate_maker made(*std::move(key));
+  made.name(mesh_name(std::move(name), "agnt", wanted.authority.cluster_id));
+  auto issued = sign_for_mesh(made, "hash", *names, wanted.authority,
+                              wanted.ttl, wanted.now);
   if (!issued)
     return issued.failure();
   return agent_certificate{std::move(issued->certificate), issued->valid_after,

@@ -27,6 +27,10 @@ result<signing_request> make_signing_request();
 /// The key of who made the signing request (PEM), if that key has signed it.
 result<private_key_ptr> requested_key(const std::string& pem);
 
+/// Whether the signing request (PEM) has neither a subject nor extensions,
+/// which an external CA might copy into the certificate.
+bool requests_no_names(const std::string& pem);
+
 struct agent_certificate_request {
   const model::mesh_authority& authority; // with an active root
   std::string datacenter;
@@ -44,6 +48,11 @@ struct agent_certificate {
   std::int64_t valid_after = 0;
   std::int64_t valid_before = 0;
 };
+
+struct subject_names;
+
+/// Validates the requested names and adds those that every agent gets.
+result<subject_names> agent_names(const agent_certificate_request& wanted);
 
 result<agent_certificate>
 issue_agent_certificate(const agent_certificate_request& wanted);

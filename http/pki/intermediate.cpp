@@ -47,19 +47,14 @@ result<std::string> issue_intermediate(const model::mesh_authority& authority,
 result<model::mesh_root> with_intermediate(model::mesh_root root,
                                            const std::string& certificates,
                                            const std::string& key) {
-  auto pair = parse_key_pair(certificates, key);
-  if (!pair)
-    return pair.failure();
-  auto trusted = parse_certificates(root.certificate);
-  bool is_signed = !trusted.empty() &&
-                   X509_verify(pair->chain.front().get(),
-                               X509_get0_pubkey(trusted.front().get())) == 1;
-  ERR_clear_error();
-  if (!is_signed)
+  if (!key.empty())
+    if (auto pair = parse_key_pair(certificates, key); !pair)
+      return pair.failure();
+  if (!is_signed_by(certificates, root.certificate))
     return bad_input("the intermediate certificate is not signed by the root " +
                      root.id);
   root.intermediates.clear();
-  for (auto& one : pair->chain)
+  for (auto& one : parse_certificates(certificates))
     root.intermediates.push_back(to_pem(one.get()));
   root.private_key = key;
   return root;
@@ -74,7 +69,8 @@ result<key_pair> signer_of(const model::mesh_root& root) {
 
 bool needs_intermediate(const model::mesh_root& root, std::int64_t now) {
   if (root.private_key.empty())
-    return true;
+    return root.intermediates.empty() ||
+           is_past_half_life(root.intermediates.front(), now);
   auto by = signer_of(root);
   if (!by)
     return true;
@@ -82,8 +78,37 @@ bool needs_intermediate(const model::mesh_root& root, std::int64_t now) {
   auto own = parse_certificates(root.certificate);
   if (!own.empty() && X509_cmp(own.front().get(), one) == 0)
     return false;
-  auto valid = validity_of(*one);
+  return is_past_half_life(to_pem(one), now);
+}
+
+bool is_signed_by(const std::string& subject, const std::string& issuer) {
+  auto subjects = parse_certificates(subject);
+  auto issuers = parse_certificates(issuer);
+  bool is_signed = !subjects.empty() && !issuers.empty() &&
+                   X509_verify(subjects.front().get(),
+                               X509_get0_pubkey(issuers.front().get())) == 1;
+  ERR_clear_error();
+  return is_signed;
+}
+
+bool is_past_half_life(const std::string& certificate, std::int64_t now) {
+  auto chain = parse_certificates(certificate);
+  if (chain.empty())
+    return true;
+  auto valid = validity_of(*chain.front());
   return now - valid.after > valid.before - now;
+}
+
+std::string cross_signed_copies(const model::mesh_root& root,
+                                std::int64_t now) {
+  auto original = parse_certificates(root.certificate);
+  std::string copies;
+  for (auto& pem : root.intermediates)
+    for (auto& candidate : parse_certificates(pem))
+      if (!original.empty() && now < validity_of(*candidate).before &&
+          X509_subject_name_cmp(candidate.get(), original.front().get()) == 0)
+        copies += to_pem(candidate.get());
+  return copies;
 }
 
 } // namespace praetor::http

@@ -25,7 +25,7 @@ issue_intermediate(const model::mesh_authority& authority, // with a root's key
 
 /// The root as a secondary datacenter keeps it: with the certificates that the
 /// primary returned, and the key that the first of them is for. Fails if they
-/// do not belong together.
+/// do not belong together. `key` is empty if Vault holds it.
 result<model::mesh_root> with_intermediate(model::mesh_root root,
                                            const std::string& certificates,
                                            const std::string& key);
@@ -37,5 +37,14 @@ result<key_pair> signer_of(const model::mesh_root& root);
 /// Whether the intermediate certificate is past half of its time, or absent.
 /// Never of a root with its own key.
 bool needs_intermediate(const model::mesh_root& root, std::int64_t now);
+
+/// Whether the first certificate of `issuer` signed the first of `subject`.
+bool is_signed_by(const std::string& subject, const std::string& issuer);
+
+/// Whether the certificate is malformed or has used up half of its lifetime.
+bool is_past_half_life(const std::string& certificate, std::int64_t now);
+
+/// The unexpired copies of the root that a previous root has signed, as PEM.
+std::string cross_signed_copies(const model::mesh_root& root, std::int64_t now);
 
 } // namespace praetor::http

@@ -25,7 +25,9 @@ using model::blank;
 template <class V, class T>
 requires std::same_as<std::remove_const_t<T>, authority_settings>
 void describe(V& v, T& x) {
-  auto& [leaf, intermediate, rotation, key, root, key_type, key_bits] = x;
+  auto& [leaf, intermediate, rotation, key, root, key_type, key_bits,
+         root_ttl] = x;
+  v.field("RootCertTTL", root_ttl, blank::shown);
   v.field("LeafCertTTL", leaf, blank::shown);
   v.field("IntermediateCertTTL", intermediate, blank::shown);
   v.field("RotationPeriod", rotation, blank::shown);
@@ -43,7 +45,6 @@ using namespace std::chrono_literals;
 constexpr span leaf_ttl_min = 1h;
 constexpr span leaf_ttl_max = 8760h;
 constexpr span intermediate_ttl_min = 3 * leaf_ttl_min;
-constexpr std::int64_t root_seconds = 10LL * 365 * 24 * 3600;
 // How long the previous root vouches for a new one.
 constexpr std::int64_t crossing_seconds = 7LL * 24 * 3600;
 constexpr std::size_t common_name_max = 64; // RFC 5280, A.1
@@ -59,6 +60,11 @@ std::string pairs(const unsigned char* bytes, std::size_t size) {
     out += digits[bytes[i] & 15];
   }
   return out;
+}
+
+std::string pairs(const ASN1_STRING* bytes) {
+  return pairs(ASN1_STRING_get0_data(bytes),
+               static_cast<std::size_t>(ASN1_STRING_length(bytes)));
 }
 
 std::string digest(const std::string& bytes, const EVP_MD* how) {
@@ -204,6 +210,8 @@ read_authority_settings(const std::string& config_json) {
                    format_duration(leaf_ttl_max));
   if (made.intermediate_ttl < intermediate_ttl_min)
     return refused("Intermediate Cert TTL must be greater or equal than 3h");
+  if (made.root_ttl <= span{})
+    made.root_ttl = authority_settings().root_ttl;
   if (auto ok = check_key(made); !ok)
     return refused(ok.failure().text);
   return made;
@@ -214,11 +222,30 @@ std::string complete_authority_config(const std::string& config_json) {
                              {"LeafCertTTL", "72h"},
                              {"RotationPeriod", "2160h"}};
   constexpr std::string_view names[] = {
-      "LeafCertTTL",      "IntermediateCertTTL",
-      "RotationPeriod",   "PrivateKey",
-      "RootCert",         "PrivateKeyType",
-      "PrivateKeyBits",   "CSRMaxPerSecond",
+      "LeafCertTTL",
+      "IntermediateCertTTL",
+      "RotationPeriod",
+      "PrivateKey",
+      "RootCert",
+      "PrivateKeyType",
+      "PrivateKeyBits",
+      "CSRMaxPerSecond",
       "CSRMaxConcurrent",
+      "RootCertTTL",
+      "Address",
+      "Token",
+      "Namespace",
+      "RootPKIPath",
+      "RootPKINamespace",
+      "IntermediatePKIPath",
+      "IntermediatePKINamespace",
+      "CAFile",
+      "CAPath",
+      "CertFile",
+      "KeyFile",
+      "TLSServerName",
+      "TLSSkipVerify",
+      "AuthMethod",
   };
   auto given = parse_json(config_json.empty() ? "{}" : config_json);
   auto* object = given ? given->if_object() : nullptr;
@@ -242,6 +269,7 @@ result<model::mesh_root> issue_root(const root_request& wanted) {
     return fail(errc::io,
                 "failed to generate a private key for the service mesh");
   auto id = key_id(made.key());
+  auto root_seconds = wanted.settings.root_ttl / 1s;
   model::mesh_root root;
   certificate_ptr given;
   if (wanted.settings.root_certificate.empty()) {
@@ -286,6 +314,60 @@ result<model::mesh_root> issue_root(const root_request& wanted) {
   return root;
 }
 
+result<model::mesh_root> describe_external_root(const std::string& chain) {
+  auto certificates = parse_certificates(chain);
+  auto* first = certificates.empty() ? nullptr : certificates.front().get();
+  auto* key = first ? X509_get0_pubkey(first) : nullptr;
+  if (!key || X509_check_ca(first) == 0)
+    return bad_input(
+        "the root certificate is not a PEM-encoded CA certificate");
+  model::mesh_root root;
+  root.id = fingerprint(first);
+  // The API has room for the low 64 bits only.
+  auto* serial = X509_get0_serialNumber(first);
+  for (int i = 0; i < ASN1_STRING_length(serial); ++i)
+    root.serial = root.serial << 8 | ASN1_STRING_get0_data(serial)[i];
+  auto* subject_key = X509_get0_subject_key_id(first);
+  root.signing_key_id = subject_key ? pairs(subject_key) : key_id(key);
+  root.not_before = format_time(validity_of(*first).after);
+  root.not_after = format_time(validity_of(*first).before);
+  for (auto& certificate : certificates)
+    root.certificate += to_pem(certificate.get());
+  root.active = true;
+  root.key_type = EVP_PKEY_is_a(key, "RSA") ? "rsa" : "ec";
+  root.key_bits = EVP_PKEY_get_bits(key);
+  return root;
+}
+
+result<std::string> cross_sign_root(const root_request& request,
+                                    const std::string& certificate) {
+  auto chain = parse_certificates(certificate);
+  PRAETOR_ASSERT(request.before && !chain.empty());
+  return cross_sign(request, chain.front().get());
+}
+
+subject_names leaf_names(const leaf_request& request) {
+  subject_names names;
+  names.uri = "spiffe://" + request.authority.trust_domain() +
+              "/ns/default/dc/" + request.datacenter + "/svc/" +
+              encode_path(request.service);
+  names.dns = request.hosts;
+  return names;
+}
+
+result<issued_leaf> describe_leaf(const std::string& chain) {
+  auto certificates = parse_certificates(chain);
+  if (certificates.empty())
+    return bad_input("the leaf certificate is not PEM-encoded");
+  auto& first = *certificates.front();
+  issued_leaf leaf;
+  leaf.serial = pairs(X509_get0_serialNumber(&first));
+  leaf.certificate = chain;
+  leaf.valid_after = validity_of(first).after;
+  leaf.valid_before = validity_of(first).before;
+  return leaf;
+}
+
 std::string mesh_name(std::string name, std::string_view kind,
                       const std::string& cluster_id) {
   auto rest = "." + std::string(kind) + "." + short_id(cluster_id) + ".consul";
@@ -326,9 +408,7 @@ result<issued_leaf> sign_for_mesh(certificate_maker& made,
   auto issued = made.sign(issuer, by->key.get());
   if (!issued)
     return issued.failure();
-  auto* serial = X509_get0_serialNumber(made.one());
-  out.serial = pairs(ASN1_STRING_get0_data(serial),
-                     static_cast<std::size_t>(ASN1_STRING_length(serial)));
+  out.serial = pairs(X509_get0_serialNumber(made.one()));
   out.certificate = std::move(issued->certificate);
   for (auto& one : root->intermediates)
     out.certificate += one;
@@ -342,12 +422,8 @@ result<issued_leaf> issue_leaf(const leaf_request& wanted) {
   std::erase_if(name, [](char c) { return !is_letter(c) && !is_digit(c); });
   certificate_maker made;
   made.name(mesh_name(std::move(name), "svc.default", authority.cluster_id));
-  subject_names names;
-  names.uri = "spiffe://" + authority.trust_domain() + "/ns/default/dc/" +
-              wanted.datacenter + "/svc/" + encode_path(wanted.service);
-  names.dns = wanted.hosts;
-  return sign_for_mesh(made, key_id(made.key()), names, authority, wanted.ttl,
-                       wanted.now);
+  return sign_for_mesh(made, key_id(made.key()), leaf_names(wanted), authority,
+                       wanted.ttl, wanted.now);
 }
 
 } // namespace praetor::http

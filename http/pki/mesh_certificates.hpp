@@ -15,7 +15,8 @@ namespace praetor::http {
 /// earlier.
 inline constexpr std::int64_t clock_difference_max = 60;
 
-/// The configuration of the built-in certificate authority.
+/// The configuration of the built-in CA provider. The Vault provider shares its
+/// lifetimes and key parameters.
 struct authority_settings {
   span leaf_ttl = std::chrono::hours(72);
   span intermediate_ttl = std::chrono::hours(8760);
@@ -24,6 +25,7 @@ struct authority_settings {
   std::string root_certificate;
   std::string key_type = "ec";
   int key_bits = 256;
+  span root_ttl = std::chrono::hours(87600);
 };
 
 /// Reads the configuration that clients have set. Error texts are Consul's.
@@ -42,6 +44,14 @@ struct root_request {
   const model::mesh_root* before = nullptr;
 };
 result<model::mesh_root> issue_root(const root_request& wanted);
+
+/// Describes a root whose key is held elsewhere. `chain` is the root's
+/// certificate, followed by those of its issuers if it is not self-signed.
+result<model::mesh_root> describe_external_root(const std::string& chain);
+
+/// Signs the root `certificate` with the key of `request.before`.
+result<std::string> cross_sign_root(const root_request& request,
+                                    const std::string& certificate);
 
 struct leaf_request {
   const model::mesh_authority& authority; // with an active root
@@ -64,6 +74,11 @@ result<issued_leaf> issue_leaf(const leaf_request& wanted);
 
 class certificate_maker;
 struct subject_names;
+
+subject_names leaf_names(const leaf_request& request);
+
+/// Reads the serial number and the validity of a chain's first certificate.
+result<issued_leaf> describe_leaf(const std::string& chain);
 
 /// Completes the certificate of a member of the mesh, which has its common name
 /// already, and signs it by the active root. The id of its key is in the syntax
