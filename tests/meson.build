@@ -189,6 +189,7 @@ e2e_extended = e2e_sanitized + [
   # Third-party programs, or an earlier release.
   'advisories_mesh_test', 'clients_test', 'envoy_test', 'gateways_test',
   'model_test', 'monitoring_test', 'upgrade_test',
+  'nomad_test',
   # Heavy load.
   'busy_test', 'crowd_test', 'hostile_test', 'scale_test',
   # A minute or more.

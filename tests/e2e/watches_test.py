@@ -63,6 +63,38 @@ def every_type(binary, home):
         until(f"{kind} tells {part}", lambda: part in newest(kind))
 
 
+@test("a filter limits the data of a watch")
+def filters(binary, home):
+    expression = "Service.Port == 2"
+    node = Node(binary, config={"watches": [
+        {"type": "service", "service": "web", "filter": expression,
+         "args": script(home / "out")}]}).start()
+    for port in (1, 2):
+        node.put("/v1/catalog/register", {
+            "Node": f"n{port}", "Address": node.address,
+            "Service": {"Service": "web", "Port": port}})
+    [handled] = until("a run with the instance", lambda: [
+        line for line in lines(home / "out")[:-1] if '"n2"' in line])
+    printed = node.cli("watch", "-type=service", "-service=web",
+                       f"-filter={expression}").ok().out
+    for data in (handled, printed):
+        equal([entry["Node"]["Node"] for entry in json.loads(data)], ["n2"])
+    contains(node.cli("watch", "-type=key", "-key=a", "-filter=a").err,
+             "Invalid parameters: [filter]")
+
+
+@test("an agent_service watch follows a local service")
+def local_service(binary, home):
+    node = Node(binary, config={
+        "service": {"name": "web", "port": 1},
+        "watches": [{"type": "agent_service", "service_id": "web",
+                     "args": script(home / "out")}]}).start()
+    until("a first run", lambda: len(lines(home / "out")) == 2)
+    node.put("/v1/agent/service/register", {"Name": "web", "Port": 2})
+    until("a second run", lambda: len(lines(home / "out")) == 4)
+    equal(json.loads(lines(home / "out")[2])["Port"], 2)
+
+
 @test("an HTTP handler is posted the data with the index in a header")
 def http_handler(binary):
     with Web() as web:

@@ -1,0 +1,168 @@
+#!/usr/bin/env python3
+"""A real Nomad registers services, renders templates and runs an ingress
+gateway, against an agent whose only gRPC port uses TLS."""
+
+import contextlib
+import os
+import subprocess
+
+import hashicorp
+from cluster import certificates
+from node import Node, Skipped, clean_environment, main, run, test, until
+from proxies import Service, Sidecar, answers, envoy, register
+
+PATIENCE = 180  # seconds
+
+# In its own mount and PID namespaces, Nomad leaves the host's cgroups and
+# mounts alone, and its tasks end with it.
+ISOLATED = ["unshare", "--mount", "--pid", "--kill-child", "--mount-proc",
+            "sh", "-c", 'umount -R /sys/fs/cgroup; exec "$@"', "sh"]
+
+AGENT = """
+data_dir = "%(home)s/data"
+bind_addr = "%(address)s"
+disable_update_check = true
+advertise { http = "%(address)s" rpc = "%(address)s" serf = "%(address)s" }
+server { enabled = true bootstrap_expect = 1 heartbeat_grace = "5m" }
+client {
+  enabled = true
+  network_interface = "lo"
+  cpu_total_compute = 20000
+  options {
+    "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean,vault"
+    "driver.allowlist" = "raw_exec"
+  }
+}
+plugin "raw_exec" { config { enabled = true } }
+consul {
+  address = "%(address)s:8500"
+  grpc_address = "%(address)s:8503"
+  grpc_ca_file = "%(home)s/consul-agent-ca.pem"
+}
+"""
+
+JOB = """
+job "shop" {
+  group "worker" {
+    task "worker" {
+      driver = "raw_exec"
+      config {
+        command = "/bin/sleep"
+        args = ["3600"]
+      }
+      template {
+        destination = "local/color"
+        change_mode = "noop"
+        data = "{{ key `color` }}"
+      }
+      service {
+        name = "worker"
+        check {
+          type = "script"
+          command = "/bin/cat"
+          args = ["${NOMAD_TASK_DIR}/color"]
+          interval = "1s"
+          timeout = "30s"
+        }
+      }
+    }
+  }
+  group "ingress" {
+    network {
+      mode = "host"
+      port "http" { static = 9000 }
+    }
+    service {
+      name = "ingress"
+      port = "http"
+      connect {
+        gateway {
+          proxy {
+            envoy_gateway_no_default_bind = true
+            envoy_gateway_bind_addresses "own" {
+              address = "%(address)s"
+              port = 9000
+            }
+          }
+          ingress {
+            listener {
+              port = 9000
+              protocol = "tcp"
+              service { name = "db" }
+            }
+          }
+        }
+        sidecar_task {
+          driver = "raw_exec"
+          config {
+            command = "%(envoy)s"
+            args = ["-c", "${NOMAD_SECRETS_DIR}/envoy_bootstrap.json",
+                    "--concurrency", "1", "--disable-hot-restart"]
+          }
+        }
+      }
+    }
+  }
+}
+"""
+
+
+@contextlib.contextmanager
+def nomad_agent(node, home):
+    """Yields a function that runs a Nomad command."""
+    if run(*ISOLATED, "true").code != 0:
+        raise Skipped("needs root, for mount and PID namespaces")
+    nomad = hashicorp.install("nomad", home) / "bin/nomad"
+    values = {"home": home, "address": node.address, "envoy": envoy()}
+    (home / "agent.hcl").write_text(AGENT % values)
+    (home / "job.hcl").write_text(JOB % values)
+    (home / "consul").symlink_to(node.binary)  # for `consul connect envoy`
+    variables = {"CHECKPOINT_DISABLE": "1", "HOME": str(home),
+                 "TMPDIR": str(home), "PATH": f"{home}:{os.environ['PATH']}",
+                 "NOMAD_ADDR": f"http://{node.address}:4646"}
+    with open(home / "nomad.log", "wb") as log, subprocess.Popen(
+            [*ISOLATED, nomad, "agent", f"-config={home}/agent.hcl"],
+            stdout=log, stderr=log,
+            env=clean_environment(**variables)) as process:
+        try:
+            yield lambda *words: run(nomad, *words, seconds=PATIENCE,
+                                     **variables).ok()
+        except AssertionError:
+            print((home / "nomad.log").read_text()[-4000:])
+            raise
+        finally:
+            process.kill()
+
+
+def wait_for(what, condition):
+    until(what, condition, PATIENCE, every=0.25)
+
+
+@test("Nomad runs a job with a check, a template and an ingress gateway")
+def job(binary, home):
+    tls = certificates(binary, home)["server"] | {"verify_incoming": False}
+    node = Node(binary, config={
+        **tls, "ports": {"grpc": -1, "grpc_tls": 8503}}).start()
+    node.put("/v1/kv/color", "blue")
+    register(node, "db", 8080, 21000)
+
+    def check_outputs():
+        return [check["Output"]
+                for check in node.get("/v1/health/checks/worker")]
+
+    with nomad_agent(node, home) as nomad, Service(node, "db", 8080), \
+            Sidecar(node, "db", 0, f"-grpc-ca-file={tls['ca_file']}"):
+        wait_for("Nomad's own checks pass", lambda: len(
+            node.get("/v1/health/service/nomad?passing")) == 3)
+        nomad("job", "run", "-detach", home / "job.hcl")
+        wait_for("the template", lambda: check_outputs() == ["blue"])
+        node.put("/v1/kv/color", "green")
+        wait_for("the changed key", lambda: check_outputs() == ["green"])
+        wait_for("the gateway", lambda: answers(node, 9000) == "db /")
+        nomad("job", "stop", "-detach", "shop")
+        wait_for("the deregistration", lambda: {"worker", "ingress"}.isdisjoint(
+            node.get("/v1/catalog/services")))
+
+
+if __name__ == "__main__":
+    main()
