@@ -134,6 +134,10 @@ bool connection::wants_read() const {
   return true; // what waits is the start of a request, within its limits
 }
 
+bool connection::has_request_header() const {
+  return reader_ && reader_->is_header_done();
+}
+
 bool connection::idle() const {
   return !open_ && !ready_ && !reader_ && buffer_.empty() && output_.empty() &&
          !closing_;

@@ -103,6 +103,8 @@ public:
   bool closing() const { return closing_; }
   /// Between requests: nothing open, nothing half-received, all taken.
   bool idle() const;
+  /// Whether the header of the arriving request is complete.
+  bool has_request_header() const;
   /// A request was handed out and its answer is not complete.
   bool is_open() const { return open_; }
 

@@ -36,6 +36,7 @@ struct http_services : serving_parts {
   http::limits bounds;
   /// The time limit of the TLS handshake.
   span handshake_max = std::chrono::seconds(5);
+  http_timeouts timeouts;
   /// Implements `allow_write_http_from`. If empty, every address may write.
   std::function<bool(const std::string& address)> may_write;
   log_hub* log = nullptr;
@@ -49,6 +50,9 @@ struct http_services : serving_parts {
 /// A session has one timer. The time limit that it enforces depends on the
 /// connection phase and the activity.
 struct session_deadline {
+  enum class awaiting : std::uint8_t { other, next_request, request_header };
+
+  awaiting purpose = awaiting::other;
   timer_id timer;
   std::uint64_t id = 0;         // expiry messages with another ID are outdated
   std::size_t queued_bytes = 0; // the unwritten output when the timer was set

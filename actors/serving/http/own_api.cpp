@@ -34,6 +34,7 @@ public:
       tell(caf::make_message(at::closed::value, number_));
   }
   std::string peer_address() const override { return "127.0.0.1"; }
+  bool is_in_process() const override { return true; }
 
 private:
   void give(std::shared_ptr<const std::string> bytes) {

@@ -1,14 +1,52 @@
 #include "actors/serving/http/session_deadline.hpp"
 
 namespace praetor::actors {
+namespace {
+
+using deadline_purpose = session_deadline::awaiting;
+
+span read_timeout_of(const http_timeouts& timeouts) {
+  return timeouts.read > span{} ? timeouts.read : request_time_max;
+}
+
+void set_idle_deadline(http_session_ptr self, span timeout) {
+  if (timeout <= span{} || self->state.stream->is_in_process())
+    return;
+  set_deadline(self, timeout);
+  self->state.deadline.purpose = deadline_purpose::next_request;
+}
+
+void set_read_deadline(http_session_ptr self) {
+  auto& timeouts = self->state.services->timeouts;
+  auto total = read_timeout_of(timeouts);
+  if (timeouts.read_header <= span{} || timeouts.read_header >= total)
+    return set_deadline(self, total);
+  set_deadline(self, timeouts.read_header);
+  self->state.deadline.purpose = deadline_purpose::request_header;
+}
+
+} // namespace
 
 void set_deadline(http_session_ptr self, span delay) {
   auto& state = self->state;
   auto& deadline = state.deadline;
   state.services->time->cancel(deadline.timer);
+  deadline.purpose = deadline_purpose::other;
   deadline.queued_bytes = state.stream->queued_bytes();
   deadline.timer = state.services->time->remind(self, delay, at::expire::value,
                                                 ++deadline.id);
+}
+
+void set_write_deadline(http_session_ptr self) {
+  auto timeout = self->state.services->timeouts.write;
+  set_deadline(self, timeout > span{} ? timeout : response_stall_max);
+}
+
+void await_first_request(http_session_ptr self) {
+  auto& timeouts = self->state.services->timeouts;
+  for (auto timeout : {timeouts.read_header, timeouts.read, timeouts.idle})
+    if (timeout > span{})
+      return set_idle_deadline(self, timeout);
 }
 
 void clear_deadline(http_session_state& state) {
@@ -22,15 +60,28 @@ void clear_deadline(http_session_state& state) {
 
 void update_deadline(http_session_ptr self, bool has_backlog) {
   auto& state = self->state;
-  bool is_receiving = !state.connection->idle() &&
-                      !state.is<active_request>() &&
-                      !state.is<between_events>();
-  if (!has_backlog && !is_receiving && !is_half_closed(state.phase))
-    return clear_deadline(state);
-  if (state.deadline.is_set())
+  bool is_idle = state.connection->idle();
+  bool is_receiving =
+      !is_idle && !state.connection->is_open() && !state.is<active_request>();
+  bool has_idle_deadline =
+      state.deadline.is_set() &&
+      state.deadline.purpose == deadline_purpose::next_request;
+  if (!has_backlog && !is_receiving && !is_half_closed(state.phase)) {
+    if (is_idle && has_idle_deadline)
+      return;
+    clear_deadline(state);
+    if (is_idle && state.request_id == 0)
+      await_first_request(self);
+    else if (is_idle)
+      set_idle_deadline(self, state.services->timeouts.idle);
+    return;
+  }
+  if (state.deadline.is_set() && !has_idle_deadline)
     return;
   if (has_backlog)
-    return set_deadline(self, response_stall_max);
+    return set_write_deadline(self);
+  if (is_receiving)
+    return set_read_deadline(self);
   bool may_block = stage_if<request_stage::blocked>(state.activity) ||
                    stage_if<request_stage::forwarded>(state.activity);
   set_deadline(self, may_block ? half_closed_wait_max : request_time_max);
@@ -40,14 +91,25 @@ bool excuse_expired_deadline(http_session_ptr self) {
   auto& state = self->state;
   if (state.phase == connection_phase::handshake && state.stream->is_ready()) {
     clear_deadline(state);
+    await_first_request(self);
+    return true;
+  }
+  auto& timeouts = state.services->timeouts;
+  if (state.deadline.purpose == deadline_purpose::request_header &&
+      state.connection->has_request_header()) {
+    set_deadline(self, read_timeout_of(timeouts) - timeouts.read_header);
     return true;
   }
   auto queued = state.stream->queued_bytes();
+  if (state.deadline.purpose == deadline_purpose::next_request && queued > 0) {
+    set_write_deadline(self); // the last response is still being written
+    return true;
+  }
   bool waits_for_client =
       is_closing(state.phase) ? queued > 0 : state.has_output_backlog();
   if (!waits_for_client || queued >= state.deadline.queued_bytes)
     return false;
-  set_deadline(self, response_stall_max);
+  set_write_deadline(self);
   return true;
 }
 

@@ -9,6 +9,12 @@ namespace praetor::actors {
 /// Schedules an `expire` message and cancels the previous deadline.
 void set_deadline(http_session_ptr self, span delay);
 
+/// Limits the time in which the client must read some of the queued output.
+void set_write_deadline(http_session_ptr self);
+
+/// Limits the silence of a new connection, if a timeout is configured.
+void await_first_request(http_session_ptr self);
+
 /// Cancels the deadline, if one is set. This also ends the handshake phase.
 void clear_deadline(http_session_state& state);
 
