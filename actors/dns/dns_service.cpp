@@ -49,9 +49,12 @@ void dns_service::configure(const agent_config& config) {
   for (auto& one : {responder, of_other_nodes})
     if (one)
       caf::anon_send(one, at::reload::value, freshness_of(config));
-  on->post(
-      [upstream = recursors, all = config.recursors,
-       timeout = config.dns.recursor_timeout] { upstream->set(all, timeout); });
+  on->post([upstream = recursors, all = config.recursors,
+            timeout = config.dns.recursor_timeout,
+            is_random = config.dns.recursor_strategy == "random"] {
+    upstream->set(all, timeout);
+    upstream->set_random_order(is_random);
+  });
 }
 
 } // namespace praetor::actors

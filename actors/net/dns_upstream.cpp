@@ -1,6 +1,7 @@
 #include "actors/net/dns_upstream.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/random.hpp"
 #include "dns/recursion.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -103,6 +104,12 @@ void dns_upstream::ask(std::string packet, dns::transport via,
     return loop_.post([done = std::move(done)] { done({}); });
   praetor::io::dns_exchange_options options;
   options.servers = recursors_;
+  if (has_random_order_) {
+    auto order = std::make_shared<praetor::io::socket_addresses>(*recursors_);
+    auto first = static_cast<std::ptrdiff_t>(random_seed() % order->size());
+    std::ranges::rotate(*order, order->begin() + first);
+    options.servers = std::move(order);
+  }
   options.timeout = timeout_;
   options.via = via;
   if (via == dns::transport::udp)

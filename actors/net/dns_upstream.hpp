@@ -22,6 +22,8 @@ public:
   /// "host" or "host:port" each, in the order in which they are asked. A host
   /// name is looked up in the background, and skipped until it has an address.
   void set(const std::vector<std::string>& recursors, span timeout);
+  /// Makes each query start at a random recursor.
+  void set_random_order(bool enabled) { has_random_order_ = enabled; }
   void ask(std::string packet, dns::transport via,
            std::function<void(std::string)> done) override;
 
@@ -44,6 +46,7 @@ private:
   std::vector<recursor> configured_;
   std::shared_ptr<const praetor::io::socket_addresses> recursors_;
   span timeout_ = dns_recursor_timeout;
+  bool has_random_order_ = false;
   /// Queries under way. Their callbacks may outlive this object.
   std::shared_ptr<std::size_t> open_ = std::make_shared<std::size_t>(0);
 };

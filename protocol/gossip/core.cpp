@@ -1,5 +1,6 @@
 #include "protocol/gossip/core.hpp"
 
+#include "protocol/base/duration.hpp"
 #include "protocol/gossip/codec.hpp"
 
 #include <algorithm>
@@ -10,6 +11,16 @@ namespace {
 // After a silence, the first rumour waits only for this fraction of the gossip
 // interval: long enough for rumours that arise together to share a packet.
 constexpr int first_gossip_divisor = 10;
+
+// A client agent can advertise its own timeout. A server cannot, because
+// reaping it also removes it from the Raft configuration.
+span reconnect_timeout_of(const member& failed, span configured) {
+  PRAETOR_ASSERT(failed.status == member_status::failed);
+  auto advertised = parse_duration(tag_of(failed.tags, "rc_tm"));
+  bool is_client = tag_of(failed.tags, "role") == "node";
+  return is_client && advertised && *advertised > span{} ? *advertised
+                                                         : configured;
+}
 // `pick` draws this many times for each member of the pool before it settles
 // for fewer than it wants (memberlist's limit).
 constexpr std::size_t draws_per_pick = 3;
@@ -305,7 +316,7 @@ void core::reap() {
   for (auto& [name, one] : members_) {
     auto age = now_ - one.since;
     if ((one.status == member_status::failed &&
-         age > settings_.reconnect_timeout) ||
+         age > reconnect_timeout_of(one, settings_.reconnect_timeout)) ||
         (one.status == member_status::left &&
          age > settings_.tombstone_timeout))
       over.push_back(name);
