@@ -17,7 +17,9 @@
 #include "actors/node/agent_events.hpp"
 #include "actors/node/auto_config_client.hpp"
 #include "actors/node/builtin_proxy.hpp"
+#include "actors/node/last_seen.hpp"
 #include "actors/node/node.hpp"
+#include "actors/node/reloader.hpp"
 #include "actors/node/trim_memory.hpp"
 #include "actors/offline/migrate.hpp"
 #include "actors/offline/recover.hpp"
@@ -35,7 +37,6 @@
 #include <cstring>
 #include <fstream>
 #include <iostream>
-#include <mutex>
 #include <sstream>
 #include <sys/wait.h>
 #include <thread>
@@ -114,24 +115,6 @@ status write_pid_file(const std::string& path) {
   return {};
 }
 
-// Reads the files again; a broken one leaves everything as it was.
-status reload(node& running, const arguments& args) {
-  static std::mutex one_at_a_time; // a signal and a client may both ask
-  std::lock_guard guard(one_at_a_time);
-  log::info("agent: Reloading configuration...");
-  auto fresh = reload_config(args);
-  if (!fresh)
-    return fresh.failure();
-  if (auto ok = check_definitions(*fresh); !ok)
-    return ok;
-  if (auto files = check_host(*fresh); !files)
-    return fail(errc::bad_input,
-                "Failed reloading tls configuration: " + files.failure().text);
-  set_log_level(fresh->log.level);
-  running.redefine(*std::move(fresh));
-  return {};
-}
-
 bool leaves_on(agent_event signal, const agent_config& config) {
   return signal == agent_event::interrupt ? !config.skip_leave_on_interrupt
                                           : config.leave_on_terminate;
@@ -171,14 +154,23 @@ void reap_orphans() {
 // Does the main thread's periodic work until an event arrives.
 class event_waiter {
 public:
+  event_waiter(const agent_config& config, config_reloader& reloader)
+      : config_(config), reloader_(reloader) {}
+
   agent_event next() {
     for (;;) {
       span timeout = next_trim_ - steady::now();
+      bool polls = is_init_ || config_.auto_reload_config;
       auto event =
-          events.wait(is_init_ ? std::min(timeout, reap_interval) : timeout);
+          events.wait(polls ? std::min(timeout, poll_interval) : timeout);
       reap_orphans();
       if (event != agent_event::none)
         return event;
+      if (config_.auto_reload_config && is_due(next_poll_, poll_interval) &&
+          reloader_.poll_files())
+        return agent_event::files_changed;
+      if (is_due(next_last_seen_, last_seen_interval))
+        record_last_seen(config_);
       if (steady::now() < next_trim_)
         continue;
       if (trims_.is_due(processor_time()))
@@ -189,25 +181,39 @@ public:
 
 private:
   using steady = std::chrono::steady_clock;
-  static constexpr span reap_interval = std::chrono::seconds(1);
+  static constexpr span poll_interval = std::chrono::milliseconds(500);
 
+  static bool is_due(steady::time_point& next, span interval) {
+    if (steady::now() < next)
+      return false;
+    next = steady::now() + interval;
+    return true;
+  }
+
+  const agent_config& config_;
+  config_reloader& reloader_;
+  steady::time_point next_poll_;
+  steady::time_point next_last_seen_ = steady::now() + last_seen_interval;
   bool is_init_ = ::getpid() == 1;
   trim_schedule trims_;
   steady::time_point next_trim_ = steady::now() + trims_.next_look();
 };
 
 // Waits for the event that ends the node; returns the exit code.
-int wait_for_end(node& running, const arguments& args) {
-  event_waiter waiter;
+int wait_for_end(node& running, config_reloader& reloader) {
+  event_waiter waiter(running.config(), reloader);
   for (;;) {
     auto event = waiter.next();
     if (event == agent_event::dump_metrics) {
       std::cerr << running.dump_metrics() << std::flush;
       continue;
     }
-    if (event == agent_event::reload) {
+    if (event == agent_event::reload || event == agent_event::files_changed) {
+      auto trigger = event == agent_event::reload
+                         ? reload_trigger::operator_request
+                         : reload_trigger::file_change;
       notify_reloading();
-      if (auto ok = reload(running, args); !ok)
+      if (auto ok = reloader.reload(running, trigger); !ok)
         log::error("agent: Reload config failed, keeping the current "
                    "configuration: {}",
                    ok.failure().text);
@@ -271,10 +277,22 @@ result<std::unique_ptr<node>> make_node(agent_config config,
   return node::make(std::move(config), std::move(hub));
 }
 
+void log_startup_warnings(const agent_config& config) {
+  for (auto& warning : config.warnings)
+    log::warn("agent: {}", warning);
+  auto per_client = config.limits.http_max_conns_per_client;
+  if (auto few =
+          few_descriptors(descriptors_max(),
+                          static_cast<std::uint64_t>(std::max(per_client, 0)));
+      !few.empty())
+    log::warn("agent: {}", few);
+}
+
 int run_agent(const arguments& args, const http::cli::product& self) {
   if (auto ok = events.open(); !ok)
     return fail_start(ok.failure().text);
   std::ostringstream usage;
+  config_reloader reloader(args);
   auto config = load_config(args, usage);
   if (!config && config.failure().code == errc::unsupported) {
     std::cerr << config.failure().text << "\n"
@@ -296,6 +314,7 @@ int run_agent(const arguments& args, const http::cli::product& self) {
     return fail_start("Failed to setup logging: " + ok.failure().text);
   auto& file = config->log.file;
   report_crashes(file.empty() ? file : log_file_path(file));
+  reloader.watch_certificates(*config);
   bool quiet = config->log.json;
   if (!quiet)
     std::printf("==> Starting %s agent...\n", self.name.c_str());
@@ -307,23 +326,18 @@ int run_agent(const arguments& args, const http::cli::product& self) {
     return fail_start(ok.failure().text);
   if (!quiet)
     print_banner(running.config(), running, self);
-  for (auto& warning : running.config().warnings)
-    log::warn("agent: {}", warning);
-  auto per_client = running.config().limits.http_max_conns_per_client;
-  if (auto few =
-          few_descriptors(descriptors_max(),
-                          static_cast<std::uint64_t>(std::max(per_client, 0)));
-      !few.empty())
-    log::warn("agent: {}", few);
-  running.start([] { events.post(agent_event::leave_requested); },
-                [&running, &args] { return reload(running, args); },
-                [] { end_because(has_failed_to_join); },
-                [] { end_because(is_broken); });
+  log_startup_warnings(running.config());
+  running.start(
+      [] { events.post(agent_event::leave_requested); },
+      [&] {
+        return reloader.reload(running, reload_trigger::operator_request);
+      },
+      [] { end_because(has_failed_to_join); }, [] { end_because(is_broken); });
   if (!quiet)
     std::printf("==> %s agent running!\n", self.name.c_str());
   std::fflush(stdout);
   notify_ready();
-  auto code = wait_for_end(running, args);
+  auto code = wait_for_end(running, reloader);
   if (has_failed_to_join)
     code = 1;
   // An orderly stop has a deadline: a thread that hangs must not keep us.

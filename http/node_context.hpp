@@ -21,8 +21,9 @@ struct node_context {
   bool ui = false;
   std::string ui_path = "/ui/"; // where the web view is, slashes around
   std::string ui_dir;           // of a web view that is not ours
-  bool debug = false;           // /debug/ is there
-  std::string command_line;     // as the kernel has it: a zero after each word
+  /// Returns `enable_debug`, which a reload can change.
+  std::function<bool()> debug = [] { return false; };
+  std::string command_line; // as the kernel has it: a zero after each word
   std::uint64_t kv_value_bytes_max = 512 * 1024;
   std::uint64_t txn_bytes_max = 512 * 1024;
   span session_ttl_min = std::chrono::seconds(10);
@@ -62,6 +63,7 @@ struct node_context {
   std::vector<std::string> allowed_hosts = {};
   /// Whether a connection that no intention matches is denied.
   bool intentions_deny_by_default = false;
+  bool validates_kv_keys = false;
 };
 
 } // namespace praetor::http

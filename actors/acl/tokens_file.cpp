@@ -46,14 +46,18 @@ modify_index take_reset(const std::string& directory, modify_index expected) {
   return *number;
 }
 
-} // namespace
+own_tokens configured_tokens(const acl_settings& acl) {
+  return {acl.default_token,     acl.agent_token,        acl.agent_master_token,
+          acl.replication_token, acl.registration_token, acl.dns_token};
+}
 
-own_tokens first_tokens(const agent_config& config) {
-  auto& acl = config.acl;
-  own_tokens out{acl.default_token,      acl.agent_token,
-                 acl.agent_master_token, acl.replication_token,
-                 acl.registration_token, acl.dns_token};
-  if (!acl.enable_token_persistence || config.data_dir.empty())
+bool persists_tokens(const agent_config& config) {
+  return config.acl.enable_token_persistence && !config.data_dir.empty();
+}
+
+// Returns `out` with the persisted tokens in place of its own.
+own_tokens with_persisted_tokens(own_tokens out, const agent_config& config) {
+  if (!persists_tokens(config))
     return out;
   storage::posix_disk disk;
   auto path = config.data_dir + "/" + tokens_name;
@@ -90,6 +94,46 @@ status save_tokens(const std::string& directory, const own_tokens& all) {
   json.end_object();
   storage::posix_disk disk;
   return storage::replace_file(disk, directory, tokens_name, text);
+}
+
+} // namespace
+
+own_tokens first_tokens(const agent_config& config) {
+  return with_persisted_tokens(configured_tokens(config.acl), config);
+}
+
+status persist_token(const agent_config& config, std::string own_tokens::*slot,
+                     const std::string& secret) {
+  if (!persists_tokens(config))
+    return {};
+  auto persisted = with_persisted_tokens({}, config);
+  persisted.*slot = secret;
+  return save_tokens(config.data_dir, persisted);
+}
+
+own_tokens reload_tokens(own_tokens active, const agent_config& previous,
+                         const agent_config& current) {
+  auto before = configured_tokens(previous.acl);
+  auto after = configured_tokens(current.acl);
+  auto persisted = with_persisted_tokens({}, current);
+  for (auto& [name, slot] : kept_tokens) {
+    if (before.*slot == after.*slot)
+      continue;
+    auto& saved = persisted.*slot;
+    if (!saved.empty() && saved != before.*slot) {
+      log::warn("agent: a persisted ACL token overrides the changed setting; "
+                "use 'praetor acl set-agent-token' to replace it: type={}",
+                name);
+      continue;
+    }
+    active.*slot = after.*slot;
+    // Earlier releases also persisted copies of the configured tokens.
+    if (!saved.empty())
+      if (auto ok = persist_token(current, slot, ""); !ok)
+        log::error("agent: failed to remove a replaced ACL token: {}: {}",
+                   tokens_name, ok.failure().text);
+  }
+  return active;
 }
 
 std::function<modify_index()>

@@ -11,8 +11,14 @@ namespace praetor::actors {
 /// Those of the configuration, and in their place those that were kept.
 own_tokens first_tokens(const agent_config& config);
 
-/// Durable when it returns.
-status save_tokens(const std::string& directory, const own_tokens& all);
+/// Durably saves a token that was set through the API, if persistence is on.
+status persist_token(const agent_config& config, std::string own_tokens::*slot,
+                     const std::string& secret);
+
+/// Replaces the tokens whose setting has changed, unless a persisted token
+/// overrides the setting. Other tokens that were set through the API remain.
+own_tokens reload_tokens(own_tokens active, const agent_config& previous,
+                         const agent_config& current);
 
 /// Reads the index that an operator has written into `acl-bootstrap-reset`, to
 /// get a first token once more; 0: none. The file goes when it is the right

@@ -248,9 +248,17 @@ struct call_handler {
   }
 
   agent_reply operator()(const http::agent::reload&) {
-    auto ok = state().context->on_reload();
-    return answer_now(self, ok ? http::empty_reply(200)
-                               : error_reply(500, ok.failure().text));
+    auto needs_restart = state().context->on_reload();
+    if (!needs_restart)
+      return answer_now(self, error_reply(500, needs_restart.failure().text));
+    apply_reloaded_config(self); // the caller's next request needs the tokens
+    auto response = std::make_shared<http::rendered>(*http::empty_reply(200));
+    std::string keys;
+    for (auto& key : *needs_restart)
+      keys += (keys.empty() ? "" : ", ") + key;
+    if (!keys.empty())
+      response->headers.push_back({"X-Praetor-Restart-Required", keys});
+    return answer_now(self, response);
   }
   agent_reply operator()(const http::agent::leave&) {
     auto promise = answer_later(self);
@@ -388,6 +396,7 @@ agent_actor::behavior_type agent(agent_ptr self, agent_context_ptr context) {
   state.context = std::move(context);
   auto seed = state.context->seed;
   state.node = state.context->info->node;
+  state.applied_config = state.context->current_config();
   state.rng = prng(seed);
   state.core = agent::core(settings_of(*state.context), seed + 1);
   state.core.set_tokens(tokens_of(*state.context));

@@ -51,6 +51,8 @@ struct agent_state {
   prng rng{1};
 
   model::node node; // this node's catalog record, updated by reloads
+  /// The configuration whose tokens and bootstrap entries are applied.
+  std::shared_ptr<const agent_config> applied_config;
   agent::core core;
   const model::local_state& local = core.local();
   bool is_carrying_out = false; // guards `carry_out` against recursion
@@ -146,6 +148,9 @@ void save(agent_ptr self, const agent::file_change& change);
 agent_reply set_token(agent_ptr self, const http::agent::set_token& asked);
 /// The tokens that anti-entropy uses.
 agent::tokens tokens_of(const agent_context& context);
+
+/// Applies the tokens and bootstrap entries of a reloaded configuration, once.
+void apply_reloaded_config(agent_ptr self);
 
 // -- defaults.cpp: central service configuration -----------------------------
 

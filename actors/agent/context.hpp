@@ -6,6 +6,7 @@
 #include "actors/agent/health_checker.hpp"
 #include "actors/backup/backup_report.hpp"
 #include "actors/base/clock.hpp"
+#include "actors/base/shared_cell.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/config.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
@@ -48,8 +49,9 @@ struct agent_context {
   /// Timestamps the agent's writes for the journal. If it is empty, writes
   /// carry neither time nor author.
   std::function<wall_ns()> journal_time;
-  /// Implements PUT /v1/agent/reload.
-  std::function<status()> on_reload;
+  /// Implements PUT /v1/agent/reload. Returns the keys of the changed settings
+  /// that need a restart.
+  std::function<result<std::vector<std::string>>()> on_reload;
   /// Starts a graceful leave of the cluster.
   std::function<void()> on_leave;
   access_control* access = nullptr; // belongs to `loop`; null without ACLs
@@ -62,8 +64,16 @@ struct agent_context {
   /// Returns the `blocking_queries` actor of every loop.
   std::function<std::vector<blocking_queries_actor>()> query_actors;
   std::shared_ptr<proxy_board> proxies = std::make_shared<proxy_board>();
+  /// Null if the configuration is never reloaded.
+  std::shared_ptr<const shared_cell<agent_config>> live_config;
 
   const agent_config& config() const { return info->config; }
+  /// Unlike `config`, this reflects reloads.
+  std::shared_ptr<const agent_config> current_config() const {
+    if (live_config)
+      return live_config->load();
+    return {info, &info->config};
+  }
   const std::string& node_name() const { return info->node.name; }
   std::int64_t unix_seconds() const {
     return static_cast<std::int64_t>(wall_ms() / 1000);

@@ -1,6 +1,8 @@
 // What the configuration files say of services and checks, at the start and
 // after a reload.
 
+#include "actors/acl/tokens_file.hpp"
+#include "actors/agent/mesh/authority.hpp"
 #include "actors/agent/sidecar.hpp"
 #include "actors/base/log_line.hpp"
 #include "http/records/proxies.hpp"
@@ -17,8 +19,20 @@ status take_services(agent_ptr self, const local_definitions& wanted) {
 
 } // namespace
 
+void apply_reloaded_config(agent_ptr self) {
+  auto& context = *self->state.context;
+  auto current = context.current_config();
+  auto previous = std::exchange(self->state.applied_config, current);
+  if (previous == current)
+    return;
+  context.tokens->set(
+      reload_tokens(*context.tokens->now(), *previous, *current));
+  self->state.core.set_tokens(tokens_of(context));
+}
+
 bool take_definitions(agent_ptr self, const local_definitions& wanted) {
   auto& state = self->state;
+  apply_reloaded_config(self);
   if (wanted.node && *wanted.node != state.node) {
     state.node = *wanted.node;
     state.core.set_node(*wanted.node);

@@ -20,34 +20,32 @@ agent_reply set_token(agent_ptr self, const http::agent::set_token& asked) {
   auto& context = *self->state.context;
   PRAETOR_ASSERT(context.tokens);
   auto next = *context.tokens->now();
+  auto slot = &own_tokens::user;
   switch (asked.which) {
   case kind::user:
-    next.user = asked.secret;
     break;
   case kind::agent:
-    next.agent = asked.secret;
+    slot = &own_tokens::agent;
     break;
   case kind::agent_master:
-    next.agent_master = asked.secret;
+    slot = &own_tokens::agent_master;
     break;
   case kind::replication:
-    next.replication = asked.secret;
+    slot = &own_tokens::replication;
     break;
   case kind::files:
-    next.files = asked.secret;
+    slot = &own_tokens::files;
     break;
   case kind::dns:
-    next.dns = asked.secret;
+    slot = &own_tokens::dns;
     break;
   }
+  next.*slot = asked.secret;
   context.tokens->set(next);
   self->state.core.set_tokens(tokens_of(context));
   log::info("agent: Updated agent's ACL token");
   auto done = answer_later(self);
-  auto& config = context.config();
-  auto kept = config.acl.enable_token_persistence && !config.data_dir.empty()
-                  ? save_tokens(config.data_dir, next)
-                  : status();
+  auto kept = persist_token(context.config(), slot, asked.secret);
   done.deliver(kept ? http::empty_reply(200)
                     : http::error_reply(500, kept.failure().text));
   // What was refused before may be allowed now.

@@ -8,6 +8,7 @@
 #include "actors/config/flags.hpp"
 #include "actors/config/origins.hpp"
 #include "actors/config/otel_variables.hpp"
+#include "actors/config/reloadable.hpp"
 
 #include <unistd.h>
 
@@ -158,6 +159,7 @@ result<agent_config> read_config(const std::vector<std::string>& args,
     return draft.failure();
   if (auto done = check_startup(draft->config); !done)
     return done.failure();
+  draft->config.setting_values = collect_setting_values(*draft);
   return std::move(draft->config);
 }
 

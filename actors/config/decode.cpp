@@ -1,6 +1,7 @@
 // Reads a file's object by the table of settings. No decision is made here.
 
 #include "actors/config/definitions.hpp"
+#include "actors/config/fallbacks.hpp"
 #include "actors/config/settings.hpp"
 
 #include <algorithm>
@@ -74,6 +75,7 @@ status read_settings(const json::object& from, config_draft& into) {
     section_reader in(from, "", log);
     read_rows(rows, in, into);
   }
+  downgrade_block_errors(log, into.config);
   // Sorted, so that the same file always gives the same text.
   std::sort(log.wrong_types.begin(), log.wrong_types.end());
   std::sort(log.unknown_keys.begin(), log.unknown_keys.end());

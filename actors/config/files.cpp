@@ -89,23 +89,18 @@ status check_format(const std::string& format) {
 }
 
 result<std::vector<config_source>>
-find_sources(const std::vector<std::string>& paths,
+list_sources(const std::vector<std::string>& paths,
              const std::string& forced_format,
              std::vector<std::string>& warnings) {
   std::vector<config_source> found;
-  auto add = [&](const std::string& path) -> status {
+  auto add = [&](const std::string& path) {
     auto format = format_of(path, forced_format);
-    if (format.empty()) {
+    if (format.empty())
       warnings.push_back("skipping file " + path +
                          ", extension must be .hcl or .json, or config "
                          "format must be set");
-      return {};
-    }
-    auto text = read_file(path);
-    if (!text)
-      return text.failure();
-    found.push_back({path, format, std::move(*text)});
-    return {};
+    else
+      found.push_back({path, format, {}});
   };
   for (auto& path : paths) {
     std::error_code why;
@@ -122,10 +117,25 @@ find_sources(const std::vector<std::string>& paths,
         files.push_back((fs::path(path) / name).string());
     }
     for (auto& file : files)
-      if (auto done = add(file); !done)
-        return done.failure();
+      add(file);
   }
   return found;
+}
+
+result<std::vector<config_source>>
+find_sources(const std::vector<std::string>& paths,
+             const std::string& forced_format,
+             std::vector<std::string>& warnings) {
+  auto sources = list_sources(paths, forced_format, warnings);
+  if (!sources)
+    return sources;
+  for (auto& source : *sources) {
+    auto text = read_file(source.name);
+    if (!text)
+      return text.failure();
+    source.text = *std::move(text);
+  }
+  return sources;
 }
 
 result<json::object> parse_source(const config_source& source) {

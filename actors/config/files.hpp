@@ -40,6 +40,12 @@ find_sources(const std::vector<std::string>& paths,
              const std::string& forced_format,
              std::vector<std::string>& warnings);
 
+/// Selects the files like `find_sources`, but does not read their text.
+result<std::vector<config_source>>
+list_sources(const std::vector<std::string>& paths,
+             const std::string& forced_format,
+             std::vector<std::string>& warnings);
+
 /// By the source's format; the error carries the source's name.
 result<boost::json::object> parse_source(const config_source& source);
 

@@ -5,6 +5,7 @@
 #include "actors/config/addresses.hpp"
 #include "actors/config/auto_config.hpp"
 #include "actors/config/draft.hpp"
+#include "actors/config/fallbacks.hpp"
 #include "actors/config/otel_variables.hpp"
 #include "actors/config/settings.hpp"
 #include "protocol/base/ascii.hpp"
@@ -144,6 +145,7 @@ void derive_settings(config_draft& draft) {
       draft.skip_leave_on_interrupt.value_or(config.server);
   resolve_tls_blocks(draft);
   derive_prefixes(draft);
+  replace_unusable_values(config);
   warn_of_idle_settings(draft);
 }
 
@@ -299,6 +301,11 @@ status finish_config(config_draft& draft) {
   normalise_ports(ports);
   if (auto done = resolve_addresses(draft, read_interfaces()); !done)
     return done;
+  for (auto& [tag, address] : draft.tagged_addresses)
+    if (config.addresses.tagged.emplace(tag, address).first->second != address)
+      config.warnings.push_back("tagged_addresses." + tag +
+                                " has no effect: it is derived from "
+                                "advertise_addr and advertise_addr_wan");
   check_port(draft, "dns", ports.dns);
   check_port(draft, "http", ports.http);
   check_port(draft, "https", ports.https);

@@ -5,6 +5,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/reader.hpp"
 #include "http/json/hcl.hpp"
+#include "http/records/later_records.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/router.hpp"
 
@@ -50,6 +51,9 @@ dns::settings make_dns_settings(const agent_config& config,
 
 http::limits make_bounds(const agent_config& config) {
   http::limits made;
+  constexpr std::size_t header_slack = 4096; // as Go's HTTP server
+  if (auto bytes = config.http.max_header_bytes; bytes > 0)
+    made.header_bytes = static_cast<std::size_t>(bytes) + header_slack;
   http::body_settings set{config.limits.kv_max_value_size,
                           config.limits.txn_max_req_len};
   made.body_bytes_for = [set](const http::request& head) {
@@ -98,7 +102,8 @@ http::node_context make_node_context(const agent_config& config) {
   made.ui = config.ui || !config.ui_dir.empty();
   made.ui_dir = config.ui_dir;
   made.ui_path = config.ui_content_path;
-  made.debug = config.enable_debug;
+  made.debug = [enabled = config.enable_debug] { return enabled; };
+  made.validates_kv_keys = !config.disable_kv_key_validation;
   made.command_line = read_command_line();
   made.kv_value_bytes_max = config.limits.kv_max_value_size;
   made.txn_bytes_max = config.limits.txn_max_req_len;
@@ -143,6 +148,14 @@ model::node make_node_record(const agent_config& config,
   record.meta = config.node_meta;
   record.meta->emplace("consul-network-segment", config.segment);
   record.meta->emplace("consul-version", api_version);
+  if (!config.locality_region.empty() || !config.locality_zone.empty()) {
+    boost::json::object locality{{"Region", config.locality_region},
+                                 {"Zone", config.locality_zone}};
+    std::string fault;
+    http::take_later("Locality", locality, http::later_record::node,
+                     record.later_json, fault);
+    PRAETOR_ASSERT(fault.empty());
+  }
   return record;
 }
 

@@ -132,8 +132,8 @@ struct settings_topic {
 // A setting that no prefix matches belongs to the first topic.
 constexpr settings_topic settings_topics[] = {
     {"Node", ""},
-    {"Addresses and ports",
-     "addresses. advertise_ bind_ client_ ports. serf_ translate_ unix_ "},
+    {"Addresses and ports", "addresses. advertise_ bind_ client_ ports. serf_ "
+                            "tagged_ translate_ unix_ "},
     {"Joining and leaving", "leave_ reconnect_ rejoin_ retry_ skip_ start_ "},
     {"Servers and Raft", "bootstrap performance. raft_ read_replica server "},
     {"Autopilot", "autopilot. "},
@@ -143,8 +143,9 @@ constexpr settings_topic settings_topics[] = {
     {"Services, checks and watches",
      "check discard_ enable_local_script_ enable_script_ service watches "},
     {"DNS", "alt_domain dns_ domain recursors "},
-    {"HTTP API and web UI", "default_query_ disable_http_ discovery_ "
-                            "enable_debug http_ max_query_ ui_ "},
+    {"HTTP API and web UI",
+     "default_query_ disable_http_ disable_kv_ discovery_ "
+     "enable_debug http_ max_query_ ui_ "},
     {"Limits", "limits. session_ "},
     {"Service mesh",
      "config_entries. connect. default_intention_ enable_central_ "},

@@ -194,6 +194,9 @@ special(std::string_view key, std::string_view type, std::string_view about,
   > (key, #member, about, true)
 /// A key that counts when the agent starts, and whose value is hidden.
 #define SECRET(key, member, about) rows::secret(FIXED(key, member, about))
+/// A key that a reload applies, and whose value is hidden.
+#define RELOADED_SECRET(key, member, about)                                    \
+  rows::secret(RELOADED(key, member, about))
 /// A key without effect, what happens anyway, and why.
 #define IDLE_MEMBER(key, member, why)                                          \
   rows::idle_member < [](config_draft & draft) -> auto& {                      \

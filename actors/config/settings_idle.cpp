@@ -44,6 +44,16 @@ constexpr setting without_effect(setting made) {
   return made;
 }
 
+// Consul takes a boolean, and released versions of praetor took a string.
+constexpr setting prefer_namespace_row() {
+  auto row = IDLE("dns_config.prefer_namespace", false, enterprise);
+  row.read = [](const setting& self, section_reader& in, config_draft& into) {
+    if (auto* value = in.anything(self.name()); value && *value != false)
+      into.idle_keys.insert(&self);
+  };
+  return row;
+}
+
 constexpr setting idle_table[] = {
     without_effect(rows::special(
         "protocol", "integer",
@@ -58,16 +68,10 @@ constexpr setting idle_table[] = {
          "ACLs are always enforced on all resources"),
     IDLE("license_path", std::string(), "no license key is required"),
     IDLE("partition", std::string(), enterprise),
-    IDLE("auto_reload_config", false,
-         "send SIGHUP or run `praetor reload` to reload the configuration"),
     IDLE("use_streaming_backend", true,
          "blocking queries have no separate streaming backend"),
     IDLE("rpc.enable_streaming", true,
          "blocking queries have no separate streaming backend"),
-    IDLE("server_rejoin_age_max", span{},
-         "a server can rejoin after any length of time"),
-    IDLE("advertise_reconnect_timeout", span{},
-         "set reconnect_timeout on the servers instead"),
     IDLE("experiments", std::vector<std::string>(),
          "there are no experimental features"),
     IDLE("log_sublevels", model::string_map(),
@@ -78,10 +82,16 @@ constexpr setting idle_table[] = {
          "use retry_join_wan to federate datacenters"),
     rows::idle_section("cloud", "HashiCorp Cloud Platform is not supported"),
     rows::idle_section("consul", built_in),
-    rows::idle_section("locality", "locality-aware routing is not supported"),
     rows::idle_section("peering", "cluster peering is not supported; use "
                                   "retry_join_wan to federate datacenters"),
     rows::idle_section("raft_logstore", "there is only one Raft log store"),
+    rows::idle_section("raft_boltdb", "the Raft log is not stored in BoltDB"),
+    IDLE("raft_prevote_disabled", false, "elections always use pre-vote"),
+    IDLE("audit.rpc_enabled", false, enterprise),
+    IDLE("license_poll_base_time", std::string(), enterprise),
+    IDLE("license_poll_max_time", std::string(), enterprise),
+    IDLE("license_update_base_time", std::string(), enterprise),
+    IDLE("license_update_max_time", std::string(), enterprise),
     rows::idle_section("reporting", enterprise),
     rows::idle_section(
         "snapshot_agent",
@@ -96,16 +106,12 @@ constexpr setting idle_table[] = {
                 "Consul has removed managed proxies"),
     IDLE_MEMBER("ports.proxy_max_port", config.ports.proxy_max,
                 "Consul has removed managed proxies"),
+    IDLE("performance.enable_xds_load_balancing", false,
+         "xDS sessions are never moved to another server"),
     IDLE("performance.grpc_keepalive_interval", span{}, tcp_decides),
     IDLE("performance.grpc_keepalive_timeout", span{}, tcp_decides),
 
-    IDLE("dns_config.prefer_namespace", std::string(), enterprise),
-    IDLE("dns_config.recursor_strategy", std::string("sequential"),
-         "recursors are always queried in the listed order"),
-    IDLE("http_config.max_header_bytes", 0, "the header size limit is fixed"),
-    IDLE("limits.rpc_client_timeout", span{}, "the RPC timeout is fixed"),
-    rows::idle_section("limits.request_limits",
-                       "set limits.rpc_rate on the client agents instead"),
+    prefer_namespace_row(),
 
     IDLE("acl.disabled_ttl", span(std::chrono::seconds(120)), built_in),
     IDLE("acl_disabled_ttl", std::string(), built_in),
@@ -136,6 +142,8 @@ constexpr setting idle_table[] = {
     rows::idle_section("ui_config.dashboard_url_templates", no_metrics_page),
     IDLE("telemetry.disable_compat_1.9", false,
          "each metric has only one name"),
+    IDLE("telemetry.disable_per_tenancy_usage_metrics", true,
+         "there are no metrics per namespace or partition"),
     IDLE("telemetry.enable_host_metrics", false,
          "host metrics are not collected"),
     IDLE("telemetry.retry_failed_connection", true,
@@ -161,6 +169,8 @@ constexpr setting idle_table[] = {
     IDLE("revision", std::string(), built_in),
     IDLE("version", std::string(), built_in),
     IDLE("version_prerelease", std::string(), built_in),
+    IDLE("version_metadata", std::string(), built_in),
+    IDLE("build_date", std::string(), built_in),
     IDLE("check_reap_interval", std::string(), built_in),
     IDLE("check_deregister_interval_min", std::string(), built_in),
     IDLE("segment_limit", 0, built_in),

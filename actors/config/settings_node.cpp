@@ -17,6 +17,14 @@ constexpr setting node_table[] = {
           "host's machine ID."),
     RELOADED("node_meta", config.node_meta,
              "Key/value metadata that is stored with the node in the catalog."),
+    FIXED("locality.region", config.locality_region,
+          "Region that is stored with the node in the catalog. It does not "
+          "affect routing."),
+    FIXED("locality.zone", config.locality_zone,
+          "Zone that is stored with the node in the catalog."),
+    FIXED("auto_reload_config", config.auto_reload_config,
+          "Reloads the configuration when a configuration file, a certificate "
+          "or its key changes."),
     FIXED("datacenter", config.datacenter,
           "Name of the datacenter that this agent belongs to."),
     FIXED("primary_datacenter", config.primary_datacenter,
@@ -42,15 +50,16 @@ constexpr setting node_table[] = {
     FIXED("read_replica", config.non_voting_server,
           "Makes this server a non-voter: it receives the Raft log but does "
           "not count towards the quorum."),
-    FIXED("raft_snapshot_threshold", config.raft_snapshot_threshold,
-          "Number of new Raft log entries that triggers a snapshot. 0 means "
-          "16384."),
-    FIXED("raft_snapshot_interval", config.raft_snapshot_interval,
-          "Minimum time between Raft snapshots, unless the log grows by more "
-          "than 64 MiB. 0s means 30s."),
-    FIXED("raft_trailing_logs", config.raft_trailing_logs,
-          "Number of Raft log entries that are retained after a snapshot. 0 "
-          "means 10240."),
+    RELOADED("raft_snapshot_threshold", config.raft_snapshot_threshold,
+             "Number of new Raft log entries that triggers a snapshot. 0 means "
+             "16384."),
+    RELOADED(
+        "raft_snapshot_interval", config.raft_snapshot_interval,
+        "Minimum time between Raft snapshots, unless the log grows by more "
+        "than 64 MiB. 0s means 30s."),
+    RELOADED("raft_trailing_logs", config.raft_trailing_logs,
+             "Number of Raft log entries that are retained after a snapshot. 0 "
+             "means 10240."),
     FIXED("snapshot.path", config.backups.path,
           "Directory to which the leader writes scheduled backups. Each backup "
           "is verified by restoring it in memory. If empty, scheduled backups "
@@ -101,6 +110,9 @@ constexpr setting node_table[] = {
           "IPv4 address advertised to other datacenters."),
     FIXED("advertise_addr_wan_ipv6", addresses.advertise_wan_ipv6,
           "IPv6 address advertised to other datacenters."),
+    FIXED("tagged_addresses", tagged_addresses,
+          "Additional addresses that are stored with the node in the catalog, "
+          "by tag."),
     FIXED("serf_lan", addresses.serf_lan,
           "Address to listen on for LAN gossip. Defaults to bind_addr."),
     FIXED("serf_wan", addresses.serf_wan,
@@ -129,6 +141,12 @@ constexpr setting node_table[] = {
     FIXED("reconnect_timeout", config.reconnect_timeout,
           "Time after which a failed member is removed from the LAN gossip "
           "pool. 0s means 72h."),
+    FIXED("advertise_reconnect_timeout", config.advertise_reconnect_timeout,
+          "Time after which the other members remove this client agent once it "
+          "has failed. 0s means their reconnect_timeout."),
+    FIXED("server_rejoin_age_max", config.server_rejoin_age_max,
+          "A server that was stopped for longer than this refuses to start. "
+          "The minimum is 6h, and 0s means no limit."),
     FIXED("reconnect_timeout_wan", config.reconnect_timeout_wan,
           "Time after which a failed server is removed from the WAN gossip "
           "pool. 0s means 72h."),

@@ -143,9 +143,9 @@ constexpr setting service_table[] = {
     FIXED("session_ttl_min", config.session_ttl_min,
           "Minimum TTL of a session. Only the value on the servers applies. 0s "
           "means 10s."),
-    FIXED("enable_debug", config.enable_debug,
-          "Serves the profiling endpoints under /debug/ even if ACLs are "
-          "disabled."),
+    RELOADED("enable_debug", config.enable_debug,
+             "Serves the profiling endpoints under /debug/ even if ACLs are "
+             "disabled."),
     FIXED("http_config.block_endpoints", config.http.block_endpoints,
           "URL path prefixes for which the agent returns 403."),
     FIXED("http_config.allow_write_http_from", config.http.allow_write_from,
@@ -157,15 +157,33 @@ constexpr setting service_table[] = {
           "empty, all are accepted."),
     FIXED("http_config.response_headers", config.http.response_headers,
           "Headers added to every HTTP response."),
+    FIXED("http_config.max_header_bytes", config.http.max_header_bytes,
+          "Maximum size of the request line and headers, in bytes, with a "
+          "tolerance of 4 KiB. 0 means 1 MiB."),
+    FIXED("http_config.read_timeout", config.http.timeouts.read,
+          "Time within which a client must send a whole request. 0s means 1m."),
+    FIXED("http_config.read_header_timeout", config.http.timeouts.read_header,
+          "Time within which a client must send the headers of a request. 0s "
+          "means http_config.read_timeout."),
+    FIXED("http_config.write_timeout", config.http.timeouts.write,
+          "Time after which a client that reads nothing of its response is "
+          "disconnected. It does not limit blocking queries. 0s means 1m."),
+    FIXED("http_config.idle_timeout", config.http.timeouts.idle,
+          "Time after which an idle HTTP connection is closed. 0s means no "
+          "limit."),
+    FIXED("disable_kv_key_validation", config.disable_kv_key_validation,
+          "If false, /v1/kv rejects keys that begin or end with a space or "
+          "have a \"..\" segment."),
     FIXED("http_config.use_cache", config.http.use_cache,
           "Serves requests with the ?cached parameter from the agent's cache."),
-    FIXED("limits.grpc_max_conns_per_client",
-          config.limits.grpc_max_conns_per_client,
-          "Maximum number of gRPC connections from one IP address. 0 means no "
-          "limit."),
-    FIXED("limits.http_max_conns_per_client",
-          config.limits.http_max_conns_per_client,
-          "Maximum number of HTTP connections from one IP address."),
+    RELOADED(
+        "limits.grpc_max_conns_per_client",
+        config.limits.grpc_max_conns_per_client,
+        "Maximum number of gRPC connections from one IP address. 0 means no "
+        "limit."),
+    RELOADED("limits.http_max_conns_per_client",
+             config.limits.http_max_conns_per_client,
+             "Maximum number of HTTP connections from one IP address."),
     FIXED("limits.https_handshake_timeout",
           config.limits.https_handshake_timeout,
           "Time within which an HTTPS client must complete the TLS handshake."),
@@ -175,10 +193,26 @@ constexpr setting service_table[] = {
     RELOADED("limits.rpc_max_burst", config.limits.rpc_max_burst,
              "Number of RPC requests that a client agent may send in a burst "
              "if limits.rpc_rate is set."),
-    FIXED("limits.rpc_max_conns_per_client",
-          config.limits.rpc_max_conns_per_client,
-          "Maximum number of RPC connections that a server accepts from one IP "
-          "address. 0 means no limit."),
+    RELOADED(
+        "limits.rpc_max_conns_per_client",
+        config.limits.rpc_max_conns_per_client,
+        "Maximum number of RPC connections that a server accepts from one IP "
+        "address. 0 means no limit."),
+    RELOADED("limits.rpc_client_timeout", config.limits.rpc_client_timeout,
+             "Time for which a client agent waits for a server's response, "
+             "except to blocking queries and snapshots. 0s means no limit."),
+    RELOADED("limits.request_limits.mode", config.limits.request_limits.mode,
+             "What a server does with requests above its rate limits: "
+             "\"disabled\", \"permissive\" (count and log them) or "
+             "\"enforcing\" (also reject them)."),
+    RELOADED("limits.request_limits.read_rate",
+             config.limits.request_limits.read_rate,
+             "Number of reads per second that a server accepts. A negative "
+             "value means no limit."),
+    RELOADED("limits.request_limits.write_rate",
+             config.limits.request_limits.write_rate,
+             "Number of writes per second that a server accepts. A negative "
+             "value means no limit."),
     FIXED("limits.rpc_handshake_timeout", config.limits.rpc_handshake_timeout,
           "Time within which a connecting agent must complete the RPC "
           "handshake."),
@@ -205,9 +239,9 @@ constexpr setting service_table[] = {
 
     RELOADED("recursors", config.recursors,
              "Upstream DNS servers for queries outside the agent's domain."),
-    FIXED("dns_config.allow_stale", config.dns.allow_stale,
-          "Lets any server answer DNS queries from its local state, without "
-          "contacting the leader."),
+    RELOADED("dns_config.allow_stale", config.dns.allow_stale,
+             "Lets any server answer DNS queries from its local state, without "
+             "contacting the leader."),
     RELOADED("dns_config.max_stale", config.dns.max_stale,
              "Maximum time since a server's last contact with the leader for "
              "it to give stale DNS answers."),
@@ -229,6 +263,9 @@ constexpr setting service_table[] = {
     RELOADED("dns_config.only_passing", config.dns.only_passing,
              "Omits service instances whose health is warning, in addition to "
              "critical ones."),
+    RELOADED("dns_config.recursor_strategy", config.dns.recursor_strategy,
+             "Order in which the recursors are tried: \"sequential\" or "
+             "\"random\"."),
     RELOADED("dns_config.recursor_timeout", config.dns.recursor_timeout,
              "Time to wait for a response from an upstream DNS server."),
     RELOADED("dns_config.service_ttl", config.dns.service_ttl,
@@ -283,10 +320,10 @@ constexpr setting service_table[] = {
     FIXED("enable_central_service_config", config.central_service_config,
           "Merges the service-defaults and proxy-defaults configuration "
           "entries into proxy registrations."),
-    rows::special("config_entries.bootstrap", "list of objects",
-                  "Configuration entries that a server creates when it becomes "
-                  "the leader, unless they exist.",
-                  read_bootstrap_entries),
+    defined("config_entries.bootstrap", "list of objects",
+            "Configuration entries that a server creates after a leader "
+            "election and on reload, unless they exist.",
+            read_bootstrap_entries),
 
     FIXED("telemetry.disable_hostname", config.telemetry.disable_hostname,
           "Omits the hostname from the names of gauges."),
@@ -297,9 +334,9 @@ constexpr setting service_table[] = {
           "Tags added to all metrics that are sent to DogStatsD."),
     FIXED("telemetry.filter_default", config.telemetry.filter_default,
           "Reports the metrics that match no rule in telemetry.prefix_filter."),
-    FIXED("telemetry.prefix_filter", prefix_filter,
-          "Metric name prefixes to allow (\"+consul.raft\") or block "
-          "(\"-consul.http\"). The longest match applies."),
+    RELOADED("telemetry.prefix_filter", prefix_filter,
+             "Metric name prefixes to allow (\"+consul.raft\") or block "
+             "(\"-consul.http\"). The longest match applies."),
     FIXED("telemetry.metrics_prefix", config.telemetry.metrics_prefix,
           "Prefix of all metric names."),
     FIXED("telemetry.prometheus_retention_time",

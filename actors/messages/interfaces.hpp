@@ -13,6 +13,7 @@
 #include "actors/messages/remote.hpp"
 #include "actors/messages/server_list.hpp"
 #include "actors/messages/shared_state.hpp"
+#include "actors/messages/snapshot_rules.hpp"
 #include "actors/messages/state_interfaces.hpp"
 #include "actors/messages/watcher_list.hpp"
 #include "dns/answer.hpp"
@@ -173,6 +174,8 @@ using raft_peer_actor = caf::typed_actor<
     caf::replies_to<at::remove, node_id>::with<error>,
     /// Adds that server as a non-voter, or makes a non-voter a voter (true).
     caf::replies_to<at::add, node_id, bool>::with<error>,
+    /// The reloaded snapshot settings. Local.
+    caf::reacts_to<at::reload, snapshot_rules>,
     // Raft's messages between servers.
     caf::reacts_to<raft::request_vote>,
     caf::reacts_to<raft::request_vote_reply>,
@@ -449,6 +452,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::raft::snapshot_chunk)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::http::agent_action)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::http::agent::profile)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::local_definitions)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::snapshot_rules)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::local_summary)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::user_event)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::model::service_definition)

@@ -34,6 +34,8 @@ void send(metrics_sender_ptr self, std::size_t number,
 
 void on_tick(metrics_sender_ptr self) {
   auto& parts = *self->state.parts;
+  if (parts.live_config)
+    parts.naming.rules = parts.live_config->load()->telemetry;
   auto given = parts.from->take();
   add_labeled_route_timers(given);
   for (std::size_t i = 0; i < parts.sinks.size(); ++i)
@@ -71,8 +73,11 @@ metrics_sender(metrics_sender_ptr self,
   return {[=](at::tick) { on_tick(self); }};
 }
 
-std::shared_ptr<metrics_registry> spawn_metrics(caf::actor_system& system,
-                                                const agent_config& config) {
+std::shared_ptr<metrics_registry> spawn_metrics(
+    caf::actor_system& system,
+    const std::shared_ptr<const shared_cell<agent_config>>& live_config) {
+  auto initial = live_config->load();
+  auto& config = *initial;
   auto sinks = make_sinks(config.telemetry);
   auto made = std::make_shared<metrics_registry>(!sinks.empty());
   for (auto* rare : {"raft.state.candidate", "raft.state.leader",
@@ -84,6 +89,7 @@ std::shared_ptr<metrics_registry> spawn_metrics(caf::actor_system& system,
     return made;
   auto parts = std::make_shared<metrics_sender_parts>();
   parts->from = made;
+  parts->live_config = live_config;
   utsname names{};
   ::uname(&names);
   parts->naming = {config.telemetry, names.nodename};

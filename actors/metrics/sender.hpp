@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/base/shared_cell.hpp"
 #include "actors/messages/atoms.hpp"
 #include "actors/metrics/datagram_sender.hpp"
 #include "actors/metrics/statsd.hpp"
@@ -30,6 +31,8 @@ struct metrics_sender_parts {
   std::shared_ptr<metrics_registry> from;
   statsd_naming naming;
   std::vector<metrics_sink> sinks;
+  /// The source of reloaded prefix filters; may be null.
+  std::shared_ptr<const shared_cell<agent_config>> live_config;
 };
 
 struct metrics_sender_state {
@@ -50,8 +53,9 @@ metrics_sender(metrics_sender_ptr self,
 
 /// Creates the node's metrics registry, and a sender if the configuration names
 /// an address for one.
-std::shared_ptr<metrics_registry> spawn_metrics(caf::actor_system& system,
-                                                const agent_config& config);
+std::shared_ptr<metrics_registry> spawn_metrics(
+    caf::actor_system& system,
+    const std::shared_ptr<const shared_cell<agent_config>>& live_config);
 
 } // namespace praetor::actors
 

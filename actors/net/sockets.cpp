@@ -96,10 +96,10 @@ result<int> bind_address(const std::string& address, int port, int type) {
 } // namespace
 
 bool connection_counts::add(const std::string& address) {
-  if (per_client_max_ > 0 && !address.empty()) {
+  if (!address.empty()) {
     std::lock_guard guard(mutex_);
     auto& count = counts_[address];
-    if (count >= per_client_max_)
+    if (int limit = per_client_max_; limit > 0 && count >= limit)
       return false;
     ++count;
   }
@@ -109,7 +109,7 @@ bool connection_counts::add(const std::string& address) {
 
 void connection_counts::remove(const std::string& address) {
   --total_;
-  if (per_client_max_ <= 0 || address.empty())
+  if (address.empty())
     return;
   std::lock_guard guard(mutex_);
   auto found = counts_.find(address);

@@ -27,12 +27,14 @@ public:
   /// False if the client has its maximum already; 0 or less is no limit.
   bool add(const std::string& address);
   void remove(const std::string& address);
+  /// Open connections remain, even if they exceed the new limit.
+  void set_limit(int per_client_max) { per_client_max_ = per_client_max; }
   /// Of all clients.
   std::size_t total() const { return total_; }
 
 private:
   std::atomic<std::size_t> total_{0};
-  int per_client_max_;
+  std::atomic<int> per_client_max_;
   std::mutex mutex_;
   std::map<std::string, int> counts_;
 };

@@ -17,6 +17,7 @@ enum class agent_event : unsigned char {
   terminate,    // SIGTERM
   reload,       // SIGHUP
   dump_metrics, // SIGUSR1
+  files_changed,
   leave_requested,
   left,
 };

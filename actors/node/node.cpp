@@ -16,6 +16,7 @@
 #include "actors/metrics/trace_sender.hpp"
 #include "actors/net/dns_sockets.hpp"
 #include "actors/node/carrier.hpp"
+#include "actors/node/last_seen.hpp"
 #include "actors/node/parts.hpp"
 #include "actors/offline/consul_folder.hpp"
 #include "actors/serving/blocking_queries.hpp"
@@ -154,9 +155,10 @@ void node::parts::spawn_bootstrapper() {
 }
 
 void node::parts::spawn_agent(std::function<void()> on_leave,
-                              std::function<status()> on_reload) {
+                              reload_handler on_reload) {
   auto made = std::make_shared<agent_context>();
   made->info = facts;
+  made->live_config = live_config;
   made->cluster = core.cluster;
   made->lan = gossip.lan;
   made->wan = gossip.wan;
@@ -195,6 +197,7 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
 
 void node::parts::spawn_lanes() {
   auto looks = make_node_context(config);
+  looks.debug = [this] { return live_config->load()->enable_debug; };
   looks.bootstrap_reset =
       bootstrap_reset_of(config, published_state_of(core.readers));
   auto node_context =
@@ -221,6 +224,8 @@ void node::parts::spawn_lanes() {
     services.date = &on->http_date();
     services.bounds = make_bounds(config);
     services.handshake_max = config.limits.https_handshake_timeout;
+    services.timeouts = config.http.timeouts;
+    services.rate_limiter = config.server ? &rate_limiter : nullptr;
     services.node_context = node_context;
     if (!networks->empty())
       services.may_write = [networks](const std::string& address) {
@@ -306,6 +311,8 @@ result<std::unique_ptr<node>> node::make(agent_config config,
     if (!lock)
       return lock.failure();
     made->lock.emplace(*std::move(lock));
+    if (auto ok = check_last_seen(made->config); !ok)
+      return ok.failure();
   }
   auto audited = audit_files::open(made->config.audit, wall_now());
   if (!audited)
@@ -347,8 +354,7 @@ result<std::unique_ptr<node>> node::make(agent_config config,
   return std::unique_ptr<node>(new node(std::move(made)));
 }
 
-void node::start(std::function<void()> on_leave,
-                 std::function<status()> on_reload,
+void node::start(std::function<void()> on_leave, reload_handler on_reload,
                  std::function<void()> on_failure,
                  std::function<void()> on_broken) {
   auto& parts = *parts_;
@@ -361,7 +367,10 @@ void node::start(std::function<void()> on_leave,
   facts->version = api_version;
   facts->node = make_node_record(parts.config, parts.id);
   parts.facts = facts;
-  parts.measured = spawn_metrics(parts.system, parts.config);
+  parts.live_config = std::make_shared<shared_cell<agent_config>>(
+      std::shared_ptr<const agent_config>(facts, &facts->config));
+  record_last_seen(parts.config);
+  parts.measured = spawn_metrics(parts.system, parts.live_config);
   parts.spawn_trace_sender();
   parts.spawn_state();
   if (parts.config.server) {
@@ -392,44 +401,6 @@ void node::start(std::function<void()> on_leave,
   for (auto& one : parts.loops)
     one->start(parts.plan.polls);
   parts.serve();
-}
-
-// Who a node is and where it listens is settled when it starts.
-void node::parts::keep_fixed(agent_config& fresh) const {
-  fresh.node_name = config.node_name;
-  fresh.datacenter = config.datacenter;
-  fresh.primary_datacenter = config.primary_datacenter;
-  fresh.domain = config.domain;
-  fresh.alt_domain = config.alt_domain;
-  fresh.segment = config.segment;
-  fresh.server = config.server;
-  fresh.addresses = config.addresses;
-  fresh.ports = config.ports;
-  // The actors that ask for certificates, or sign them, are spawned then.
-  fresh.tls.auto_encrypt_tls = config.tls.auto_encrypt_tls;
-  fresh.tls.auto_encrypt_allow_tls = config.tls.auto_encrypt_allow_tls;
-  fresh.tls.auto_config = config.tls.auto_config;
-}
-
-void node::define(const agent_config& config,
-                  std::vector<model::service_definition> services,
-                  std::vector<model::check_definition> checks) {
-  auto& parts = *parts_;
-  caf::anon_send(parts.own, at::reload::value,
-                 local_definitions{std::move(services), std::move(checks),
-                                   make_node_record(config, parts.id),
-                                   config.checks_policy.discard_output,
-                                   std::exchange(parts.kept, {})});
-  parts.dns.configure(config);
-  parts.watches.configure(config);
-}
-
-void node::redefine(agent_config fresh) {
-  parts_->keep_fixed(fresh);
-  parts_->certificates.reload(fresh, parts_->http);
-  parts_->probes->reload(fresh);
-  parts_->limit_requests(fresh);
-  define(fresh, std::move(fresh.services), std::move(fresh.checks));
 }
 
 const agent_config& node::config() const {

@@ -17,6 +17,9 @@ inline constexpr span stop_time_max = std::chrono::seconds(5);
 
 class node {
 public:
+  /// Returns the keys of the changed settings that need a restart.
+  using reload_handler = std::function<result<std::vector<std::string>>()>;
+
   /// Makes ids, opens the data directory and binds every port: what can fail
   /// fails here, before anything runs.
   static result<std::unique_ptr<node>> make(agent_config config,
@@ -29,11 +32,10 @@ public:
   /// client asks the node to leave, `on_reload` to read the files again,
   /// `on_failure` when it gives up joining, and `on_broken` when a server can
   /// no longer save or apply its log.
-  void start(std::function<void()> on_leave, std::function<status()> on_reload,
+  void start(std::function<void()> on_leave, reload_handler on_reload,
              std::function<void()> on_failure, std::function<void()> on_broken);
 
-  /// Takes the definitions of the configuration files anew, and the settings
-  /// that may change while it runs.
+  /// Applies a configuration that `plan_reload` has returned.
   void redefine(agent_config fresh);
 
   /// The current metrics as lines of text. Blocks until the agent responds.
@@ -45,7 +47,10 @@ public:
   /// Stops in order: those who use before those who serve.
   void stop();
 
+  /// The configuration at startup.
   const agent_config& config() const;
+  /// The configuration in effect, without services and checks.
+  std::shared_ptr<const agent_config> current_config() const;
   const std::string& id() const;
   /// Whether its packets between members are encrypted.
   bool encrypts_gossip() const;

@@ -20,6 +20,7 @@
 #include "actors/raft/bootstrapper.hpp"
 #include "actors/server/server.hpp"
 #include "actors/serving/http/http_service.hpp"
+#include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/rpc_server.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "storage/disk/posix_disk.hpp"
@@ -79,6 +80,7 @@ public:
     return all;
   }
   std::shared_ptr<const agent_info> facts;
+  std::shared_ptr<shared_cell<agent_config>> live_config;
   std::shared_ptr<metrics_registry> measured;
   std::shared_ptr<trace_log> traces;  // null: none are made
   caf::strong_actor_ptr trace_sender; // lives as long as somebody knows it
@@ -91,11 +93,11 @@ public:
   agent_actor own;
   dns_service dns;
   watch_service watches;
+  server_rate_limiter rate_limiter;
   /// How often a client may ask servers.
   std::shared_ptr<request_limit> limit = std::make_shared<request_limit>();
   std::shared_ptr<backup_reports> backups = no_backups();
   void limit_requests(const agent_config& fresh);
-  void keep_fixed(agent_config& fresh) const;
   void hand_over();
   void drain();
   void await_removal();
@@ -108,8 +110,7 @@ public:
   void spawn_auto_config_server(const certificate_signer_parts& signing);
   void spawn_certificate_keeper();
   void spawn_bootstrapper();
-  void spawn_agent(std::function<void()> on_leave,
-                   std::function<status()> on_reload);
+  void spawn_agent(std::function<void()> on_leave, reload_handler on_reload);
   void spawn_lanes();
   void spawn_dns();
   void serve();

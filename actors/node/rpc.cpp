@@ -14,7 +14,6 @@ void node::parts::spawn_client() {
   made->carrier = carrier.get();
   made->leader_wait = config.performance.rpc_hold_timeout;
   made->seed = random_seed();
-  limit_requests(config);
   made->limit = limit;
   made->agent_token = [this] { return agent_secret(*access.tokens->now()); };
   core.cluster = io::spawn_main(system, on, server_client, std::move(made));
@@ -23,6 +22,8 @@ void node::parts::spawn_client() {
 void node::parts::limit_requests(const agent_config& fresh) {
   limit->burst = fresh.limits.rpc_max_burst;
   limit->rate = fresh.limits.rpc_rate;
+  limit->timeout = fresh.limits.rpc_client_timeout;
+  rate_limiter.configure(fresh.limits.request_limits);
 }
 
 // What others ask is carried out beside what the clients of the first loop

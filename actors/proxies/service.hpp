@@ -20,6 +20,9 @@ public:
   /// Deals the proxies out over the loops.
   void start(caf::actor_system& system, std::vector<http_loop> loops);
 
+  /// Any thread.
+  void limit_connections(int per_client) { counts_->set_limit(per_client); }
+
   /// Stops accepting and has every session send GOAWAY; on the first loop's
   /// thread.
   void stop();

@@ -461,6 +461,13 @@ raft_peer(raft_peer_ptr self, std::shared_ptr<raft_peer_parts> parts) {
                           : raft::change_kind::add_nonvoter;
         return change_members(self, {kind, id});
       },
+      [=](at::reload, const snapshot_rules& rules) {
+        auto& peer = self->state;
+        peer.rules = rules;
+        peer.snapshot_due =
+            std::min(peer.snapshot_due, peer.time->now() + rules.interval);
+        peer.core->set_trailing_entries(rules.trailing);
+      },
       [=](raft::request_vote& m) { on_message(self, m); },
       [=](raft::request_vote_reply& m) { on_message(self, m); },
       [=](raft::install_snapshot& m) { on_message(self, m); },

@@ -43,17 +43,6 @@ raft::settings make_settings(const agent_config& config,
   return chosen;
 }
 
-snapshot_rules make_rules(const agent_config& config) {
-  snapshot_rules rules;
-  if (config.raft_snapshot_threshold > 0)
-    rules.entries = static_cast<std::uint64_t>(config.raft_snapshot_threshold);
-  if (config.raft_snapshot_interval > span{})
-    rules.interval = config.raft_snapshot_interval;
-  if (config.raft_trailing_logs > 0)
-    rules.trailing = static_cast<std::uint64_t>(config.raft_trailing_logs);
-  return rules;
-}
-
 // Nothing is kept, so a snapshot is only written when another server wants it.
 constexpr snapshot_rules never_due{UINT64_MAX, {}, UINT64_MAX, 0};
 
@@ -224,6 +213,17 @@ void explain_peers_file(storage::disk& on, const std::string& directory) {
 
 } // namespace
 
+snapshot_rules snapshot_rules_of(const agent_config& config) {
+  snapshot_rules rules;
+  if (config.raft_snapshot_threshold > 0)
+    rules.entries = static_cast<std::uint64_t>(config.raft_snapshot_threshold);
+  if (config.raft_snapshot_interval > span{})
+    rules.interval = config.raft_snapshot_interval;
+  if (config.raft_trailing_logs > 0)
+    rules.trailing = static_cast<std::uint64_t>(config.raft_trailing_logs);
+  return rules;
+}
+
 span election_timeout_of(const agent_config& config) {
   return std::max(election_timeout_min,
                   election_timeout_unit * config.performance.raft_multiplier);
@@ -239,7 +239,7 @@ result<recovered_server> recover(const agent_config& config,
   PRAETOR_ASSERT(config.dev_mode || (means.log && means.snapshots));
   recovered_server made;
   made.state = std::make_shared<const storage::state>();
-  made.rules = make_rules(config);
+  made.rules = snapshot_rules_of(config);
   from_disk found;
   if (config.dev_mode) {
     made.snapshots = std::make_shared<snapshot_files>(

@@ -17,6 +17,8 @@ namespace praetor::actors {
 span election_timeout_of(const agent_config& config);
 span heartbeat_of(const agent_config& config);
 
+snapshot_rules snapshot_rules_of(const agent_config& config);
+
 /// Everything that a Raft peer starts from.
 struct recovered_server {
   std::shared_ptr<log_files> files; // null in -dev

@@ -13,22 +13,6 @@
 
 namespace praetor::actors {
 
-/// When to write a snapshot, and how many entries to keep in the log before it.
-struct snapshot_rules {
-  /// Entries since the last snapshot that make another one due (Consul's
-  /// default).
-  std::uint64_t entries = 16384;
-  /// Time between two snapshots, unless the log outgrows the limit below: a
-  /// snapshot costs as much as the whole state, however few entries are new.
-  span interval = std::chrono::seconds(30);
-  /// Bytes of entries since the last snapshot that make another one due at
-  /// once, unless that snapshot was larger still. A restart reads all of them.
-  std::uint64_t log_bytes_max = std::uint64_t{64} << 20;
-  /// Entries before the snapshot that stay in the log, so that followers which
-  /// are a little behind need no snapshot.
-  std::uint64_t trailing = 10240;
-};
-
 /// Directory of the snapshots. The disk is not shared with other actors, as the
 /// snapshot writer runs on a thread of its own.
 struct snapshot_files {

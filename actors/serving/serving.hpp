@@ -16,6 +16,8 @@
 
 namespace praetor::actors {
 
+class server_rate_limiter;
+
 /// What those who serve share on one loop. Outlives them.
 struct serving_parts {
   response_cache* readers = nullptr;
@@ -41,6 +43,7 @@ struct serving_parts {
   std::function<wall_ns()> wall;
   /// What is known of the backups that the leader makes.
   std::shared_ptr<const backup_reports> backups = no_backups();
+  server_rate_limiter* rate_limiter = nullptr; // null on client agents
 
   /// Metrics that every request would update take a lock, so they are recorded
   /// only if Prometheus or a sink is configured.

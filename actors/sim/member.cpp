@@ -129,7 +129,7 @@ void member::spawn_agent(member_parts& parts, prng& chance) {
   made->time = parts.time;
   made->seed = chance.next();
   made->wall_ms = [&net] { return wall_ms(net); };
-  made->on_reload = [] { return status(); };
+  made->on_reload = [] { return std::vector<std::string>(); };
   made->on_leave = [] {};
   made->store = adopt(system_.spawn(
       local_store, std::make_shared<local_files>(borrow(*parts.disk),

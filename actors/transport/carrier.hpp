@@ -43,6 +43,10 @@ public:
   /// Offers an actor of this node to all others. To be called before `start`.
   virtual void offer(caf::atom_value name, caf::actor who) = 0;
 
+  /// Changes the limit of connections from one address, if the carrier has one.
+  /// Any thread.
+  virtual void limit_connections(int per_client) {}
+
   /// Starts to listen and to connect.
   virtual void start() = 0;
   /// Closes all connections, and requests under way fail. To be called before

@@ -239,6 +239,10 @@ void link::offer(caf::atom_value name, caf::actor who) {
       caf::actor_cast<caf::strong_actor_ptr>(std::move(who));
 }
 
+void link::limit_connections(int per_client) {
+  core_->accepted_of_one.set_limit(per_client);
+}
+
 void link::start() {
   std::lock_guard guard(core_->mutex);
   PRAETOR_ASSERT(core_->now == link_core::phase::made);

@@ -105,6 +105,7 @@ public:
   caf::actor reach(const std::string& address, caf::atom_value name,
                    priority by) override;
   void offer(caf::atom_value name, caf::actor who) override;
+  void limit_connections(int per_client) override;
   void start() override;
   void stop() override;
 

@@ -43,6 +43,8 @@ constexpr agent_flag agent_flag_table[] = {
      "Accept HTTP write requests only from this CIDR block. Repeatable."},
     {"alt-domain", value_type::string, "alt_domain",
      "Additional domain to answer DNS queries for."},
+    {"auto-reload-config", value_type::boolean, "auto_reload_config",
+     "Reload the configuration when one of its files changes."},
     {"bind", value_type::string, "bind_addr",
      "Address to bind for cluster communication. Defaults to 0.0.0.0."},
     {"bootstrap", value_type::boolean, "bootstrap",
@@ -136,6 +138,8 @@ constexpr agent_flag agent_flag_table[] = {
      "Has no effect: there is only one gossip protocol version."},
     {"raft-protocol", value_type::integer, "raft_protocol",
      "Has no effect: there is only one Raft protocol version."},
+    {"read-replica", value_type::boolean, "read_replica",
+     "Same as -non-voting-server."},
     {"recursor", value_type::list, "recursors",
      "Upstream DNS server for queries outside the cluster's domain. "
      "Repeatable."},

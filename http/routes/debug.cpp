@@ -42,7 +42,7 @@ rendered_ptr refusal(int status, std::string text) {
 // Without access control the configuration says whether anybody may ask, else
 // the token does.
 bool is_open(const call& c) {
-  return c.node.debug || c.node.acl;
+  return c.node.debug() || c.node.acl;
 }
 
 action closed() {

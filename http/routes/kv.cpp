@@ -201,6 +201,15 @@ action remove(const call& c, const parsed_options& options) {
   return write(std::move(operation), options);
 }
 
+// Keys that proxies and caches in front of the agent may normalize into others.
+const char* unsafe_key_reason(std::string_view key) {
+  if (key.starts_with(' ') || key.ends_with(' '))
+    return "leading/trailing spaces are not allowed";
+  if (("/" + std::string(key) + "/").find("/../") != std::string::npos)
+    return "path traversal is not allowed";
+  return nullptr;
+}
+
 } // namespace
 
 action kv(const call& c) {
@@ -208,6 +217,9 @@ action kv(const call& c) {
   if (auto* refused = std::get_if<rendered_ptr>(&options))
     return reply(*refused);
   auto& parsed = std::get<parsed_options>(options);
+  if (c.node.validates_kv_keys)
+    if (auto* reason = unsafe_key_reason(c.rest))
+      return refuse(400, std::string("invalid key name, ") + reason);
   switch (c.from.verb) {
   case method::put:
     return put(c, parsed);

@@ -139,6 +139,10 @@ public:
   std::size_t uncommitted_bytes() const { return uncommitted_bytes_; }
   const log& entries() const { return log_; }
   const settings& chosen() const { return settings_; }
+  /// Takes effect with the next compaction.
+  void set_trailing_entries(std::uint64_t count) {
+    settings_.trailing_entries = count;
+  }
   /// The newest configuration of the log, committed or not.
   const configuration& members() const;
   /// The newest committed one, which no other leader can replace.

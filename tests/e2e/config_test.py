@@ -73,14 +73,14 @@ def one_line(binary, home):
 
 @test("a setting without effect is named at the start and by validate")
 def idle_settings(binary, home):
-    node = Node(binary, config={"limits": {"rpc_client_timeout": "5s"}}).start()
-    node.until_log("[WARN]  agent: limits.rpc_client_timeout has no effect: ")
+    node = Node(binary, config={"cache": {"entry_fetch_rate": 5}}).start()
+    node.until_log("[WARN]  agent: cache.entry_fetch_rate has no effect: ")
     file = home / "a.json"
     file.write_text('{"data_dir": "/nowhere", "bind_addr": "127.0.0.1", '
-                    '"limits": {"rpc_client_timeout": "5s"}}')
+                    '"cache": {"entry_fetch_rate": 5}}')
     said = run(binary, "validate", str(file)).ok()
     equal(said.out, "Configuration is valid!\n")
-    contains(said.err, "limits.rpc_client_timeout has no effect: ")
+    contains(said.err, "cache.entry_fetch_rate has no effect: ")
 
 
 @test("HCL with blocks in free parts starts, and validate knows it")

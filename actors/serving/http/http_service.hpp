@@ -38,6 +38,9 @@ public:
   /// what an authority has signed.
   status configure(const tls_settings& files, const signed_identity& more = {});
 
+  /// Any thread.
+  void limit_connections(int per_client) { counts_->set_limit(per_client); }
+
   /// Stops accepting; on the first lane's thread.
   void stop();
 

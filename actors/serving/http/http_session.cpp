@@ -15,6 +15,7 @@
 #include "actors/serving/http/event_stream.hpp"
 #include "actors/serving/http/log_follower.hpp"
 #include "actors/serving/http/session_deadline.hpp"
+#include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "http/options.hpp"
@@ -245,6 +246,8 @@ void execute_route(http_session_ptr self, http::routed&& routed) {
   if (routed.writes && services.may_write &&
       !services.may_write(state.stream->peer_address()))
     return send_response(self, http::error_reply(403, write_restricted));
+  if (auto denial = apply_rate_limit(services, *state.active().request, routed))
+    return send_response(self, denial);
   auto& action = routed.what;
   // After a change, all clients with a blocking query send their next request
   // at once. They get a low priority so that they do not delay other clients.
@@ -324,7 +327,7 @@ void drain_connection(http_session_ptr self) {
   if (!is_closing(state.phase)) {
     state.advance_phase(connection_event::last_response_queued);
     state.stream->finish();
-    set_deadline(self, response_stall_max);
+    set_write_deadline(self);
   }
   if (state.phase == connection_phase::lingering ||
       state.stream->queued_bytes() > 0)
@@ -419,7 +422,7 @@ void adopt(http_session_ptr self, const stream_handover& handover) {
   auto& state = self->state;
   state.stream = std::move(*handover.stream);
   if (state.stream->is_ready())
-    return;
+    return await_first_request(self);
   state.phase = connection_phase::handshake;
   set_deadline(self, state.services->handshake_max);
 }

@@ -2,6 +2,7 @@
 
 #include "actors/raft/leader_requests.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/serving/rate_limiter.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -27,7 +28,11 @@ read_with_token(rpc_server_ptr self, const std::string& token,
       reply->failure = error_of(response);
     promise.deliver(std::move(*reply));
   });
-  if (call)
+  if (!call)
+    return promise;
+  if (auto denial = apply_rate_limit(*self->state.with, rate_class::read))
+    call->answer(denial);
+  else
     when_known(*call, *self->state.with, token, [=] {
       *reply = read();
       call->answer(http::empty_reply(200));
@@ -135,6 +140,10 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
   if (!logged || !is_agent_command(logged->what)) {
     refuse(*call, model::permission_denied(
                       "an agent may not send this type of write to a server"));
+    return promise;
+  }
+  if (auto denial = apply_rate_limit(with, rate_class::write)) {
+    call->answer(denial);
     return promise;
   }
   auto write = std::make_shared<http::write_action>();

@@ -3,6 +3,7 @@
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/agent_rpc.hpp"
 #include "http/options.hpp"
 #include "http/routes/router.hpp"
@@ -276,7 +277,9 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto token = http::token_of(request);
   auto routed = http::dispatch(request, context_of(state, asked), token);
   auto& what = routed.what;
-  if (auto* where = std::get_if<http::forward_action>(&what))
+  if (auto denial = apply_rate_limit(*state.with, request, routed))
+    to.answer(denial);
+  else if (auto* where = std::get_if<http::forward_action>(&what))
     forward(self, to, *where, asked);
   else if (is_known_elsewhere(what, source) ||
            (source.is_lagging_follower() && needs_server(what)))

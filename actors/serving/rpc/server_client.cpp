@@ -233,6 +233,8 @@ caf::typed_response_promise<remote_reply> call(server_client_ptr self,
       [=](const job_ptr& one) {
         one->ticket = asked.ticket;
         one->is_watched = one->is_watched && !may_take_long(asked);
+        one->may_time_out =
+            !may_take_long(asked) && !asked.target.starts_with("/v1/snapshot");
         auto whom = self->state.servers.front().rpc_server;
         self->state.asked[asked.ticket] = whom;
         ask<remote_reply>(

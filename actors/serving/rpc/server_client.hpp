@@ -41,6 +41,7 @@ inline constexpr int lost_write_round_trips = 16;
 struct request_limit {
   std::atomic<double> rate{-1}; // a second; negative: no limit
   std::atomic<int> burst{0};
+  std::atomic<span> timeout{span{}}; // limits.rpc_client_timeout; 0: none
 };
 
 struct server_client_parts {
@@ -78,6 +79,7 @@ struct server_client_state : server_client_parts {
     int losses = 0;               // of servers that had it
     /// False for requests that may rightly take long, such as blocking queries.
     bool is_watched = true;
+    bool may_time_out = true; // false for blocking queries and large transfers
     std::uint64_t ticket = 0; // of a forwarded HTTP request
     std::function<void(const std::shared_ptr<job>&)> send;
     std::function<void(error)> give_up;

@@ -142,16 +142,50 @@ void pursue(server_client_ptr self, server_client_state::suspicion& suspect) {
   }
 }
 
+span rpc_timeout_of(const server_client_state& state) {
+  return state.limit ? state.limit->timeout.load() : span{};
+}
+
+void expire_attempts(server_client_ptr self) {
+  auto& state = self->state;
+  auto timeout = rpc_timeout_of(state);
+  if (timeout <= span{} || state.attempts.empty())
+    return;
+  tick_soon(self);
+  std::vector<server_client_state::job_ptr> expired;
+  std::erase_if(state.attempts, [&](auto& entry) {
+    auto& sent = entry.second;
+    if (!sent.request->may_time_out ||
+        state.time->now() - sent.sent_at < timeout)
+      return false;
+    expired.push_back(sent.request);
+    return true;
+  });
+  std::string cause =
+      "the server did not respond within limits.rpc_client_timeout";
+  for (auto& job : expired) {
+    withdraw(self, job->ticket);
+    job->give_up(
+        job->changes_nothing
+            ? fail(errc::unavailable, cause)
+            : fail(errc::in_doubt,
+                   cause + "; the write may or may not have been applied"));
+  }
+}
+
 } // namespace
 
-// Serial number 0 stands for a request that is not watched.
+// Serial number 0 stands for a request that is neither watched nor timed.
 std::uint64_t track_attempt(server_client_ptr self,
                             const server_client_state::job_ptr& request) {
   auto& state = self->state;
   // Servers without agent tokens are of releases that know no probes.
   if (!request->is_watched || !state.probes_servers ||
-      !state.servers.front().takes_agent_tokens)
-    return 0;
+      !state.servers.front().takes_agent_tokens) {
+    if (!request->may_time_out || rpc_timeout_of(state) <= span{})
+      return 0;
+    request->is_watched = false;
+  }
   state.attempts.emplace_hint(
       state.attempts.end(), ++state.attempts_made,
       server_client_state::attempt{request, state.servers.front().id,
@@ -174,6 +208,7 @@ bool settle_attempt(server_client_state& state, std::uint64_t serial) {
 }
 
 void check_attempts(server_client_ptr self) {
+  expire_attempts(self);
   auto& state = self->state;
   auto now = state.time->now();
   auto oldest = std::ranges::find_if(state.attempts, [](auto& entry) {

@@ -15,7 +15,7 @@ struct agent_fixture {
   actor_world world;
   tests::fake_raft raft{world};
   std::shared_ptr<agent_info> facts = std::make_shared<agent_info>();
-  status reload_outcome;
+  result<std::vector<std::string>> reload_outcome = std::vector<std::string>();
   int left = 0;
   agent_actor own;
 

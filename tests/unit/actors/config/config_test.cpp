@@ -224,8 +224,8 @@ TEST_CASE("validate judges values as the agent does") {
   CHECK(verdict("verify_outgoing = true ca_file = \"/nowhere/ca\"")
             .find("/nowhere/ca") != std::string::npos);
   CHECK(verdict("limits { rpc_rate = 5 }") == "");
-  CHECK(verdict("limits { rpc_client_timeout = \"5s\" }") ==
-        "limits.rpc_client_timeout has no effect: the RPC timeout is fixed\n");
+  CHECK(verdict("raft_prevote_disabled = true") ==
+        "raft_prevote_disabled has no effect: elections always use pre-vote\n");
   CHECK(verdict("auto_encrypt { ip_san = [\"10.0.0.1\", \"x\"] }") ==
         "Cannot parse ip \"x\" from AutoEncrypt.IPSAN\n");
 }

@@ -69,9 +69,9 @@ std::string acting_sources() {
   REQUIRE_MESSAGE(fs::exists(actors),
                   "run from the build directory: ", actors.string());
   const std::set<std::string> telling = {
-      "addresses.cpp",  "config.cpp",        "finish.cpp",
-      "files.cpp",      "node_settings.cpp", "tls_files.cpp",
-      "tls_blocks.cpp", "auto_config.cpp",   "intro_token.cpp"};
+      "addresses.cpp",     "config.cpp",    "finish.cpp",     "files.cpp",
+      "node_settings.cpp", "tls_files.cpp", "tls_blocks.cpp", "auto_config.cpp",
+      "intro_token.cpp",   "loop_plan.cpp"};
   std::string all;
   for (auto& file : fs::recursive_directory_iterator(actors)) {
     auto path = file.path();

@@ -41,7 +41,8 @@ Change change_of(const write_action& asked) {
 
 TEST_CASE("no route answers by itself where access control is on") {
   guarded_site at;
-  at.node.debug = at.node.ui = true;
+  at.node.debug = [] { return true; };
+  at.node.ui = true;
   for (auto& route : all_routes())
     for (auto& each : route.operations) {
       if (each.method.empty() || open_to_all.contains(route.pattern))

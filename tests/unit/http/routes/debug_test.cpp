@@ -9,7 +9,9 @@ using namespace praetor::http::tests;
 using kind = agent::profile::kind_of;
 
 struct open_site : site {
-  open_site() { node.debug = true; }
+  open_site() {
+    node.debug = [] { return true; };
+  }
   agent::profile profile(const std::string& target) const {
     return agent<http::agent::profile>("GET", "/debug/pprof/" + target);
   }
@@ -20,7 +22,7 @@ TEST_CASE("without access control, profiles are there if configured") {
   for (auto* name : {"", "cmdline", "heap", "profile", "nothing"})
     CHECK(at.reply("GET", std::string("/debug/pprof/") + name) ==
           "401 ACL support disabled");
-  at.node.debug = true;
+  at.node.debug = [] { return true; };
   CHECK(at.reply("GET", "/debug/pprof/").starts_with("200 <html>"));
 }
 

@@ -85,7 +85,7 @@ TEST_CASE("every route has a handler and methods that are known") {
 TEST_CASE("every route answers each of its methods, and says so") {
   site at;
   at.node.ui = true;
-  at.node.debug = true;
+  at.node.debug = [] { return true; };
   for (auto& one : all_routes()) {
     CAPTURE(one.pattern);
     for (auto& verb : each_method_of(one)) {

@@ -1,0 +1,58 @@
+#include "actors/config/fallbacks.hpp"
+
+#include "protocol/base/duration.hpp"
+
+namespace praetor::actors {
+
+void downgrade_block_errors(reading_log& log, agent_config& config) {
+  for (const std::string block : {"locality.", "limits.request_limits."}) {
+    std::erase_if(log.unknown_keys, [&](const std::string& key) {
+      if (!key.starts_with(block))
+        return false;
+      config.warnings.push_back(key + " has no effect: there is no such key");
+      return true;
+    });
+    std::erase_if(log.wrong_types, [&](const std::string& message) {
+      if (!message.starts_with("wrong type for " + block))
+        return false;
+      config.warnings.push_back(message + "; the setting has no effect");
+      return true;
+    });
+  }
+}
+
+void replace_unusable_values(agent_config& config) {
+  auto& warnings = config.warnings;
+  if (auto& mode = config.limits.request_limits.mode;
+      mode != "disabled" && mode != "permissive" && mode != "enforcing") {
+    warnings.push_back("limits.request_limits.mode has no effect: \"" + mode +
+                       R"(" is not "disabled", "permissive" or "enforcing")");
+    mode = "disabled";
+  }
+  if (!config.server && config.limits.request_limits.mode != "disabled")
+    warnings.emplace_back("limits.request_limits has no effect on a client "
+                          "agent: set limits.rpc_rate instead");
+  if (auto& strategy = config.dns.recursor_strategy;
+      !strategy.empty() && strategy != "sequential" && strategy != "random") {
+    warnings.push_back("dns_config.recursor_strategy has no effect: \"" +
+                       strategy + R"(" is not "sequential" or "random")");
+    strategy = "sequential";
+  }
+  if (auto& timeout = config.advertise_reconnect_timeout;
+      timeout < span{} || (config.server && timeout > span{})) {
+    warnings.emplace_back("advertise_reconnect_timeout has no effect: it must "
+                          "be positive, and applies only to client agents");
+    timeout = {};
+  }
+  // As in Consul. A running server records the time only once an hour.
+  constexpr span rejoin_age_min = 6h;
+  if (auto& age = config.server_rejoin_age_max;
+      age != span{} && age < rejoin_age_min) {
+    warnings.push_back("server_rejoin_age_max: " + format_duration(age) +
+                       " is raised to the minimum of " +
+                       format_duration(rejoin_age_min));
+    age = rejoin_age_min;
+  }
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,72 @@
+#include "actors/node/reloader.hpp"
+
+#include "actors/base/environment.hpp"
+#include "actors/base/log_line.hpp"
+#include "actors/config/container.hpp"
+#include "actors/config/flags.hpp"
+#include "actors/config/runnable.hpp"
+
+#include <algorithm>
+
+namespace praetor::actors {
+namespace {
+
+void log_unapplied_settings(const agent_config& previous,
+                            const reload_plan& plan) {
+  for (const auto& warning : plan.config.warnings)
+    if (std::ranges::count(previous.warnings, warning) == 0)
+      log::warn("agent: {}", warning);
+  for (const auto& key : plan.needs_restart)
+    log::warn("agent: a changed setting needs a restart: setting={}", key);
+  for (const auto& key : plan.needs_operator)
+    log::warn("agent: auto_reload_config keeps the previous TLS settings, "
+              "because a change needs 'praetor reload': setting={}",
+              key);
+}
+
+} // namespace
+
+config_reloader::config_reloader(std::vector<std::string> args)
+    : args_(std::move(args)) {
+  auto flags = parse_agent_flags(args_);
+  if (!flags)
+    return; // loading the configuration reports the error
+  add_container_settings(*flags, [](const std::string& name) {
+    return environment_variable(name.c_str());
+  });
+  files_.watch_config(flags->config_paths, flags->config_format);
+}
+
+void config_reloader::watch_certificates(const agent_config& config) {
+  const std::lock_guard guard(mutex_);
+  files_.watch_certificates(certificate_paths(config));
+}
+
+bool config_reloader::poll_files() {
+  const std::lock_guard guard(mutex_);
+  return files_.poll();
+}
+
+result<std::vector<std::string>>
+config_reloader::reload(node& running, reload_trigger trigger) {
+  const std::lock_guard guard(mutex_);
+  log::info("agent: Reloading configuration...");
+  auto fresh = reload_config(args_);
+  if (!fresh)
+    return fresh.failure();
+  auto previous = running.current_config();
+  auto plan = plan_reload(*previous, *std::move(fresh), trigger);
+  // If a new certificate is still missing, its arrival repeats the reload.
+  files_.watch_certificates(certificate_paths(plan.config));
+  if (auto ok = check_definitions(plan.config); !ok)
+    return ok.failure();
+  if (auto ok = check_host(plan.config); !ok)
+    return bad_input("Failed reloading tls configuration: " +
+                     ok.failure().text);
+  set_log_level(plan.config.log.level);
+  log_unapplied_settings(*previous, plan);
+  running.redefine(std::move(plan.config));
+  return std::move(plan.needs_restart);
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,90 @@
+#include "actors/serving/rate_limiter.hpp"
+
+#include "actors/base/log_line.hpp"
+#include "actors/serving/execute.hpp"
+#include "http/replies.hpp"
+
+#include <cmath>
+
+namespace praetor::actors {
+namespace {
+
+// Operators need these to repair an overloaded cluster. Token resolution is
+// exempt, because agents would otherwise fall back to acl.down_policy.
+constexpr std::string_view rate_exempt_paths[] = {
+    "/v1/agent/", "/v1/status/", "/v1/operator/", "/v1/internal/acl/rules"};
+
+std::optional<token_bucket> bucket_for_rate(double rate) {
+  constexpr double burst_seconds = 10; // as Consul
+  constexpr double burst_max = 1e9;
+  if (rate < 0)
+    return std::nullopt;
+  auto burst = std::min(std::ceil(rate * burst_seconds), burst_max);
+  return token_bucket(rate, static_cast<int>(burst));
+}
+
+} // namespace
+
+void server_rate_limiter::configure(const server_rate_settings& settings) {
+  const std::lock_guard guard(mutex_);
+  if (settings == settings_)
+    return;
+  settings_ = settings;
+  reads_ = bucket_for_rate(settings.read_rate);
+  writes_ = bucket_for_rate(settings.write_rate);
+  is_enabled_ = settings.mode != "disabled";
+}
+
+server_rate_limiter::verdict server_rate_limiter::count(rate_class kind,
+                                                        instant now) {
+  const std::lock_guard guard(mutex_);
+  latest_ = std::max(latest_, now);
+  auto& bucket = kind == rate_class::write ? writes_ : reads_;
+  if (!bucket || bucket->take(latest_))
+    return verdict::within_limit;
+  return settings_.mode == "enforcing" ? verdict::rejected : verdict::tolerated;
+}
+
+http::rendered_ptr apply_rate_limit(const serving_parts& with,
+                                    rate_class kind) {
+  using enum server_rate_limiter::verdict;
+  if (!with.rate_limiter || !with.rate_limiter->is_enabled())
+    return nullptr;
+  auto verdict = with.rate_limiter->count(kind, with.time->now());
+  if (verdict == within_limit)
+    return nullptr;
+  const bool is_write = kind == rate_class::write;
+  with.measured->count("rpc.rate_limit.exceeded", with.time->now());
+  log::debug("agent.server: RPC exceeded allowed rate limit: "
+             "limit_type=global/{} limit_enforced={}",
+             is_write ? "write" : "read",
+             verdict == rejected ? "true" : "false");
+  if (verdict == tolerated)
+    return nullptr;
+  // Clients recognize these two errors by Consul's texts.
+  if (is_write && with.readers->source().raft.is_leader())
+    return http::error_reply(503,
+                             "rate limit exceeded for operation that can only "
+                             "be performed by the leader, try again later");
+  return http::error_reply(
+      429,
+      "rate limit exceeded, try again later or against a different server");
+}
+
+http::rendered_ptr apply_rate_limit(const serving_parts& with,
+                                    const http::request& request,
+                                    const http::routed& routed) {
+  if (!with.rate_limiter || !with.rate_limiter->is_enabled() ||
+      !needs_server(routed.what))
+    return nullptr;
+  for (auto prefix : rate_exempt_paths)
+    if (request.path.starts_with(prefix))
+      return nullptr;
+  const bool is_write =
+      routed.writes &&
+      !std::holds_alternative<http::transaction_read>(routed.what);
+  return apply_rate_limit(with,
+                          is_write ? rate_class::write : rate_class::read);
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,42 @@
+#pragma once
+
+// Implements `limits.request_limits` on a server. All loops share one limiter.
+
+#include "actors/serving/serving.hpp"
+#include "http/routes/router.hpp"
+#include "protocol/base/token_bucket.hpp"
+
+#include <atomic>
+#include <mutex>
+
+namespace praetor::actors {
+
+enum class rate_class : std::uint8_t { read, write };
+
+class server_rate_limiter {
+public:
+  enum class verdict : std::uint8_t { within_limit, tolerated, rejected };
+
+  /// Unchanged settings do not refill the buckets.
+  void configure(const server_rate_settings& settings);
+  bool is_enabled() const { return is_enabled_; }
+  verdict count(rate_class kind, instant now);
+
+private:
+  std::atomic<bool> is_enabled_ = false;
+  std::mutex mutex_; // guards what follows
+  server_rate_settings settings_;
+  std::optional<token_bucket> reads_; // empty: no limit
+  std::optional<token_bucket> writes_;
+  instant latest_; // the loops' clocks differ slightly
+};
+
+/// Counts a request. Returns the response that rejects it, or null.
+http::rendered_ptr apply_rate_limit(const serving_parts& with, rate_class kind);
+
+/// Classifies and counts an API request, unless its endpoint is exempt.
+http::rendered_ptr apply_rate_limit(const serving_parts& with,
+                                    const http::request& request,
+                                    const http::routed& routed);
+
+} // namespace praetor::actors
