@@ -28,6 +28,7 @@ void apply_reloaded_config(agent_ptr self) {
   context.tokens->set(
       reload_tokens(*context.tokens->now(), *previous, *current));
   self->state.core.set_tokens(tokens_of(context));
+  bootstrap_mesh(self, context);
 }
 
 bool take_definitions(agent_ptr self, const local_definitions& wanted) {

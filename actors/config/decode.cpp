@@ -75,6 +75,7 @@ status read_settings(const json::object& from, config_draft& into) {
     section_reader in(from, "", log);
     read_rows(rows, in, into);
   }
+  std::ranges::move(log.warnings, std::back_inserter(into.config.warnings));
   downgrade_block_errors(log, into.config);
   // Sorted, so that the same file always gives the same text.
   std::sort(log.wrong_types.begin(), log.wrong_types.end());

@@ -144,7 +144,12 @@ struct definition_key_reader {
   }
   void operator()(schema::expose_block target) const {
     schema::expose_config validated_only;
-    read_block(expose_fields(validated_only));
+    in.section(key, [&](section_reader& block) {
+      read_schema_fields(block, expose_fields(validated_only));
+      if (block.anything("port") != nullptr)
+        in.log().warnings.push_back(
+            block.path() + ".port has no effect: Consul ignores it too");
+    });
     store_api_json(*target.json);
   }
   void operator()(schema::expose_path_list target) const {

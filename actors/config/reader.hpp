@@ -30,6 +30,7 @@ struct reading_log {
   std::vector<std::string> wrong_types;  // "wrong type for ports.http: ..."
   std::vector<std::string> unknown_keys; // "ports.bogus"
   std::vector<std::string> bad_values;   // "ttl: invalid duration: ..."
+  std::vector<std::string> warnings;
   /// For an unknown key that looks like a typo, the path of the likely key.
   std::map<std::string, std::string> suggestions;
 };

@@ -9,6 +9,7 @@
 #include "actors/gossip/token_mode_file.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "http/json/read.hpp"
+#include "protocol/base/duration.hpp"
 #include "protocol/base/ip_network.hpp"
 #include "storage/disk/posix_disk.hpp"
 
@@ -187,6 +188,8 @@ gossip::tag_map make_tags(const agent_config& config, const std::string& id) {
                        {"vsn_min", "2"}};
   tags[gossip::agent_tokens_tag] = to_text(
       config.server ? gossip::token_mode::required : gossip::token_mode::sent);
+  if (config.advertise_reconnect_timeout > span{})
+    tags["rc_tm"] = format_duration(config.advertise_reconnect_timeout);
   if (!config.server)
     return tags;
   tags["ft_fs"] = "1"; // answers about the states of federated datacenters

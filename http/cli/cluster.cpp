@@ -183,6 +183,9 @@ int reload(call& c) {
   auto done = api->call_ok(put("/v1/agent/reload"));
   if (!done)
     return c.refuse("Error reloading: " + done.failure().text);
+  if (auto& keys = done->headers["x-praetor-restart-required"]; !keys.empty())
+    c.to.err << "Warning: these changed settings need a restart of the agent: "
+             << keys << "\n";
   return c.say("Configuration reload triggered");
 }
 

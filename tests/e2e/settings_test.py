@@ -145,6 +145,8 @@ def warnings(binary, home):
         "performance": {"enable_xds_load_balancing": True},
         "dns_config": {"prefer_namespace": True, "recursor_strategy": "x"},
         "limits": {"request_limits": {"mode": "x", "read_rate": "1"}},
+        "service": {"name": "a", "port": 1, "connect": {"sidecar_service": {
+            "proxy": {"expose": {"port": 1}}}}},
         "locality": {"planet": "x"}, "tagged_addresses": {"lan": "127.0.0.9"},
         "advertise_reconnect_timeout": "1m", "server_rejoin_age_max": "1s"}
     (home / "a.json").write_text(json.dumps(settings))

@@ -225,6 +225,7 @@ void add_dns(settings& fields, const agent_config& config) {
       .set("DNSNodeMetaTXT", dns.node_meta_txt)
       .set("DNSNodeTTL", dns.node_ttl)
       .set("DNSOnlyPassing", dns.only_passing)
+      .set("DNSRecursorStrategy", dns.recursor_strategy)
       .set("DNSRecursorTimeout", dns.recursor_timeout)
       .set("DNSRecursors", config.recursors)
       .set("DNSSOA", soa)
@@ -238,6 +239,14 @@ void add_serving(settings& fields, const agent_config& config) {
   fields.set("AllowWriteHTTPFrom", config.http.allow_write_from)
       .set("Cache",
            settings().set("EntryFetchRate", std::numeric_limits<double>::max()))
+      .set("AdvertiseReconnectTimeout", config.advertise_reconnect_timeout)
+      .set("AutoReloadConfig", config.auto_reload_config)
+      .set("DisableKVKeyValidation", config.disable_kv_key_validation)
+      .set("HTTPMaxHeaderBytes", config.http.max_header_bytes)
+      .set("RPCClientTimeout", limits.rpc_client_timeout)
+      .set("RequestLimitsReadRate", limits.request_limits.read_rate)
+      .set("RequestLimitsWriteRate", limits.request_limits.write_rate)
+      .set("ServerRejoinAgeMax", config.server_rejoin_age_max)
       .set("DefaultQueryTime", config.default_query_time)
       .set("DisableAnonymousSignature", true) // no update checks
       .set("DisableHTTPUnprintableCharFilter",

@@ -92,7 +92,8 @@ void add_server_gauges(const agent_context& context, gauge_list& gauges) {
 template <class Metric>
 std::vector<Metric> prefix_and_filter(const agent_context& context,
                                       std::vector<Metric> metrics) {
-  auto& telemetry = context.config().telemetry;
+  auto config = context.current_config();
+  auto& telemetry = config->telemetry;
   for (auto& metric : metrics)
     metric.name = telemetry.metrics_prefix + "." + metric.name;
   std::erase_if(

@@ -94,7 +94,8 @@ http::self_info describe_self(const agent_context& context,
   info.datacenter = config.datacenter;
   info.version = context.info->version;
   info.release = product_version;
-  info.debug_config = describe_config(*context.info);
+  info.debug_config = describe_config(
+      {*context.current_config(), context.info->version, context.info->node});
   info.coordinate = inputs.coordinate.place;
   info.member = local_member(*context.info, false);
   if (auto& lan = inputs.lan) {
