@@ -5,6 +5,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "http/json/write.hpp"
 #include "http/replies.hpp"
+#include "protocol/model/acl/acl_gate.hpp"
 #include "storage/state/partial_restore.hpp"
 
 namespace praetor::actors {
@@ -111,6 +112,10 @@ http::rendered_ptr plan_parts(const part_request& asked, part_job& job) {
                                "\"" + asked.only[i] +
                                    "\" contains entries that some servers "
                                    "cannot read: upgrade all servers first");
+    for (auto& command : plan.commands)
+      if (auto* change = std::get_if<model::acl_change>(&command))
+        if (auto ok = pass_acl_gate(*change, asked.allows_current_api); !ok)
+          return http::error_reply(503, ok.failure().text);
     for (auto& one : plan.commands)
       job.waiting.push_back(
           {std::make_shared<const std::string>(model::encode(one))});

@@ -29,6 +29,7 @@ struct part_request {
   std::string secret;            // of the token of whoever asks
   std::int64_t time = 0;         // in nanoseconds since 1970
   bool has_older_servers = false;
+  bool allows_current_api = true;
   bool pretty = false;
 };
 

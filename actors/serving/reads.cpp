@@ -123,6 +123,8 @@ void install_parts(const open_request& to, const serving_parts& with,
   what.time = wall_now();
   what.pretty = asked.pretty;
   what.has_older_servers = with.readers->source().gossip.has_older_servers();
+  what.allows_current_api =
+      with.readers->source().gossip.allows(gossip::feature_id::current_api);
   auto done = [to](const http::rendered_ptr& made) { to.answer(made); };
   request(to.actor(), with.snapshot_archiver, at::install::value,
           std::move(what))
