@@ -15,9 +15,18 @@ constexpr member service_identity[] = {{"ServiceName"},
 
 constexpr member node_identity[] = {{"NodeName"}, {"Datacenter"}};
 
+constexpr member template_variables[] = {{"Name"}};
+
+constexpr member templated_policy[] = {
+    {"TemplateName"},
+    {"TemplateVariables", record_link, true, template_variables},
+    {"Datacenters", texts, true},
+};
+
 constexpr member token[] = {
     {"CreateIndex", integer},
     {"ModifyIndex", integer},
+    {"Name", text, true},
     {"AccessorID"},
     {"SecretID"},
     {"Description"},
@@ -25,6 +34,7 @@ constexpr member token[] = {
     {"Roles", records, true, link},
     {"ServiceIdentities", records, true, service_identity},
     {"NodeIdentities", records, true, node_identity},
+    {"TemplatedPolicies", records, true, templated_policy},
     {"Local", boolean},
     {"AuthMethod", text, true},
     {"ExpirationTTL", integer, true}, // nanoseconds
@@ -38,12 +48,15 @@ constexpr member token[] = {
 constexpr member token_entry[] = {
     {"CreateIndex", integer},
     {"ModifyIndex", integer},
+    {"Name", text, true},
     {"AccessorID"},
+    {"SecretID"},
     {"Description"},
     {"Policies", records, true, link},
     {"Roles", records, true, link},
     {"ServiceIdentities", records, true, service_identity},
     {"NodeIdentities", records, true, node_identity},
+    {"TemplatedPolicies", records, true, templated_policy},
     {"Local", boolean},
     {"AuthMethod", text, true},
     {"ExpirationTime", time, true},
@@ -83,10 +96,21 @@ constexpr member role[] = {
     {"Policies", records, true, link},
     {"ServiceIdentities", records, true, service_identity},
     {"NodeIdentities", records, true, node_identity},
+    {"TemplatedPolicies", records, true, templated_policy},
     {"Hash", bytes},
     {"CreateIndex", integer},
     {"ModifyIndex", integer},
     {"Namespace", text, true},
+};
+
+constexpr member token_expansion[] = {
+    {"ExpandedPolicies", records, false, policy},
+    {"ExpandedRoles", records, false, role},
+    {"NamespaceDefaultPolicyIDs", texts},
+    {"NamespaceDefaultRoleIDs", texts},
+    {"AgentACLDefaultPolicy"},
+    {"AgentACLDownPolicy"},
+    {"ResolvedByAgent"},
 };
 
 constexpr member namespace_rule[] = {{"Selector", text, true},
@@ -107,10 +131,12 @@ constexpr member auth_method[] = {
 };
 
 constexpr member auth_method_entry[] = {
+    {"MaxTokenTTL", duration, true},
     {"Name"},
     {"Type"},
     {"DisplayName", text, true},
     {"Description", text, true},
+    {"TokenLocality", text, true},
     {"CreateIndex", integer},
     {"ModifyIndex", integer},
     {"Namespace", text, true},
@@ -123,6 +149,7 @@ constexpr member binding_rule[] = {
     {"Selector"},
     {"BindType"},
     {"BindName"},
+    {"BindVars", record_link, true, template_variables},
     {"CreateIndex", integer},
     {"ModifyIndex", integer},
     {"Namespace", text, true},
@@ -355,6 +382,7 @@ constexpr kind_of_entry kinds[] = {
 
 const layout token_layout = layouts::token;
 const layout token_entry_layout = layouts::token_entry;
+const layout token_expansion_layout = layouts::token_expansion;
 const layout policy_layout = layouts::policy;
 const layout policy_entry_layout = layouts::policy_entry;
 const layout role_layout = layouts::role;

@@ -9,7 +9,8 @@
 namespace praetor::http::cli {
 
 extern const layout token_layout;
-extern const layout token_entry_layout; // as lists hold it, without the secret
+extern const layout token_entry_layout;     // as lists hold it
+extern const layout token_expansion_layout; // what `?expanded` adds
 extern const layout policy_layout;
 extern const layout policy_entry_layout; // without the rules
 extern const layout role_layout;

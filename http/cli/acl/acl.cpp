@@ -3,6 +3,7 @@
 #include "http/cli/text.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/health/wording.hpp"
+#include "protocol/model/acl/acl.hpp"
 
 #include <boost/json.hpp>
 
@@ -39,6 +40,15 @@ void presentation::declare(flag_set& to, bool has_meta) {
                "Include metadata: the Raft indexes and the content hash.");
 }
 
+int presentation::show(call& c, const json::value& record,
+                       const std::string& text) const {
+  if (format == "json")
+    return c.say(indented(record, "    "));
+  if (format != "pretty")
+    return c.refuse("Unknown format: " + format);
+  return text.empty() ? 0 : c.say(text);
+}
+
 void sheet::line(std::string_view label, std::string_view value) {
   std::string start = indent_ + std::string(label) + ":";
   start.resize(std::max(start.size() + 1, indent_.size() + column_), ' ');
@@ -71,6 +81,8 @@ result<std::string> whole_id(const client::client& api, const acl_kind& kind,
     return part;
   if (part == kind.builtin)
     return std::string(kind.builtin_id);
+  if (&kind == &acl_policies && part == "builtin/global-read-only")
+    return std::string(model::read_only_policy_id);
   auto all = fetch(api, api.write("GET", kind.list_path));
   if (!all)
     return all.failure();
@@ -163,11 +175,7 @@ result<std::string> legacy_rules(const client::client& api,
 
 int show_record(call& c, const acl_kind& kind, const presentation& how,
                 const json::value& record) {
-  if (how.format == "json")
-    return c.say(indented(record, "    "));
-  if (how.format != "pretty")
-    return c.refuse("Unknown format: " + how.format);
-  return c.say(kind.describe(record, how.with_meta));
+  return how.show(c, record, kind.describe(record, how.with_meta));
 }
 
 int list_records(call& c, const acl_kind& kind, const std::string& method) {
@@ -190,11 +198,7 @@ int list_records(call& c, const acl_kind& kind, const std::string& method) {
     text += (text.empty() ? "" : kind.between) +
             kind.describe_entry(entries.back(), how.with_meta);
   }
-  if (how.format == "json")
-    return c.say(indented(entries, "    "));
-  if (how.format != "pretty")
-    return c.refuse("Unknown format: " + how.format);
-  return text.empty() ? 0 : c.say(text);
+  return how.show(c, entries, text);
 }
 
 int delete_record(call& c, client::client& api, const acl_kind& kind,

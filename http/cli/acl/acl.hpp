@@ -20,6 +20,9 @@ struct presentation {
   bool with_meta = false;
 
   void declare(flag_set& to, bool has_meta = true);
+  /// Prints the record or its text, and returns the exit code.
+  int show(call& c, const boost::json::value& record,
+           const std::string& text) const;
 };
 
 /// Lines of a label and its value, all values in one column.
@@ -101,6 +104,12 @@ result<std::string> legacy_rules(const client::client& api,
 /// Shows the record, and returns the exit code.
 int show_record(call& c, const acl_kind& kind, const presentation& how,
                 const boost::json::value& record);
+
+/// Shows the response to a token read with `?expanded`.
+int show_expanded_token(call& c, const presentation& how,
+                        const boost::json::value& response);
+/// "Datacenters: dc1, dc2" or "Datacenters: all".
+std::string describe_scope(const boost::json::value& link);
 
 /// The whole of the commands that list, and that delete the record of an id.
 int list_records(call& c, const acl_kind& kind, const std::string& method = "");

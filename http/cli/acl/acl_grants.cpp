@@ -102,25 +102,52 @@ status add_links(const client::client& api, const acl_kind& kind,
 
 } // namespace
 
-void grants::declare(flag_set& to, bool has_roles) {
-  to.texts("policy-id", policy_ids,
-           "ID or unique ID prefix of a policy to attach.");
-  to.texts("policy-name", policy_names, "Name of a policy to attach.");
+void grants::declare(flag_set& to, bool has_roles, bool appends) {
+  std::string prefix = appends ? "append-" : "";
+  std::string purpose = appends ? " to add to the existing ones" : " to attach";
+  to.texts(prefix + "policy-id", policy_ids,
+           "ID or unique ID prefix of a policy" + purpose + ".");
+  to.texts(prefix + "policy-name", policy_names,
+           "Name of a policy" + purpose + ".");
   if (has_roles) {
-    to.texts("role-id", role_ids,
-             "ID or unique ID prefix of a role to attach.");
-    to.texts("role-name", role_names, "Name of a role to attach.");
+    to.texts(prefix + "role-id", role_ids,
+             "ID or unique ID prefix of a role" + purpose + ".");
+    to.texts(prefix + "role-name", role_names,
+             "Name of a role" + purpose + ".");
   }
-  to.texts("service-identity", services,
-           "Service identity to attach, as SERVICE or "
-           "SERVICE:DATACENTER,DATACENTER.");
-  to.texts("node-identity", nodes,
-           "Node identity to attach, as NODE:DATACENTER.");
+  to.texts(prefix + "service-identity", services,
+           "Service identity" + purpose +
+               ", as SERVICE or SERVICE:DATACENTER,DATACENTER.");
+  to.texts(prefix + "node-identity", nodes,
+           "Node identity" + purpose + ", as NODE:DATACENTER.");
 }
 
 bool grants::empty() const {
-  return policy_ids.empty() && policy_names.empty() && role_ids.empty() &&
-         role_names.empty() && services.empty() && nodes.empty();
+  return !has_policies() && !has_roles() && services.empty() && nodes.empty();
+}
+
+void template_grants::declare(flag_set& to) {
+  declare_template_variable(to, variable);
+  if (!is_update)
+    return replacing.declare(to, "", "to attach");
+  replacing.declare(to, "replace-", "to replace the existing ones");
+  appended.declare(to, "append-", "to add to the existing ones");
+}
+
+status template_grants::apply(json::object& record) const {
+  if (!replacing.empty() && !appended.empty())
+    return fail(errc::bad_input, "Cannot combine -append-templated-policy "
+                                 "flags with -replace-templated-policy flags");
+  if (!is_update && !replacing.name.empty() && !replacing.file.empty())
+    return fail(errc::bad_input,
+                "Cannot combine -templated-policy with -templated-policy-file");
+  auto links =
+      template_links(replacing.empty() ? appended : replacing, variable);
+  if (!links)
+    return links.failure();
+  auto& linked = list_of(record, "TemplatedPolicies", replacing.empty());
+  linked.insert(linked.end(), links->begin(), links->end());
+  return {};
 }
 
 status add_grants(const client::client& api, const grants& what,

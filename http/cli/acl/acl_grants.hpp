@@ -4,6 +4,7 @@
 // services and nodes.
 
 #include "http/cli/acl/acl.hpp"
+#include "http/cli/acl/template_flags.hpp"
 
 #include <boost/json/object.hpp>
 
@@ -18,9 +19,26 @@ struct grants {
   std::vector<std::string> services; // "web" or "web:dc1,dc2"
   std::vector<std::string> nodes;    // "n1:dc1"
 
-  /// Only tokens have roles.
-  void declare(flag_set& to, bool has_roles);
+  /// Only tokens have roles. With `appends`, the flags begin with "append-".
+  void declare(flag_set& to, bool has_roles, bool appends = false);
+  bool has_policies() const {
+    return !policy_ids.empty() || !policy_names.empty();
+  }
+  bool has_roles() const { return !role_ids.empty() || !role_names.empty(); }
   bool empty() const;
+};
+
+/// The templated policies that the flags grant.
+struct template_grants {
+  template_source replacing;
+  template_source appended;
+  std::string variable;
+  bool is_update = false;
+
+  void declare(flag_set& to);
+  bool empty() const { return replacing.empty() && appended.empty(); }
+  /// Updates `TemplatedPolicies` of a token or role.
+  status apply(boost::json::object& record) const;
 };
 
 /// Which of the record's own grants stay beside the new ones.

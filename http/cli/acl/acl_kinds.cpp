@@ -50,10 +50,21 @@ void add_services(sheet& to, const json::value& record) {
   auto services = items_of(member_of(record, "ServiceIdentities"));
   if (!services.empty())
     to.heading("Service Identities");
-  for (const auto& service : services) {
-    auto where = joined(member_of(service, "Datacenters"));
-    to.item(text_of(service, "ServiceName") +
-            " (Datacenters: " + (where.empty() ? "all" : where) + ")");
+  for (const auto& service : services)
+    to.item(text_of(service, "ServiceName") + " (" + describe_scope(service) +
+            ")");
+}
+
+void add_templates(sheet& to, const json::value& record) {
+  auto links = items_of(member_of(record, "TemplatedPolicies"));
+  if (!links.empty())
+    to.heading("Templated Policies");
+  for (const auto& link : links) {
+    to.item(text_of(link, "TemplateName"));
+    auto variable = text_of(member_of(link, "TemplateVariables"), "Name");
+    if (!variable.empty())
+      to.item("   Name: " + variable);
+    to.item("   " + describe_scope(link));
   }
 }
 
@@ -71,6 +82,9 @@ void add_token(sheet& to, const json::value& token, bool with_meta,
   auto yes_or_no = [&](const char* member) {
     return member_of(token, member) == true ? "true" : "false";
   };
+  to.line("AccessorID", text_of(token, "AccessorID"));
+  to.line("SecretID", text_of(token, "SecretID"));
+  to.line_unless_empty("Name", text_of(token, "Name"));
   to.line_unless_empty("Namespace", text_of(token, "Namespace"));
   to.line("Description", text_of(token, "Description"));
   to.line("Local", yes_or_no("Local"));
@@ -85,14 +99,13 @@ void add_token(sheet& to, const json::value& token, bool with_meta,
   add_links(to, token, "Policies", "Policies");
   add_links(to, token, "Roles", "Roles");
   add_services(to, token);
+  add_nodes(to, token);
+  add_templates(to, token);
 }
 
 std::string describe_token(const json::value& token, bool with_meta) {
   sheet out(token_column, 0);
-  out.line("AccessorID", text_of(token, "AccessorID"));
-  out.line("SecretID", text_of(token, "SecretID"));
   add_token(out, token, with_meta, false);
-  add_nodes(out, token);
   if (auto rules = text_of(token, "Rules"); !rules.empty())
     out.text += "Rules:\n" + rules + "\n";
   return out.text;
@@ -100,9 +113,7 @@ std::string describe_token(const json::value& token, bool with_meta) {
 
 std::string describe_token_entry(const json::value& token, bool with_meta) {
   sheet out(token_column, 0);
-  out.line("AccessorID", text_of(token, "AccessorID"));
   add_token(out, token, with_meta, true);
-  add_nodes(out, token);
   return out.text;
 }
 
@@ -137,6 +148,7 @@ void add_role(sheet& to, const json::value& role, bool with_meta) {
   add_links(to, role, "Policies", "Policies");
   add_services(to, role);
   add_nodes(to, role);
+  add_templates(to, role);
 }
 
 std::string describe_role(const json::value& role, bool with_meta) {
@@ -189,9 +201,14 @@ std::string describe_method_entry(const json::value& method, bool with_meta) {
 
 void add_rule(sheet& to, const json::value& rule, bool with_meta) {
   to.line_unless_empty("Namespace", text_of(rule, "Namespace"));
-  for (const char* name :
-       {"AuthMethod", "Description", "BindType", "BindName", "Selector"})
+  for (const char* name : {"AuthMethod", "Description", "BindType", "BindName"})
     to.line(name, text_of(rule, name));
+  auto variable = text_of(member_of(rule, "BindVars"), "Name");
+  if (!variable.empty()) {
+    to.line("BindVars", "");
+    to.item("  - Name: " + variable);
+  }
+  to.line("Selector", text_of(rule, "Selector"));
   if (with_meta)
     to.meta(rule, false);
 }
@@ -210,6 +227,11 @@ std::string describe_rule_entry(const json::value& rule, bool with_meta) {
 }
 
 } // namespace
+
+std::string describe_scope(const json::value& link) {
+  auto datacenters = joined(member_of(link, "Datacenters"));
+  return "Datacenters: " + (datacenters.empty() ? "all" : datacenters);
+}
 
 const acl_kind acl_tokens{"token",
                           "/v1/acl/token",

@@ -18,25 +18,30 @@ constexpr const char* role_id_help = "ID or unique ID prefix of the role.";
 int acl_role_create(call& c) {
   presentation how;
   grants given;
+  template_grants templates;
   std::string name;
   std::string description;
   how.declare(c.flags);
   given.declare(c.flags, false);
+  templates.declare(c.flags);
   c.flags.text("name", name, "Name of the role. Required.");
   c.flags.text("description", description, "Description of the role.");
   if (auto code = c.parse())
     return *code;
   if (name.empty())
     return c.misuse("Missing require '-name' flag");
-  if (given.empty())
+  if (given.empty() && templates.empty())
     return c.refuse("Cannot create a role without specifying -policy-name, "
-                    "-policy-id, -service-identity, or -node-identity at "
+                    "-policy-id, -service-identity, -node-identity, "
+                    "-templated-policy-file or -templated-policy at "
                     "least once");
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
   json::object role{{"Name", name}, {"Description", description}};
   if (auto ok = add_grants(*api, given, {}, role); !ok)
+    return c.refuse(ok.failure().text);
+  if (auto ok = templates.apply(role); !ok)
     return c.refuse(ok.failure().text);
   auto made = write_record(*api, acl_roles, acl_roles.path, role);
   if (!made)
@@ -76,12 +81,14 @@ int acl_role_read(call& c) {
 int acl_role_update(call& c) {
   presentation how;
   grants given;
+  template_grants templates{.is_update = true};
   std::string id;
   std::string name;
   std::string description;
   bool replaces = false;
   how.declare(c.flags);
   given.declare(c.flags, false);
+  templates.declare(c.flags);
   c.flags.text("id", id, role_id_help);
   c.flags.text("name", name, "New name of the role.");
   c.flags.text("description", description, "Description of the role.");
@@ -115,6 +122,8 @@ int acl_role_update(call& c) {
   bool keeps = !replaces;
   if (auto ok = add_grants(*api, given, {keeps, keeps, keeps, keeps}, role);
       !ok)
+    return c.refuse(ok.failure().text);
+  if (auto ok = templates.apply(role); !ok)
     return c.refuse(ok.failure().text);
   auto made = write_record(*api, acl_roles, path, role);
   if (!made)

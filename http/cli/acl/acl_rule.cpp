@@ -1,9 +1,11 @@
 // acl binding-rule create, read, update, delete and list.
 
 #include "http/cli/acl/acl.hpp"
+#include "http/cli/acl/template_flags.hpp"
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/health/wording.hpp"
+#include "protocol/model/acl/acl.hpp"
 
 #include <boost/json.hpp>
 
@@ -18,8 +20,20 @@ constexpr const char* rule_id_help =
 struct rule_settings {
   std::string description;
   std::optional<std::string> selector;
-  std::string type = "service";
+  std::optional<std::string> type;
   std::string name;
+  std::string variable;
+
+  /// Sets `BindType` and `BindVars`. The server rejects a wrong combination.
+  void bind(json::object& rule) const {
+    // The default type could never be valid with the name of a template.
+    if (type ? !type->empty() : rule["BindType"] != model::template_bind_type)
+      rule["BindType"] = type.value_or("service");
+    if (!variable.empty())
+      rule["BindVars"] = json::object{{"Name", variable}};
+    else if (rule["BindType"] != model::template_bind_type)
+      rule.erase("BindVars");
+  }
 
   void declare(flag_set& to) {
     to.text("description", description, "Description of the binding rule.");
@@ -27,11 +41,17 @@ struct rule_settings {
             "Expression that the verified identity attributes of a login must "
             "match. Without a selector, the rule applies to every login.");
     to.text("bind-type", type,
-            "Type of the binding: service, node, role or policy. Defaults to "
+            "Type of the binding: service, node, role, policy or "
+            "templated-policy. Defaults to "
             "service.");
-    to.text("bind-name", name,
-            "Name of the service, node, role or policy to bind. ${...} "
-            "interpolates a verified identity attribute.");
+    to.text(
+        "bind-name", name,
+        "Name of the service, node, role, policy or template to bind. ${...} "
+        "interpolates a verified identity attribute.");
+    declare_template_variable(
+        to, "bind-vars", '=', variable,
+        "Variable of the templated policy, as name=VALUE. ${...} interpolates "
+        "a verified identity attribute.");
   }
 };
 
@@ -53,7 +73,7 @@ int acl_rule_create(call& c) {
     return *code;
   if (method.empty())
     return c.misuse("Missing required '-method' flag");
-  if (given.type.empty())
+  if (given.type == "")
     return c.misuse("Missing required '-bind-type' flag");
   if (given.name.empty())
     return c.misuse("Missing required '-bind-name' flag");
@@ -62,9 +82,10 @@ int acl_rule_create(call& c) {
     return 1;
   json::object rule{{"Description", given.description},
                     {"AuthMethod", method},
-                    {"BindType", given.type},
+
                     {"BindName", given.name},
                     {"Selector", given.selector.value_or("")}};
+  given.bind(rule);
   auto made =
       write_record(*api, acl_binding_rules, acl_binding_rules.path, rule);
   if (!made)
@@ -122,7 +143,7 @@ int acl_rule_update(call& c) {
                     old.failure().text);
   if (old->is_null())
     return c.refuse("Binding rule not found with ID " + health::quote(*whole));
-  if (replaces && given.type.empty())
+  if (replaces && given.type == "")
     return c.misuse("Missing required '-bind-type' flag");
   if (replaces && given.name.empty())
     return c.misuse("Missing required '-bind-name' flag");
@@ -132,8 +153,7 @@ int acl_rule_update(call& c) {
     rule = old->get_object();
   if (replaces || !given.description.empty())
     rule["Description"] = given.description;
-  if (!given.type.empty())
-    rule["BindType"] = given.type;
+  given.bind(rule);
   if (!given.name.empty())
     rule["BindName"] = given.name;
   if (given.selector) // an empty one is a choice, too

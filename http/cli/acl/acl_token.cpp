@@ -14,6 +14,58 @@ namespace {
 constexpr const char* token_id_help =
     "Accessor ID or unique accessor ID prefix of the token.";
 
+void declare_accessor(flag_set& flags, std::string& id) {
+  flags.text("accessor-id", id, token_id_help);
+  flags.text("id", id, "Older name of -accessor-id.");
+}
+
+void declare_merges(flag_set& flags, kept_grants& kept) {
+  flags.boolean("merge-policies", kept.policies,
+                "Add to the existing policies instead of replacing them.");
+  flags.boolean("merge-roles", kept.roles,
+                "Add to the existing roles instead of replacing them.");
+  flags.boolean(
+      "merge-service-identities", kept.services,
+      "Add to the existing service identities instead of replacing them.");
+  flags.boolean(
+      "merge-node-identities", kept.nodes,
+      "Add to the existing node identities instead of replacing them.");
+}
+
+// Without `keeps_links`, the kinds of links that no flag mentions are removed.
+// Consul always removes such identities; an update that replaces nothing
+// preserves them here.
+status update_grants(const client::client& api, const grants& replacing,
+                     const grants& appended, kept_grants kept, bool keeps_links,
+                     json::object& token) {
+  if ((replacing.has_policies() && appended.has_policies()) ||
+      (replacing.has_roles() && appended.has_roles()) ||
+      (!replacing.services.empty() && !appended.services.empty()) ||
+      (!replacing.nodes.empty() && !appended.nodes.empty()))
+    return fail(errc::bad_input,
+                "Cannot combine a flag that replaces policies, roles or "
+                "identities with its -append- variant");
+  if (keeps_links) {
+    kept.policies |= !replacing.has_policies();
+    kept.roles |= !replacing.has_roles();
+    kept.services |= replacing.empty() || !appended.services.empty();
+    kept.nodes |= replacing.empty() || !appended.nodes.empty();
+  }
+  auto ok = add_grants(api, replacing, kept, token);
+  return ok ? add_grants(api, appended, {true, true, true, true}, token) : ok;
+}
+
+// The secret in the file that the argument names; empty without an argument.
+result<std::string> bootstrap_secret(call& c) {
+  if (c.arguments().empty())
+    return std::string();
+  const auto& file = c.arguments().front();
+  auto secret = argument_word(file == "-" ? file : "@" + file, c.to.in);
+  if (secret && secret->empty())
+    return fail(errc::bad_input, "the input is empty");
+  return secret;
+}
+
 std::string token_path(const std::string& accessor) {
   return acl_tokens.path + "/" + accessor;
 }
@@ -23,18 +75,29 @@ std::string token_path(const std::string& accessor) {
 int acl_bootstrap(call& c) {
   presentation how;
   how.declare(c.flags, false);
-  auto api = c.begin();
+  auto api = c.begin([&] { return c.excess(1); });
   if (!api)
     return api.exit_code();
-  auto made = fetch(*api, api->write("PUT", "/v1/acl/bootstrap"));
-  if (!made)
-    return c.refuse("Failed ACL bootstrapping: " + made.failure().text);
-  return show_record(c, acl_tokens, how, laid_out(token_layout, *made));
+  auto secret = bootstrap_secret(c);
+  if (!secret)
+    return c.refuse("Error reading provided token: " + secret.failure().text);
+  auto request = api->write("PUT", "/v1/acl/bootstrap");
+  if (!secret->empty())
+    request.body = compact(json::object{{"BootstrapSecret", *secret}});
+  auto token = fetch(*api, request);
+  if (!token)
+    return c.refuse("Failed ACL bootstrapping: " + token.failure().text);
+  int code = show_record(c, acl_tokens, how, laid_out(token_layout, *token));
+  if (!secret->empty() && text_of(*token, "SecretID") != *secret)
+    return c.refuse("The server runs an older release, which ignored the "
+                    "provided secret. Save the SecretID above.");
+  return code;
 }
 
 int acl_token_create(call& c) {
   presentation how;
   grants given;
+  template_grants templates;
   std::string description;
   std::string id;
   std::string secret;
@@ -42,6 +105,7 @@ int acl_token_create(call& c) {
   span lifetime{0};
   how.declare(c.flags);
   given.declare(c.flags, true);
+  templates.declare(c.flags);
   c.flags.text("description", description, "Description of the token.");
   c.flags.text("accessor", id,
                "UUID to use as the accessor ID. Defaults to a random UUID.");
@@ -52,10 +116,11 @@ int acl_token_create(call& c) {
   c.flags.duration("expires-ttl", lifetime,
                    "Time after which the token expires.");
   auto api = c.begin([&] {
-    return given.empty()
+    return given.empty() && templates.empty()
                ? "Cannot create a token without specifying -policy-name, "
-                 "-policy-id, -role-name, -role-id, -service-identity, or "
-                 "-node-identity at least once"
+                 "-policy-id, -role-name, -role-id, -service-identity, "
+                 "-node-identity, -templated-policy, or -templated-policy-file "
+                 "at least once"
                : "";
   });
   if (!api)
@@ -68,6 +133,8 @@ int acl_token_create(call& c) {
     token["ExpirationTTL"] = lifetime.count();
   if (auto ok = add_grants(*api, given, {}, token); !ok)
     return c.refuse(ok.failure().text);
+  if (auto ok = templates.apply(token); !ok)
+    return c.refuse(ok.failure().text);
   auto made = write_record(*api, acl_tokens, acl_tokens.path, token);
   if (!made)
     return c.refuse("Failed to create new token: " + made.failure().text);
@@ -78,12 +145,20 @@ int acl_token_read(call& c) {
   presentation how;
   std::string id;
   bool is_own = false;
+  bool is_expanded = false;
   how.declare(c.flags);
-  c.flags.text("id", id, token_id_help);
+  declare_accessor(c.flags, id);
+  c.flags.boolean(
+      "expanded", is_expanded,
+      "Include the rules of all policies, roles and identities of the token.");
   c.flags.boolean("self", is_own,
                   "Read the token that authenticates this request.");
   auto api = c.begin([&] {
-    return id.empty() && !is_own ? "Must specify the -id parameter" : "";
+    if (is_own && is_expanded)
+      return "Cannot use both -expanded and -self. Instead, use -expanded and "
+             "-accessor-id.";
+    return id.empty() && !is_own ? "Must specify the -accessor-id parameter"
+                                 : "";
   });
   if (!api)
     return api.exit_code();
@@ -95,45 +170,51 @@ int acl_token_read(call& c) {
   auto whole = chosen_id(c, *api, acl_tokens, id);
   if (!whole)
     return 1;
-  auto token = require_record(*api, acl_tokens, token_path(*whole));
+  auto request = api->write("GET", token_path(*whole));
+  if (is_expanded)
+    request.query.emplace_back("expanded", "true");
+  auto token = fetch(*api, request);
   if (!token)
     return c.refuse("Error reading token " + health::quote(*whole) + ": " +
                     token.failure().text);
-  return show_record(c, acl_tokens, how, *token);
+  return is_expanded
+             ? show_expanded_token(c, how, *token)
+             : show_record(c, acl_tokens, how, laid_out(token_layout, *token));
 }
 
 int acl_token_update(call& c) {
   presentation how;
   grants given;
+  template_grants templates{.is_update = true};
+  grants appended;
   kept_grants kept;
   std::string id;
+  std::string older_id;
   std::string description;
   bool renews = false;
   how.declare(c.flags);
   given.declare(c.flags, true);
-  c.flags.text("id", id, token_id_help);
+  templates.declare(c.flags);
+  appended.declare(c.flags, true, true);
+  c.flags.text("accessor-id", id, token_id_help);
+  c.flags.text("id", older_id,
+               "Older form of -accessor-id. Unless an -append or -replace flag "
+               "is given, it removes all policies, roles and identities that "
+               "are neither specified nor merged.");
   c.flags.text("description", description, "Description of the token.");
-  c.flags.boolean("merge-policies", kept.policies,
-                  "Add to the existing policies instead of replacing them.");
-  c.flags.boolean("merge-roles", kept.roles,
-                  "Add to the existing roles instead of replacing them.");
-  c.flags.boolean(
-      "merge-service-identities", kept.services,
-      "Add to the existing service identities instead of replacing them.");
-  c.flags.boolean(
-      "merge-node-identities", kept.nodes,
-      "Add to the existing node identities instead of replacing them.");
+  declare_merges(c.flags, kept);
   c.flags.boolean("upgrade-legacy", renews,
                   "Replace the rules of a legacy token with the specified "
                   "policies. The secret ID does not change.");
   auto api = c.begin([&] {
-    return id.empty() ? "Cannot update a token without specifying the -id "
-                        "parameter"
-                      : "";
+    return id.empty() && older_id.empty()
+               ? "Cannot update a token without specifying the -accessor-id "
+                 "parameter"
+               : "";
   });
   if (!api)
     return api.exit_code();
-  auto whole = chosen_id(c, *api, acl_tokens, id);
+  auto whole = chosen_id(c, *api, acl_tokens, id.empty() ? older_id : id);
   if (!whole)
     return 1;
   auto old = require_record(*api, acl_tokens, token_path(*whole));
@@ -147,7 +228,12 @@ int acl_token_update(call& c) {
     token.erase("Rules");
   if (!description.empty())
     token["Description"] = description;
-  if (auto ok = add_grants(*api, given, kept, token); !ok)
+  // Scripts for earlier releases revoke links by omitting them.
+  bool keeps_links = !id.empty() || !appended.empty() || !templates.empty();
+  if (auto ok = update_grants(*api, given, appended, kept, keeps_links, token);
+      !ok)
+    return c.refuse(ok.failure().text);
+  if (auto ok = templates.apply(token); !ok)
     return c.refuse(ok.failure().text);
   auto made = write_record(*api, acl_tokens, token_path(*whole), token);
   if (!made)
@@ -161,12 +247,13 @@ int acl_token_clone(call& c) {
   std::string id;
   std::string description;
   how.declare(c.flags, false);
-  c.flags.text("id", id, token_id_help);
+  declare_accessor(c.flags, id);
   c.flags.text("description", description, "Description of the new token.");
   auto api = c.begin([&] {
-    return id.empty() ? "Cannot update a token without specifying the -id "
-                        "parameter"
-                      : "";
+    return id.empty()
+               ? "Cannot update a token without specifying the -accessor-id "
+                 "parameter"
+               : "";
   });
   if (!api)
     return api.exit_code();
@@ -183,9 +270,10 @@ int acl_token_clone(call& c) {
 
 int acl_token_delete(call& c) {
   std::string id;
-  c.flags.text("id", id, token_id_help);
-  auto api = c.begin(
-      [&] { return id.empty() ? "Must specify the -id parameter" : ""; });
+  declare_accessor(c.flags, id);
+  auto api = c.begin([&] {
+    return id.empty() ? "Must specify the -accessor-id parameter" : "";
+  });
   if (!api)
     return api.exit_code();
   auto whole = chosen_id(c, *api, acl_tokens, id);

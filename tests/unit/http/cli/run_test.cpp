@@ -184,9 +184,11 @@ TEST_CASE("a certificate is for one kind of agent, and for some days") {
 TEST_CASE("acl commands check their words before they ask") {
   check_refused({"acl", "token", "create"},
                 "Cannot create a token without specifying -policy-name, "
-                "-policy-id, -role-name, -role-id, -service-identity, or "
-                "-node-identity at least once\n");
-  check_refused({"acl", "token", "read"}, "Must specify the -id parameter\n");
+                "-policy-id, -role-name, -role-id, -service-identity, "
+                "-node-identity, -templated-policy, or -templated-policy-file "
+                "at least once\n");
+  check_refused({"acl", "token", "read"},
+                "Must specify the -accessor-id parameter\n");
   check_refused({"acl", "policy", "read"},
                 "Must specify either the -id or -name parameters\n");
   check_refused({"acl", "role", "delete"},

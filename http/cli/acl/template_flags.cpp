@@ -1,0 +1,112 @@
+#include "http/cli/acl/template_flags.hpp"
+
+#include "http/client/client.hpp"
+#include "http/json/hcl.hpp"
+#include "http/json/members.hpp"
+#include "protocol/model/query.hpp"
+
+namespace praetor::http::cli {
+namespace json = boost::json;
+namespace {
+
+json::object template_link(std::string_view name, std::string_view variable) {
+  json::object link{{"TemplateName", name}};
+  if (!variable.empty())
+    link["TemplateVariables"] = json::object{{"Name", variable}};
+  return link;
+}
+
+// HCL yields a list of blocks where JSON may have a single object.
+std::vector<json::value> template_blocks(const json::value& value) {
+  return value.is_array() ? items_of(value)
+                          : std::vector<json::value>(1, value);
+}
+
+error bad_template_file(std::string_view key) {
+  return fail(
+      errc::bad_input,
+      "invalid key \"" + std::string(key) +
+          R"(": expected TemplatedPolicy "TEMPLATE" { Name = "VALUE" })");
+}
+
+status add_template_links(const json::object& by_name, json::array& links) {
+  for (const auto& [name, bodies] : by_name)
+    for (const auto& body : template_blocks(bodies)) {
+      if (!body.is_object())
+        return bad_template_file(name);
+      std::string_view variable;
+      for (const auto& [key, value] : body.get_object()) {
+        if (!model::equal_folded(key, "name") || !value.is_string())
+          return bad_template_file(key);
+        variable = value.get_string();
+      }
+      links.emplace_back(template_link(name, variable));
+    }
+  return {};
+}
+
+} // namespace
+
+void template_source::declare(flag_set& flags, const std::string& prefix,
+                              const std::string& purpose) {
+  flags.text(prefix + "templated-policy", name,
+             "Name of a templated policy " + purpose + ".");
+  flags.text(prefix + "templated-policy-file", file,
+             "HCL or JSON file with templated policies " + purpose + ".");
+}
+
+void declare_template_variable(flag_set& flags, const std::string& flag_name,
+                               char separator, std::string& value,
+                               std::string help) {
+  auto prefix = std::string("name") + separator;
+  auto set = [prefix, &value](const std::string& argument) -> status {
+    if (!model::fold(argument).starts_with(prefix))
+      return fail(errc::bad_input, "expected " + prefix + "VALUE");
+    value = argument.substr(prefix.size());
+    return {};
+  };
+  flags.add(flag_name,
+            {.help = std::move(help), .placeholder = "value", .set = set});
+}
+
+void declare_template_variable(flag_set& flags, std::string& value) {
+  declare_template_variable(flags, "var", ':', value,
+                            "Variable of the templated policy, as name:VALUE.");
+}
+
+result<json::array> parse_template_file(std::string_view text) {
+  auto document = http::parse_hcl(text);
+  if (!document)
+    return document.failure();
+  json::array links;
+  for (const auto& [key, blocks] : *document)
+    for (const auto& block : template_blocks(blocks)) {
+      if (key != "TemplatedPolicy" || !block.is_object())
+        return bad_template_file(key);
+      if (auto ok = add_template_links(block.get_object(), links); !ok)
+        return ok.failure();
+    }
+  return links;
+}
+
+result<json::array> template_links(const template_source& source,
+                                   const std::string& variable) {
+  if (source.name.empty() && !variable.empty())
+    return fail(errc::bad_input,
+                "Cannot use -var without the name of a templated policy");
+  json::array links;
+  if (!source.file.empty()) {
+    auto text = client::read_text(source.file);
+    auto parsed = text ? parse_template_file(*text) : text.failure();
+    if (!parsed)
+      return fail(errc::bad_input,
+                  "Failed to read templated policies: " + source.file + ": " +
+                      parsed.failure().text);
+    links = *std::move(parsed);
+  }
+  if (!source.name.empty())
+    links.insert(links.begin(), template_link(source.name, variable));
+  return links;
+}
+
+} // namespace praetor::http::cli

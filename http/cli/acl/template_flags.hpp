@@ -1,0 +1,38 @@
+#pragma once
+
+// The flags that name templated policies, and the files that list them.
+
+#include "http/cli/flags.hpp"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+namespace praetor::http::cli {
+
+/// A template given by name, or a file of templates.
+struct template_source {
+  std::string name;
+  std::string file;
+
+  bool empty() const { return name.empty() && file.empty(); }
+  /// Declares -PREFIXtemplated-policy and -PREFIXtemplated-policy-file.
+  void declare(flag_set& flags, const std::string& prefix,
+               const std::string& purpose);
+};
+
+/// Declares -var or -bind-vars. `name` is the only variable that templates
+/// have.
+void declare_template_variable(flag_set& flags, const std::string& flag_name,
+                               char separator, std::string& value,
+                               std::string help);
+/// Declares -var.
+void declare_template_variable(flag_set& flags, std::string& value);
+
+/// The value of `TemplatedPolicies` for a source and the value of -var.
+result<boost::json::array> template_links(const template_source& source,
+                                          const std::string& variable);
+
+/// Parses `TemplatedPolicy "NAME" { Name = "VALUE" }` blocks, in HCL or JSON.
+result<boost::json::array> parse_template_file(std::string_view text);
+
+} // namespace praetor::http::cli
