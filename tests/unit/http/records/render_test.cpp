@@ -562,7 +562,8 @@ TEST_CASE("tokens have Consul's names, order and gaps") {
        R"({"AccessorID":"","SecretID":"","Description":"","Local":false,)"
        R"("CreateTime":"1970-01-01T00:00:00Z","Hash":"","CreateIndex":0,)"
        R"("ModifyIndex":0})",
-       R"([{"AccessorID":"a","Description":"d","Policies":[{"ID":"p1",)"
+       R"([{"AccessorID":"a","SecretID":"s",)"
+       R"("Description":"d","Policies":[{"ID":"p1",)"
        R"("Name":"one"}],"Roles":[{"ID":"r1","Name":"ops"}],)"
        R"("ServiceIdentities":[{"ServiceName":"web",)"
        R"("Datacenters":["dc1"]},{"ServiceName":"db"}],)"
@@ -571,7 +572,8 @@ TEST_CASE("tokens have Consul's names, order and gaps") {
        R"("ExpirationTime":"1970-01-01T00:00:01Z",)"
        R"("CreateTime":"1970-01-01T00:00:02Z","Hash":"aA==",)"
        R"("CreateIndex":3,"ModifyIndex":4,"Legacy":true}])",
-       R"([{"AccessorID":"","Description":"","Local":false,)"
+       R"([{"AccessorID":"","SecretID":"",)"
+       R"("Description":"","Local":false,)"
        R"("CreateTime":"1970-01-01T00:00:00Z","Hash":"","CreateIndex":0,)"
        R"("ModifyIndex":0}])"});
   check_shown({model::acl_kind::legacy_token,
@@ -636,7 +638,8 @@ TEST_CASE(
        R"("Config":{"a":1},"CreateIndex":3,"ModifyIndex":4})",
        R"({"Name":"","Type":"","Config":null,"CreateIndex":0,)"
        R"("ModifyIndex":0})",
-       R"([{"Name":"n","Type":"jwt","DisplayName":"dn","Description":"d",)"
+       R"([{"MaxTokenTTL":"1m30s","Name":"n","Type":"jwt",)"
+       R"("DisplayName":"dn","Description":"d","TokenLocality":"local",)"
        R"("CreateIndex":3,"ModifyIndex":4}])",
        R"([{"Name":"","Type":"","CreateIndex":0,"ModifyIndex":0}])"});
 }
