@@ -94,14 +94,27 @@ status check_early(const config_draft& draft) {
 
 /// The entries that a new leader shall write: what is wrong with them must be
 /// known now, because at that time nobody is there to be told.
-status check_config_entries(const agent_config& config) {
+status check_config_entries(agent_config& config) {
   for (std::size_t i = 0; i < config.config_entries.size(); ++i) {
     auto where = "config_entries.bootstrap[" + std::to_string(i) + "]: ";
+    auto intentions = http::read_service_intentions(config.config_entries[i]);
+    if (!intentions)
+      return bad_input(where + intentions.failure().text);
+    if (*intentions && !(*intentions)->fault.empty())
+      return bad_input(where + (*intentions)->fault);
+    if (*intentions)
+      continue;
     auto entry = http::read_config_entry(config.config_entries[i]);
     if (!entry)
       return bad_input(where + entry.failure().text);
     if (auto ok = check_entry(*entry); !ok)
       return bad_input(where + ok.failure().text);
+    if (auto ok = http::check_entry_rules(*entry); !ok) {
+      if (kind_of(*entry) > model::entry_kind::exported_services)
+        return bad_input(where + ok.failure().text);
+      // Agents of earlier releases started with such entries.
+      config.warnings.push_back(where + ok.failure().text);
+    }
     if (auto ok = http::check_written_entry(*entry); !ok)
       return bad_input(where + ok.failure().text);
   }

@@ -49,13 +49,21 @@ status check_servers(const model::command& command,
   bool is_later = access && model::is_of_later_release(*access);
   if (carried) {
     auto change = model::decode_change(carried->change);
-    PRAETOR_ASSERT(change);
+    if (!change)
+      return change.failure();
     is_later = model::is_of_later_release(*change);
   }
   return is_later ? fail(errc::unavailable,
                          "a server runs an older release that cannot store "
                          "this entry: upgrade all servers first")
                   : status();
+}
+
+status adapt_mesh_write(model::command& command, const gossip_status& known) {
+  auto* mesh = std::get_if<model::mesh_command>(&command);
+  if (!mesh || known.allows(gossip::feature_id::current_api))
+    return {};
+  return adapt_to_older_servers(*mesh);
 }
 
 // Rules for logins by Kubernetes name what the first release does not know.
@@ -241,6 +249,8 @@ void send_write(const open_request& to, const serving_parts& with,
     ok = check_patterns(asked.command);
   if (ok)
     ok = check_servers(asked.command, with.readers->source().gossip);
+  if (ok)
+    ok = adapt_mesh_write(asked.command, with.readers->source().gossip);
   if (!ok) {
     model::outcome refused;
     refused.failure = ok.failure();

@@ -1,12 +1,12 @@
 // config write, read, list and delete.
 
 #include "http/cli/commands.hpp"
-#include "http/cli/records.hpp"
 #include "http/cli/text.hpp"
+#include "http/json/free_form.hpp"
 #include "http/json/hcl.hpp"
 #include "http/json/read.hpp"
 #include "http/records/decode_mesh.hpp"
-#include "http/records/encode_mesh.hpp"
+#include "protocol/base/ascii.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
@@ -57,49 +57,101 @@ result<std::string> file_data(const std::string& name, std::istream& in) {
   return argument_text(name == "-" ? name : "@" + name, in);
 }
 
-/// An entry of a kind that Consul 1.8 does not have, in the names and the order
-/// of the API.
-result<json::object> read_later_entry(const json::object& given) {
-  auto entry = read_config_entry(canonical_json(given));
-  if (!entry)
-    return entry.failure();
-  std::string text;
-  json_writer out(text);
-  write(out, *entry);
-  auto read = parse_json(text);
-  PRAETOR_ASSERT(read && read->is_object());
-  return read->get_object();
-}
+/// A config entry from a file.
+struct entry_file {
+  entry_choice key;
+  std::string body; // JSON
+};
 
-bool has_later_fields(const json::value& entry) {
-  auto read = read_config_entry(canonical_json(entry));
-  return read && !read->later.json.empty();
-}
-
-result<json::object> read_entry(const std::string& text) {
+result<entry_file> parse_entry_file(const std::string& text) {
   auto parsed = parse_hcl(text);
   if (!parsed)
     return fail(parsed.failure().code, "Failed to decode config entry input: " +
                                            parsed.failure().text);
-  auto* kind = parsed->if_contains("Kind");
-  if (kind == nullptr)
-    kind = parsed->if_contains("kind");
-  if (kind == nullptr)
-    return fail(errc::bad_input,
-                "Payload does not contain a kind/Kind key at the top level");
-  if (!kind->is_string())
-    return fail(errc::bad_input, "Kind value in payload is not a string");
-  std::string name(kind->get_string());
-  if (auto looks = entry_layout(name)) {
-    auto entry = read_settings(*looks, *parsed);
-    if (entry)
-      return entry;
-    // It may have fields that Consul 1.8 does not know.
-    auto later = read_later_entry(*parsed);
-    return later ? later : entry;
-  }
-  return read_later_entry(*parsed);
+  // No type says which lists in the free-form Config stand for HCL blocks.
+  for (auto& member : *parsed)
+    if (equals_ignoring_case(member.key(), "Config"))
+      member.value() =
+          without_single_lists({{"Config", member.value()}})["Config"];
+  auto body = canonical_json(*parsed);
+  auto intentions = read_service_intentions(body);
+  if (!intentions)
+    return intentions.failure();
+  if (*intentions)
+    return entry_file{{std::string(intentions_kind), (*intentions)->name},
+                      body};
+  auto entry = read_config_entry(body);
+  if (!entry)
+    return entry.failure();
+  return entry_file{{std::string(model::name_of(kind_of(*entry))), entry->name},
+                    body};
 }
+
+result<entry_file> load_entry_file(const std::string& path, std::istream& in) {
+  auto text = file_data(path, in);
+  if (!text)
+    return bad_input("Failed to load data: " + text.failure().text);
+  auto file = parse_entry_file(*text);
+  if (!file)
+    return bad_input("Failed to decode config entry input: " +
+                     file.failure().text);
+  return file;
+}
+
+/// Consul's command prints the structs of its Go client, which begin with a
+/// resolver's timeouts and omit some empty fields that the API shows.
+json::value as_go_client_prints(const json::value& entry) {
+  if (!entry.is_object())
+    return entry;
+  json::object printed;
+  for (auto* name : {"ConnectTimeout", "RequestTimeout"})
+    if (auto& timeout = member_of(entry, name); !timeout.is_null())
+      printed.emplace(name, timeout);
+  for (auto& [name, value] : entry.get_object()) {
+    bool may_omit =
+        name == "Protocol" || name == "Config" || name == "Routes" ||
+        (name == "Services" && text_of(entry, "Kind") != "tcp-route");
+    bool is_empty = value.is_null() || value == "" || value == json::array() ||
+                    value == json::object();
+    if (!may_omit || !is_empty)
+      printed.emplace(name, value);
+  }
+  return printed;
+}
+
+/// The flags of `config delete`.
+struct entry_deletion {
+  entry_choice key;
+  std::string filename;
+  bool cas = false;
+  std::uint64_t index = 0;
+
+  void declare(flag_set& to) {
+    to.text("kind", key.kind,
+            "Kind of the config entry, such as service-defaults.");
+    to.text("name", key.name, "Name of the config entry.");
+    to.text(
+        "filename", filename,
+        "File with the config entry to delete, instead of -kind and -name.");
+    to.boolean("cas", cas,
+               "Check-and-set: delete only if the entry's ModifyIndex equals "
+               "-modify-index.");
+    to.number("modify-index", index, "ModifyIndex that -cas compares against.");
+  }
+
+  const char* problem() const {
+    bool has_key = !key.kind.empty() || !key.name.empty();
+    if (has_key != filename.empty())
+      return has_key ? "filename can't be used with kind or name"
+                     : "Must specify the -kind or -filename parameter";
+    if (has_key && key.problem())
+      return key.problem();
+    if (cas == (index == 0))
+      return cas ? "Must specify a -modify-index greater than 0 with -cas"
+                 : "Cannot specify -modify-index without -cas";
+    return nullptr;
+  }
+};
 
 } // namespace
 
@@ -116,22 +168,17 @@ int config_write(call& c) {
   if (c.arguments().size() != 1)
     return c.refuse("Must provide exactly one positional argument to specify "
                     "the config entry to write");
-  auto text = file_data(c.arguments()[0], c.to.in);
-  if (!text)
-    return c.refuse("Failed to load data: " + text.failure().text);
-  auto entry = read_entry(*text);
-  if (!entry)
-    return c.refuse("Failed to decode config entry input: " +
-                    entry.failure().text);
+  auto file = load_entry_file(c.arguments()[0], c.to.in);
+  if (!file)
+    return c.refuse(file.failure().text);
   auto* api = c.connect(entries_no_agent);
   if (api == nullptr)
     return 1;
   auto ask = api->write("PUT", "/v1/config");
   if (cas)
     ask.query.emplace_back("cas", std::to_string(index));
-  ask.body = compact(*entry) + "\n";
-  auto kind = text_of(*entry, "Kind");
-  auto which = kind + "/" + name_of(*entry, kind);
+  ask.body = file->body + "\n";
+  auto which = file->key.both();
   auto got = api->call_ok(ask);
   if (!got)
     return c.refuse("Error writing config entry " + which + ": " +
@@ -147,22 +194,23 @@ int config_read(call& c) {
   auto api = c.begin([&] { return which.problem(); }, entries_no_agent);
   if (!api)
     return api.exit_code();
-  auto looks = entry_layout(which.kind);
-  bool is_known = looks || model::entry_kind_named(which.kind) ||
+  bool is_known = which.kind == intentions_kind ||
+                  model::entry_kind_named(which.kind) ||
                   which.kind == sameness_kind;
   auto entry = is_known ? fetch(*api, api->write("GET", which.path()))
                         : no_such_kind(which.kind);
   if (!entry)
     return c.refuse("Error reading config entry " + which.both() + ": " +
                     entry.failure().text);
-  bool is_plain = looks && !has_later_fields(*entry);
-  return c.say(indented(
-      is_plain ? json::value(laid_out(*looks, *entry)) : *entry, "    "));
+  return c.say(indented(as_go_client_prints(*entry), "    "));
 }
 
 int config_list(call& c) {
   entry_choice which;
   which.declare(c.flags, false);
+  std::string filter;
+  c.flags.text("filter", filter,
+               "Filter expression. Only service-defaults can be filtered.");
   if (auto code = c.parse())
     return *code;
   if (which.kind.empty())
@@ -170,7 +218,10 @@ int config_list(call& c) {
   auto* api = c.connect(entries_no_agent);
   if (api == nullptr)
     return 1;
-  auto entries = fetch(*api, api->write("GET", "/v1/config/" + which.kind));
+  auto request = api->write("GET", "/v1/config/" + which.kind);
+  if (!filter.empty())
+    request.query.emplace_back("filter", filter);
+  auto entries = fetch(*api, request);
   if (!entries)
     return c.refuse("Error listing config entries for kind " +
                     health::quote(which.kind) + ": " + entries.failure().text);
@@ -180,15 +231,27 @@ int config_list(call& c) {
 }
 
 int config_delete(call& c) {
-  entry_choice which;
-  which.declare(c.flags);
-  auto api = c.begin([&] { return which.problem(); }, entries_no_agent);
+  entry_deletion flags;
+  flags.declare(c.flags);
+  auto api = c.begin([&] { return flags.problem(); }, entries_no_agent);
   if (!api)
     return api.exit_code();
-  auto done = api->call_ok(api->write("DELETE", which.path()));
+  auto which = flags.key;
+  if (!flags.filename.empty()) {
+    auto file = load_entry_file(flags.filename, c.to.in);
+    if (!file)
+      return c.refuse(file.failure().text);
+    which = file->key;
+  }
+  auto request = api->write("DELETE", which.path());
+  if (flags.cas)
+    request.query.emplace_back("cas", std::to_string(flags.index));
+  auto done = api->call_ok(request);
   if (!done)
     return c.refuse("Error deleting config entry " + which.both() + ": " +
                     done.failure().text);
+  if (flags.cas && done->body.find("true") == std::string::npos)
+    return c.refuse("Config entry not deleted: " + which.both());
   return c.say("Config entry deleted: " + which.both());
 }
 

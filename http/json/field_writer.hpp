@@ -12,8 +12,7 @@ namespace praetor::http {
 /// A visitor of protocol/model/fields.hpp.
 struct field_writer {
   json_writer& json;
-  bool in_list = false;     // among others of its kind, with fewer fields
-  bool counts_time = false; // durations as nanoseconds, not as text
+  bool in_list = false; // among others of its kind, with fewer fields
 
   template <std::size_t N, class T>
   void field(const char (&name)[N], const T& x, model::blank empty) {
@@ -43,7 +42,8 @@ struct field_writer {
       return x.empty();
     else if constexpr (model::is_optional<T>::value)
       return !x.has_value();
-    else if constexpr (std::is_arithmetic_v<T> || std::is_same_v<T, span>)
+    else if constexpr (std::is_arithmetic_v<T> || std::is_same_v<T, span> ||
+                       std::is_same_v<T, model::counted_span>)
       return x == T{};
     else
       return false; // Go never leaves a struct out
@@ -59,12 +59,8 @@ struct field_writer {
   void value(std::uint64_t x) { json.number(x); }
   void value(double x) { json.number(x); }
   void value(wall_ns x) { json.string(format_rfc3339(x)); }
-  void value(const span& x) {
-    if (counts_time)
-      json.number(x.count());
-    else
-      json.string(format_duration(x));
-  }
+  void value(const span& x) { json.string(format_duration(x)); }
+  void value(const model::counted_span& x) { json.number(x.time.count()); }
   void value(const model::traffic_share& x) {
     json.number(x.hundredths / 100.0);
   }

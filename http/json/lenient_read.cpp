@@ -1,6 +1,7 @@
 #include "http/json/lenient_read.hpp"
 
 #include "http/options.hpp"
+#include "http/scope.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/model/local_state.hpp"
@@ -9,7 +10,6 @@
 #include <charconv>
 #include <cmath>
 #include <limits>
-#include <set>
 
 namespace praetor::http {
 namespace {
@@ -18,12 +18,13 @@ namespace bj = boost::json;
 
 // "CAFile" to "CA_File": a word begins with a capital behind a small letter,
 // or before one.
-std::string with_underscores(std::string_view name) {
+std::string with_underscores(std::string_view name, bool before_digits) {
   std::string out;
   for (std::size_t i = 0; i < name.size(); ++i) {
     bool after_small = i > 0 && !is_upper(name[i - 1]);
     bool before_small = i + 1 < name.size() && !is_upper(name[i + 1]);
-    if (i > 0 && is_upper(name[i]) && (after_small || before_small))
+    bool may_begin = is_upper(name[i]) || (before_digits && is_digit(name[i]));
+    if (i > 0 && may_begin && (after_small || before_small))
       out += '_';
     out += name[i];
   }
@@ -62,49 +63,15 @@ std::string in_quotes(std::string_view text) {
   return out;
 }
 
-// The path of an unknown name, spelled so that paths can be compared.
-std::string compared_path(const std::string& fault) {
-  auto begin = fault.find('"') + 1;
-  std::string out;
-  for (auto c : std::string_view(fault).substr(begin, fault.size() - 1 - begin))
-    if (c != '_')
-      out += to_lower(c);
-  return out;
-}
-
-// Whether the path, or that of something around it, is among them.
-bool is_within(const std::string& path, const std::set<std::string>& all) {
-  for (std::size_t end = 0; end != path.npos;) {
-    end = path.find_first_of(".[", end + 1);
-    if (all.contains(path.substr(0, end)))
-      return true;
-  }
-  return false;
-}
-
 } // namespace
 
-lenient_faults joined(const lenient_faults& one, const lenient_faults& other) {
-  lenient_faults out;
-  std::set<std::string> told;
-  for (auto* all : {&one.values, &other.values})
-    for (auto& fault : *all)
-      if (told.insert(fault).second)
-        out.values.push_back(fault);
-  std::array<std::set<std::string>, 2> paths;
-  for (auto& fault : one.unknown)
-    paths[0].insert(compared_path(fault));
-  for (auto& fault : other.unknown)
-    paths[1].insert(compared_path(fault));
-  for (auto& fault : one.unknown)
-    if (is_within(compared_path(fault), paths[1]))
-      out.unknown.push_back(fault);
-  for (auto& fault : other.unknown) {
-    auto path = compared_path(fault);
-    if (!paths[0].contains(path) && is_within(path, paths[0]))
-      out.unknown.push_back(fault);
-  }
-  return out;
+bool is_unset(const bj::value& value) {
+  if (auto* object = value.if_object())
+    return std::ranges::all_of(
+        *object, [](auto& member) { return is_unset(member.value()); });
+  if (auto* list = value.if_array())
+    return std::ranges::all_of(*list, is_unset);
+  return value.is_null() || value == 0 || value == "" || value == false;
 }
 
 std::string lenient_faults::text() const {
@@ -123,16 +90,63 @@ std::string lenient_faults::text() const {
 bool is_weak_name(std::string_view given, std::string_view field) {
   return equals_ignoring_case(given, field) ||
          (given.find('_') != given.npos &&
-          equals_ignoring_case(given, with_underscores(field)));
+          (equals_ignoring_case(given, with_underscores(field, false)) ||
+           equals_ignoring_case(given, with_underscores(field, true))));
+}
+
+void lenient_reader::reject(std::string_view key,
+                            std::string_view reason) const {
+  auto at = (path_.empty() ? "" : path_ + ".") + std::string(key);
+  faults_.unknown.push_back("invalid config key " + in_quotes(at) +
+                            (reason.empty() ? "" : ", ") + std::string(reason));
+}
+
+void lenient_reader::default_scope() {
+  for (auto& [key, given] : from_) {
+    bool is_namespace = is_weak_name(key, "Namespace");
+    if ((!is_namespace && !is_weak_name(key, "Partition")) || knows(key))
+      continue;
+    known_.push_back(key);
+    auto* name = given.if_string();
+    if (!given.is_null() && !(name && is_default_scope(*name)))
+      reject(key, is_namespace ? "namespaces are a consul enterprise feature"
+                               : "partitions are a consul enterprise feature");
+  }
+}
+
+void lenient_reader::unsupported(std::string_view name,
+                                 std::string_view reason) {
+  ignore(name);
+  for (auto& [key, given] : from_)
+    if (is_weak_name(key, name) && !is_unset(given))
+      reject(key, reason);
+}
+
+void lenient_reader::ignore(std::string_view name) {
+  for (auto& [key, given] : from_)
+    if (is_weak_name(key, name))
+      known_.push_back(key);
 }
 
 void lenient_reader::finish() const {
   for (auto& [key, given] : from_)
-    if (std::find(known_.begin(), known_.end(), std::string_view(key)) ==
-        known_.end()) {
-      auto at = (path_.empty() ? "" : path_ + ".") + std::string(key);
-      faults_.unknown.push_back("invalid config key " + in_quotes(at));
-    }
+    if (!knows(key))
+      reject(key, "");
+}
+
+const bj::object* lenient_reader::block(const bj::value& given,
+                                        bj::object& merged) {
+  auto* blocks = given.if_array();
+  if (!blocks || blocks->size() < 2)
+    return single(given).if_object();
+  for (auto& part : *blocks) {
+    if (!part.is_object())
+      return nullptr;
+    for (auto& [key, member] : part.get_object())
+      if (!merged.emplace(key, member).second)
+        return nullptr; // one of the two values would be lost
+  }
+  return &merged;
 }
 
 const bj::value& lenient_reader::single(const bj::value& given) {

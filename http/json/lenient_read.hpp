@@ -23,9 +23,9 @@ struct lenient_faults {
   std::string text() const;
 };
 
-/// The faults of one object that two readers have read, each its part of the
-/// fields: a name is unknown if neither of them knows it.
-lenient_faults joined(const lenient_faults& one, const lenient_faults& other);
+/// Whether the value has only nulls, zeros and empty strings. Clients send the
+/// empty structs of features that they do not use.
+bool is_unset(const boost::json::value& value);
 
 /// Whether the name stands for the field: in any letter case, or with
 /// underscores between its words.
@@ -50,12 +50,22 @@ public:
       }
   }
 
+  /// Another name of a field, in input only.
+  void alias(std::string_view name, std::string& x) {
+    field(name, x, model::blank::left_out);
+  }
+  /// Accepts Namespace and Partition if they are "default", unless they were
+  /// read as fields.
+  void default_scope();
+  /// Rejects the field with that reason, unless it is unset.
+  void unsupported(std::string_view name, std::string_view reason);
+  /// Accepts a field that only the server sets.
+  void ignore(std::string_view name);
+
   /// Whether a field was read under this name.
   bool knows(std::string_view name) const {
     return std::find(known_.begin(), known_.end(), name) != known_.end();
   }
-  /// A name that is no field and no fault either.
-  void skip(std::string_view name) { known_.push_back(name); }
   /// Tells the names that were not read.
   void finish() const;
 
@@ -67,6 +77,9 @@ private:
   void read(const value& given, const std::string& at, int& x);
   void read(const value& given, const std::string& at, std::uint64_t& x);
   void read(const value& given, const std::string& at, span& x);
+  void read(const value& given, const std::string& at, model::counted_span& x) {
+    read(given, at, x.time);
+  }
   void read(const value& given, const std::string& at, model::free_object& x);
   void read(const value& given, const std::string& at, model::traffic_share& x);
 
@@ -99,7 +112,8 @@ private:
   }
   template <class T>
   void read(const value& given, const std::string& at, T& x) {
-    auto* object = single(given).if_object();
+    boost::json::object merged;
+    auto* object = block(given, merged);
     if (!object)
       return no_map(given, at);
     lenient_reader inner(*object, at, faults_);
@@ -109,6 +123,10 @@ private:
 
   /// The only element of a list of one, else the value itself.
   static const value& single(const value& given);
+  /// An object, or the union of repeated HCL blocks in `merged`; else null.
+  static const boost::json::object* block(const value& given,
+                                          boost::json::object& merged);
+  void reject(std::string_view key, std::string_view reason) const;
   /// What stands for a map: an object, or a list of them.
   std::vector<const boost::json::object*> objects(const value& given,
                                                   const std::string& at);

@@ -2,10 +2,10 @@
 
 #include "http/json/lenient_read.hpp"
 #include "http/records/decode_parts.hpp"
-#include "http/records/kept_entries.hpp"
+#include "http/records/entries/rules.hpp"
+#include "http/records/entries/service_intentions.hpp"
 #include "http/records/mesh_checks.hpp"
 #include "http/records/permissions.hpp"
-#include "protocol/model/request_limits.hpp"
 
 namespace praetor::http {
 
@@ -56,20 +56,14 @@ result<model::entry_kind> kind_of(const bj::object& entry) {
                    hint_about(*name));
 }
 
-// Whoever names a namespace, or another thing of Consul Enterprise, is told so.
-void tell_editions(lenient_faults& faults) {
-  constexpr std::pair<std::string_view, std::string_view> things[] = {
-      {"Namespace\"", ", namespaces are a consul enterprise feature"},
-      {"SamenessGroup\"", ", sameness groups are a consul enterprise feature"},
-      {"PrioritizeByLocality\"",
-       ", prioritizing by locality is a consul enterprise feature"},
-      {"FailoverPolicy\"",
-       ", failover policies are a consul enterprise feature"},
-  };
-  for (auto& one : faults.unknown)
-    for (auto& [name, words] : things)
-      if (one.ends_with(name))
-        one += words;
+// The fields that every kind has.
+void read_entry_header(lenient_reader& reader, std::string& name,
+                       model::string_map& meta) {
+  reader.field("Name", name, blank::shown);
+  reader.field("Meta", meta, blank::left_out);
+  reader.default_scope();
+  for (auto* field : {"Kind", "Hash", "CreateIndex", "ModifyIndex"})
+    reader.ignore(field);
 }
 
 constexpr const char* intention_type = "structs.Intention";
@@ -96,40 +90,24 @@ result<model::config_entry> read_config_entry(std::string_view body) {
     return kind.failure();
   model::config_entry made;
   made.body = model::blank_body(*kind);
-  lenient_faults older_faults;
-  lenient_faults later_faults;
-  lenient_reader reader(*object, "", older_faults);
-  lenient_reader later_reader(*object, "", later_faults);
-  std::string ignored;
-  reader.field("Kind", ignored, blank::shown);
-  reader.field("Name", made.name, blank::shown);
-  reader.field("Meta", made.meta, blank::left_out);
-  for (auto* name : {"CreateIndex", "ModifyIndex"})
-    reader.skip(name);
-  auto read_body = [&](auto& x) {
-    if constexpr (model::is_kept<std::decay_t<decltype(x)>>) {
-      reader.skip("Hash"); // later releases tell it
-      x.fields = read_kept(*kind, reader);
-    } else {
-      describe(reader, x);
-      made.later = read_later(*kind, later_reader);
-    }
-  };
-  std::visit(read_body, made.body);
+  lenient_faults faults;
+  lenient_reader reader(*object, "", faults);
+  read_entry_header(reader, made.name, made.meta);
+  std::visit([&](auto& fields) { describe(reader, fields); }, made.body);
   reader.finish();
-  later_reader.finish();
-  auto faults = joined(older_faults, later_faults);
-  tell_editions(faults);
   if (auto text = faults.text(); !text.empty())
     return bad_input(std::move(text));
-  normalize(made);
+  entries::normalize_input(made);
   return made;
 }
 
-result<model::intention> read_stored_intention(std::string_view body) {
+namespace {
+
+// Sets `fault` to the first rule that the permissions violate.
+result<model::intention> decode_intention_body(std::string_view body,
+                                               std::string& fault) {
   model::intention made;
   std::optional<model::string_map> meta;
-  std::string fault;
   auto ok = parts::read_body(
       body, intention_type, [&](const bj::value& value, decode_errors& errors) {
         json_place place{"", {}, false};
@@ -145,7 +123,7 @@ result<model::intention> read_stored_intention(std::string_view body) {
                  f.string("Action", made.action, "structs.IntentionAction") ||
                  f.string("DefaultAddr", made.default_address) ||
                  f.integer("DefaultPort", made.default_port) ||
-                 take_permissions(f, made.permissions_json, 0, fault) ||
+                 take_permissions(f, made.permissions_json, fault) ||
                  take_requirement(f, made.token_json) ||
                  f.string_map("Meta", meta) || f.skipped("Precedence") ||
                  f.string("CreatedAt", made.created_at) ||
@@ -155,15 +133,23 @@ result<model::intention> read_stored_intention(std::string_view body) {
       });
   if (!ok)
     return ok.failure();
-  if (!fault.empty())
-    return bad_input(fault);
   if (meta)
     made.meta = *std::move(meta);
   return made;
 }
 
+} // namespace
+
+result<model::intention> read_stored_intention(std::string_view body) {
+  std::string tolerated_fault;
+  return decode_intention_body(body, tolerated_fault);
+}
+
 result<model::intention> read_intention(std::string_view body) {
-  auto intention = read_stored_intention(body);
+  std::string fault;
+  auto intention = decode_intention_body(body, fault);
+  if (intention && !fault.empty())
+    return bad_input(fault);
   if (intention)
     if (auto ok = check_written_intentions({&*intention, 1}); !ok)
       return ok.failure();
@@ -172,60 +158,24 @@ result<model::intention> read_intention(std::string_view body) {
 
 result<std::optional<service_intentions_entry>>
 read_service_intentions(std::string_view body) {
-  constexpr const char* type = "structs.ServiceIntentionsConfigEntry";
   // Whoever reads entries of other kinds tells what is wrong with the text.
   auto value = parse_json(body);
   auto* object = value ? value->if_object() : nullptr;
   auto* kind = object ? kind_in(*object) : nullptr;
   if (!kind || !kind->is_string() || kind->get_string() != intentions_kind)
     return std::optional<service_intentions_entry>();
-  service_intentions_entry made;
-  std::optional<model::string_map> meta;
-  std::string token;
-  auto read_source = [&](const bj::value& one, decode_errors& errors) {
-    auto& source = made.sources.emplace_back();
-    json_place place{"SourceIntention", "Sources.", false};
-    read_object(one, place, errors, unknown::refused, [&](json_field& f) {
-      return f.string("Name", source.source.name) ||
-             f.string("Namespace", source.source.name_space) ||
-             f.string("Action", source.action, "structs.IntentionAction") ||
-             f.string("Type", source.source_type,
-                      "structs.IntentionSourceType") ||
-             f.string("Description", source.description) ||
-             f.skipped("Precedence") || f.skipped("LegacyID") ||
-             take_permissions(f, source.permissions_json,
-                              made.sources.size() - 1, made.fault) ||
-             f.empty("Peer") || f.empty("SamenessGroup");
-    });
-  };
-  auto ok = parts::read_body(
-      body, type, [&](const bj::value& all, decode_errors& errors) {
-        json_place place{"ServiceIntentionsConfigEntry", {}, false};
-        read_object(all, place, errors, unknown::refused, [&](json_field& f) {
-          return f.skipped("Kind") || f.string("Name", made.name) ||
-                 f.list("Sources", "[]*structs.SourceIntention",
-                        [&](auto& one) { read_source(one, errors); }) ||
-                 take_requirement(f, token) || f.string_map("Meta", meta) ||
-                 f.skipped("CreateIndex") || f.skipped("ModifyIndex");
-        });
-      });
-  if (!ok)
-    return ok.failure();
-  auto copied_bytes = token.size();
-  for (auto& [key, value] : meta.value_or(model::string_map{}))
-    copied_bytes += sizeof key + key.size() + sizeof value + value.size();
-  ok = check_limit(model::limit_on::copied_source_bytes, "Sources",
-                   copied_bytes * made.sources.size());
-  if (!ok)
-    return ok.failure();
-  for (auto& one : made.sources) {
-    one.meta = meta.value_or(model::string_map{});
-    one.token_json = token;
-  }
-  if (made.fault.empty())
-    if (auto usable = check_written_intentions(made.sources); !usable)
-      made.fault = usable.failure().text;
-  return std::optional(std::move(made));
+  lenient_faults faults;
+  lenient_reader reader(*object, "", faults);
+  std::string name;
+  model::string_map meta;
+  read_entry_header(reader, name, meta);
+  auto entry = entries::read_sources(reader, name, meta);
+  reader.finish();
+  if (auto text = faults.text(); !text.empty())
+    return bad_input(std::move(text));
+  if (!entry)
+    return entry.failure();
+  return std::optional(*std::move(entry));
 }
 
 result<chain_overrides> read_chain_overrides(std::string_view body) {

@@ -29,7 +29,7 @@ inline constexpr std::string_view intentions_kind = "service-intentions";
 struct service_intentions_entry {
   std::string name; // of the destination
   std::vector<model::intention> sources;
-  std::string fault; // of the first permission that cannot be; empty: none
+  std::string fault; // the first violated rule; empty: none
 };
 /// PUT /v1/config of that kind; nothing when the body is of another, or none
 /// at all.

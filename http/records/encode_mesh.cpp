@@ -3,7 +3,7 @@
 #include "http/json/field_writer.hpp"
 #include "http/records/decode_mesh.hpp"
 #include "http/records/encode_operator.hpp"
-#include "http/records/kept_entries.hpp"
+#include "http/records/entries/service_intentions.hpp"
 
 #include <openssl/evp.h>
 
@@ -172,19 +172,7 @@ void write(json_writer& json, const model::config_entry& entry) {
   if (kind_of(entry) != model::entry_kind::mesh) // it has no name at Consul's
     json.field("Name", entry.name);
   field_writer fields{json};
-  auto write_body = [&](auto& x) {
-    if constexpr (model::is_kept<std::decay_t<decltype(x)>>) {
-      write_kept(json, x.fields);
-    } else if (entry.later.json.empty()) {
-      describe(fields, x);
-    } else {
-      std::string body;
-      json_writer writer(body);
-      field_writer{writer}.value(x);
-      write_merged(json, {body}, entry.later);
-    }
-  };
-  std::visit(write_body, entry.body);
+  std::visit([&](auto& body) { describe(fields, body); }, entry.body);
   fields.field("Meta", entry.meta, blank::left_out);
   json.field("CreateIndex", entry.created);
   json.field("ModifyIndex", entry.modified);
@@ -234,7 +222,7 @@ void write_intentions_entry(json_writer& json,
   json.field("Name", all.front()->destination.name);
   json.key("Sources");
   json.begin_array();
-  for (auto& one : all) {
+  for (auto& one : entries::in_entry_order(all)) {
     created = std::min(created, one->created);
     modified = std::max(modified, one->modified);
     json.begin_object();
@@ -243,7 +231,6 @@ void write_intentions_entry(json_writer& json,
       json.field("Action", one->action);
     write_permissions(json, *one);
     json.field("Precedence", precedence_of(*one));
-    json.field("LegacyID", one->id);
     json.field("Type", one->source_type);
     if (!one->description.empty())
       json.field("Description", one->description);

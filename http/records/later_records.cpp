@@ -55,7 +55,7 @@ bool take(std::string_view name, const boost::json::value& value,
     return true;
   std::string text;
   json_writer json(text);
-  field_writer{.json = json, .counts_time = true}.value(x);
+  field_writer{json}.value(x);
   if (text == "{}")
     return true;
   if (kept.empty()) {

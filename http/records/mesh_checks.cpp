@@ -1,7 +1,8 @@
 #include "http/records/mesh_checks.hpp"
 
+#include "http/json/lenient_read.hpp"
 #include "http/records/encode_mesh.hpp"
-#include "http/records/kept_entries.hpp"
+#include "http/records/entries/rules.hpp"
 #include "http/records/permissions.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
@@ -146,8 +147,10 @@ status check_passive(const settings& owner) {
   auto check = owner.part("PassiveHealthCheck");
   return within(
       "PassiveHealthCheck",
-      first_failure({at_most(check, "MaxEjectionPercent", percent_max),
-                     at_most(check, "EnforcingConsecutive5xx", percent_max)}));
+      first_failure(
+          {at_most(check, "MaxEjectionPercent", percent_max),
+           at_most(check, "EnforcingConsecutive5xx", percent_max),
+           at_most(check, "EnforcingConsecutiveGatewayFailure", percent_max)}));
 }
 
 status check_access_logs(const settings& logs) {
@@ -165,21 +168,11 @@ status check_access_logs(const settings& logs) {
   return {};
 }
 
-// Clients send the empty structs of features that they do not use.
-bool is_blank(const value& field) {
-  if (auto* object = field.if_object())
-    return std::ranges::all_of(
-        *object, [](auto& member) { return is_blank(member.value()); });
-  if (auto* list = field.if_array())
-    return std::ranges::all_of(*list, is_blank);
-  return field.is_null() || field == 0 || field == "" || field == false;
-}
-
 // What a registration, `service-defaults` and `proxy-defaults` have in common.
 status check_proxy_settings(const settings& proxy) {
   if (proxy.text("MutualTLSMode", "strict") != "strict")
     return bad_input("MutualTLSMode: only \"strict\" is supported");
-  if (!is_blank(proxy.value("RateLimits")))
+  if (!is_unset(proxy.value("RateLimits")))
     return bad_input("RateLimits: not supported");
   auto upstreams = proxy.part("UpstreamConfig");
   return first_failure(
@@ -250,9 +243,16 @@ status check_fields(model::entry_kind kind, const value& entry) {
 } // namespace
 } // namespace mesh_checks
 
-status check_written_entry(const model::config_entry& entry) {
-  if (auto ok = check_kept(entry); !ok)
+status check_entry_rules(const model::config_entry& entry) {
+  if (auto ok = check_entry(entry); !ok)
     return ok;
+  auto fault = entries::first_fault(
+      {entries::defaults_fault(entry), entries::routing_fault(entry),
+       entries::gateway_fault(entry), entries::jwt_provider_fault(entry)});
+  return fault.empty() ? status() : status(bad_input(std::move(fault)));
+}
+
+status check_written_entry(const model::config_entry& entry) {
   std::string text;
   json_writer json(text);
   write(json, entry);

@@ -2,7 +2,7 @@
 
 #include "http/json/field_writer.hpp"
 #include "http/json/lenient_read.hpp"
-#include "http/records/kept_entry_fields.hpp"
+#include "http/records/entries/rules.hpp"
 #include "http/xds/safeguards.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 
@@ -10,98 +10,24 @@
 #include <set>
 
 namespace praetor::http {
-namespace kept {
-
-struct header_permission {
-  std::string name;
-  bool present = false;
-  std::string exact;
-  std::string prefix;
-  std::string suffix;
-  std::string contains;
-  std::string regex;
-  bool invert = false;
-  bool ignores_case = false;
-};
-template <class V, is_a<header_permission> T>
-void describe(V& v, T& x) {
-  auto& [name, present, exact, prefix, suffix, contains, regex, invert,
-         ignores_case] = x;
-  v.field("Name", name, blank::shown);
-  v.field("Present", present, blank::left_out);
-  v.field("Exact", exact, blank::left_out);
-  v.field("Prefix", prefix, blank::left_out);
-  v.field("Suffix", suffix, blank::left_out);
-  v.field("Contains", contains, blank::left_out);
-  v.field("Regex", regex, blank::left_out);
-  v.field("Invert", invert, blank::left_out);
-  v.field("IgnoreCase", ignores_case, blank::left_out);
-}
-
-struct http_permission {
-  std::string exact;
-  std::string prefix;
-  std::string regex;
-  std::vector<header_permission> headers;
-  texts methods;
-};
-template <class V, is_a<http_permission> T>
-void describe(V& v, T& x) {
-  auto& [exact, prefix, regex, headers, methods] = x;
-  v.field("PathExact", exact, blank::left_out);
-  v.field("PathPrefix", prefix, blank::left_out);
-  v.field("PathRegex", regex, blank::left_out);
-  v.field("Header", headers, blank::left_out);
-  v.field("Methods", methods, blank::left_out);
-}
-
-struct permission {
-  std::string action;
-  maybe<http_permission> http;
-  maybe<token_requirement> token;
-};
-template <class V, is_a<permission> T>
-void describe(V& v, T& x) {
-  auto& [action, http, token] = x;
-  v.field("Action", action, blank::shown);
-  v.field("HTTP", http, blank::left_out);
-  v.field("JWT", token, blank::left_out);
-}
-
-struct permissions {
-  std::vector<permission> all;
-};
-template <class V, is_a<permissions> T>
-void describe(V& v, T& x) {
-  auto& [all] = x;
-  v.field("Permissions", all, blank::left_out);
-}
-
-struct requirement {
-  maybe<token_requirement> token;
-};
-template <class V, is_a<requirement> T>
-void describe(V& v, T& x) {
-  auto& [token] = x;
-  v.field("JWT", token, blank::left_out);
-}
-
-} // namespace kept
-
 namespace {
 
-std::string fault_of(const kept::header_permission& x,
+std::string fault_of(const entries::header_permission& x,
                      const std::string& place) {
   if (x.name.empty())
     return place + " missing required Name field";
   auto ways = x.present + !x.exact.empty() + !x.prefix.empty() +
               !x.suffix.empty() + !x.contains.empty() + !x.regex.empty();
+  if (ways == 1 && x.ignore_case && (x.present || !x.regex.empty()))
+    return place + " should set one of Exact, Prefix, Suffix, or Contains when "
+                   "using IgnoreCase";
   return ways == 1 ? ""
                    : place + " should only contain one of Present, Exact, "
                              "Prefix, Suffix, Contains, or Regex";
 }
 
-std::string fault_of(const kept::http_permission& x, const std::string& place) {
+std::string fault_of(const entries::http_permission& x,
+                     const std::string& place) {
   for (auto& [name, path] :
        {std::pair{"PathExact", &x.exact}, {"PathPrefix", &x.prefix}})
     if (!path->empty() && !path->starts_with("/"))
@@ -118,10 +44,7 @@ std::string fault_of(const kept::http_permission& x, const std::string& place) {
       return fault;
   std::set<std::string_view> seen;
   for (auto& method : x.methods) {
-    static const std::set<std::string_view> known{
-        "CONNECT", "DELETE", "GET", "HEAD", "OPTIONS",
-        "PATCH",   "POST",   "PUT", "TRACE"};
-    if (!known.contains(method))
+    if (!entries::is_http_method(method))
       return place + ".Methods contains an invalid method " +
              model::quoted(method);
     if (!seen.insert(method).second)
@@ -133,12 +56,13 @@ std::string fault_of(const kept::http_permission& x, const std::string& place) {
              : "";
 }
 
-std::string fault_of(const kept::permission& x, const std::string& place) {
+std::string fault_of(const entries::intention_permission& x,
+                     const std::string& place) {
   if (x.action != "allow" && x.action != "deny")
     return place + ".Action must be set to 'allow' or 'deny'";
   if (x.http)
     return fault_of(*x.http, place + ".HTTP");
-  return x.token ? "" : place + ".HTTP is required";
+  return place + ".HTTP is required";
 }
 
 template <class Fields>
@@ -147,7 +71,7 @@ void take(json_field& f, Fields& x) {
   alone.emplace(f.name(), f.value());
   lenient_faults faults;
   lenient_reader reader(alone, "", faults);
-  describe(reader, x);
+  reader.field(f.name(), x, model::blank::left_out);
   reader.finish();
   if (auto text = faults.text(); !text.empty())
     f.errors().end(std::move(text));
@@ -163,16 +87,30 @@ std::string text_of(const T& x) {
 
 } // namespace
 
-bool take_permissions(json_field& f, std::string& kept, std::size_t source,
-                      std::string& fault) {
+std::string
+stored_permissions(std::vector<entries::intention_permission> permissions,
+                   std::size_t source, std::string& fault) {
+  auto place = "Sources[" + std::to_string(source) + "].Permissions[";
+  for (std::size_t i = 0; i < permissions.size() && fault.empty(); ++i) {
+    if (auto& http = permissions[i].http)
+      for (auto& method : http->methods)
+        method = entries::upper_case(method);
+    fault = fault_of(permissions[i], place + std::to_string(i) + "]");
+  }
+  return permissions.empty() ? std::string() : text_of(permissions);
+}
+
+std::string
+stored_requirement(const std::optional<model::jwt_requirement>& requirement) {
+  return requirement ? text_of(*requirement) : std::string();
+}
+
+bool take_permissions(json_field& f, std::string& kept, std::string& fault) {
   if (!is_weak_name(f.name(), "Permissions"))
     return false;
-  kept::permissions x;
-  take(f, x);
-  auto place = "Sources[" + std::to_string(source) + "].Permissions[";
-  for (std::size_t i = 0; i < x.all.size() && fault.empty(); ++i)
-    fault = fault_of(x.all[i], place + std::to_string(i) + "]");
-  kept = x.all.empty() ? std::string() : text_of(x.all);
+  std::vector<entries::intention_permission> permissions;
+  take(f, permissions);
+  kept = stored_permissions(std::move(permissions), 0, fault);
   return true;
 }
 
@@ -186,9 +124,9 @@ bool requires_jwt(const std::string& requirement_json) {
 bool take_requirement(json_field& f, std::string& kept) {
   if (!is_weak_name(f.name(), "JWT"))
     return false;
-  kept::requirement x;
-  take(f, x);
-  kept = x.token ? text_of(*x.token) : std::string();
+  std::optional<model::jwt_requirement> requirement;
+  take(f, requirement);
+  kept = stored_requirement(requirement);
   return true;
 }
 

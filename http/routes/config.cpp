@@ -68,8 +68,9 @@ action config_apply(const call& c) {
                ? refuse(500, entry.failure().text)
                : bad_request("Request decoding failed: " +
                              entry.failure().text);
-  if (auto ok = check_written_entry(*entry); !ok)
-    return refuse(500, ok.failure().text);
+  for (auto check : {check_entry_rules, check_written_entry})
+    if (auto ok = check(*entry); !ok)
+      return refuse(500, ok.failure().text);
   model::config_put command;
   command.entry = *std::move(entry);
   if (!condition)
@@ -90,6 +91,10 @@ action config_entry(const call& c) {
     return is_one ? remove_entry(c, kind, name)
                   : refuse(404, "Must provide both a kind and name to delete");
   }
+  if (!is_one && kind != "service-defaults" &&
+      !c.from.query_value("filter").empty())
+    return refuse(500, "filtering not supported for config entry kind=" +
+                           std::string(kind));
   if (kind == intentions_kind)
     return service_intentions(c, name);
   auto asked =

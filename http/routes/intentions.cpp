@@ -1,9 +1,9 @@
 // /v1/connect/intentions
 
+#include "http/records/entries/service_intentions.hpp"
 #include "http/routes/default_intention.hpp"
 #include "http/routes/mesh_writes.hpp"
 #include "http/routes/reads.hpp"
-#include "http/scope.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/base/wall_time.hpp"
 
@@ -26,19 +26,8 @@ std::optional<forward_action> other_place(const call& c) {
   return other_datacenter(c.from, c.node);
 }
 
-// The wildcard includes the default namespace. Intentions of other namespaces
-// that are already stored can still be read and deleted.
-std::string foreign_namespace(const model::intention& rule) {
-  for (auto [field, end] : {std::pair("SourceNS", &rule.source),
-                            std::pair("DestinationNS", &rule.destination)})
-    if (end->name_space != model::any_service)
-      if (auto fault = namespace_fault(field, end->name_space); !fault.empty())
-        return fault;
-  return {};
-}
-
 action put(const call& c, model::intention given, bool must_exist) {
-  if (auto fault = foreign_namespace(given); !fault.empty())
+  if (auto fault = entries::foreign_namespace(given); !fault.empty())
     return bad_request(fault);
   if (auto other = other_place(c))
     return *other;
@@ -56,14 +45,11 @@ action put(const call& c, model::intention given, bool must_exist) {
 action set(const call& c, model::intentions_set change,
            write_reply reply = write_reply::boolean) {
   for (auto& rule : change.all)
-    if (auto fault = foreign_namespace(rule); !fault.empty())
+    if (auto fault = entries::foreign_namespace(rule); !fault.empty())
       return bad_request(fault);
   if (auto other = other_place(c))
     return *other;
-  for (auto& one : change.all) {
-    one.id = c.node.make_id();
-    one.created_at = one.updated_at = format_rfc3339(c.node.wall_time());
-  }
+  entries::stamp_sources(change.all, c.node.wall_time(), c.node.make_id);
   return mesh_write(c, std::move(change), reply);
 }
 
@@ -183,15 +169,9 @@ action service_intentions(const call& c, std::string_view destination) {
 
 action service_intentions_put(const call& c, service_intentions_entry entry,
                               std::optional<modify_index> condition) {
-  if (entry.name.empty())
-    return refuse(500, "Name is required");
-  if (entry.sources.empty())
-    return refuse(500, "At least one source is required");
   if (!entry.fault.empty())
     return refuse(500, entry.fault);
   model::intentions_set change{model::parse_end(entry.name)};
-  for (auto& one : entry.sources)
-    one.destination = change.destination;
   change.all = std::move(entry.sources);
   change.conditional = condition.has_value();
   change.index = condition.value_or(0);

@@ -36,7 +36,13 @@ void wrap_if_set(message& to, int field, const settings& from,
 message passive_check(const settings& how) {
   message out;
   wrap_if_set(out, envoy::outlier_detection::consecutive_5xx, how,
-              "max_failures");
+              how.number("consecutive_5xx") ? "consecutive_5xx"
+                                            : "max_failures");
+  wrap_if_set(out, envoy::outlier_detection::consecutive_gateway_failure, how,
+              "consecutive_gateway_failure");
+  wrap_if_set(out,
+              envoy::outlier_detection::enforcing_consecutive_gateway_failure,
+              how, "enforcing_consecutive_gateway_failure");
   if (auto time = how.milliseconds("interval"))
     out.duration_ms(envoy::outlier_detection::interval, time);
   if (auto time = how.milliseconds("base_ejection_time"))

@@ -137,7 +137,7 @@ upstream mesh::upstream_of(const boost::json::value& given,
   out.how = {&member_of(given, "Config"), &given};
   auto& central = own.value("UpstreamConfig");
   for (auto& one : elements_of(member_of(central, "Overrides")))
-    if (text_of(one, "Name") == service)
+    if (text_of(one, "Name") == service && text_of(one, "Peer").empty())
       out.how.add(one);
   out.how.add(member_of(central, "Defaults"));
   if (text_of(given, "DestinationType") != "prepared_query") {

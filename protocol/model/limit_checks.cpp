@@ -29,6 +29,7 @@ const request_limit& limit_of_field(std::string_view field) {
       {"Routes", &limit_on::routes},
       {"Splits", &limit_on::routes},
       {"Subsets", &limit_on::subsets},
+      {"Targets", &limit_on::datacenters},
       {"Upstreams", &limit_on::upstreams},
   };
   for (auto& [name, limit] : by_field)
@@ -106,6 +107,7 @@ public:
       for (auto& entry : value)
         field(name, entry.second, how);
     } else if constexpr (std::is_class_v<T> && !std::is_same_v<T, span> &&
+                         !std::is_same_v<T, counted_span> &&
                          !std::is_same_v<T, traffic_share>) {
       describe(*this, value);
     }
@@ -261,7 +263,6 @@ struct command_limits {
   }
   void operator()(const config_put& x) {
     std::visit([&](auto& body) { describe(checker, body); }, x.entry.body);
-    checker.json("Config entry", x.entry.later.json);
   }
   void operator()(const intention_put& x) { checker.record(x.what); }
   void operator()(const intentions_set& x) {

@@ -41,6 +41,9 @@ public:
   void unseen(std::string_view name, T& x) {
     add(name, x);
   }
+  /// Consul 1.8 does not have these fields of config entries.
+  template <class T>
+  void named(std::string_view, const T&) {}
   /// A member that no list of fields has.
   template <class T>
   void add(std::string_view name, const T& x) {
@@ -80,6 +83,7 @@ private:
   void write(std::uint64_t x) { to().natural(x); }
   void write(double x) { to().real(x); }
   void write(span x) { to().whole(x.count()); }
+  void write(model::counted_span x) { write(x.time); }
   // Only points in time are of this type. Those that are never are null.
   void write(wall_ns x) {
     if (x == 0)

@@ -1,6 +1,7 @@
 #include "storage/consul/mesh.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/wall_time.hpp"
 #include "protocol/model/mesh/config_fields.hpp"
 #include "storage/consul/fields.hpp"
 #include "storage/consul/records.hpp"
@@ -42,6 +43,9 @@ struct map_reader {
     x = static_cast<std::uint64_t>(whole(one));
   }
   static void read(const value& one, span& x) { x = span{whole(one)}; }
+  static void read(const value& one, model::counted_span& x) {
+    read(one, x.time);
+  }
   static void read(const value& one, model::free_object& x) {
     x.json = consul_json(one);
   }
@@ -108,8 +112,8 @@ std::optional<entry_record> entry_record_of(const value& from) {
   return entry_record{*name, left};
 }
 
-std::optional<model::intention> intention_of(const value& entry,
-                                             const value& source) {
+std::optional<model::intention>
+intention_of(const value& entry, const value& source, std::size_t position) {
   if (!source.text("Peer").empty() || !source.text("SamenessGroup").empty())
     return std::nullopt;
   model::intention made;
@@ -126,10 +130,15 @@ std::optional<model::intention> intention_of(const value& entry,
   made.description = source.text("Description");
   made.source_type = source.text("Type");
   made.action = source.text("Action");
+  for (auto& [key, text] : entry.members("Meta"))
+    map_reader::read(text, made.meta[key]);
   for (auto& [key, one] : source.members("LegacyMeta"))
     map_reader::read(one, made.meta[key]);
   // Entries that were written as such have no times, and clients want some.
-  static const std::string no_time = "0001-01-01T00:00:00Z";
+  // The nanoseconds preserve the order of the sources.
+  constexpr std::int64_t year_one = -62'135'596'800;
+  auto no_time = format_time(
+      year_one, static_cast<std::uint32_t>(position % std::nano::den));
   auto time_of = [&](const char* name) {
     auto found = consul_time(source, name);
     return found.empty() ? no_time : found;
@@ -165,7 +174,7 @@ consul_service_intentions(const value& from) {
     return {std::nullopt};
   std::vector<std::optional<model::intention>> out;
   for (auto& source : entry->items("Sources"))
-    out.push_back(intention_of(*entry, source));
+    out.push_back(intention_of(*entry, source, out.size()));
   return out;
 }
 
@@ -183,7 +192,7 @@ std::optional<model::config_entry> consul_config_entry(const value& from) {
   auto record = entry_record_of(from);
   auto kind = record ? model::entry_kind_named(record->kind) : std::nullopt;
   auto entry = kind ? record->entry() : std::nullopt;
-  if (!entry || *kind > model::entry_kind::exported_services)
+  if (!entry)
     return std::nullopt;
   model::config_entry made;
   made.name = entry->text("Name");
@@ -193,6 +202,7 @@ std::optional<model::config_entry> consul_config_entry(const value& from) {
   for (auto& [key, one] : entry->members("Meta"))
     map_reader::read(one, made.meta[key]);
   take_indexes(made, *entry);
+  normalize(made);
   PRAETOR_ASSERT(kind_of(made) == *kind);
   return made;
 }

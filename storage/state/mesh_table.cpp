@@ -1,6 +1,7 @@
 #include "storage/state/mesh_table.hpp"
 
 #include "protocol/base/uuid.hpp"
+#include "protocol/model/mesh/entries/entry_codec.hpp"
 
 #include <algorithm>
 #include <map>
@@ -18,11 +19,13 @@ std::string key_of(model::entry_kind kind, std::string_view name) {
 // it names.
 bool has_equal_links(const model::config_entry& a,
                      const model::config_entry& b) {
-  if (auto* one = std::get_if<model::ingress_gateway>(&a.body)) {
-    auto* other = std::get_if<model::ingress_gateway>(&b.body);
-    return other && one->listeners == other->listeners;
-  }
-  return a.body == b.body;
+  PRAETOR_ASSERT(kind_of(a) == kind_of(b));
+  auto before = without_named_fields(a.body);
+  auto after = without_named_fields(b.body);
+  if (auto* ingress = std::get_if<model::ingress_gateway>(&before))
+    return ingress->listeners ==
+           std::get<model::ingress_gateway>(after).listeners;
+  return before == after;
 }
 
 bool is_gateway(model::entry_kind kind) {

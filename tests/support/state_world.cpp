@@ -311,29 +311,16 @@ entry_kind random_kind(prng& random) {
   return static_cast<entry_kind>(random.below(std::size(entry_kind_names)));
 }
 
-// Whether later releases gave the kind fields that only proxies act on.
-bool may_have_later(entry_kind kind) {
-  return kind == entry_kind::service_defaults ||
-         kind == entry_kind::proxy_defaults ||
-         kind == entry_kind::service_resolver ||
-         kind == entry_kind::ingress_gateway;
-}
-
 config_entry random_entry(prng& random, const std::string& name) {
   config_entry made;
   made.name = name;
   auto kind = random_kind(random);
   made.body = blank_body(kind);
-  std::visit(
-      [](auto& body) {
-        if constexpr (is_kept<std::decay_t<decltype(body)>>)
-          body.fields.json = "{}";
-      },
-      made.body);
   if (auto* gateway = std::get_if<terminating_gateway>(&made.body))
     gateway->services = std::vector<linked_service>{{"*", "", "", "", ""}};
-  if (may_have_later(kind) && random.below(4) == 0)
-    made.later.json = R"({"Mode":"direct"})";
+  if (auto* defaults = std::get_if<service_defaults>(&made.body);
+      defaults && random.below(4) == 0)
+    defaults->mode = "direct";
   return made;
 }
 

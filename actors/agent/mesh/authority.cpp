@@ -6,6 +6,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "http/pki/mesh_certificates.hpp"
 #include "http/records/decode_mesh.hpp"
+#include "http/records/entries/service_intentions.hpp"
 #include "storage/state/mesh_reads.hpp"
 
 namespace praetor::actors {
@@ -19,6 +20,33 @@ plan_secondary_ca(const http::agent::set_authority& initial) {
   command.provider = initial.provider;
   command.config_json = initial.config_json;
   return command;
+}
+
+struct bootstrap_entry {
+  std::string key; // KIND/NAME
+  model::mesh_change creation;
+};
+
+// Nothing if the entry exists already. The configuration has been validated.
+std::optional<bootstrap_entry>
+plan_bootstrap_entry(const std::string& json, const storage::mesh_table& mesh,
+                     std::chrono::milliseconds now) {
+  if (auto parsed = http::read_service_intentions(json); parsed && *parsed) {
+    auto& [name, sources, fault] = **parsed;
+    auto destination = model::parse_end(name);
+    if (!mesh.intentions_for(destination, std::nullopt).empty())
+      return std::nullopt;
+    http::entries::stamp_sources(sources, span(now).count(), make_uuid);
+    return bootstrap_entry{
+        std::string(http::intentions_kind) + "/" + name,
+        model::intentions_set{destination, std::nullopt, sources, true, 0}};
+  }
+  auto entry = http::read_config_entry(json);
+  if (!entry || mesh.find(kind_of(*entry), entry->name))
+    return std::nullopt;
+  return bootstrap_entry{std::string(model::name_of(kind_of(*entry))) + "/" +
+                             entry->name,
+                         model::config_put{*entry, true, 0}};
 }
 
 void bootstrap_ca(caf::scheduled_actor* self, const agent_context& context) {
@@ -48,15 +76,13 @@ void bootstrap_config_entries(caf::scheduled_actor* self,
                               const agent_context& context) {
   auto snapshot = context.published->state.newest();
   for (auto& json : context.config().config_entries) {
-    auto entry = http::read_config_entry(json);
-    if (!entry ||
-        storage::mesh_of(*snapshot).find(kind_of(*entry), entry->name))
+    auto entry =
+        plan_bootstrap_entry(json, storage::mesh_of(*snapshot),
+                             std::chrono::milliseconds(context.wall_ms()));
+    if (!entry)
       continue;
-    auto name =
-        std::string(model::name_of(kind_of(*entry))) + "/" + entry->name;
-    propose_mesh_change(self, context,
-                        model::config_put{*std::move(entry), true, 0},
-                        [name](const model::outcome& outcome) {
+    propose_mesh_change(self, context, entry->creation,
+                        [name = entry->key](const model::outcome& outcome) {
                           if (outcome.failure.code != errc::ok)
                             log::error("agent.server: Failed to apply "
                                        "configuration entry {}: {}",
@@ -95,8 +121,13 @@ void propose_mesh_change(
     return done(failed_mesh_change(
         errc::unavailable, "this change requires all servers to be "
                            "upgraded; see 'praetor operator features'"));
+  auto adapted = change;
+  if (!context.published->gossip.allows(gossip::feature_id::current_api))
+    if (auto ok = adapt_to_older_servers(adapted); !ok)
+      return done(
+          failed_mesh_change(ok.failure().code, ok.failure().text.c_str()));
   auto bytes = std::make_shared<const std::string>(
-      model::encode(model::mesh_command{model::encode_change(change)}));
+      model::encode(model::mesh_command{model::encode_change(adapted)}));
   request(self, context.cluster, at::propose::value, proposal{std::move(bytes)})
       .then(done, [done](caf::error&) {
         done(failed_mesh_change(errc::in_doubt,

@@ -53,8 +53,7 @@ mesh_changes diff_config_entries(const storage::mesh_table& local,
       changes.push_back(model::config_remove{kind_of(*entry), entry->name});
   for (auto& entry : primary_entries) {
     auto replica = local.find(kind_of(entry), entry.name);
-    if (!replica || replica->body != entry.body ||
-        replica->meta != entry.meta || replica->later != entry.later)
+    if (!replica || replica->body != entry.body || replica->meta != entry.meta)
       changes.push_back(model::config_put{std::move(entry), false, 0});
   }
   return changes;

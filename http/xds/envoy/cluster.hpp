@@ -71,6 +71,8 @@ inline constexpr int interval = 2;
 inline constexpr int base_ejection_time = 3;
 inline constexpr int max_ejection_percent = 4;
 inline constexpr int enforcing_consecutive_5xx = 5;
+inline constexpr int consecutive_gateway_failure = 10;
+inline constexpr int enforcing_consecutive_gateway_failure = 11;
 inline constexpr int always_eject_one_host = 25;
 } // namespace outlier_detection
 

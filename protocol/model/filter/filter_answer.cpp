@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/model/filter/filter.hpp"
+#include "protocol/model/mesh/entries/entry_filter.hpp"
 #include "protocol/model/mesh/mesh_answer.hpp"
 
 #include <optional>
@@ -123,6 +124,17 @@ tags_by_service group_by_service(const entry_list& instances) {
 
 result<read_answer> filtered(read_answer answer, const read_query& query,
                              pattern_compiler compile) {
+  if (query.kind == query_kind::config_entries && !query.filter.empty() &&
+      query.name == name_of(entry_kind::service_defaults)) {
+    auto& records = std::get<mesh_answer_ptr>(answer.records);
+    PRAETOR_ASSERT(records);
+    auto entries = std::get<config_entry_list>(records->what);
+    if (auto ok = filter_service_defaults(entries, query.filter, compile); !ok)
+      return ok.failure();
+    records =
+        std::make_shared<const mesh_answer>(mesh_answer{std::move(entries)});
+    return answer;
+  }
   auto kind = kind_of_records(query.kind);
   if (query.filter.empty() || !kind)
     return answer;

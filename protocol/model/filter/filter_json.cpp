@@ -180,11 +180,6 @@ bool json_any(std::string_view json, const std::vector<std::string_view>& path,
   return judge(scalar_text(value));
 }
 
-bool json_has_text(std::string_view json,
-                   const std::vector<std::string_view>& path) {
-  return json_any(json, path, "", [](auto& text) { return !text.empty(); });
-}
-
 std::size_t json_count(std::string_view json,
                        const std::vector<std::string_view>& path) {
   for (auto name : path) {
@@ -201,14 +196,28 @@ std::size_t json_count(std::string_view json,
   return count;
 }
 
-std::map<std::string, std::string_view> json_members(std::string_view json,
-                                                     std::string_view name) {
-  std::map<std::string, std::string_view> members;
-  any_member(member_of(json, name).value_or(""), [&](auto& key, auto value) {
-    members.emplace(fold(key), value);
+json_member_list json_members(std::string_view object) {
+  json_member_list members;
+  any_member(object, [&](auto& key, auto value) {
+    PRAETOR_ASSERT(value.size() < object.size());
+    members.emplace_back(key, value);
     return false;
   });
   return members;
+}
+
+std::vector<std::string_view> json_items(std::string_view array) {
+  std::vector<std::string_view> items;
+  (void)any_item(array, [&](std::string_view item) {
+    PRAETOR_ASSERT(item.size() < array.size());
+    items.push_back(item);
+    return false;
+  });
+  return items;
+}
+
+std::string json_scalar(std::string_view value) {
+  return scalar_text(value);
 }
 
 } // namespace praetor::model

@@ -21,17 +21,16 @@ using json_judge = std::function<bool(const std::string&)>;
 bool json_any(std::string_view json, const std::vector<std::string_view>& path,
               const std::string& absent, const json_judge& judge);
 
-/// Whether the names lead to a text that is not empty.
-bool json_has_text(std::string_view json,
-                   const std::vector<std::string_view>& path);
-
 /// The items of the array that the names lead to; 0 when there is none.
 std::size_t json_count(std::string_view json,
                        const std::vector<std::string_view>& path);
 
-/// The members of the object that is the member `name`, by their names in lower
-/// case: one pass for a caller that looks many of them up.
-std::map<std::string, std::string_view> json_members(std::string_view json,
-                                                     std::string_view name);
+/// The names and the JSON values of an object's members, in order.
+using json_member_list = std::vector<std::pair<std::string, std::string_view>>;
+json_member_list json_members(std::string_view object);
+/// The JSON values in an array.
+std::vector<std::string_view> json_items(std::string_view array);
+/// A string without quotes and escapes; any other value as it is.
+std::string json_scalar(std::string_view value);
 
 } // namespace praetor::model

@@ -2,7 +2,6 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/duration.hpp"
-#include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/local_state.hpp"
 
@@ -49,28 +48,20 @@ struct normalizer {
     if (!x.routes)
       return;
     for (auto& route : *x.routes) {
-      if (!route.match || !route.match->http ||
-          route.match->http->methods.empty())
-        continue;
-      for (auto& method : route.match->http->methods)
-        method = upper(method);
-      if (route.destination && route.destination->name_space.empty())
-        route.destination->name_space = default_namespace;
+      if (route.match && route.match->http)
+        for (auto& method : route.match->http->methods)
+          method = upper(method);
     }
   }
-  void operator()(kept_entry<entry_kind::mesh>&) const { name = mesh_settings; }
-  template <entry_kind kind>
-  void operator()(kept_entry<kind>&) const {}
-  void operator()(service_splitter&) const {}
-  void operator()(service_resolver&) const {}
+  void operator()(mesh_config&) const { name = mesh_settings; }
   void operator()(ingress_gateway& x) const {
     if (!x.listeners)
       return;
     for (auto& one : *x.listeners)
       one.protocol = one.protocol.empty() ? "tcp" : lower(one.protocol);
   }
-  void operator()(terminating_gateway&) const {}
-  void operator()(exported_services&) const {}
+  template <class Other>
+  void operator()(Other&) const {}
 };
 
 std::string fault_of_header(const header_match& x) {
@@ -152,22 +143,6 @@ std::string fault_of_subset_name(const std::string& name) {
   return {};
 }
 
-bool is_domain_name(std::string_view host) {
-  if (host.empty() || host.size() > host_bytes_max || host == ".")
-    return host == ".";
-  if (host.back() == '.')
-    host.remove_suffix(1);
-  while (true) {
-    auto dot = std::min(host.find('.'), host.size());
-    if (dot == 0 || dot > subset_bytes_max)
-      return false;
-    if (dot == host.size())
-      return true;
-    PRAETOR_ASSERT(dot < host.size());
-    host.remove_prefix(dot + 1);
-  }
-}
-
 std::string fault_of_host(const std::string& host, bool has_tls) {
   if (host == any_service)
     return has_tls ? "Host '*' is not allowed when TLS is enabled, all hosts "
@@ -186,7 +161,8 @@ std::string fault_of_host(const std::string& host, bool has_tls) {
 }
 
 // The errors name the listener's port where Consul's do.
-std::string fault_of_services(const ingress_listener& x, bool has_tls) {
+std::string fault_of_services(const ingress_listener& x, bool has_tls,
+                              bool is_strict) {
   auto on = " (listener on port " + std::to_string(x.port) + ")";
   std::set<std::string> hosts;
   static const std::vector<ingress_service> nothing;
@@ -214,7 +190,8 @@ std::string fault_of_services(const ingress_listener& x, bool has_tls) {
   if (services.empty())
     return "No service declared for listener with port " +
            std::to_string(x.port);
-  if (x.protocol != "http" && services.size() > 1)
+  if ((is_strict ? x.protocol != "http" : x.protocol == "tcp") &&
+      services.size() > 1)
     return "Multiple services per listener are only supported for protocol = "
            "'http'" +
            on;
@@ -222,7 +199,7 @@ std::string fault_of_services(const ingress_listener& x, bool has_tls) {
 }
 
 // Of the part behind "Services[n]". Peers need not be there yet.
-std::string fault_of_export(const exported_service& x) {
+std::string fault_of_export(const exported_service& x, bool is_strict) {
   if (x.name.empty())
     return ": service name cannot be empty";
   if (!x.name_space.empty() && x.name_space != default_namespace)
@@ -231,6 +208,8 @@ std::string fault_of_export(const exported_service& x) {
     return ": must have at least one consumer";
   for (std::size_t i = 0; i < x.consumers.size(); ++i) {
     auto& to = x.consumers[i];
+    if (!is_strict && to == service_consumer{default_partition, "", ""})
+      continue;
     auto at = ".Consumers[" + std::to_string(i) + "]: ";
     if (!to.partition.empty() || !to.sameness_group.empty())
       return at + "partitions and sameness groups are Consul Enterprise "
@@ -245,12 +224,12 @@ std::string fault_of_export(const exported_service& x) {
 
 struct checker {
   const std::string& name;
-  const free_object& later;
+  bool is_strict;
 
   std::string operator()(const service_defaults&) const { return {}; }
   std::string operator()(const proxy_defaults&) const { return {}; }
-  template <entry_kind kind>
-  std::string operator()(const kept_entry<kind>&) const {
+  template <class Other>
+  std::string operator()(const Other&) const {
     return name.empty() ? "Name is required" : "";
   }
 
@@ -272,7 +251,10 @@ struct checker {
     std::int64_t sum = 0;
     for (auto& one : x.splits) {
       auto& service = one.service.empty() ? name : one.service;
-      if (!seen.insert({service, one.subset, one.name_space}).second)
+      bool may_repeat =
+          !is_strict && (one.request_headers || one.response_headers);
+      if (!may_repeat &&
+          !seen.insert({service, one.subset, one.name_space}).second)
         return "split destination occurs more than once: service=" +
                quoted(service) + ", subset=" + quoted(one.subset) +
                ", namespace=" + quoted(one.name_space);
@@ -298,11 +280,8 @@ struct checker {
     if (x.redirect)
       if (auto fault = fault_of_redirect(x); !fault.empty())
         return fault;
-    auto later_failover = json_members(later.json, "Failover");
     for (auto& [subset, where] : x.failover)
-      if (auto fault = fault_of_failover(x, subset, where,
-                                         later_failover[lower(subset)]);
-          !fault.empty())
+      if (auto fault = fault_of_failover(x, subset, where); !fault.empty())
         return "Bad Failover[" + quoted(subset) + "]" + fault;
     if (x.connect_timeout < span{})
       return "Bad ConnectTimeout '" + format_duration(x.connect_timeout) +
@@ -315,8 +294,7 @@ struct checker {
     auto& to = *x.redirect;
     if (!x.failover.empty())
       return "Redirect and Failover cannot both be set";
-    if (to == service_redirect{} &&
-        !json_has_text(later.json, {"Redirect", "Peer"}))
+    if (to == service_redirect{})
       return "Redirect is empty";
     if (to.service.empty() && !to.subset.empty())
       return "Redirect.ServiceSubset defined without Redirect.Service";
@@ -331,11 +309,10 @@ struct checker {
 
   std::string fault_of_failover(const service_resolver& x,
                                 const std::string& subset,
-                                const service_failover& to,
-                                std::string_view later_json) const {
+                                const service_failover& to) const {
     if (subset != any_service && !x.subsets.contains(subset))
       return ": not a valid subset";
-    if (to == service_failover{} && json_count(later_json, {"Targets"}) == 0)
+    if (to == service_failover{})
       return " one of Service, ServiceSubset, Namespace, or Datacenters is "
              "required";
     bool is_own = to.service.empty() || to.service == name;
@@ -360,7 +337,8 @@ struct checker {
           one.protocol != "http2" && one.protocol != "grpc")
         return "protocol must be 'tcp', 'http', 'http2', or 'grpc'. '" +
                one.protocol + "' is an unsupported protocol";
-      if (auto fault = fault_of_services(one, x.tls.enabled); !fault.empty())
+      if (auto fault = fault_of_services(one, x.tls.enabled, is_strict);
+          !fault.empty())
         return fault;
     }
     return {};
@@ -390,45 +368,21 @@ struct checker {
     if (name != default_partition)
       return "exported-services Name must be \"default\"";
     for (std::size_t i = 0; i < x.services.size(); ++i)
-      if (auto fault = fault_of_export(x.services[i]); !fault.empty())
+      if (auto fault = fault_of_export(x.services[i], is_strict);
+          !fault.empty())
         return "Services[" + std::to_string(i) + "]" + fault;
     return {};
   }
 };
 
-struct relations {
-  std::set<std::string>& found;
-
-  void add(const std::string& name) const {
-    if (!name.empty() && name != any_service)
-      found.insert(name);
-  }
-  void operator()(const service_router& x) const {
-    if (x.routes)
-      for (auto& one : *x.routes)
-        if (one.destination)
-          add(one.destination->service);
-  }
-  void operator()(const service_splitter& x) const {
-    for (auto& one : x.splits)
-      add(one.service);
-  }
-  void operator()(const service_resolver& x) const {
-    if (x.redirect)
-      add(x.redirect->service);
-    for (auto& [subset, to] : x.failover)
-      add(to.service);
-  }
-  void operator()(const ingress_gateway& x) const {
-    if (x.listeners)
-      for (auto& listener : *x.listeners)
-        if (listener.services)
-          for (auto& one : *listener.services)
-            add(one.name);
-  }
-  template <class Other>
-  void operator()(const Other&) const {}
-};
+status check_with(const config_entry& entry, const checker& rules) {
+  std::vector<std::string> faults;
+  check_meta(entry.meta, faults);
+  if (!faults.empty())
+    return bad(joined_faults(faults));
+  auto fault = std::visit(rules, entry.body);
+  return fault.empty() ? status() : status(bad(std::move(fault)));
+}
 
 template <std::size_t... places>
 entry_body blank_of(std::size_t which, std::index_sequence<places...>) {
@@ -459,6 +413,22 @@ entry_body blank_body(entry_kind kind) {
   return made;
 }
 
+bool is_domain_name(std::string_view host) {
+  if (host.empty() || host.size() > host_bytes_max || host == ".")
+    return host == ".";
+  if (host.back() == '.')
+    host.remove_suffix(1);
+  while (true) {
+    auto dot = std::min(host.find('.'), host.size());
+    if (dot == 0 || dot > subset_bytes_max)
+      return false;
+    if (dot == host.size())
+      return true;
+    PRAETOR_ASSERT(dot < host.size());
+    host.remove_prefix(dot + 1);
+  }
+}
+
 void normalize(config_entry& entry) {
   std::visit(normalizer{entry.name}, entry.body);
 }
@@ -479,22 +449,11 @@ void check_meta(const string_map& meta, std::vector<std::string>& faults) {
 }
 
 status check_entry(const config_entry& entry) {
-  std::vector<std::string> faults;
-  check_meta(entry.meta, faults);
-  if (!faults.empty())
-    return bad(joined_faults(faults));
-  auto fault = std::visit(checker{entry.name, entry.later}, entry.body);
-  return fault.empty() ? status() : status(bad(std::move(fault)));
+  return check_with(entry, {entry.name, false});
 }
 
-std::vector<std::string> related_services(const config_entry& entry) {
-  std::set<std::string> found;
-  std::visit(relations{found}, entry.body);
-  PRAETOR_ASSERT(!found.contains(any_service));
-  // Requests that match no route go to the router's own service.
-  if (kind_of(entry) == entry_kind::service_router)
-    found.insert(entry.name);
-  return {found.begin(), found.end()};
+status check_entry_strictly(const config_entry& entry) {
+  return check_with(entry, {entry.name, true});
 }
 
 } // namespace praetor::model

@@ -7,6 +7,10 @@
 #include "protocol/base/ids.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"
+#include "protocol/model/mesh/entries/api_gateway.hpp"
+#include "protocol/model/mesh/entries/jwt_provider.hpp"
+#include "protocol/model/mesh/entries/mesh.hpp"
+#include "protocol/model/mesh/entries/proxy.hpp"
 #include "protocol/model/records.hpp"
 
 #include <cstdint>
@@ -19,17 +23,6 @@
 #include <vector>
 
 namespace praetor::model {
-
-/// How traffic to other datacenters is routed: "local", "remote" or "none";
-/// empty: the default.
-struct mesh_gateway_choice {
-  std::string mode;
-  friend bool operator==(const mesh_gateway_choice&,
-                         const mesh_gateway_choice&) = default;
-};
-inline bool is_gateway_mode(std::string_view mode) {
-  return mode.empty() || mode == "none" || mode == "local" || mode == "remote";
-}
 
 /// A path that a proxy serves to clients outside the mesh.
 struct exposed_path {
@@ -47,17 +40,23 @@ struct exposure {
   friend bool operator==(const exposure&, const exposure&) = default;
 };
 
-/// Any JSON object, as compact text; empty: none.
-struct free_object {
-  std::string json;
-  friend bool operator==(const free_object&, const free_object&) = default;
-};
-
 struct service_defaults {
   std::string protocol; // lower case; empty: "tcp"
   mesh_gateway_choice mesh_gateway;
   exposure expose;
   std::string external_sni;
+  std::string mode;
+  transparent_proxy_config transparent_proxy;
+  std::string mutual_tls_mode;
+  std::optional<upstream_config> upstreams;
+  std::optional<external_destination> destination;
+  int max_inbound_connections = 0;
+  int local_connect_timeout_ms = 0;
+  int local_request_timeout_ms = 0;
+  std::string balance_inbound_connections;
+  std::optional<service_rate_limits> rate_limits;
+  std::vector<envoy_extension> extensions;
+  std::optional<std::uint64_t> max_request_headers_kb;
   friend bool operator==(const service_defaults&,
                          const service_defaults&) = default;
 };
@@ -66,6 +65,11 @@ struct proxy_defaults {
   free_object config;
   mesh_gateway_choice mesh_gateway;
   exposure expose;
+  std::string mode;
+  transparent_proxy_config transparent_proxy;
+  std::string mutual_tls_mode;
+  access_logs_config access_logs;
+  std::vector<envoy_extension> extensions;
   friend bool operator==(const proxy_defaults&,
                          const proxy_defaults&) = default;
 };
@@ -98,6 +102,7 @@ struct http_match {
   std::vector<header_match> headers;
   std::vector<parameter_match> parameters;
   std::vector<std::string> methods;
+  bool case_insensitive = false;
   friend bool operator==(const http_match&, const http_match&) = default;
 };
 
@@ -115,6 +120,11 @@ struct route_destination {
   std::uint64_t retries = 0;
   bool retry_on_connect_failure = false;
   std::vector<std::uint64_t> retry_on_status_codes;
+  span idle_timeout{};
+  std::string partition;
+  std::vector<std::string> retry_on;
+  std::optional<header_modifiers> request_headers;
+  std::optional<header_modifiers> response_headers;
   friend bool operator==(const route_destination&,
                          const route_destination&) = default;
 };
@@ -143,6 +153,9 @@ struct service_split {
   std::string service; // empty: the splitter's own
   std::string subset;
   std::string name_space;
+  std::string partition;
+  std::optional<header_modifiers> request_headers;
+  std::optional<header_modifiers> response_headers;
   friend bool operator==(const service_split&, const service_split&) = default;
 };
 
@@ -164,6 +177,7 @@ struct service_redirect {
   std::string subset;
   std::string name_space;
   std::string datacenter;
+  std::string peer;
   friend bool operator==(const service_redirect&,
                          const service_redirect&) = default;
 };
@@ -173,6 +187,7 @@ struct service_failover {
   std::string subset;
   std::string name_space;
   std::vector<std::string> datacenters;
+  std::vector<resolver_target> targets;
   friend bool operator==(const service_failover&,
                          const service_failover&) = default;
 };
@@ -183,6 +198,8 @@ struct service_resolver {
   std::optional<service_redirect> redirect;
   std::map<std::string, service_failover> failover; // by subset, or "*"
   span connect_timeout{};
+  span request_timeout{};
+  std::optional<load_balancer_config> load_balancer;
   friend bool operator==(const service_resolver&,
                          const service_resolver&) = default;
 };
@@ -190,6 +207,14 @@ struct service_resolver {
 struct ingress_service {
   std::string name; // or "*": all of the listener's protocol
   std::optional<std::vector<std::string>> hosts;
+  std::optional<gateway_service_tls> tls;
+  std::optional<header_modifiers> request_headers;
+  std::optional<header_modifiers> response_headers;
+  std::uint64_t max_connections = 0;
+  std::uint64_t max_pending_requests = 0;
+  std::uint64_t max_concurrent_requests = 0;
+  std::optional<passive_health_check> passive_check;
+  string_map meta;
   friend bool operator==(const ingress_service&,
                          const ingress_service&) = default;
 };
@@ -198,18 +223,15 @@ struct ingress_listener {
   int port = 0;
   std::string protocol;
   std::optional<std::vector<ingress_service>> services;
+  std::optional<gateway_tls> tls;
   friend bool operator==(const ingress_listener&,
                          const ingress_listener&) = default;
-};
-
-struct gateway_tls {
-  bool enabled = false;
-  friend bool operator==(const gateway_tls&, const gateway_tls&) = default;
 };
 
 struct ingress_gateway {
   gateway_tls tls;
   std::optional<std::vector<ingress_listener>> listeners;
+  std::optional<ingress_defaults> defaults;
   friend bool operator==(const ingress_gateway&,
                          const ingress_gateway&) = default;
 };
@@ -221,6 +243,7 @@ struct linked_service {
   std::string cert_file;
   std::string key_file;
   std::string sni;
+  bool disable_auto_host_rewrite = false;
   friend bool operator==(const linked_service&,
                          const linked_service&) = default;
 };
@@ -287,29 +310,12 @@ inline constexpr std::string_view entry_kind_names[] = {
     "tcp-route",
 };
 
-/// An entry that only proxies and gateways act on: kept for those who read it.
-/// Its fields are compact JSON in the names and the order of Consul, so that
-/// fields of later releases need no other format on disk.
-template <entry_kind kind>
-struct kept_entry {
-  free_object fields;
-  friend bool operator==(const kept_entry&, const kept_entry&) = default;
-};
-
-template <class Body>
-inline constexpr bool is_kept = false;
-template <entry_kind kind>
-inline constexpr bool is_kept<kept_entry<kind>> = true;
-
-using entry_body = std::variant<
-    service_defaults, proxy_defaults, service_router, service_splitter,
-    service_resolver, ingress_gateway, terminating_gateway, exported_services,
-    kept_entry<entry_kind::api_gateway>,
-    kept_entry<entry_kind::file_system_certificate>,
-    kept_entry<entry_kind::http_route>,
-    kept_entry<entry_kind::inline_certificate>,
-    kept_entry<entry_kind::jwt_provider>, kept_entry<entry_kind::mesh>,
-    kept_entry<entry_kind::tcp_route>>;
+using entry_body =
+    std::variant<service_defaults, proxy_defaults, service_router,
+                 service_splitter, service_resolver, ingress_gateway,
+                 terminating_gateway, exported_services, api_gateway,
+                 file_system_certificate, http_route, inline_certificate,
+                 jwt_provider, mesh_config, tcp_route>;
 
 /// Kind and name are the key. Names ignore letter case.
 struct config_entry {
@@ -320,8 +326,6 @@ struct config_entry {
   modify_index modified = 0;
   /// For gateways: when the services that they name last changed.
   modify_index linked = 0;
-  /// Fields of later releases that only proxies act on, as in `kept_entry`.
-  free_object later;
 
   friend bool operator==(const config_entry&, const config_entry&) = default;
 };
@@ -352,8 +356,19 @@ entry_body blank_body(entry_kind kind);
 
 /// Fills in defaults and unifies different spellings.
 void normalize(config_entry& entry);
-/// Validates the entry by itself. Errors are worded as in Consul.
+/// The rules that every stored entry satisfies. Servers check them when they
+/// apply the log, so new restrictions belong into http/records/entries/.
+/// Errors are worded as in Consul.
 status check_entry(const config_entry& entry);
+/// The same with three restrictions of servers without the `current-api`
+/// feature: one split per destination, one service per gRPC or HTTP/2 ingress
+/// listener, and only peers as consumers.
+status check_entry_strictly(const config_entry& entry);
+
+bool is_domain_name(std::string_view host);
+inline bool is_http_like(std::string_view protocol) {
+  return protocol == "http" || protocol == "http2" || protocol == "grpc";
+}
 
 /// Adds the errors in a record's user-defined metadata to `faults`.
 void check_meta(const string_map& meta, std::vector<std::string>& faults);

@@ -91,7 +91,51 @@ status check_listeners(const config_entry& gateway,
   return {};
 }
 
+struct relations {
+  std::set<std::string>& found;
+
+  void add(const std::string& name) const {
+    if (!name.empty() && name != any_service)
+      found.insert(name);
+  }
+  void operator()(const service_router& x) const {
+    if (x.routes)
+      for (auto& one : *x.routes)
+        if (one.destination)
+          add(one.destination->service);
+  }
+  void operator()(const service_splitter& x) const {
+    for (auto& one : x.splits)
+      add(one.service);
+  }
+  void operator()(const service_resolver& x) const {
+    if (x.redirect)
+      add(x.redirect->service);
+    for (auto& [subset, to] : x.failover)
+      add(to.service);
+  }
+  void operator()(const ingress_gateway& x) const {
+    if (x.listeners)
+      for (auto& listener : *x.listeners)
+        if (listener.services)
+          for (auto& one : *listener.services)
+            add(one.name);
+  }
+  template <class Other>
+  void operator()(const Other&) const {}
+};
+
 } // namespace
+
+std::vector<std::string> related_services(const config_entry& entry) {
+  std::set<std::string> found;
+  std::visit(relations{found}, entry.body);
+  PRAETOR_ASSERT(!found.contains(any_service));
+  // Requests that match no route go to the router's own service.
+  if (kind_of(entry) == entry_kind::service_router)
+    found.insert(entry.name);
+  return {found.begin(), found.end()};
+}
 
 status check_permitted(const entry_source& entries,
                        const std::string& service) {
@@ -101,7 +145,7 @@ status check_permitted(const entry_source& entries,
   if (!chain)
     return chain.failure();
   auto& protocol = chain->protocol;
-  if (protocol == "http" || protocol == "http2" || protocol == "grpc")
+  if (is_http_like(protocol))
     return {};
   return bad_input("service " + quoted(service) + " has protocol " +
                    quoted(protocol) +

@@ -1,7 +1,6 @@
 #include "protocol/model/mesh/discovery_chain.hpp"
 
 #include "protocol/base/assert.hpp"
-#include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/chain_hash.hpp"
 
@@ -20,10 +19,6 @@ constexpr span connect_timeout_default = std::chrono::seconds(5);
 /// multiply without end.
 constexpr std::size_t chain_depth_max = 64;
 constexpr std::size_t chain_splits_max = 4096;
-
-bool is_http_like(std::string_view protocol) {
-  return protocol == "http" || protocol == "http2" || protocol == "grpc";
-}
 
 std::string joined(const std::vector<std::string>& steps) {
   std::string out;
@@ -234,8 +229,7 @@ private:
                          joined(way) + "]");
       auto* body = entry ? &std::get<service_resolver>(entry->body) : nullptr;
       // There are no peers here, and their services are not ours of that name.
-      if (body && body->redirect &&
-          !json_has_text(entry->later.json, {"Redirect", "Peer"})) {
+      if (body && body->redirect && body->redirect->peer.empty()) {
         auto& to = *body->redirect;
         auto next =
             moved(where, to.service, to.subset, to.name_space, to.datacenter);
@@ -290,16 +284,29 @@ private:
       auto next = moved(where, to.service, to.subset, to.name_space, one);
       if (next.id() == where.id())
         continue;
-      auto settled = settle(next);
-      if (!settled)
-        return settled.failure();
-      auto& [there, theirs] = *settled;
-      if (!out_.targets.contains(there.id()))
-        if (auto ok = describe(there, theirs); !ok)
-          return ok.failure();
-      targets.push_back(there.id());
+      if (auto ok = add_failover(next, targets); !ok)
+        return ok.failure();
     }
+    // A target that does not resolve is skipped. Failing would reject log
+    // entries that servers of earlier releases apply.
+    for (auto& [service, subset, name_space, datacenter, peer] : to.targets)
+      if (auto next = moved(where, service, subset, name_space, datacenter);
+          peer.empty() && next.id() != where.id())
+        (void)add_failover(next, targets);
     return targets;
+  }
+
+  status add_failover(const place& next, std::vector<std::string>& targets) {
+    auto settled = settle(next);
+    if (!settled)
+      return settled.failure();
+    auto& [target, resolver] = *settled;
+    if (!out_.targets.contains(target.id()))
+      if (auto ok = describe(target, resolver); !ok)
+        return ok.failure();
+    PRAETOR_ASSERT(out_.targets.contains(target.id()));
+    targets.push_back(target.id());
+    return {};
   }
 
   // Stores the target and returns the resolver that leads to it.
@@ -473,17 +480,6 @@ private:
 };
 
 } // namespace
-
-std::string_view type_of(const chain_node& node) {
-  constexpr std::string_view types[] = {"router", "splitter", "resolver"};
-  static_assert(std::size(types) ==
-                std::variant_size_v<decltype(chain_node::what)>);
-  return types[node.what.index()];
-}
-
-std::string key_of(const chain_node& node) {
-  return std::string(type_of(node)) + ":" + node.name;
-}
 
 result<compiled_chain> compile_chain(const chain_request& asked,
                                      const entry_source& entries) {

@@ -92,9 +92,16 @@ struct chain_node {
 };
 
 /// "router", "splitter" or "resolver".
-std::string_view type_of(const chain_node& node);
+inline std::string_view type_of(const chain_node& node) {
+  constexpr std::string_view types[] = {"router", "splitter", "resolver"};
+  static_assert(std::size(types) ==
+                std::variant_size_v<decltype(chain_node::what)>);
+  return types[node.what.index()];
+}
 /// Type and name: the key of the node in `compiled_chain::nodes`.
-std::string key_of(const chain_node& node);
+inline std::string key_of(const chain_node& node) {
+  return std::string(type_of(node)) + ":" + node.name;
+}
 
 struct compiled_chain {
   std::string service;

@@ -6,7 +6,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/model/later_fields.hpp"
-#include "protocol/model/mesh/config_fields.hpp"
+#include "protocol/model/mesh/entries/entry_codec.hpp"
 
 #include <algorithm>
 
@@ -19,37 +19,29 @@ using archive::is_a;
 using archive::reader;
 using archive::writer;
 
-// Set in the byte of the kind if a text with later fields follows the body.
-constexpr std::uint8_t has_later = 0x80;
+// Replaces the position of a `config_put` that `needs_current_api`. Earlier
+// releases logged such entries under the usual position and then rejected
+// them, so a replay has to reject those as well.
+constexpr std::uint8_t relaxed_put_tag = 0x40;
+static_assert(std::variant_size_v<any_mesh_change> <= relaxed_put_tag);
 
-void body_fields(writer& w, const entry_body& x, const free_object& later) {
-  auto kind = static_cast<std::uint8_t>(x.index());
-  PRAETOR_ASSERT((kind & has_later) == 0);
-  bool is_later = !later.json.empty();
-  w.out.u8(static_cast<std::uint8_t>(is_later ? kind | has_later : kind));
-  std::visit([&](auto& one) { archive::plain<writer>{w}.value(one); }, x);
-  if (is_later)
-    w.text(later.json);
-}
-
-void body_fields(reader& r, entry_body& x, free_object& later) {
-  auto first = r.in.u8();
-  auto kind = static_cast<std::uint8_t>(first & ~has_later);
-  r.bad = r.bad || kind > static_cast<std::uint8_t>(entry_kind_last);
-  if (r.failed())
-    return;
-  x = blank_body(static_cast<entry_kind>(kind));
-  PRAETOR_ASSERT(x.index() == kind);
-  std::visit([&](auto& one) { archive::plain<reader>{r}.value(one); }, x);
-  if ((first & has_later) != 0)
-    r.text(later.json);
-}
+template <std::size_t tag, class Change>
+constexpr bool has_stored_tag =
+    std::is_same_v<std::variant_alternative_t<tag, any_mesh_change>, Change>;
+static_assert(has_stored_tag<0, config_put>);
+static_assert(has_stored_tag<1, config_remove>);
+static_assert(has_stored_tag<2, intention_put>);
+static_assert(has_stored_tag<3, intention_remove>);
+static_assert(has_stored_tag<4, authority_set>);
+static_assert(has_stored_tag<5, roots_remove>);
+static_assert(has_stored_tag<6, intentions_set>);
+static_assert(has_stored_tag<7, config_remove_if>);
 
 template <class Archive, is_a<config_entry> T>
 void fields(Archive& a, T& x) {
-  auto& [name, body, meta, created, modified, linked, later] = x;
+  auto& [name, body, meta, created, modified, linked] = x;
   a.text(name);
-  body_fields(a, body, later);
+  body_fields(a, body);
   as_text_map(a, meta);
   a.number(created);
   a.number(modified);
@@ -217,7 +209,8 @@ PRAETOR_COPIES(mesh_change);
 
 std::string encode_change(const mesh_change& what) {
   auto bytes = archive::written([&](writer& w) {
-    w.out.u8(static_cast<std::uint8_t>(what.index()));
+    w.out.u8(needs_current_api(what) ? relaxed_put_tag
+                                     : static_cast<std::uint8_t>(what.index()));
     std::visit([&](auto& one) { fields(w, one); }, what);
   });
   PRAETOR_ASSERT(bytes.size() > 1);
@@ -238,13 +231,57 @@ bool is_of_later_release(const mesh_change& what) {
     return std::any_of(set->all.begin(), set->all.end(), is_later);
   auto* put = std::get_if<config_put>(&what);
   return put && (kind_of(put->entry) >= entry_kind::exported_services ||
-                 !put->entry.later.json.empty());
+                 has_named_fields(put->entry.body));
+}
+
+bool needs_current_api(const mesh_change& change) {
+  auto* put = std::get_if<config_put>(&change);
+  if (!put)
+    return false;
+  auto entry = put->entry;
+  normalize(entry);
+  return !check_entry_strictly(entry) && check_entry(entry);
+}
+
+status adapt_to_older_servers(mesh_change& change) {
+  auto* put = std::get_if<config_put>(&change);
+  if (needs_current_api(change))
+    return fail(errc::unavailable,
+                "this config entry requires the current-api feature (see "
+                "'praetor operator features'): upgrade all servers first");
+  auto* router = put ? std::get_if<service_router>(&put->entry.body) : nullptr;
+  if (!router || !router->routes)
+    return {};
+  for (auto& [match, destination] : *router->routes)
+    if (match && match->http && !match->http->methods.empty() && destination &&
+        destination->name_space.empty())
+      destination->name_space = default_namespace;
+  return {};
+}
+
+status adapt_to_older_servers(mesh_command& command) {
+  auto change = decode_change(command.change);
+  if (!change)
+    return change.failure();
+  if (auto ok = adapt_to_older_servers(*change); !ok)
+    return ok;
+  command.change = encode_change(*change);
+  PRAETOR_ASSERT(command.change.front() != relaxed_put_tag);
+  return {};
 }
 
 result<mesh_change> decode_change(std::string_view bytes) {
-  return decode_by<mesh_change>(bytes, [](reader& r, mesh_change& made) {
-    change_fields(r, made, r.in.u8());
-  });
+  bool is_relaxed = false;
+  auto change =
+      decode_by<mesh_change>(bytes, [&](reader& r, mesh_change& made) {
+        auto tag = r.in.u8();
+        is_relaxed = tag == relaxed_put_tag;
+        change_fields(r, made, is_relaxed ? 0 : tag);
+      });
+  if (change && !is_relaxed && needs_current_api(*change))
+    return bad_input("the config entry is not valid in the release of the "
+                     "agent that wrote it");
+  return change;
 }
 
 std::string encode_entry(const config_entry& entry) {

@@ -1,7 +1,6 @@
 #include "protocol/model/mesh/mesh_rights.hpp"
 
 #include "protocol/model/acl/permitted.hpp"
-#include "protocol/model/filter/filter_json.hpp"
 
 #include <algorithm>
 
@@ -42,15 +41,31 @@ bool wants_entries(const read_query& query) {
 
 // Whether the entry gives proxies a script, a module or raw Envoy settings.
 bool injects_code(const config_entry& entry) {
-  auto& json = entry.later.json;
-  for (auto* place : {"Defaults", "Overrides"})
-    for (auto* field : {"EnvoyListenerJSON", "EnvoyClusterJSON"})
-      if (json_has_text(json, {"UpstreamConfig", place, field}))
-        return true;
-  return json_any(json, {"EnvoyExtensions", "Name"}, "", [](auto& name) {
-    return equal_folded(name, "builtin/lua") ||
-           equal_folded(name, "builtin/wasm");
+  PRAETOR_ASSERT(kind_of(entry) == entry_kind::service_defaults);
+  auto& defaults = std::get<service_defaults>(entry.body);
+  auto is_raw = [](const upstream_settings& upstream) {
+    return !upstream.envoy_listener_json.empty() ||
+           !upstream.envoy_cluster_json.empty();
+  };
+  if (auto& upstreams = defaults.upstreams)
+    if ((upstreams->defaults && is_raw(*upstreams->defaults)) ||
+        std::ranges::any_of(upstreams->overrides, is_raw))
+      return true;
+  return std::ranges::any_of(defaults.extensions, [](auto& extension) {
+    return equal_folded(extension.name, "builtin/lua") ||
+           equal_folded(extension.name, "builtin/wasm");
   });
+}
+
+// The services to which the entry sends traffic.
+std::vector<std::string> destinations_of(const config_entry& entry) {
+  auto services = related_services(entry);
+  if (auto* resolver = std::get_if<service_resolver>(&entry.body))
+    for (auto& [subset, failover] : resolver->failover)
+      for (auto& target : failover.targets)
+        if (target.peer.empty() && !target.service.empty())
+          services.push_back(target.service);
+  return services;
 }
 
 // "kind/name"
@@ -193,7 +208,7 @@ status may_change(const authorizer& who, const config_entry& entry) {
       return ok;
   if (kind == entry_kind::ingress_gateway)
     return {};
-  for (auto& service : related_services(entry))
+  for (auto& service : destinations_of(entry))
     if (!equal_folded(service, entry.name))
       if (auto ok = require(who, resource::service, service, access::read); !ok)
         return ok;

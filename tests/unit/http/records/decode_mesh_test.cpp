@@ -29,6 +29,7 @@ TEST_CASE("names are read with underscores and without") {
       "mesh_gateway":{"mode":"local"},"external_sni":"x","expose":{
       "checks":true,"paths":[{"listener_port":1,"path":"/"}]})") ==
         R"({"Kind":"service-defaults","Name":"a","Protocol":"http",)"
+        R"("TransparentProxy":{},)"
         R"("MeshGateway":{"Mode":"local"},"Expose":{"Checks":true,"Paths":[)"
         R"({"ListenerPort":1,"Path":"/","ParsedFromCheck":false}]},)"
         R"("ExternalSNI":"x"})");
@@ -44,7 +45,7 @@ TEST_CASE("values become what they should be, if they can") {
   };
   auto with = [](const std::string& inner) {
     return R"({"Kind":"service-defaults","Name":"x","Protocol":"",)"
-           R"("MeshGateway":{},"Expose":)" +
+           R"("TransparentProxy":{},"MeshGateway":{},"Expose":)" +
            inner + "}";
   };
   CHECK(expose(R"({"Checks":"T"})") == with(R"({"Checks":true})"));
@@ -116,7 +117,8 @@ TEST_CASE("the configuration of proxies is free") {
   const std::string proxy = R"("Kind":"proxy-defaults","Name":"global",)";
   auto with = [&](const char* config) {
     return "{" + proxy + "\"Config\":" + config +
-           R"(,"MeshGateway":{},"Expose":{}})";
+           R"(,"TransparentProxy":{},"MeshGateway":{},"Expose":{},)"
+           R"("AccessLogs":{}})";
   };
   CHECK(shown(proxy + R"("Config":{"b":{"c":[1.5]},"a":1})") ==
         with(R"({"a":1,"b":{"c":[1.5]}})"));

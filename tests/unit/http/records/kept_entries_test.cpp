@@ -1,6 +1,8 @@
 #include "http/records/decode_mesh.hpp"
 #include "http/records/encode_mesh.hpp"
-#include "http/records/kept_entries.hpp"
+#include "http/records/mesh_checks.hpp"
+#include "protocol/model/mesh/entries/entry_codec.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 
 #include <doctest/doctest.h>
 
@@ -20,13 +22,15 @@ std::string shown(const std::string& body) {
   auto again = read_config_entry(out);
   REQUIRE(again);
   CHECK(*again == *entry);
+  auto stored = model::decode_entry(model::encode_entry(*entry));
+  CHECK((stored && *stored == *entry));
   return out;
 }
 
 std::string fault(const std::string& body) {
   auto entry = read_config_entry(body);
   REQUIRE(entry);
-  auto ok = check_kept(*entry);
+  auto ok = check_entry_rules(*entry);
   return ok ? "" : ok.failure().text;
 }
 
@@ -74,6 +78,7 @@ TEST_CASE("older kinds keep the fields that later releases gave them") {
       "upstream_config":{"defaults":{"connect_timeout_ms":5,"limits":{
       "max_connections":7}}},"MaxInboundConnections":9})") ==
         R"({"Kind":"service-defaults","Name":"w","Protocol":"http",)"
+        R"("TransparentProxy":{},)"
         R"("MeshGateway":{},"Expose":{},"UpstreamConfig":{"Defaults":)"
         R"({"ConnectTimeoutMs":5,"Limits":{"MaxConnections":7,)"
         R"("MaxPendingRequests":null,"MaxConcurrentRequests":null},)"
@@ -89,9 +94,7 @@ TEST_CASE("older kinds keep the fields that later releases gave them") {
            "MaxConnections":5}})"}) {
     auto read = read_config_entry(entry);
     REQUIRE(read);
-    CHECK_FALSE(read->later.json.empty());
-    bool is_text = read->later.json.find("3s") != std::string::npos;
-    CHECK(is_text == (kind_of(*read) == model::entry_kind::service_resolver));
+    CHECK(has_named_fields(read->body));
   }
 }
 
@@ -102,8 +105,8 @@ TEST_CASE("later fields within older ones stand in their places") {
       "5s","retry_on":["reset"],"request_headers":{"add":{"x":"1"}}}}]})") ==
         R"({"Kind":"service-router","Name":"w","Routes":[{"Match":{"HTTP":)"
         R"({"PathPrefix":"/a"}}},{"Match":{"HTTP":{"PathPrefix":"/b",)"
-        R"("CaseInsensitive":true}},"Destination":{"Service":"b",)"
-        R"("IdleTimeout":"5s","RetryOn":["reset"],"RequestHeaders":)"
+        R"("CaseInsensitive":true}},"Destination":{"IdleTimeout":"5s",)"
+        R"("Service":"b","RetryOn":["reset"],"RequestHeaders":)"
         R"({"Add":{"x":"1"}}}}],"CreateIndex":0,"ModifyIndex":0})");
   CHECK(shown(R"({"Kind":"service-splitter","Name":"w","Splits":[{"Weight":
       33.33},{"Weight":66.67,"ResponseHeaders":{"Remove":["x"]}}]})")
@@ -113,9 +116,10 @@ TEST_CASE("later fields within older ones stand in their places") {
       "TLSMinVersion":"TLSv1_2"},"Listeners":[{"Port":1,"Protocol":"http",
       "Services":[{"Name":"a","MaxConnections":7}],"TLS":{"Enabled":true}}]})")
             .find(R"("TLS":{"Enabled":true,"TLSMinVersion":"TLSv1_2"},)"
-                  R"("Listeners":[{"Port":1,"Protocol":"http","Services":[{)"
-                  R"("Name":"a","Hosts":null,"MaxConnections":7}],)"
-                  R"("TLS":{"Enabled":true}}])") != std::string::npos);
+                  R"("Listeners":[{"Port":1,"Protocol":"http",)"
+                  R"("TLS":{"Enabled":true},"Services":[{)"
+                  R"("Name":"a","Hosts":null,"MaxConnections":7}]}])") !=
+        std::string::npos);
   CHECK(shown(R"({"Kind":"terminating-gateway","Name":"g","Services":[{
       "Name":"a","DisableAutoHostRewrite":true}]})")
             .find(R"([{"Name":"a","DisableAutoHostRewrite":true}])") !=
@@ -152,7 +156,7 @@ TEST_CASE("an entry without later fields is kept as it ever was") {
            "Name":"a"}]})"}) {
     auto read = read_config_entry(entry);
     REQUIRE(read);
-    CHECK(read->later.json == "");
+    CHECK(!has_named_fields(read->body));
   }
 }
 
@@ -162,8 +166,9 @@ TEST_CASE("names that are unknown anywhere in an entry are told once") {
       "Destination":{"RequestHeaders":{"Bar":1}}}]})");
   const std::string key = "\t* invalid config key ";
   CHECK(told == "3 errors occurred:\n" + key +
-                    "\"Routes[0].Match.HTTP.zap\"\n" + key + "\"Foo\"\n" + key +
-                    "\"Routes[0].Destination.RequestHeaders.Bar\"\n\n");
+                    "\"Routes[0].Match.HTTP.zap\"\n" + key +
+                    "\"Routes[0].Destination.RequestHeaders.Bar\"\n" + key +
+                    "\"Foo\"\n\n");
   CHECK(shown(R"({"Kind":"service-resolver","Name":"w",
       "PrioritizeByLocality":{"Mode":"failover"}})")
             .find("prioritizing by locality is a consul enterprise feature") !=
@@ -211,6 +216,34 @@ TEST_CASE("what is wrong with an entry for gateways is told as by Consul") {
       "TLSMaxVersion":"TLSv1_2"}}})") ==
         "error in outgoing TLS configuration: configuring max version TLSv1_2 "
         "less than the configured min version TLSv1_3 is invalid");
+}
+
+TEST_CASE("the JSON section has the form that earlier releases use") {
+  auto entry = read_config_entry(R"({"Kind":"service-router","Name":"w",
+      "Routes":[{},{"Destination":{"Service":"b","IdleTimeout":"5s"}}]})");
+  REQUIRE(entry);
+  auto bytes = model::encode_entry(*entry);
+  const std::string section =
+      R"({"Routes":[{},{"Destination":{"IdleTimeout":"5s"}}]})";
+  auto start = bytes.find(section);
+  REQUIRE(start != bytes.npos);
+  // They apply an entry whatever its JSON is.
+  auto damaged = model::decode_entry(
+      bytes.replace(start, section.size(), section.size(), '['));
+  REQUIRE(damaged);
+  CHECK(damaged->body == without_named_fields(entry->body));
+}
+
+TEST_CASE("a replay rejects the entries that earlier releases rejected") {
+  auto entry = read_config_entry(R"({"Kind":"service-splitter","Name":"w",
+      "Splits":[{"Weight":50},{"Weight":50,"RequestHeaders":{}}]})");
+  REQUIRE(entry);
+  model::mesh_change change = model::config_put{*entry};
+  CHECK_FALSE(adapt_to_older_servers(change));
+  auto bytes = model::encode_change(change);
+  CHECK(model::decode_change(bytes));
+  bytes[0] = 0;
+  CHECK_FALSE(model::decode_change(bytes));
 }
 
 } // namespace kept_entries_test

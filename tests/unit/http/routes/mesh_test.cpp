@@ -497,8 +497,8 @@ TEST_CASE("peers in a resolver are kept, and stand for no service of ours") {
         .entry;
   };
   auto moved = put(R"("Redirect":{"Service":"web","Peer":"east"})");
-  CHECK(moved.later.json == R"({"Redirect":{"Peer":"east"}})");
-  CHECK(put(R"("Redirect":{"Service":"web"})").later.json.empty());
+  CHECK(std::get<model::service_resolver>(moved.body).redirect ==
+        model::service_redirect{.service = "web", .peer = "east"});
   auto spread = put(R"("Failover":{"*":{"Targets":[{"Peer":"east"},)"
                     R"({"Service":"web","Datacenter":"dc2"}]}})");
   std::string body;
@@ -507,8 +507,6 @@ TEST_CASE("peers in a resolver are kept, and stand for no service of ours") {
   CHECK(body.find(R"("Failover":{"*":{"Targets":[{"Peer":"east"},)"
                   R"({"Service":"web","Datacenter":"dc2"}]}})") != body.npos);
   CHECK(check_entry(spread));
-  CHECK(check_entry(put(R"("Redirect":{"Peer":"east"})")));
-  CHECK_FALSE(check_entry(put(R"("Failover":{"*":{}})")));
 }
 
 TEST_CASE("options that are wrong by themselves are told first") {

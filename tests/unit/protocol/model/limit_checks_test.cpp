@@ -24,10 +24,9 @@ std::string fault(const command& proposed) {
   return ok ? "" : ok.failure().text;
 }
 
-std::string entry_fault(entry_body body, std::string later_json = "") {
+std::string entry_fault(entry_body body) {
   config_put put;
   put.entry.body = std::move(body);
-  put.entry.later.json = std::move(later_json);
   return fault(mesh_command{encode_change(put)});
 }
 
@@ -78,14 +77,14 @@ TEST_CASE("lists and patterns deep in a config entry are limited") {
 TEST_CASE("lists in JSON text are counted by their own items only") {
   auto with_listeners = [](std::size_t count) {
     auto item = R"({"Name":"a,\",]","Hosts":[1,2]})";
-    return entry_fault(service_defaults{},
-                       R"({"A":1,"Listeners":)" + json_list(count, item) + "}");
+    return entry_fault(proxy_defaults{
+        {R"({"A":1,"Listeners":)" + json_list(count, item) + "}"}});
   };
   CHECK(with_listeners(1024) == "");
   CHECK(with_listeners(1025) ==
         "Listeners has 1025 items; the limit is 1024 (listeners)");
   for (auto* broken : {"]},", "\"\\", "{\"a\"", "[[[", "\""})
-    CHECK(entry_fault(service_defaults{}, broken) == "");
+    CHECK(entry_fault(proxy_defaults{{broken}}) == "");
 }
 
 TEST_CASE("restored data has no limits, and can be removed") {

@@ -159,11 +159,12 @@ TEST_CASE("of a service named twice for a port the last mention counts") {
 
 TEST_CASE("an entry for gateways is kept, and no chain depends on it") {
   state on;
-  using edge = kept_entry<entry_kind::api_gateway>;
-  REQUIRE(change(on, put("edge", edge{{R"({"Listeners":[]})"}})).accepted);
+  api_gateway edge;
+  edge.listeners.emplace();
+  REQUIRE(change(on, put("edge", edge)).accepted);
   CHECK(on.mesh->find(entry_kind::api_gateway, "edge")->body ==
-        entry_body(edge{{R"({"Listeners":[]})"}}));
-  change(on, put("", kept_entry<entry_kind::mesh>{{"{}"}}));
+        entry_body(edge));
+  change(on, put("", mesh_config{}));
   CHECK(on.mesh->find(entry_kind::mesh, "mesh"));
 }
 

@@ -57,7 +57,7 @@ TEST_CASE("what may be given in several ways is spelt alike") {
   normalize(entry);
   auto& made = std::get<service_router>(entry.body).routes->front();
   CHECK(made.match->http->methods.front() == "GET");
-  CHECK(made.destination->name_space == "default");
+  CHECK(made.destination->name_space.empty());
   ingress_gateway gateway;
   gateway.listeners.emplace().resize(1);
   entry.body = gateway;

@@ -52,7 +52,7 @@ std::vector<mesh_change> examples() {
                  7};
   config_put later;
   later.entry.body = service_defaults{"http", {}, {}, "sni"};
-  later.entry.later.json = R"({"Mode":"direct"})";
+  std::get<service_defaults>(later.entry.body).mode = "direct";
   all.push_back(later);
   all.push_back(intention_put{what, true});
   all.push_back(intention_remove{"id"});

@@ -19,11 +19,10 @@ authorizer token(const std::string& rules, bool allows_by_default = false) {
   return {*std::move(received), allows_by_default};
 }
 
-config_entry entry_of(entry_kind kind, const std::string& later_json = "") {
+config_entry entry_of(entry_kind kind) {
   config_entry entry;
   entry.name = "web";
   entry.body = blank_body(kind);
-  entry.later.json = later_json;
   return entry;
 }
 
@@ -96,17 +95,17 @@ TEST_CASE("each kind of entry has the permissions that it has in Consul") {
 
 TEST_CASE("service defaults that run code in proxies need mesh:write") {
   std::string owner = R"(service "web" { policy = "write" })";
-  for (auto* json :
-       {R"({"EnvoyExtensions":[{"Name":"x"},{"Name":"builtin/lua"}]})",
-        R"({"EnvoyExtensions":[{"Name":"builtin/wasm"}]})",
-        R"({"UpstreamConfig":{"Defaults":{"EnvoyClusterJSON":"{}"}}})",
-        R"({"UpstreamConfig":{"Overrides":[{"EnvoyListenerJSON":"{}"}]}})"}) {
-    auto entry = entry_of(entry_kind::service_defaults, json);
+  std::vector<service_defaults> bodies(4);
+  bodies[0].extensions = {{"x"}, {"builtin/lua"}};
+  bodies[1].extensions = {{"builtin/wasm"}};
+  bodies[2].upstreams.emplace().defaults.emplace().envoy_cluster_json = "{}";
+  bodies[3].upstreams.emplace().overrides = {{.envoy_listener_json = "{}"}};
+  for (auto& body : bodies) {
+    config_entry entry{"web", body};
     CHECK_FALSE(may_change(token(owner), entry));
     CHECK(may_change(token(owner + R"( mesh = "write")"), entry));
   }
-  CHECK(may_change(token(owner), entry_of(entry_kind::service_defaults,
-                                          R"({"Mode":"direct"})")));
+  CHECK(may_change(token(owner), entry_of(entry_kind::service_defaults)));
 }
 
 TEST_CASE("a wildcard intention is written with all services, read with any") {
