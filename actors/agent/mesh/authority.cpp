@@ -75,7 +75,8 @@ void bootstrap_ca(caf::scheduled_actor* self, const agent_context& context) {
 void bootstrap_config_entries(caf::scheduled_actor* self,
                               const agent_context& context) {
   auto snapshot = context.published->state.newest();
-  for (auto& json : context.config().config_entries) {
+  auto config = context.current_config();
+  for (auto& json : config->config_entries) {
     auto entry =
         plan_bootstrap_entry(json, storage::mesh_of(*snapshot),
                              std::chrono::milliseconds(context.wall_ms()));
