@@ -3,6 +3,7 @@
 #include "actors/config/settings.hpp"
 
 #include "actors/config/files.hpp"
+#include "actors/config/reloadable.hpp"
 
 #include <doctest/doctest.h>
 
@@ -160,6 +161,24 @@ TEST_CASE("what a key without effect asks for anyway is no reason to warn") {
         R"({"dns_config":{"allow_stale":true,"max_stale":"87600h"}})",
         R"({"auto_config":{"enabled":false}})"})
     CHECK_MESSAGE(read(text).idle_keys.empty(), text);
+}
+
+TEST_CASE("a reload applies a setting or names it, as the table says") {
+  config_draft running;
+  running.config.setting_values = collect_setting_values(running);
+  for (auto* row : all_settings()) {
+    if (!row->has_effect || row->field.empty())
+      continue;
+    INFO(row->key);
+    auto draft = read(file_of(*row, odd_value(*row)));
+    draft.config.setting_values = collect_setting_values(draft);
+    auto plan = plan_reload(running.config, draft.config,
+                            reload_trigger::operator_request);
+    CHECK(plan.needs_restart.size() == (row->is_reloadable ? 0 : 1));
+    draft.config = plan.config;
+    if (row->field.starts_with("config."))
+      CHECK((row->value(draft) != row->usual()) == row->is_reloadable);
+  }
 }
 
 TEST_CASE("defaults are told as a file would spell them") {

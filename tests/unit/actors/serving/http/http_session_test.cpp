@@ -466,6 +466,25 @@ TEST_CASE_FIXTURE(session_fixture, "after a handshake a request has a time of "
   CHECK(one.client->closed);
 }
 
+TEST_CASE_FIXTURE(session_fixture, "each configured timeout limits its phase") {
+  services.timeouts = {.read = 4s, .read_header = 2s, .write = 6s, .idle = 8s};
+  raft.set_key("k", std::string(500'000, 'x'));
+  const std::pair<const char*, span> cases[] = {
+      {"GET /v1/kv/k HTTP/1.1\r\n", 2s},
+      {"PUT /v1/kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\n", 4s},
+      {"GET /v1/kv/k?raw HTTP/1.1\r\nHost: x\r\n\r\n", 6s},
+      {"GET /v1/status/leader HTTP/1.1\r\nHost: x\r\n\r\n", 8s}};
+  for (auto [input, timeout] : cases) {
+    auto session = connect();
+    session.client->reads = timeout != services.timeouts.write;
+    send(session, input);
+    world.pass(timeout - 100ms);
+    CHECK_FALSE(session.client->closed);
+    world.pass(200ms);
+    CHECK(session.client->closed);
+  }
+}
+
 TEST_CASE_FIXTURE(session_fixture, "an idle connection has no end") {
   auto one = connect();
   send_get(one, "/v1/status/leader");
@@ -650,6 +669,7 @@ TEST_CASE_FIXTURE(session_fixture, "a follower of the log gets lines of its "
   send_get(one, "/v1/agent/monitor?loglevel=warn");
   CHECK(has(one.client->got, "Transfer-Encoding: chunked"));
   CHECK_FALSE(log.empty());
+  world.pass(2 * request_time_max); // a stream is not an incomplete request
   log.publish(level_number("WARN"), "look out");
   log.publish(level_number("INFO"), "all is well");
   world.settle();
