@@ -4,6 +4,7 @@
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/reader.hpp"
+#include "http/cloud/discover.hpp"
 #include "http/json/hcl.hpp"
 #include "http/records/later_records.hpp"
 #include "http/routes/bodies.hpp"
@@ -194,7 +195,9 @@ std::vector<std::string> join_addresses(const std::vector<std::string>& wanted,
     auto colons = std::count(one.begin(), one.end(), ':');
     bool has_port =
         one.starts_with('[') ? one.find("]:") != one.npos : colons == 1;
-    found.push_back(has_port ? one : host_and_port(one, default_port));
+    found.push_back(has_port || http::cloud::is_auto_join(one)
+                        ? one
+                        : host_and_port(one, default_port));
   }
   return found;
 }

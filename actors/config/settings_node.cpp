@@ -188,10 +188,11 @@ constexpr setting node_table[] = {
           "Addresses of servers in other datacenters to join once at startup."),
     FIXED("retry_join", config.join.retry_join,
           "Addresses of agents to join at startup. The agent retries until a "
-          "join succeeds."),
+          "join succeeds. Accepts cloud auto-join entries."),
     FIXED("retry_join_wan", config.join.retry_join_wan,
           "Addresses of servers in other datacenters to join at startup. The "
-          "server retries until a join succeeds."),
+          "server retries until a join succeeds. Accepts cloud auto-join "
+          "entries."),
     FIXED("retry_interval", config.join.retry_interval,
           "Maximum delay between retry_join attempts. The delay starts at "
           "100ms and doubles."),

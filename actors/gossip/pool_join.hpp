@@ -5,6 +5,7 @@
 
 #include "actors/base/clock.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/gossip/auto_join.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/runtime/caf/ask.hpp"
 
@@ -28,6 +29,7 @@ struct pool_join {
   std::function<void()> give_up; // stops the node
   int failures = 0;
   span pause = join_retry_least;
+  auto_join discovery = {};
 };
 
 /// Makes one attempt to join `at_start`; the node stops if it fails.
@@ -69,19 +71,22 @@ void join_pool(Self self, const gossip_prober_actor& prober, pool_join& wanted,
     wanted.pause = std::min(pause * 2, wanted.retry_max);
     time.remind(self, pause, at::join::value);
   };
-  request(self, prober, at::join::value, gossip_join{wanted.addresses})
-      .then(
-          [=](const gossip_joined& done) {
-            if (done.reached > 0)
-              return log::info("agent: Join completed. Synced with initial "
-                               "agents: cluster={} num_agents={}",
-                               pool, done.reached);
-            for (auto& why : done.failures)
-              log::warn("agent: {}", why);
-            log::warn("agent: Join failed, will retry: cluster={}", pool);
-            again();
-          },
-          [=](caf::error&) { again(); });
+  auto join = [=](const std::vector<std::string>& addresses) {
+    request(self, prober, at::join::value, gossip_join{addresses})
+        .then(
+            [=](const gossip_joined& done) {
+              if (done.reached > 0)
+                return log::info("agent: Join completed. Synced with initial "
+                                 "agents: cluster={} num_agents={}",
+                                 pool, done.reached);
+              for (auto& why : done.failures)
+                log::warn("agent: {}", why);
+              log::warn("agent: Join failed, will retry: cluster={}", pool);
+              again();
+            },
+            [=](caf::error&) { again(); });
+  };
+  wanted.discovery.resolve(self, wanted.addresses, pool, join);
 }
 
 } // namespace praetor::actors

@@ -5,6 +5,7 @@
 #include "actors/leader/coordinate_batcher.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/raft/recovery.hpp"
+#include "http/cloud/discover.hpp"
 #include "protocol/agent/core.hpp"
 #include "protocol/health/check.hpp"
 #include "protocol/model/query.hpp"
@@ -115,10 +116,11 @@ void add_joining(settings& fields, const agent_config& config) {
       .set("RejoinAfterLeave", join.rejoin_after_leave)
       .set("RetryJoinIntervalLAN", join.retry_interval)
       .set("RetryJoinIntervalWAN", join.retry_interval_wan)
-      .set("RetryJoinLAN", join.retry_join)
+      .set("RetryJoinLAN", http::cloud::without_credentials(join.retry_join))
       .set("RetryJoinMaxAttemptsLAN", join.retry_max)
       .set("RetryJoinMaxAttemptsWAN", join.retry_max_wan)
-      .set("RetryJoinWAN", join.retry_join_wan)
+      .set("RetryJoinWAN",
+           http::cloud::without_credentials(join.retry_join_wan))
       .set("SkipLeaveOnInt", config.skip_leave_on_interrupt)
       .set("StartJoinAddrsLAN", join.start_join)
       .set("StartJoinAddrsWAN", join.start_join_wan);

@@ -1,0 +1,54 @@
+#include "actors/gossip/auto_join.hpp"
+
+#include "actors/base/log_line.hpp"
+#include "actors/base/random.hpp"
+#include "actors/gossip/prober.hpp"
+#include "http/cloud/discover.hpp"
+
+#include <algorithm>
+#include <random>
+
+namespace praetor::actors {
+namespace {
+
+auto_join::address_list
+discover_join_addresses(const auto_join::address_list& entries,
+                        const char* pool) {
+  auto_join::address_list addresses;
+  auto_join::address_list discovered;
+  for (auto& entry : entries) {
+    if (!http::cloud::is_auto_join(entry))
+      addresses.push_back(entry);
+    else if (auto found =
+                 http::cloud::discover(entry, http::client::system_io()))
+      discovered.insert(discovered.end(), found->begin(), found->end());
+    else
+      log::error("agent: failed to discover servers: cluster={}: {}", pool,
+                 found.failure().text);
+  }
+  log::info("agent: Discovered servers: cluster={} count={}", pool,
+            discovered.size());
+  // A tag may match more instances than one attempt can join.
+  auto room =
+      join_addresses_max - std::min(join_addresses_max, addresses.size());
+  std::sample(discovered.begin(), discovered.end(),
+              std::back_inserter(addresses), room,
+              std::minstd_rand(random_seed()));
+  return addresses;
+}
+
+} // namespace
+
+void auto_join::resolve(caf::scheduled_actor* self, const address_list& entries,
+                        const char* pool,
+                        const std::function<void(const address_list&)>& done) {
+  if (std::ranges::none_of(entries, http::cloud::is_auto_join))
+    return done(entries);
+  worker_.run<address_list>(
+      self, [entries, pool] { return discover_join_addresses(entries, pool); },
+      [done](auto& addresses) {
+        done(addresses ? *addresses : address_list());
+      });
+}
+
+} // namespace praetor::actors

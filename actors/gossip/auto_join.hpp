@@ -1,0 +1,25 @@
+#pragma once
+
+#include "actors/runtime/blocking_worker.hpp"
+
+#include <string>
+#include <vector>
+
+namespace praetor::actors {
+
+/// Resolves the cloud auto-join entries of a list such as `retry_join`.
+class auto_join {
+public:
+  using address_list = std::vector<std::string>;
+
+  /// Passes `entries` to `done`, with each "provider=..." entry replaced by the
+  /// addresses that it finds. A failed lookup is logged and finds none.
+  void resolve(caf::scheduled_actor* self, const address_list& entries,
+               const char* pool,
+               const std::function<void(const address_list&)>& done);
+
+private:
+  blocking_worker worker_;
+};
+
+} // namespace praetor::actors
