@@ -60,48 +60,62 @@ status check(const certificate_signer_state& state,
               : status();
 }
 
-certificate_reply sign(certificate_signer_ptr self,
-                       const certificate_request& asked) {
-  auto& state = self->state;
-  if (auto ok = check(state, asked); !ok)
-    return refused(ok.failure());
-  auto newest = state.readers->state.newest();
-  auto authority = storage::mesh_of(*newest).authority();
-  auto* root = authority ? authority->active() : nullptr;
-  if (!root)
-    return refused(fail(errc::unavailable,
-                        "CA is uninitialized and unable to sign certificates "
-                        "yet: no root certificate"));
-  if (root->private_key.empty())
-    return refused(fail(errc::unavailable, http::no_intermediate_text));
-  auto settings = http::read_authority_settings(authority->config_json);
-  if (!settings)
-    return refused(settings.failure());
-  if (!state.limit.take(state.time->now()))
-    return refused(fail(errc::unavailable,
-                        "the rate limit of " +
-                            std::to_string(signatures_per_second) +
-                            " certificate requests per second is exceeded"));
-  auto made = http::issue_agent_certificate(
-      {*authority, asked.datacenter, asked.node, asked.dns_names,
-       asked.addresses, asked.request, settings->leaf_ttl, state.seconds()});
+certificate_reply signing_reply(const certificate_signer_state& state,
+                                const model::mesh_authority_ptr& authority,
+                                const std::string& node,
+                                const result<http::agent_certificate>& made) {
   if (!made)
     return refused(made.failure());
   auto own = state.own();
   certificate_reply out;
-  out.certificate = std::move(made->certificate);
+  out.certificate = made->certificate;
   // Who is told of some authorities trusts nobody else. Of a server without any
   // ca_file those of the mesh would be the only ones, and have not signed its
   // certificate.
   if (!own.authorities.empty())
     out.authorities = own.authorities + roots_of(*authority);
-  out.root = root->id;
+  out.root = authority->active()->id;
   out.valid_after = made->valid_after;
   out.valid_before = made->valid_before;
   out.names_servers = own.names_servers;
-  log::info("agent.server: signed an auto_encrypt certificate: node={}",
-            asked.node);
+  log::info("agent.server: signed an auto_encrypt certificate: node={}", node);
   return out;
+}
+
+// Calls `done` only if it accepts the request.
+status sign(certificate_signer_ptr self, const certificate_request& asked,
+            const std::function<void(certificate_reply)>& done) {
+  auto& state = self->state;
+  if (auto ok = check(state, asked); !ok)
+    return ok.failure();
+  auto newest = state.readers->state.newest();
+  auto authority = storage::mesh_of(*newest).authority();
+  auto* root = authority ? authority->active() : nullptr;
+  if (!root)
+    return fail(errc::unavailable,
+                "CA is uninitialized and unable to sign certificates "
+                "yet: no root certificate");
+  if (!http::ca::can_sign(*authority))
+    return fail(errc::unavailable, http::no_intermediate_text);
+  auto settings = http::read_authority_settings(authority->config_json);
+  if (!settings)
+    return settings.failure();
+  if (!state.limit.take(state.time->now()))
+    return fail(errc::unavailable,
+                "the rate limit of " + std::to_string(signatures_per_second) +
+                    " certificate requests per second is exceeded");
+  state.provider.run<http::agent_certificate>(
+      self, http::ca::uses_vault(*authority),
+      [authority, asked, ttl = settings->leaf_ttl,
+       now = state.seconds()](auto& providers) {
+        return providers.sign_agent({*authority, asked.datacenter, asked.node,
+                                     asked.dns_names, asked.addresses,
+                                     asked.request, ttl, now});
+      },
+      [self, authority, done, node = asked.node](auto& certificate) {
+        done(signing_reply(self->state, authority, node, certificate));
+      });
+  return {};
 }
 
 } // namespace
@@ -111,6 +125,7 @@ certificate_signer(certificate_signer_ptr self,
                    std::shared_ptr<certificate_signer_parts> parts) {
   auto& state = self->state;
   static_cast<certificate_signer_parts&>(state) = std::move(*parts);
+  state.provider = ca_runner(state.ca_config_json);
   PRAETOR_ASSERT(state.readers && state.time);
   PRAETOR_ASSERT(state.use && state.own && state.seconds);
   auto newest = state.readers->state.newest();
@@ -120,8 +135,13 @@ certificate_signer(certificate_signer_ptr self,
   return {
       [=](const certificate_request& asked) {
         auto promise = self->make_response_promise<certificate_reply>();
-        ask_rights(self, self->state.rights, asked.token,
-                   [=]() mutable { promise.deliver(sign(self, asked)); });
+        ask_rights(self, self->state.rights, asked.token, [=]() mutable {
+          auto deliver = [promise](certificate_reply reply) mutable {
+            promise.deliver(std::move(reply));
+          };
+          if (auto accepted = sign(self, asked, deliver); !accepted)
+            deliver(refused(accepted.failure()));
+        });
         return promise;
       },
       [=](at::publish, const state_update& news) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/acl/ask_rights.hpp"
+#include "actors/certificates/ca_runner.hpp"
 #include "actors/config/tls_files.hpp"
 #include "actors/messages/certificate_interfaces.hpp"
 #include "actors/runtime/loop.hpp"
@@ -20,6 +21,7 @@ struct certificate_signer_parts {
   certificate_signer_parts() = default;
   std::string datacenter;
   std::string domain;
+  std::string ca_config_json; // this server's `connect.ca_config`
   std::shared_ptr<shared_state> readers;
   rights_source rights; // empty without access control
   clock* time = nullptr;
@@ -35,6 +37,7 @@ struct certificate_signer_state : certificate_signer_parts {
   certificate_signer_state() = default;
   static inline const char* name = "certificate_signer";
 
+  ca_runner provider;
   model::mesh_authority_ptr seen;
   token_bucket limit{signatures_per_second, signatures_per_second};
 };

@@ -6,8 +6,9 @@
 
 #include "actors/config/draft.hpp"
 #include "actors/config/node_settings.hpp"
+#include "http/ca/providers.hpp"
+#include "http/cloud/discover.hpp"
 #include "http/json/base64.hpp"
-#include "http/pki/mesh_certificates.hpp"
 #include "http/records/decode_mesh.hpp"
 #include "http/records/mesh_checks.hpp"
 #include "http/records/proxies.hpp"
@@ -156,26 +157,21 @@ status check_identity(agent_config& config) {
   return {};
 }
 
-/// Servers that a cloud's interface would name: such an address is no host,
-/// and would be looked up as one for ever.
 status check_joins(const join_settings& join) {
-  constexpr std::string_view mark = "provider=";
   for (auto& [key, addresses] :
        {std::pair("start_join", &join.start_join),
         std::pair("start_join_wan", &join.start_join_wan),
         std::pair("retry_join", &join.retry_join),
         std::pair("retry_join_wan", &join.retry_join_wan)})
     for (auto& one : *addresses) {
-      auto at = one.find(mark);
-      if (at == one.npos)
+      if (!http::cloud::is_auto_join(one))
         continue;
-      auto name = one.substr(at + mark.size());
-      name = name.substr(0, name.find_first_of(" \t\r\n"));
-      return fail(errc::bad_input,
-                  std::string(key) +
-                      ": cloud auto-join is not supported "
-                      "(provider \"" +
-                      name + "\"). Name the servers by address or host name");
+      if (std::string_view(key).starts_with("start"))
+        return bad_input(
+            std::string(key) +
+            ": cloud auto-join works only in retry_join and retry_join_wan");
+      if (auto valid = http::cloud::check_auto_join(one); !valid)
+        return named(key, valid.failure());
     }
   return {};
 }
@@ -271,19 +267,22 @@ status check_numbers(const agent_config& config) {
 }
 
 /// What a leader would find out only when it begins the mesh.
-status check_authority(const connect_settings& connect) {
-  auto& provider = connect.ca_provider;
-  if (provider == "vault" || provider == "aws-pca")
-    return bad_input(
-        "connect.ca_provider: \"" + provider +
-        "\" is not supported. Use the built-in CA provider, \"consul\"");
-  if (!provider.empty() && provider != "consul")
+status check_authority(const agent_config& config) {
+  auto& connect = config.connect;
+  auto provider = connect.ca_provider.empty() ? "consul" : connect.ca_provider;
+  if (provider == "aws-pca")
+    return bad_input("connect.ca_provider: \"aws-pca\" is not supported. Use "
+                     "\"consul\" or \"vault\"");
+  if (provider != "consul" && provider != "vault")
     return bad_input(provider + " is not a valid CA provider");
   if (auto id = wanted_cluster_id(connect); !id.empty() && !is_uuid(id))
     return bad_input("connect.ca_config: cluster_id was supplied but was not a "
                      "valid UUID: " +
                      id);
-  auto settings = http::read_authority_settings(connect.ca_config_json);
+  bool is_primary = config.primary_datacenter.empty() ||
+                    config.primary_datacenter == config.datacenter;
+  auto settings =
+      http::ca::check_provider(provider, connect.ca_config_json, is_primary);
   if (!settings)
     return bad_input("connect.ca_config: " + settings.failure().text);
   return {};
@@ -308,7 +307,7 @@ status check_security(config_draft& draft) {
     return bad_input("encrypt has invalid key: " + key.failure().text);
   if (config.tls.issues_certificates() || config.tls.auto_config.enabled)
     config.connect.enabled = true; // whose authority signs
-  if (auto done = check_authority(config.connect); !done)
+  if (auto done = check_authority(config); !done)
     return done;
   drop_bad_names(config);
   if (config.server && config.tls.auto_encrypt_tls)

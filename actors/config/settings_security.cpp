@@ -101,11 +101,11 @@ constexpr setting security_table[] = {
     FIXED("connect.enabled", config.connect.enabled,
           "Enables the service mesh and its CA."),
     FIXED("connect.ca_provider", config.connect.ca_provider,
-          "CA provider of the service mesh. Only the built-in provider, "
-          "\"consul\", is supported."),
+          "Initial CA provider of the service mesh: \"consul\" (built-in) or "
+          "\"vault\"."),
     rows::special("connect.ca_config", "object",
                   "Initial configuration of the service mesh CA, with the keys "
-                  "of Consul's built-in provider, such as leaf_cert_ttl.",
+                  "of its provider, such as leaf_cert_ttl.",
                   read_ca_config),
 
     FIXED("autopilot.cleanup_dead_servers",

@@ -126,6 +126,7 @@ void node::parts::spawn_signer() {
   auto made = std::make_shared<certificate_signer_parts>();
   made->datacenter = config.datacenter;
   made->domain = config.domain;
+  made->ca_config_json = config.connect.ca_config_json;
   made->readers = core.readers;
   made->rights = {access.on(0), core.cluster, gossip.datacenters};
   made->time = first;

@@ -268,7 +268,7 @@ model::mesh_authority_ptr consul_authority_log::finish() && {
             [](auto& a, auto& b) { return a.id < b.id; });
   auto* active = made_.active();
   if (made_.cluster_id.empty() || made_.modified == 0 || !active ||
-      active->private_key.empty())
+      (active->private_key.empty() && made_.provider != "vault"))
     return nullptr;
   return std::make_shared<const model::mesh_authority>(std::move(made_));
 }

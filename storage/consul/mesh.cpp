@@ -264,7 +264,7 @@ std::optional<model::mesh_authority> consul_authority::finish() && {
         root.private_key = key;
   auto* active = made_.active();
   if (made_.cluster_id.empty() || made_.modified == 0 || !active ||
-      active->private_key.empty())
+      (active->private_key.empty() && made_.provider != "vault"))
     return std::nullopt;
   return std::move(made_);
 }

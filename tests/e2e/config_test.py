@@ -63,8 +63,8 @@ def one_line(binary, home):
                      addresses={"http": f"unix://{home}/s"}), "nobody-here")
     contains(refusal(binary, ca_file=str(home / "ca"), verify_outgoing=True),
              f"{home}/ca")
-    contains(refusal(binary, retry_join=["provider=aws tag_key=a"]),
-             'retry_join: cloud auto-join is not supported (provider "aws")')
+    contains(refusal(binary, retry_join=["provider=other tag_key=a"]),
+             'retry_join: cloud auto-join: provider "other" is not supported')
     contains(refusal(binary, enable_syslog=True, syslog_facility="odd"),
              "syslog_facility: invalid syslog facility: odd")
     contains(refusal(binary, connect={"ca_config": {"cluster_id": "odd"}}),

@@ -2,25 +2,13 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
-#include "actors/config/node_settings.hpp"
 #include "actors/runtime/caf/ask.hpp"
-#include "http/pki/mesh_certificates.hpp"
 #include "http/records/decode_mesh.hpp"
 #include "http/records/entries/service_intentions.hpp"
 #include "storage/state/mesh_reads.hpp"
 
 namespace praetor::actors {
 namespace {
-
-// A secondary datacenter starts without a root and replicates the primary's.
-result<model::authority_set>
-plan_secondary_ca(const http::agent::set_authority& initial) {
-  model::authority_set command;
-  command.cluster_id = make_uuid();
-  command.provider = initial.provider;
-  command.config_json = initial.config_json;
-  return command;
-}
 
 struct bootstrap_entry {
   std::string key; // KIND/NAME
@@ -47,29 +35,6 @@ plan_bootstrap_entry(const std::string& json, const storage::mesh_table& mesh,
   return bootstrap_entry{std::string(model::name_of(kind_of(*entry))) + "/" +
                              entry->name,
                          model::config_put{*entry, true, 0}};
-}
-
-void bootstrap_ca(caf::scheduled_actor* self, const agent_context& context) {
-  auto& connect = context.config().connect;
-  if (!connect.enabled || current_ca(context))
-    return;
-  http::agent::set_authority initial;
-  initial.provider =
-      connect.ca_provider.empty() ? "consul" : connect.ca_provider;
-  initial.config_json = http::complete_authority_config(connect.ca_config_json);
-  auto command = is_primary_datacenter(context)
-                     ? plan_ca_update(context, initial)
-                     : plan_secondary_ca(initial);
-  if (!command)
-    return log::error("connect: failed to initialize the CA: {}",
-                      command.failure().text);
-  propose_mesh_change(self, context, *command, [](auto& outcome) {
-    if (outcome.failure.code != errc::ok)
-      log::warn("connect: failed to store the initial CA configuration: {}",
-                outcome.failure.text);
-    else if (outcome.accepted)
-      log::info("connect: initialized CA with provider: provider=consul");
-  });
 }
 
 void bootstrap_config_entries(caf::scheduled_actor* self,
@@ -137,52 +102,8 @@ void propose_mesh_change(
       });
 }
 
-result<model::authority_set>
-plan_ca_update(const agent_context& context,
-               const http::agent::set_authority& update) {
-  if (update.provider != "consul")
-    return fail(errc::bad_input, "could not initialize provider: unknown CA "
-                                 "provider \"" +
-                                     update.provider + "\"");
-  auto settings = http::read_authority_settings(update.config_json);
-  if (!settings)
-    return settings.failure();
-  auto old_ca = current_ca(context);
-  model::authority_set command;
-  command.cluster_id =
-      old_ca ? old_ca->cluster_id : wanted_cluster_id(context.config().connect);
-  if (!old_ca && command.cluster_id.empty())
-    command.cluster_id = make_uuid();
-  command.provider = update.provider;
-  command.config_json = update.config_json;
-  command.without_cross_signing = update.without_cross_signing;
-  command.index = old_ca ? old_ca->modified : 0;
-  auto* old_root = old_ca ? old_ca->active() : nullptr;
-  if (old_root) {
-    auto old_settings = http::read_authority_settings(old_ca->config_json);
-    if (old_settings && old_settings->private_key == settings->private_key &&
-        old_settings->root_certificate == settings->root_certificate)
-      return command;
-  }
-  http::root_request root_request;
-  root_request.settings = *std::move(settings);
-  root_request.cluster_id = command.cluster_id;
-  auto snapshot = context.published->state.newest();
-  root_request.serial = storage::newest_index(*snapshot) + 1;
-  root_request.now = context.unix_seconds();
-  root_request.before = update.without_cross_signing ? nullptr : old_root;
-  auto new_root = http::issue_root(root_request);
-  if (!new_root)
-    return new_root.failure();
-  command.root.push_back(*std::move(new_root));
-  return command;
-}
-
 void bootstrap_mesh(caf::scheduled_actor* self, const agent_context& context) {
-  if (!context.config().server)
-    return;
-  bootstrap_ca(self, context);
-  if (is_primary_datacenter(context))
+  if (context.config().server && is_primary_datacenter(context))
     bootstrap_config_entries(self, context);
 }
 

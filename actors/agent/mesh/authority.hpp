@@ -28,13 +28,7 @@ void propose_mesh_change(
     const model::mesh_change& change,
     const std::function<void(const model::outcome&)>& done);
 
-/// Builds the command that applies a CA configuration. It contains a new root
-/// certificate if there is none yet or if the configured key or root changes.
-result<model::authority_set>
-plan_ca_update(const agent_context& context,
-               const http::agent::set_authority& update);
-
-/// On a server, proposes the initial CA and the configuration entries of
+/// On a server, proposes the configuration entries of
 /// `config_entries.bootstrap`, unless they exist already.
 void bootstrap_mesh(caf::scheduled_actor* self, const agent_context& context);
 

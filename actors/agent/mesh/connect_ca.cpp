@@ -3,8 +3,6 @@
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/node_settings.hpp"
-#include "http/pki/agent_certificates.hpp"
-#include "http/pki/intermediate.hpp"
 #include "http/records/agent/connect.hpp"
 #include "http/records/permissions.hpp"
 #include "protocol/base/blake2b.hpp"
@@ -18,11 +16,39 @@ namespace {
 using leaf_call = authorized<http::agent::leaf_certificate>;
 using leaf_lookup = result<leaf_cache::lookup>;
 
-leaf_lookup look_up_leaf(connect_ca_state& state, const leaf_call& call) {
+void wake_leaf_queries(connect_ca_ptr self, const std::string& service);
+
+void sign_leaf_in_vault(connect_ca_ptr self, const leaf_cache::order& order) {
+  self->state.signer.run<http::issued_leaf>(
+      self, true,
+      [order,
+       datacenter = self->state.context->config().datacenter](auto& providers) {
+        return providers.sign_leaf({.authority = *order.ca,
+                                    .datacenter = datacenter,
+                                    .service = order.service,
+                                    .hosts = order.dns_names});
+      },
+      [self, order](auto& leaf) {
+        auto& state = self->state;
+        auto failure = leaf ? std::string() : leaf.failure().text;
+        if (std::exchange(state.last_signing_error, failure) != failure &&
+            !leaf)
+          log::error("connect: {}", failure);
+        auto snapshot = state.context->published->state.newest();
+        state.leaves.complete(order, leaf, *snapshot, state.context->wall_ms());
+        wake_leaf_queries(self, order.service);
+      });
+}
+
+leaf_lookup look_up_leaf(connect_ca_ptr self, const leaf_call& call) {
+  auto& state = self->state;
   auto& context = *state.context;
   auto snapshot = context.published->state.newest();
-  return state.leaves.get(call.request.service, *snapshot, context.config(),
-                          context.wall_ms());
+  auto lookup = state.leaves.get(call.request.service, *snapshot,
+                                 context.config(), context.wall_ms());
+  for (auto& order : state.leaves.take_orders())
+    sign_leaf_in_vault(self, order);
+  return lookup;
 }
 
 http::rendered_ptr leaf_response(const leaf_call& call,
@@ -35,9 +61,11 @@ http::rendered_ptr leaf_response(const leaf_call& call,
       lookup->is_hit);
 }
 
-// A query also blocks while the CA of a new cluster is being initialized.
+// A query also blocks while the CA of a new cluster is being initialized, and
+// while Vault signs the certificate.
 bool must_block(const leaf_call& call, const leaf_lookup& lookup) {
-  return lookup ? lookup->current->index <= call.request.index
+  return lookup ? lookup->is_renewing ||
+                      lookup->current->index <= call.request.index
                 : lookup.failure().code == errc::unavailable;
 }
 
@@ -52,39 +80,47 @@ void schedule_leaf_poll(connect_ca_ptr self) {
 void get_leaf(connect_ca_ptr self, const leaf_call& call,
               const reply_callback& respond) {
   auto& state = self->state;
-  auto lookup = look_up_leaf(state, call);
+  auto lookup = look_up_leaf(self, call);
   if (!must_block(call, lookup) || state.queries.size() >= leaf_queries_max)
     return respond(leaf_response(call, lookup));
   auto& context = *state.context;
-  auto wait = lookup ? call.request.wait
-                     : context.config().performance.rpc_hold_timeout;
+  auto wait = lookup && lookup->current->index <= call.request.index
+                  ? call.request.wait
+                  : context.config().performance.rpc_hold_timeout;
   auto id = state.next_query_id++;
   state.queries[id] = {call, respond,
                        context.time->remind(self, wait, at::expire::value, id)};
   schedule_leaf_poll(self);
 }
 
-void poll_leaves(connect_ca_ptr self) {
+// Answers the queries that have a new certificate. An empty name selects all.
+void wake_leaf_queries(connect_ca_ptr self, const std::string& service) {
   auto& state = self->state;
-  state.is_poll_scheduled = false;
   std::erase_if(state.queries, [&](auto& entry) {
     auto& query = entry.second;
-    auto lookup = look_up_leaf(state, query.call);
+    if (!service.empty() && query.call.request.service != service)
+      return false;
+    auto lookup = look_up_leaf(self, query.call);
     if (must_block(query.call, lookup))
       return false;
     state.context->time->cancel(query.timeout);
     query.respond(leaf_response(query.call, lookup));
     return true;
   });
+}
+
+void poll_leaves(connect_ca_ptr self) {
+  self->state.is_poll_scheduled = false;
+  wake_leaf_queries(self, "");
   schedule_leaf_poll(self);
 }
 
-void on_leaf_query_timeout(connect_ca_state& state, std::uint64_t id) {
-  auto entry = state.queries.extract(id);
+void on_leaf_query_timeout(connect_ca_ptr self, std::uint64_t id) {
+  auto entry = self->state.queries.extract(id);
   if (!entry)
     return;
   auto& query = entry.mapped();
-  auto lookup = look_up_leaf(state, query.call);
+  auto lookup = look_up_leaf(self, query.call);
   if (lookup)
     lookup->is_hit = true; // a query that times out always reports a hit
   query.respond(leaf_response(query.call, lookup));
@@ -135,23 +171,21 @@ http::rendered_ptr ca_error_response(const error& failure) {
 void configure_ca(connect_ca_ptr self,
                   const authorized<http::agent::set_authority>& call,
                   const reply_callback& respond) {
-  auto& context = *self->state.context;
-  if (!is_primary_datacenter(context))
-    return respond(http::error_reply(500, "the CA configuration can only be "
-                                          "changed in the primary datacenter"));
-  auto command = plan_ca_update(context, call.request);
-  if (!command)
-    return respond(http::error_reply(500, command.failure().text));
-  propose_mesh_change(self, context, *command, [respond](auto& outcome) {
-    if (outcome.failure.code != errc::ok)
-      respond(ca_error_response(outcome.failure));
-    else if (!outcome.accepted)
-      respond(http::error_reply(500,
-                                "failed to update the CA configuration: it was "
-                                "modified concurrently; retry the request"));
-    else
-      respond(http::empty_reply(200));
+  self->state.manager.configure(call.request, [respond](const status& outcome) {
+    respond(outcome ? http::empty_reply(200)
+                    : ca_error_response(outcome.failure()));
   });
+}
+
+bool manages_ca(const agent_context& context) {
+  return context.config().server && context.config().connect.enabled;
+}
+
+void maintain_ca_periodically(connect_ca_ptr self) {
+  auto& state = self->state;
+  if (state.has_leader)
+    state.manager.maintain();
+  state.context->time->remind(self, mesh_poll_interval, at::renew::value);
 }
 
 // Serves the `mesh_replicator` of a secondary datacenter.
@@ -160,42 +194,50 @@ void sign_intermediate(connect_ca_ptr self,
                        const reply_callback& respond) {
   auto& context = *self->state.context;
   auto ca = current_ca(context);
-  auto* root = ca ? ca->active() : nullptr;
-  if (!is_primary_datacenter(context) || !root || root->private_key.empty())
+  if (!is_primary_datacenter(context) || !ca || !http::ca::can_sign(*ca))
     return respond(ca_error_response(fail(
         errc::unavailable, "failed to sign the intermediate CA "
                            "certificate: this datacenter has no root CA")));
-  auto settings = http::read_authority_settings(ca->config_json);
-  if (!settings)
-    return respond(ca_error_response(settings.failure()));
-  auto chain = http::issue_intermediate(*ca, call.request.request,
-                                        settings->intermediate_ttl,
-                                        context.unix_seconds());
-  if (!chain)
-    return respond(ca_error_response(chain.failure()));
-  log::info("connect: signed an intermediate CA certificate for a secondary "
+  self->state.signer.run<std::string>(
+      self, http::ca::uses_vault(*ca),
+      [ca, csr = call.request.request,
+       now = context.unix_seconds()](auto& providers) {
+        return providers.sign_intermediate(*ca, csr, now);
+      },
+      [respond](auto& chain) {
+        if (!chain)
+          return respond(ca_error_response(chain.failure()));
+        log::info(
+            "connect: signed an intermediate CA certificate for a secondary "
             "datacenter");
-  respond(http::text_reply(*std::move(chain)));
+        respond(http::text_reply(*chain));
+      });
 }
 
 } // namespace
 
 connect_ca_actor::behavior_type connect_ca(connect_ca_ptr self,
                                            agent_context_ptr context) {
+  self->state.manager = ca_manager(self, context);
+  self->state.signer = ca_runner(context->config().connect.ca_config_json);
   self->state.context = std::move(context);
+  if (manages_ca(*self->state.context))
+    maintain_ca_periodically(self);
   return {
       api_handler(self, get_leaf),
       api_handler(self, authorize_connection),
       api_handler(self, configure_ca),
       api_handler(self, sign_intermediate),
       [=](at::lead, bool has_leader) {
+        self->state.has_leader = has_leader;
+        if (has_leader && manages_ca(*self->state.context))
+          self->state.manager.maintain();
         if (has_leader)
           bootstrap_mesh(self, *self->state.context);
       },
+      [=](at::renew) { maintain_ca_periodically(self); },
       [=](at::tick) { poll_leaves(self); },
-      [=](at::expire, std::uint64_t id) {
-        on_leaf_query_timeout(self->state, id);
-      },
+      [=](at::expire, std::uint64_t id) { on_leaf_query_timeout(self, id); },
   };
 }
 

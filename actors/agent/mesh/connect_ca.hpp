@@ -5,6 +5,7 @@
 
 #include "actors/agent/authorized.hpp"
 #include "actors/agent/context.hpp"
+#include "actors/agent/mesh/ca_manager.hpp"
 #include "actors/agent/mesh/leaf_cache.hpp"
 
 #include <set>
@@ -22,6 +23,8 @@ using connect_ca_actor = caf::typed_actor<
     serves<http::agent::set_authority>, serves<http::agent::sign_intermediate>,
     /// Whether the cluster has a known leader, which bootstrapping requires.
     caf::reacts_to<at::lead, bool>,
+    /// Timer: maintain the CA.
+    caf::reacts_to<at::renew>,
     /// Timer: check whether blocked queries have a new certificate.
     caf::reacts_to<at::tick>,
     /// Timer: the blocking query with this ID has timed out.
@@ -38,6 +41,10 @@ struct connect_ca_state {
   };
 
   agent_context_ptr context;
+  ca_manager manager;
+  bool has_leader = false;
+  ca_runner signer;
+  std::string last_signing_error; // logged only when it changes
   leaf_cache leaves;
   std::map<std::uint64_t, blocked_query> queries; // by ID
   std::uint64_t next_query_id = 1;

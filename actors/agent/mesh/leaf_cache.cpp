@@ -1,10 +1,14 @@
 #include "actors/agent/mesh/leaf_cache.hpp"
 
+#include "http/ca/providers.hpp"
 #include "http/pki/intermediate.hpp"
 #include "storage/state/mesh_reads.hpp"
 
 namespace praetor::actors {
 namespace {
+
+constexpr std::size_t pending_leaves_max = 1024;
+constexpr std::uint64_t leaf_retry_ms = 2000;
 
 // Renews after two thirds of the lifetime, which leaves clients time to reload.
 std::uint64_t leaf_renewal_ms(const http::issued_leaf& leaf) {
@@ -52,7 +56,7 @@ result<leaf_cache::lookup> leaf_cache::get(const std::string& service,
                     "/svc/" + service);
   // After a root rotation, a secondary datacenter cannot sign until it has a
   // new intermediate. Until then the cached certificate stays in use.
-  bool can_sign = !root->private_key.empty();
+  bool can_sign = http::ca::can_sign(*ca);
   auto dns_names = ingress_dns_names(service, state, config);
   auto cached = entries_.find(service);
   if (cached != entries_.end() && now_ms < cached->second.renew_at_ms &&
@@ -61,6 +65,8 @@ result<leaf_cache::lookup> leaf_cache::get(const std::string& service,
     return lookup{&cached->second, true};
   if (!can_sign)
     return fail(errc::unavailable, http::no_intermediate_text);
+  if (http::ca::uses_vault(*ca))
+    return order_from_vault({ca, service, std::move(dns_names)}, now_ms);
   auto settings = http::read_authority_settings(ca->config_json);
   if (!settings)
     return settings.failure();
@@ -69,15 +75,58 @@ result<leaf_cache::lookup> leaf_cache::get(const std::string& service,
                         static_cast<std::int64_t>(now_ms / 1000), dns_names});
   if (!leaf)
     return leaf.failure();
-  if (cached == entries_.end() && entries_.size() >= cached_leaves_max)
+  return lookup{
+      &store({ca, service, std::move(dns_names)}, *std::move(leaf), state),
+      false};
+}
+
+leaf_cache::entry& leaf_cache::store(const order& ordered,
+                                     http::issued_leaf leaf,
+                                     const storage::state& state) {
+  if (!entries_.contains(ordered.service) &&
+      entries_.size() >= cached_leaves_max)
     entries_.erase(entries_.begin());
-  auto& renewed = entries_[service];
+  auto& renewed = entries_[ordered.service];
   renewed.index = std::max(renewed.index + 1, storage::newest_index(state));
-  renewed.leaf = *std::move(leaf);
-  renewed.root_id = root->id;
-  renewed.dns_names = std::move(dns_names);
+  renewed.leaf = std::move(leaf);
+  renewed.root_id = ordered.ca->active()->id;
+  renewed.dns_names = ordered.dns_names;
   renewed.renew_at_ms = leaf_renewal_ms(renewed.leaf);
-  return lookup{&renewed, false};
+  return renewed;
+}
+
+result<leaf_cache::lookup> leaf_cache::order_from_vault(order ordered,
+                                                        std::uint64_t now_ms) {
+  auto cached = entries_.find(ordered.service);
+  auto failed = failures_.find(ordered.service);
+  bool has_failed = failed != failures_.end();
+  if ((!has_failed || now_ms >= failed->second.retry_at_ms) &&
+      pending_.size() < pending_leaves_max &&
+      pending_.insert(ordered.service).second)
+    orders_.push_back(std::move(ordered));
+  if (cached != entries_.end() &&
+      std::cmp_less(now_ms / 1000, cached->second.leaf.valid_before))
+    return lookup{&cached->second, true, !has_failed};
+  if (has_failed)
+    return failed->second.failure;
+  return fail(errc::unavailable,
+              "Vault has not signed the certificate yet; retry the request");
+}
+
+void leaf_cache::complete(const order& ordered,
+                          const result<http::issued_leaf>& leaf,
+                          const storage::state& state, std::uint64_t now_ms) {
+  pending_.erase(ordered.service);
+  failures_.erase(ordered.service);
+  if (!leaf) {
+    if (failures_.size() >= cached_leaves_max)
+      failures_.erase(failures_.begin());
+    failures_[ordered.service] = {leaf.failure(), now_ms + leaf_retry_ms};
+    return;
+  }
+  // Vault backdates certificates, so a short-lived one could be due at once.
+  auto& renewed = store(ordered, *leaf, state);
+  renewed.renew_at_ms = std::max(renewed.renew_at_ms, now_ms + leaf_retry_ms);
 }
 
 } // namespace praetor::actors

@@ -5,6 +5,7 @@
 #include "storage/state/store.hpp"
 
 #include <map>
+#include <set>
 
 namespace praetor::actors {
 
@@ -24,6 +25,13 @@ public:
   struct lookup {
     const entry* current; // valid until the next call of `get`
     bool is_hit;
+    bool is_renewing = false; // Vault is about to replace the certificate
+  };
+  /// A certificate to be signed.
+  struct order {
+    model::mesh_authority_ptr ca;
+    std::string service;
+    std::vector<std::string> dns_names;
   };
 
   /// Returns the service's certificate. Issues a new one if there is none, if
@@ -32,8 +40,27 @@ public:
   result<lookup> get(const std::string& service, const storage::state& state,
                      const agent_config& config, std::uint64_t now_ms);
 
+  /// The certificates that `get` needs from Vault. The caller passes each
+  /// outcome to `complete`. Meanwhile, `get` returns the old one until it
+  /// expires.
+  std::vector<order> take_orders() { return std::exchange(orders_, {}); }
+  void complete(const order& ordered, const result<http::issued_leaf>& leaf,
+                const storage::state& state, std::uint64_t now_ms);
+
 private:
-  std::map<std::string, entry> entries_; // by service name
+  struct attempt {
+    error failure;
+    std::uint64_t retry_at_ms = 0; // Unix time
+  };
+
+  entry& store(const order& ordered, http::issued_leaf leaf,
+               const storage::state& state);
+  result<lookup> order_from_vault(order ordered, std::uint64_t now_ms);
+
+  std::vector<order> orders_;
+  std::set<std::string> pending_;           // the services of incomplete orders
+  std::map<std::string, attempt> failures_; // by service name
+  std::map<std::string, entry> entries_;    // by service name
 };
 
 } // namespace praetor::actors

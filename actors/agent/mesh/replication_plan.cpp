@@ -109,7 +109,7 @@ mesh_changes diff_roots(const storage::mesh_table& local,
       root.serial = static_cast<std::uint64_t>(http::whole_number(*serial));
     command.cluster_id = http::text_at(*json, "ExternalTrustDomain");
   }
-  command.provider = "consul";
+  command.provider = ca ? ca->provider : "consul";
   command.config_json = ca ? ca->config_json : std::string();
   command.index = ca ? ca->modified : 0;
   return {std::move(command)};

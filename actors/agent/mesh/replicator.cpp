@@ -77,7 +77,12 @@ void apply_primary_data(mesh_replicator_ptr self, replicated_data data,
 }
 
 void replicate(mesh_replicator_ptr self, replicated_data data) {
-  if (!is_raft_leader(*self->state.context))
+  auto& context = *self->state.context;
+  // A root that arrived first would initialize the built-in provider.
+  bool awaits_vault =
+      data == replicated_data::roots && !current_ca(context) &&
+      context.config().connect.ca_provider == http::ca::vault_provider;
+  if (!is_raft_leader(context) || awaits_vault)
     return restart_replication(self, data);
   auto index = self->state.primary_indexes[data];
   call_primary(self, "GET",
@@ -113,44 +118,34 @@ void on_signing_failure(mesh_replicator_ptr self, const std::string& reason) {
   schedule_intermediate_check(self, intermediate_retry_delay);
 }
 
-void store_intermediate(mesh_replicator_ptr self, const std::string& chain,
-                        const std::string& private_key) {
-  auto& context = *self->state.context;
-  auto ca = current_ca(context);
-  auto* root = ca ? ca->active() : nullptr;
-  if (!root)
-    return schedule_intermediate_check(self);
-  auto signing_root = http::with_intermediate(*root, chain, private_key);
-  if (!signing_root)
-    return on_signing_failure(self, signing_root.failure().text);
-  model::authority_set command;
-  command.cluster_id = ca->cluster_id;
-  command.provider = ca->provider;
-  command.config_json = ca->config_json;
-  command.without_cross_signing = ca->without_cross_signing;
-  command.root.push_back(*std::move(signing_root));
-  command.index = ca->modified;
-  propose_mesh_change(self, context, command, [self](auto& outcome) {
-    if (outcome.failure.code != errc::ok)
-      return on_signing_failure(self, outcome.failure.text);
-    if (outcome.accepted)
-      log::info("connect: received a new intermediate CA certificate from the "
-                "primary datacenter");
-    self->state.intermediate_signed_at = self->state.context->unix_seconds();
-    self->state.last_signing_error.clear();
-    schedule_intermediate_check(self);
-  });
+void store_intermediate(mesh_replicator_ptr self,
+                        const result<model::authority_set>& command) {
+  if (!command)
+    return on_signing_failure(self, command.failure().text);
+  propose_mesh_change(
+      self, *self->state.context, *command, [self](auto& outcome) {
+        if (outcome.failure.code != errc::ok)
+          return on_signing_failure(self, outcome.failure.text);
+        if (outcome.accepted)
+          log::info(
+              "connect: received a new intermediate CA certificate from the "
+              "primary datacenter");
+        self->state.intermediate_signed_at =
+            self->state.context->unix_seconds();
+        self->state.last_signing_error.clear();
+        schedule_intermediate_check(self);
+      });
 }
 
-bool is_intermediate_due(const mesh_replicator_state& state) {
+bool is_intermediate_due(const mesh_replicator_state& state,
+                         const model::mesh_authority_ptr& ca) {
   auto& context = *state.context;
-  auto ca = current_ca(context);
   auto* root = ca ? ca->active() : nullptr;
   // Servers of the first release cannot sign with an intermediate.
   if (!root || !context.config().connect.enabled || !is_raft_leader(context) ||
       context.published->gossip.has_older_servers())
     return false;
-  if (root->private_key.empty())
+  if (!http::ca::can_sign(*ca))
     return true;
   auto now = context.unix_seconds();
   return now - state.intermediate_signed_at >=
@@ -158,16 +153,26 @@ bool is_intermediate_due(const mesh_replicator_state& state) {
          http::needs_intermediate(*root, now);
 }
 
-void renew_intermediate(mesh_replicator_ptr self) {
-  if (!is_intermediate_due(self->state))
-    return schedule_intermediate_check(self);
-  auto csr = http::make_signing_request();
+void accept_intermediate(mesh_replicator_ptr self,
+                         const model::mesh_authority_ptr& ca,
+                         const std::string& chain, const std::string& key) {
+  self->state.provider.run<model::authority_set>(
+      self, http::ca::uses_vault(*ca),
+      [=](auto& providers) {
+        return providers.accept_intermediate(*ca, chain, key);
+      },
+      std::bind_front(store_intermediate, self));
+}
+
+void send_signing_request(mesh_replicator_ptr self,
+                          const model::mesh_authority_ptr& ca,
+                          const result<http::signing_request>& csr) {
   if (!csr)
     return on_signing_failure(self, csr.failure().text);
   call_primary(self, "PUT", "/v1/internal/connect/sign-intermediate",
-               std::move(csr->request))
+               csr->request)
       .then(
-          [self, key = std::move(csr->key)](const remote_reply& reply) {
+          [self, ca, key = csr->key](const remote_reply& reply) {
             if (reply.failure.code != errc::ok)
               on_signing_failure(self, reply.failure.text);
             else if (reply.status != 200)
@@ -175,11 +180,21 @@ void renew_intermediate(mesh_replicator_ptr self) {
                                            std::to_string(reply.status) + ": " +
                                            reply.body);
             else
-              store_intermediate(self, reply.body, key);
+              accept_intermediate(self, ca, reply.body, key);
           },
           [self](caf::error& failure) {
             on_signing_failure(self, self->system().render(failure));
           });
+}
+
+void renew_intermediate(mesh_replicator_ptr self) {
+  auto ca = current_ca(*self->state.context);
+  if (!is_intermediate_due(self->state, ca))
+    return schedule_intermediate_check(self);
+  self->state.provider.run<http::signing_request>(
+      self, http::ca::uses_vault(*ca),
+      [ca](auto& providers) { return providers.request_intermediate(*ca); },
+      std::bind_front(send_signing_request, self, ca));
 }
 
 } // namespace
@@ -187,6 +202,7 @@ void renew_intermediate(mesh_replicator_ptr self) {
 mesh_replicator_actor::behavior_type mesh_replicator(mesh_replicator_ptr self,
                                                      agent_context_ptr context,
                                                      std::uint64_t seed) {
+  self->state.provider = ca_runner(context->config().connect.ca_config_json);
   self->state.context = std::move(context);
   self->state.rng = prng(seed);
   for (auto data : {replicated_data::config_entries,

@@ -8,6 +8,7 @@
 
 #include "actors/agent/context.hpp"
 #include "actors/agent/mesh/replication_plan.hpp"
+#include "actors/certificates/ca_runner.hpp"
 
 namespace praetor::actors {
 
@@ -22,6 +23,7 @@ struct mesh_replicator_state {
   static inline const char* name = "mesh_replicator";
 
   agent_context_ptr context;
+  ca_runner provider;
   prng rng{1};
   /// The index of the primary's last response; 0 makes the next query return
   /// at once.

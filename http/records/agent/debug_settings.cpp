@@ -7,7 +7,8 @@ namespace {
 
 bool is_secret(std::string_view name) {
   auto lower = model::fold(name);
-  return lower.ends_with("key") || lower.find("token") != lower.npos ||
+  return lower == "jwt" || lower == "role_id" || lower.ends_with("key") ||
+         lower.find("token") != lower.npos ||
          lower.find("secret") != lower.npos ||
          lower.find("password") != lower.npos;
 }

@@ -237,15 +237,13 @@ TEST_CASE("`tls` says the same as the older keys") {
   CHECK(two->tls.https.cert_file == "b");
 }
 
-TEST_CASE("a cloud's auto-join is refused by setting and provider") {
+TEST_CASE("an unsupported auto-join is rejected by setting") {
   for (auto* key :
        {"retry_join", "start_join", "retry_join_wan", "start_join_wan"}) {
     auto refused = finished("\"" + std::string(key) +
-                            R"(":["provider=aws tag_key=a tag_value=b"])");
-    CHECK(refused.failure().text ==
-          std::string(key) + ": cloud auto-join is not supported (provider "
-                             "\"aws\"). Name the servers by address or host "
-                             "name");
+                            R"(":["provider=other tag_key=a tag_value=b"])");
+    CHECK(refused.failure().text.starts_with(std::string(key) +
+                                             ": cloud auto-join"));
   }
   CHECK(finished(R"("retry_join":["provider.example.org"])").has_value());
 }
@@ -261,8 +259,8 @@ TEST_CASE("the mesh's authority is judged before anything starts") {
             .ends_with("not a valid UUID: x"));
   CHECK(why(R"("ca_config":{"leaf_cert_ttl":"1s"})")
             .starts_with("connect.ca_config: "));
-  CHECK(why(R"("ca_provider":"vault")")
-            .starts_with("connect.ca_provider: \"vault\" is not supported"));
+  CHECK(why(R"("ca_provider":"aws-pca")")
+            .starts_with("connect.ca_provider: \"aws-pca\" is not supported"));
 }
 
 TEST_CASE("sinks of the audit log have names, in HCL and in JSON") {

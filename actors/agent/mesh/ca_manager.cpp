@@ -1,0 +1,126 @@
+#include "actors/agent/mesh/ca_manager.hpp"
+
+#include "actors/agent/mesh/authority.hpp"
+#include "actors/base/log_line.hpp"
+#include "actors/base/random.hpp"
+#include "actors/config/node_settings.hpp"
+#include "storage/state/mesh_reads.hpp"
+
+namespace praetor::actors {
+namespace {
+
+constexpr span ca_retry_delay = std::chrono::seconds(3);
+
+} // namespace
+
+void ca_manager::store(const model::authority_set& command,
+                       const on_done& done) {
+  propose_mesh_change(self_, *context_, command, [done](auto& outcome) {
+    if (outcome.failure.code != errc::ok)
+      done(outcome.failure);
+    else if (!outcome.accepted)
+      done(fail(errc::conflict, "failed to update the CA configuration: it was "
+                                "modified concurrently; retry the request"));
+    else
+      done({});
+  });
+}
+
+void ca_manager::configure(const http::agent::set_authority& request,
+                           const on_done& done) {
+  auto& context = *context_;
+  bool wants_vault = request.provider == http::ca::vault_provider;
+  // An older server would store the configuration, but could not sign.
+  if (wants_vault &&
+      !context.published->gossip.allows(gossip::feature_id::current_api))
+    return done(fail(errc::unavailable,
+                     "the Vault CA provider requires all servers to be "
+                     "upgraded; see 'praetor operator features'"));
+  auto snapshot = context.published->state.newest();
+  auto old_ca = storage::mesh_of(*snapshot).authority();
+  auto cluster_id =
+      old_ca ? old_ca->cluster_id : wanted_cluster_id(context.config().connect);
+  http::ca::config_update update{
+      .old_ca = old_ca,
+      .command = {.cluster_id = cluster_id.empty() ? make_uuid() : cluster_id,
+                  .provider = request.provider,
+                  .config_json = request.config_json,
+                  .without_cross_signing = request.without_cross_signing,
+                  .index = old_ca ? old_ca->modified : 0},
+      .is_primary = is_primary_datacenter(context),
+      .serial = storage::newest_index(*snapshot) + 1,
+      .now = context.unix_seconds()};
+  runner_.run<model::authority_set>(
+      self_, wants_vault || (old_ca && http::ca::uses_vault(*old_ca)),
+      [update](auto& providers) { return providers.plan_update(update); },
+      [this, done](auto& command) {
+        if (command)
+          store(*command, done);
+        else // Consul reports every failure of a provider with status 500
+          done(fail(errc::io, command.failure().text));
+      });
+}
+
+void ca_manager::finish_maintenance(const char* action, const status& outcome) {
+  next_maintenance_ =
+      context_->time->now() + (outcome ? span{} : ca_retry_delay);
+  // After a conflict, another server has done the work.
+  if (outcome || outcome.failure().code == errc::conflict)
+    last_error_.clear();
+  else if (std::exchange(last_error_, outcome.failure().text) !=
+           outcome.failure().text)
+    log::error("connect: failed to {}, will retry: {}", action, last_error_);
+}
+
+void ca_manager::initialize(const std::string& provider) {
+  next_maintenance_ = instant::max();
+  configure({provider, http::complete_authority_config(
+                           context_->config().connect.ca_config_json)},
+            [this, provider](const status& outcome) {
+              if (outcome)
+                log::info("connect: initialized CA with provider: provider={}",
+                          provider);
+              finish_maintenance("initialize the CA", outcome);
+            });
+}
+
+void ca_manager::maintain_vault(const model::mesh_authority_ptr& ca) {
+  next_maintenance_ = instant::max();
+  auto finish = [this](const status& outcome) {
+    finish_maintenance("maintain the Vault CA", outcome);
+  };
+  runner_.run<std::optional<model::authority_set>>(
+      self_, true,
+      [ca, is_primary = is_primary_datacenter(*context_)](auto& providers) {
+        return providers.maintain_vault(*ca, is_primary);
+      },
+      [this, finish](auto& plan) {
+        if (!plan)
+          return finish(plan.failure());
+        auto& command = *plan;
+        if (!command)
+          return finish({});
+        log::info("connect: replacing the intermediate CA certificate");
+        store(*command, finish);
+      });
+}
+
+void ca_manager::maintain() {
+  if (next_maintenance_ == instant::max())
+    return;
+  auto ca = current_ca(*context_);
+  auto& provider = ca ? ca->provider : context_->config().connect.ca_provider;
+  if (provider != http::ca::vault_provider)
+    return ca ? void() : initialize("consul");
+  // Raft cannot undo a change in Vault, so only a leader with the current state
+  // makes one.
+  if (!context_->published->raft.is_leader() ||
+      context_->time->now() < next_maintenance_)
+    return;
+  if (ca)
+    maintain_vault(ca);
+  else
+    initialize(provider);
+}
+
+} // namespace praetor::actors
