@@ -5,38 +5,17 @@ other inputs. The test has a network namespace with a loopback interface only,
 so no request or DNS query can leave it."""
 
 import contextlib
-import fcntl
-import functools
 import os
 import random
-import socket
-import struct
 import uuid
 
 from generated_inputs import SERVICES, Generator
+from isolation import isolate_network
 from jwt_issuer import AS_ROOT, Issuer, add_method, login, start_with_acls
-from node import LIBC, Skipped, check, main, test, until
+from node import check, main, test, until
 from peers import Certificates, Engine, Http2, Udp, Web
 
 SEED = int(os.environ.get("PRAETOR_SEED", "1"))
-CLONE_NEWUSER, CLONE_NEWNET = 0x10000000, 0x40000000
-SIOCSIFFLAGS, IFF_UP = 0x8914, 1
-
-
-@functools.cache
-def isolate_network():
-    user, group = os.getuid(), os.getgid()
-    if LIBC.unshare(CLONE_NEWNET) != 0:
-        if LIBC.unshare(CLONE_NEWUSER | CLONE_NEWNET) != 0:
-            raise Skipped("this user cannot create a network namespace")
-        for name, text in (("setgroups", "deny"),
-                           ("uid_map", f"{user} {user} 1"),
-                           ("gid_map", f"{group} {group} 1")):
-            with open(f"/proc/self/{name}", "w") as file:
-                file.write(text)
-    with socket.socket() as control:
-        fcntl.ioctl(control, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo",
-                                                       IFF_UP))
 
 
 class Trial:

@@ -1,0 +1,297 @@
+#!/usr/bin/env python3
+"""A real Vault as the mesh CA, and with praetor as its storage."""
+
+import contextlib
+import functools
+import gzip
+import http.client
+import json
+import pathlib
+import shutil
+import signal
+import ssl
+import subprocess
+import tempfile
+
+import hashicorp
+from cluster import Cluster, certificates
+from isolation import isolate_network
+from node import (DEADLINE, Node, check, contains, equal, main, random_address,
+                  run, test, until)
+
+CONFIGURATION = "/v1/connect/ca/configuration"
+INSTALLATION = tempfile.TemporaryDirectory(prefix="praetor-vault-")
+SLOW = 120  # seconds
+
+# The permissions that docs/vault.md lists for a root that already exists.
+POLICY = """
+path "root/root/sign-intermediate" { capabilities = ["update"] }
+path "leaves/*" { capabilities = ["create", "read", "update", "delete"] }
+"""
+
+
+@functools.cache
+def vault_program():
+    program = shutil.which("vault") or hashicorp.install(
+        "vault", pathlib.Path(INSTALLATION.name)) / "bin/vault"
+    isolate_network()
+    return program
+
+
+class Vault(contextlib.AbstractContextManager):
+    """A development server, unless it gets a configuration."""
+
+    def __init__(self, home, config=None, tls=False):
+        self.address, self.token = random_address(), "root"
+        self.host = f"{self.address}:8200"
+        self.url = f"{'https' if tls else 'http'}://{self.host}"
+        self.ca_file = home / "vault-ca.pem" if tls else None
+        flags = ["-dev", "-dev-no-store-token", "-dev-root-token-id=root",
+                 f"-dev-listen-address={self.host}"]
+        if tls:
+            flags += ["-dev-tls", f"-dev-tls-cert-dir={home}"]
+        if config:
+            (home / "vault.json").write_text(json.dumps({
+                "listener": {"tcp": {"address": self.host, "tls_disable": 1}},
+                "api_addr": self.url, "disable_mlock": True, **config}))
+            flags = [f"-config={home}/vault.json"]
+        self.ready_path = "sys/seal-status" if config else "sys/mounts/secret"
+        self.process = subprocess.Popen(
+            [vault_program(), "server", *flags], stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            env={"HOME": home, "CHECKPOINT_DISABLE": "1"})
+
+    def __enter__(self):
+        with contextlib.ExitStack() as cleanup:
+            cleanup.push(self)
+            until("Vault starts", lambda: self.answers(self.ready_path), SLOW)
+            cleanup.pop_all()
+        return self
+
+    def __exit__(self, *_):
+        self.process.kill()
+        self.process.wait()
+
+    def call(self, path, method=None, **body):
+        client = http.client.HTTPConnection(self.host, timeout=DEADLINE)
+        if self.ca_file:
+            context = ssl.create_default_context(cafile=self.ca_file)
+            context.check_hostname = False
+            client = http.client.HTTPSConnection(self.host, context=context)
+        with contextlib.closing(client):
+            client.request(method or ("POST" if body else "GET"), f"/v1/{path}",
+                           json.dumps(body), {"X-Vault-Token": self.token})
+            reply = client.getresponse()
+            text = reply.read()
+        check(reply.status < 300, f"{path}: {reply.status} {text}")
+        return json.loads(text or "{}")
+
+    def answers(self, path, **body):
+        with contextlib.suppress(OSError, AssertionError):
+            return self.call(path, **body)
+        return None
+
+    def certificate(self, mount):
+        return self.call(f"{mount}/cert/ca")["data"]["certificate"].strip()
+
+    def create_root(self):
+        for mount in ("root", "leaves"):
+            self.call(f"sys/mounts/{mount}", type="pki")
+        self.call("root/root/generate/internal", common_name="company")
+        self.call("sys/policies/acl/mesh", policy=POLICY)
+
+    def ca_config(self, **more):
+        return {"address": self.url, "token": "root", "root_pki_path": "root",
+                "intermediate_pki_path": "leaves", **more}
+
+    def connect(self, **more):
+        return {"connect": {"enabled": True, "ca_provider": "vault",
+                            "ca_config": self.ca_config(**more)}}
+
+
+def active_root(node):
+    def read():
+        roots = node.get("/v1/connect/ca/roots")["Roots"] or []
+        return [root["RootCert"].strip() for root in roots if root["Active"]]
+    return until("a root certificate", read, SLOW)[0]
+
+
+def leaf(node, service):
+    path = f"/v1/agent/connect/ca/leaf/{service}"
+    until(f"a certificate for {service}",
+          lambda: node.http("GET", path).status == 200, SLOW)
+    return node.get(path)["CertPEM"]
+
+
+def verify(home, chain, root):
+    (home / "chain.pem").write_text(chain)
+    (home / "root.pem").write_text(root)
+    run("openssl", "verify", "-CAfile", home / "root.pem", "-untrusted",
+        home / "chain.pem", home / "chain.pem").ok()
+
+
+def configure(node, provider, config, **more):
+    return node.http("PUT", CONFIGURATION,
+                     {"Provider": provider, "Config": config, **more})
+
+
+@test("Vault signs for services and auto_encrypt clients on every server, and "
+      "no CA key is in a snapshot", extended=True)
+def cluster_ca(binary, home):
+    with Vault(home, tls=True) as vault:
+        tls = certificates(binary, home / "tls")["server"]
+        cluster = Cluster(binary, home, config={
+            **tls, "auto_encrypt": {"allow_tls": True},
+            **vault.connect(ca_file=str(vault.ca_file),
+                            tls_server_name="localhost")})
+        leader = cluster.leader()
+        root = active_root(leader)
+        equal(root, vault.certificate("root"))
+        client = Node(binary, "-node=c", f"-retry-join={leader.address}",
+                      config={"ca_file": tls["ca_file"],
+                              "verify_outgoing": True,
+                              "auto_encrypt": {"tls": True}},
+                      data_dir=home / "c").start()
+        for node in (*cluster.nodes, client):
+            chain = leaf(node, "web,db")
+            verify(home, chain, root)
+            contains(chain, vault.certificate("leaves"))
+        contains(run("openssl", "x509", "-text", stdin=chain).out,
+                 ".consul/ns/default/dc/dc1/svc/web,db\n")
+        snapshot = gzip.decompress(leader.http("GET", "/v1/snapshot").ok().body)
+        check(b"CERTIFICATE" in snapshot and b"PRIVATE KEY" not in snapshot,
+              "the snapshot has a key")
+        contains(configure(leader, "vault", vault.ca_config()).text, "x509")
+        leader.restart()
+        verify(home, leaf(leader, "api"), root)
+
+
+@test("each rotation between providers is cross-signed by the old root",
+      extended=True)
+def rotation(binary, home):
+    with Vault(home) as vault:
+        node = Node(binary).start()
+        for provider, config in (
+                ("vault", vault.ca_config()),
+                ("vault", vault.ca_config(root_pki_path="second/",
+                                          private_key_type="rsa",
+                                          private_key_bits=2048)),
+                ("consul", {}), ("vault", vault.ca_config())):
+            old_root = active_root(node)
+            configure(node, provider, config).ok()
+            new_root = active_root(node)
+            check(new_root != old_root, "the root is unchanged")
+            chain = leaf(node, "web")
+            verify(home, chain, old_root)
+            verify(home, chain, new_root)
+            configure(node, provider, config).ok()
+            equal(leaf(node, "web"), chain)
+        for change, error in (
+                ({"token": "wrong"}, "permission denied"),
+                ({"intermediate_pki_path": "second"}, "holds a root CA"),
+                ({"private_key_bits": 384}, "without changing RootPKIPath")):
+            contains(configure(node, "vault", vault.ca_config(**change)).text,
+                     error)
+    equal(leaf(node, "web"), chain, "the certificate while Vault is down")
+    contains(configure(node, "consul", {}).text, "ForceWithoutCrossSigning")
+    configure(node, "consul", {}, ForceWithoutCrossSigning=True).ok()
+    verify(home, leaf(node, "web"), active_root(node))
+
+
+@test("the leader waits for Vault, and renews the token and the intermediate",
+      extended=True)
+def renewal(binary, home):
+    with Vault(home) as vault:
+        vault.create_root()
+        vault.call("sys/mounts/root/tune", max_lease_ttl="50s",
+                   default_lease_ttl="50s")
+        node = Node(binary, config=vault.connect(token="mesh")).start()
+        node.until_log("failed to initialize the CA")
+        vault.call("auth/token/create", id="mesh", policies=["mesh"],
+                   period="30s")
+        root = active_root(node)
+        first = vault.certificate("leaves")
+
+        def expiry():
+            token = vault.call("auth/token/lookup", token="mesh")
+            return token["data"]["expire_time"]
+
+        first_expiry = expiry()
+        until("a renewed token", lambda: expiry() != first_expiry, SLOW, 0.5)
+        until("a new intermediate",
+              lambda: vault.certificate("leaves") != first, SLOW)
+        verify(home, leaf(node, "web"), root)
+        until("the old key is deleted", lambda: len(
+            vault.call("leaves/keys", "LIST")["data"]["keys"]) == 1)
+
+
+@test("a server logs in again when its token is revoked, and stays responsive "
+      "while Vault hangs", extended=True)
+def login(binary, home):
+    with Vault(home) as vault:
+        vault.create_root()
+        vault.call("sys/auth/apps", type="approle")
+        vault.call("auth/apps/role/mesh", role_id="id", token_policies="mesh")
+        vault.call("auth/apps/role/mesh/custom-secret-id", secret_id="secret")
+        (home / "secret").write_text("secret\n")
+        node = Node(binary, config={
+            "performance": {"rpc_hold_timeout": "500ms"},
+            **vault.connect(token="", auth_method={
+                "type": "approle", "mount_path": "apps", "params": {
+                    "role_id": "id",
+                    "secret_id_file_path": str(home / "secret")}})}).start()
+        leaf(node, "web")
+        vault.call("sys/leases/revoke-prefix/auth/apps", sync=True)
+        verify(home, leaf(node, "db"), vault.certificate("root"))
+        vault.process.send_signal(signal.SIGSTOP)
+        contains(node.http("GET", "/v1/agent/connect/ca/leaf/api").text,
+                 "Vault has not signed")
+        leaf(node, "web")
+        node.check_alive()
+        equal(node.stop(), 0)
+
+
+@test("a secondary datacenter keeps its intermediate in Vault or in Raft",
+      extended=True)
+def secondary(binary, home):
+    with Vault(home) as vault:
+        east = Node(binary, config=vault.connect()).start()
+        root = active_root(east)
+        west = Node(binary, config={
+            "datacenter": "dc2", "primary_datacenter": "dc1",
+            "retry_join_wan": [east.address],
+            **vault.connect(root_pki_path="", intermediate_pki_path="west"),
+        }).start()
+        verify(home, leaf(west, "web"), root)
+        contains(leaf(west, "web"), vault.certificate("west"))
+        configure(west, "consul", {}).ok()
+        verify(home, leaf(west, "db"), root)
+        check(vault.certificate("west") not in leaf(west, "db"), "Vault signed")
+
+
+@test("Vault stores its data, takes its lock and registers its service",
+      extended=True)
+def storage(binary, home):
+    vault_program()
+    node = Node(binary).start()
+    consul = {"consul": {"address": f"{node.address}:8500"}}
+    keys = None
+    for is_restart in (False, True):
+        with Vault(home, {"storage": consul,
+                          "service_registration": consul}) as vault:
+            keys = keys or vault.call("sys/init", secret_shares=1,
+                                      secret_threshold=1)
+            vault.token = keys["root_token"]
+            vault.call("sys/unseal", key=keys["keys"][0])
+            until("the active Vault in DNS", lambda: node.dns(
+                "active.vault.service.consul").data("A") == [vault.address]
+                and vault.answers("sys/mounts"), SLOW)
+            if not is_restart:
+                vault.call("cubbyhole/a", value="1")
+            equal(vault.call("cubbyhole/a")["data"], {"value": "1"})
+            vault.process.terminate()
+            vault.process.wait(SLOW)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,28 @@
+// The first line is an auto-join entry or a Vault CA configuration. The rest is
+// the content of every file and of every response. Nothing is sent.
+
+#include "http/ca/providers.hpp"
+#include "http/cloud/discover.hpp"
+
+#include <cstddef>
+#include <cstdint>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {
+  namespace http = praetor::http;
+  std::string_view rest(reinterpret_cast<const char*>(data), size);
+  std::string setting(http::client::take_until(rest, '\n'));
+  http::client::external_io io{
+      [rest](auto&) {
+        return http::client::response{200, std::string(rest), {}};
+      },
+      [rest](auto&) { return std::string(rest); },
+      [](auto&) { return std::string(); }, [] { return 1; }};
+  (void)http::cloud::without_credentials({setting});
+  (void)http::cloud::discover(setting, io);
+  http::ca::config_update update;
+  update.command.provider = "vault";
+  update.command.config_json = setting;
+  (void)http::ca::providers(io, setting).plan_update(update);
+  return 0;
+}
