@@ -190,6 +190,7 @@ e2e_extended = e2e_sanitized + [
   'advisories_mesh_test', 'clients_test', 'envoy_test', 'gateways_test',
   'model_test', 'monitoring_test', 'upgrade_test',
   'nomad_test',
+  'terraform_test',
   # Heavy load.
   'busy_test', 'crowd_test', 'hostile_test', 'scale_test',
   # A minute or more.

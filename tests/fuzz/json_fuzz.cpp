@@ -6,8 +6,11 @@
 #include "http/json/read.hpp"
 #include "http/json/write.hpp"
 #include "http/records/decode.hpp"
+#include "http/records/decode_mesh.hpp"
+#include "http/records/mesh_checks.hpp"
 #include "http/records/remote_exec.hpp"
 #include "protocol/base/assert.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -76,6 +79,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     if (definition->service)
       write_service(*definition->service);
   }
+  if (auto entry = http::read_config_entry(body)) {
+    (void)http::check_entry_rules(*entry);
+    auto stored = model::decode_entry(model::encode_entry(*entry));
+    PRAETOR_ASSERT(stored && *stored == *entry);
+  }
+  (void)http::read_service_intentions(body);
   (void)http::read_agent_check(body);
   (void)http::read_check_update(body);
   (void)http::read_catalog_deregistration(body);

@@ -565,6 +565,19 @@ TEST_CASE("intentions that a later release keeps as entries come over") {
   CHECK(all[2]->action == "deny");
 }
 
+TEST_CASE("config entries keep the kinds and fields of current Consul") {
+  auto found = read_consul_state(
+      header() + entry_record("mesh", {{"ValidateClusters", yes}}) +
+      entry_record("service-defaults", {{"Name", text("web")},
+                                        {"MaxInboundConnections", number(7)}}));
+  REQUIRE((found && found->made.mesh));
+  auto entries = found->made.mesh->entries();
+  REQUIRE(entries.size() == 2);
+  CHECK(std::get<model::mesh_config>(entries[0]->body).validate_clusters);
+  CHECK(std::get<model::service_defaults>(entries[1]->body)
+            .max_inbound_connections == 7);
+}
+
 TEST_CASE("a state that is cut off or contradicts itself is refused") {
   CHECK_FALSE(read_consul_state(""));
   auto whole = header() + a_node();
