@@ -18,18 +18,15 @@ enum class member_type : unsigned char {
   text,
   boolean,
   integer,
-  real,
   time,     // RFC 3339
   duration, // "30s"; empty when it is none
   bytes,    // in base 64; null when there are none
   anything, // an object whose members are the user's own
   texts,
-  integers,
   text_pairs,
   record,      // always there
   record_link, // absent, or a record
   records,
-  record_map, // by names of the user's own
 };
 
 struct member {
@@ -47,12 +44,5 @@ boost::json::object laid_out(layout to, const boost::json::value& record);
 /// The record in a file of JSON. The error tells the members of other types.
 result<boost::json::object> read_record(layout to,
                                         const boost::json::value& record);
-
-/// The record that a configuration file means. Names may be spelled
-/// "mesh_gateway", scalars are converted, a list of one stands for its
-/// element and several blocks for one. The error tells every member that
-/// cannot be read, or else every unknown one, in the words of Go's decoder.
-result<boost::json::object> read_settings(layout to,
-                                          const boost::json::value& settings);
 
 } // namespace praetor::http::cli

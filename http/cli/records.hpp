@@ -4,8 +4,6 @@
 
 #include "http/cli/record_layout.hpp"
 
-#include <optional>
-
 namespace praetor::http::cli {
 
 extern const layout token_layout;
@@ -19,8 +17,5 @@ extern const layout auth_method_entry_layout;
 extern const layout binding_rule_layout;
 extern const layout intention_layout;
 extern const layout authority_layout; // how the mesh signs certificates
-
-/// The shape of the config entries of a kind; none if there is no such kind.
-std::optional<layout> entry_layout(std::string_view kind);
 
 } // namespace praetor::http::cli

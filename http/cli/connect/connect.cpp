@@ -4,6 +4,7 @@
 #include "http/cli/connect/intention.hpp"
 #include "http/cli/records.hpp"
 #include "http/cli/text.hpp"
+#include "http/scope.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
@@ -85,14 +86,15 @@ result<json::object> gateway_entry(const client::client& api,
   if (!got)
     return got.failure();
   if (got->status == 404)
-    return json::object{{"Kind", gateway_kind},
-                        {"Name", gateway.name},
-                        {"Namespace", gateway.name_space}};
+    return json::object{{"Kind", gateway_kind}, {"Name", gateway.name}};
   if (got->status != 200)
     return client::unexpected(*got);
   auto entry = parse_json(got->body);
-  return entry ? laid_out(*entry_layout(gateway_kind), *entry)
-               : result<json::object>(entry.failure());
+  if (!entry)
+    return entry.failure();
+  if (!entry->is_object())
+    return bad_input("the response is not a JSON object");
+  return entry->get_object();
 }
 
 int write_gateway(call& c, const client::client& api, const exposure& what,
@@ -102,8 +104,11 @@ int write_gateway(call& c, const client::client& api, const exposure& what,
   if (!entry)
     return c.refuse("Error fetching existing ingress gateway configuration: " +
                     entry.failure().text);
-  json::object exposed{{"Name", service.name},
-                       {"Namespace", service.name_space}};
+  json::object exposed{{"Name", service.name}};
+  if (!is_default_scope(gateway.name_space))
+    (*entry)["Namespace"] = gateway.name_space;
+  if (!is_default_scope(service.name_space))
+    exposed["Namespace"] = service.name_space;
   if (!what.hosts.empty())
     exposed["Hosts"] = json::array(what.hosts.begin(), what.hosts.end());
   if (auto ok = add_service(c, what, exposed, *entry); !ok)
@@ -112,7 +117,7 @@ int write_gateway(call& c, const client::client& api, const exposure& what,
   // Somebody else may have changed the entry since it was read.
   ask.query.emplace_back("cas",
                          std::to_string(number_of(*entry, "ModifyIndex")));
-  ask.body = compact(laid_out(*entry_layout(gateway_kind), *entry)) + "\n";
+  ask.body = compact(*entry) + "\n";
   auto written = api.call_ok(ask);
   if (!written)
     return c.refuse("Error writing ingress config entry: " +
