@@ -6,6 +6,7 @@
 #include "http/json/write.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/partial_restore.hpp"
 
 namespace praetor::actors {
@@ -115,6 +116,11 @@ http::rendered_ptr plan_parts(const part_request& asked, part_job& job) {
     for (auto& command : plan.commands)
       if (auto* change = std::get_if<model::acl_change>(&command))
         if (auto ok = pass_acl_gate(*change, asked.allows_current_api); !ok)
+          return http::error_reply(503, ok.failure().text);
+    for (auto& command : plan.commands)
+      if (auto* mesh = std::get_if<model::mesh_command>(&command);
+          mesh && !asked.allows_current_api)
+        if (auto ok = adapt_to_older_servers(*mesh); !ok)
           return http::error_reply(503, ok.failure().text);
     for (auto& one : plan.commands)
       job.waiting.push_back(

@@ -72,9 +72,11 @@ std::string sources_fault(const service_intentions_entry& entry) {
 std::string foreign_namespace(const model::intention& intention) {
   for (auto [field, end] : {std::pair("SourceNS", &intention.source),
                             std::pair("DestinationNS", &intention.destination)})
-    if (end->name_space != model::any_service)
-      if (auto fault = namespace_fault(field, end->name_space); !fault.empty())
-        return fault;
+    if (end->name_space != model::any_service &&
+        !is_default_scope(end->name_space))
+      // The Terraform provider's tests match Consul's wording.
+      return "Invalid " + std::string(field) + "(" + end->name_space +
+             "): Namespaces is a Consul Enterprise feature";
   return {};
 }
 
