@@ -36,6 +36,10 @@ rendered_ptr reject_unsupported_route(std::string_view path) {
       return error_reply(501, "praetor does not support " +
                                   std::string(pattern) + ": " +
                                   std::string(reason));
+  // Clients recognize the community edition by this response.
+  if (path.starts_with("/v1/partition"))
+    return error_reply(
+        404, "Invalid URL path: not a recognized HTTP API endpoint\n");
   return nullptr;
 }
 

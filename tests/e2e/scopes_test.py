@@ -109,7 +109,9 @@ def in_bodies(binary):
             "SourceName": "a", "DestinationName": "b", "Action": "allow",
             field: "team"})
         equal(response.status, 400)
-        contains(response.text, field)
+        contains(response.text, f"{field}(team): Namespaces is a Consul")
+    contains(node.http("PUT", "/v1/partition", {"Name": "team"}).text,
+             "not a recognized HTTP API endpoint")
     equal(node.get("/v1/connect/intentions"), [])
     equal(node.get("/v1/session/list"), [])
     for name in "", "default":
