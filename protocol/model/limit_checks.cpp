@@ -151,6 +151,9 @@ public:
     items(limit_on::acl_links, "Policies", grants.policies);
     items(limit_on::acl_links, "ServiceIdentities", grants.services);
     items(limit_on::acl_links, "NodeIdentities", grants.nodes);
+    items(limit_on::acl_links, "TemplatedPolicies", grants.templates);
+    for (auto& link : grants.templates)
+      items(limit_on::datacenters, "Datacenters", link.datacenters);
     for (auto& identity : grants.services)
       items(limit_on::datacenters, "Datacenters", identity.datacenters);
   }

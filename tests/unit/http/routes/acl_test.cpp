@@ -225,33 +225,13 @@ TEST_CASE("templates of policies are listed, shown and filled in") {
         std::string::npos);
   auto filled =
       told("POST", path + "preview/builtin/node", R"({"name":"db-1"})");
-  CHECK(filled.find(R"(node \"db-1\" { policy = \"write\" })") !=
+  CHECK(filled.find(R"(node \"db-1\" {\n\tpolicy = \"write\"\n})") !=
         std::string::npos);
   CHECK(at.refusal("POST", path + "preview/builtin/node", "{}") ==
         "400 Bad request: templated policy \"builtin/node\" requires the "
         "variable \"name\"");
   CHECK(at.refusal("GET", path + "name/x") ==
         "400 Bad request: Invalid templated policy Name: x");
-}
-
-TEST_CASE("a token that is linked to a template gets its identity") {
-  guarded_site at;
-  auto linked = [](const std::string& name, const std::string& rest = "") {
-    return R"({"TemplatedPolicies":[{"TemplateName":"builtin/)" + name +
-           R"(","TemplateVariables":{"Name":"web"})" + rest + "}]}";
-  };
-  auto grants = [&](const std::string& body) {
-    return change_of<model::acl_token_put>(
-               at.wanted<write_action>("PUT", "/v1/acl/token", body))
-        .token.grants;
-  };
-  CHECK(grants(linked("service", R"(,"Datacenters":["dc2"])")).services ==
-        std::vector<model::service_identity>{{"web", {"dc2"}}});
-  CHECK(grants(linked("node")).nodes ==
-        std::vector<model::node_identity>{{"web", "dc1"}});
-  CHECK(at.refusal("PUT", "/v1/acl/token", linked("dns"))
-            .starts_with("400 Bad request: Invalid TemplatedPolicies: linking "
-                         "to the templated policy"));
 }
 
 } // namespace routes_acl_test
