@@ -4,6 +4,7 @@
 #include "actors/config/intro_token.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/config/template.hpp"
+#include "http/cloud/discover.hpp"
 #include "protocol/base/ip_network.hpp"
 
 #include <sstream>
@@ -39,9 +40,12 @@ status expand_server_addresses(std::vector<std::string>& addresses) {
   const std::string key = "auto_config.server_addresses: ";
   std::vector<std::string> expanded;
   for (const auto& address : addresses) {
-    if (address.find("provider=") != std::string::npos)
-      return bad_input(key + "cloud auto-join is not supported in this "
-                             "setting; use addresses or host names");
+    if (http::cloud::is_auto_join(address)) {
+      if (auto ok = http::cloud::check_auto_join(address); !ok)
+        return bad_input(key + ok.failure().text);
+      expanded.push_back(address);
+      continue;
+    }
     auto text = expand_template(address, read_interfaces());
     if (!text)
       return bad_input(key + text.failure().text);

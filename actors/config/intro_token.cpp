@@ -26,14 +26,7 @@ result<bool> evaluate_assertion(const std::string& assertion,
   // An empty selector would match every token.
   if (selector->empty())
     return bad_input("the expression is empty");
-  if (auto ok = model::check_selector(*selector, http::compile_pattern); !ok)
-    return ok.failure();
-  // An assertion holds if a binding rule with that selector would apply.
-  auto rule = std::make_shared<model::acl_binding_rule>();
-  rule->selector = *selector;
-  rule->bind_type = rule->bind_name = "role";
-  auto bound = model::bind({rule}, claims, "", http::compile_pattern);
-  return bound && !bound->roles.empty();
+  return model::matches_selector(*selector, claims, http::compile_pattern);
 }
 
 } // namespace

@@ -135,9 +135,10 @@ constexpr setting certificate_table[] = {
     FIXED("auto_config.intro_token_file",
           config.tls.auto_config.intro_token_file,
           "File that contains the intro token."),
-    FIXED("auto_config.server_addresses",
-          config.tls.auto_config.server_addresses,
-          "RPC addresses of the servers. The port defaults to ports.server."),
+    SECRET("auto_config.server_addresses",
+           config.tls.auto_config.server_addresses,
+           "RPC addresses of the servers, or cloud auto-join entries. The port "
+           "defaults to ports.server."),
     FIXED("auto_config.dns_sans", config.tls.auto_config.dns_sans,
           "Additional DNS names for the client agent's certificate."),
     FIXED("auto_config.ip_sans", config.tls.auto_config.ip_sans,

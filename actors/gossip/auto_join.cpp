@@ -9,11 +9,12 @@
 #include <random>
 
 namespace praetor::actors {
-namespace {
 
 auto_join::address_list
 discover_join_addresses(const auto_join::address_list& entries,
                         const char* pool) {
+  if (std::ranges::none_of(entries, http::cloud::is_auto_join))
+    return entries;
   auto_join::address_list addresses;
   auto_join::address_list discovered;
   for (auto& entry : entries) {
@@ -36,8 +37,6 @@ discover_join_addresses(const auto_join::address_list& entries,
               std::minstd_rand(random_seed()));
   return addresses;
 }
-
-} // namespace
 
 void auto_join::resolve(caf::scheduled_actor* self, const address_list& entries,
                         const char* pool,

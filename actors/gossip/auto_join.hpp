@@ -22,4 +22,9 @@ private:
   blocking_worker worker_;
 };
 
+/// The blocking form of `auto_join::resolve`, for callers outside an actor.
+auto_join::address_list
+discover_join_addresses(const auto_join::address_list& entries,
+                        const char* pool);
+
 } // namespace praetor::actors

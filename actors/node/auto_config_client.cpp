@@ -6,6 +6,7 @@
 #include "actors/config/auto_config_data.hpp"
 #include "actors/config/intro_token.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/gossip/auto_join.hpp"
 #include "actors/messages/auto_config_interfaces.hpp"
 #include "actors/node/certificates.hpp"
 #include "actors/node/system_config.hpp"
@@ -88,11 +89,16 @@ result<auto_config_response> retry_auto_config(const agent_config& config,
                                                caf::actor_system& system,
                                                io::carrier& carrier,
                                                agent_events& events) {
-  const auto addresses = join_addresses(config.tls.auto_config.server_addresses,
-                                        config.ports.server);
+  auto is_interrupted = [&](span timeout) {
+    auto event = events.wait(timeout);
+    return event == agent_event::interrupt || event == agent_event::terminate;
+  };
+  auto interrupted = fail(errc::unavailable, "interrupted by a signal");
   for (auto pause = certificate_retry_min;;
        pause = std::min(pause * 2, certificate_retry_max)) {
-    for (const auto& address : addresses) {
+    auto servers =
+        discover_join_addresses(config.tls.auto_config.server_addresses, "LAN");
+    for (const auto& address : join_addresses(servers, config.ports.server)) {
       auto response =
           request_auto_config(config, system,
                               carrier.reach(address, auto_config_server_name,
@@ -102,10 +108,11 @@ result<auto_config_response> retry_auto_config(const agent_config& config,
       log::error("agent.auto_config: failed to retrieve the configuration: "
                  "addr={} error=\"{}\"",
                  address, response.failure().text);
-      auto event = events.wait(&address == &addresses.back() ? pause : span{});
-      if (event == agent_event::interrupt || event == agent_event::terminate)
-        return fail(errc::unavailable, "interrupted by a signal");
+      if (is_interrupted({}))
+        return interrupted;
     }
+    if (is_interrupted(pause))
+      return interrupted;
   }
 }
 

@@ -184,7 +184,7 @@ def _(binary, home):
     other.launch().until_log("does not issue certificates")
 
 
-@test("a server without ACLs finds the keys by OIDC discovery")
+@test("a server finds keys by OIDC discovery, and a client servers by k8s")
 def _(binary, home):
     site = Site(binary, home)
     handler = functools.partial(http.server.SimpleHTTPRequestHandler,
@@ -199,7 +199,19 @@ def _(binary, home):
     site.static.update(jwt_validation_pub_keys=[], oidc_discovery_url=url,
                        jwt_supported_algs=["EdDSA"])
     server = site.server().start()
-    site.client("web", server, site.token("web", iss=url)).start().check_alive()
+    pods = home / "api/v1/namespaces/default/pods"
+    pods.parent.mkdir(parents=True)
+    pods.write_text(json.dumps({"items": [
+        {"status": {"phase": "Running", "podIP": server.address}}]}))
+    (home / "kube").write_text(json.dumps({
+        "current-context": "a",
+        "contexts": [{"name": "a", "context": {"cluster": "a"}}],
+        "clusters": [{"name": "a", "cluster": {"server": url}}]}))
+    client = site.client("web", server, auto_config={
+        "enabled": True, "intro_token": site.token("web", iss=url),
+        "server_addresses": [f"provider=k8s kubeconfig={home}/kube"]})
+    client.environment["no_proxy"] = "*"
+    client.start().check_alive()
     provider.shutdown()
 
 

@@ -232,7 +232,8 @@ EXPECTATIONS = {
 
 @test("every offered actor and every message has an expectation")
 def _():
-    offers = {name for directory in ("node", "raft", "serving", "gossip")
+    offers = {name for directory in ("node", "raft", "server", "serving",
+                                     "gossip")
               for path in (SOURCES / directory).glob("*.cpp")
               for name in re.findall(r"->offer\(\s*(\w+)", path.read_text())}
     equal(offers, {constant for constant, _ in OFFERED.values()}, "the offers")

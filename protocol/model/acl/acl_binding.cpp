@@ -214,6 +214,17 @@ status check_selector(const std::string& selector, pattern_compiler compile) {
   return selector_status(selector, nullptr, compile);
 }
 
+result<bool> matches_selector(std::string_view expression,
+                              const acl_identity& identity,
+                              pattern_compiler compile) {
+  PRAETOR_ASSERT(compile);
+  pattern_budget patterns(compile);
+  auto parsed = parse_selector(expression, &identity, patterns);
+  if (!parsed)
+    return parsed.failure();
+  return matches(*parsed, identity);
+}
+
 status check_template_binding(const acl_binding_rule& rule,
                               acl_identity blank) {
   if (auto ok = selector_status(rule.selector, &blank, nullptr); !ok)

@@ -35,6 +35,10 @@ status check_template_binding(const acl_binding_rule& rule, acl_identity blank);
 /// Checks a selector with its regular expressions, before its rule enters the
 /// log.
 status check_selector(const std::string& selector, pattern_compiler compile);
+/// Evaluates a selector; fails if it is invalid.
+result<bool> matches_selector(std::string_view expression,
+                              const acl_identity& identity,
+                              pattern_compiler compile);
 
 /// The rights of a login. Roles and policies are given by name, and may not
 /// exist.
