@@ -205,8 +205,7 @@ int services_deregister(call& c) {
     ask.id = which;
     auto done = api->call_ok(ask);
     if (!done)
-      return c.refuse("Error registering service \"" +
-                      printable(text_of(service, "Name")) +
+      return c.refuse("Error deregistering service \"" + printable(which) +
                       "\": " + done.failure().text);
     c.say("Deregistered service: " + printable(which));
   }

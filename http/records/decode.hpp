@@ -37,9 +37,6 @@ struct check_update {
 /// PUT /v1/agent/check/update/<id>.
 result<check_update> read_check_update(std::string_view body);
 
-/// Adds to the error of a field `Namespace` that it exists elsewhere.
-error with_hint(error why);
-
 struct catalog_registration {
   model::node node; // its datacenter is the requested one, or empty
   bool skip_node_update = false;

@@ -54,12 +54,11 @@ error with_acl_hint(error why) {
   constexpr std::pair<const char*, const char*> reasons[] = {
       {"AuthMethodNamespace", namespaces},
       {"NamespaceRules", namespaces},
-      {"Partition", "Partitions are a Consul Enterprise feature"},
       {"TokenNameFormat", "praetor does not give names to login tokens"}};
   for (auto [field, reason] : reasons)
     if (why.text == unknown_field(field))
       why.text += std::string(" - ") + reason;
-  return with_hint(std::move(why));
+  return why;
 }
 
 using ids = std::vector<std::string>;

@@ -1,6 +1,7 @@
 #include "http/json/field_reader.hpp"
 #include "http/records/decode_parts.hpp"
 #include "http/records/later_records.hpp"
+#include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/metadata.hpp"
 #include "protocol/model/record_fields.hpp"
 
@@ -11,7 +12,6 @@ namespace bj = boost::json;
 
 // The parts of a check's definition that only tell its type.
 struct probe_kinds {
-  std::string grpc;
   std::string alias_node;
   std::string alias_service;
   std::string docker;
@@ -21,7 +21,12 @@ struct probe_kinds {
 
 const char* type_of(const model::check_spec& what, const probe_kinds& kinds) {
   bool repeated = what.interval > span{};
-  if (!kinds.grpc.empty() && repeated)
+  auto has_target = [&](std::string_view field) {
+    return repeated &&
+           model::json_any(what.later_json, {field}, "",
+                           [](auto& text) { return !text.empty(); });
+  };
+  if (has_target("GRPC"))
     return "grpc";
   if (!what.http.empty() && repeated)
     return "http";
@@ -29,8 +34,10 @@ const char* type_of(const model::check_spec& what, const probe_kinds& kinds) {
     return "ttl";
   if (!what.tcp.empty() && repeated)
     return "tcp";
-  if (what.later_json.find(R"("UDP":)") != std::string::npos && repeated)
+  if (has_target("UDP"))
     return "udp";
+  if (has_target("H2PING"))
+    return "h2ping";
   if (!kinds.alias_node.empty() || !kinds.alias_service.empty())
     return "alias";
   if (!kinds.docker.empty() && repeated)
@@ -55,7 +62,6 @@ bool definition(json_field& f, parts::dialect spelling, model::check_spec& out,
     definition_durations text;
     definition_durations other; // spelled so in transactions alone
     std::string shell;
-    bool grpc_use_tls = false;
     int output_max_size = 0;
     read_object(value, place, errors, unknown::ignored, [&](json_field& g) {
       if (g.is("SessionName") && !g.empty("SessionName"))
@@ -76,8 +82,7 @@ bool definition(json_field& f, parts::dialect spelling, model::check_spec& out,
              g.integer("OutputMaxSize", output_max_size) ||
              g.strings("ScriptArgs", kinds.args) ||
              g.string("DockerContainerID", kinds.docker) ||
-             g.string("Shell", shell) || g.string("GRPC", kinds.grpc) ||
-             g.boolean("GRPCUseTLS", grpc_use_tls) ||
+             g.string("Shell", shell) ||
              g.string("AliasNode", kinds.alias_node) ||
              g.string("AliasService", kinds.alias_service) ||
              take_later(g, later_record::check, out.later_json);
@@ -136,13 +141,6 @@ struct catalog_reader : field_reader<catalog_reader> {
 };
 
 } // namespace
-
-error with_hint(error why) {
-  constexpr std::string_view known = "json: unknown field \"Namespace\"";
-  if (why.text == known)
-    why.text += " - Namespaces are a Consul Enterprise feature";
-  return why;
-}
 
 void parts::node_service(const bj::value& value, const json_place& place,
                          decode_errors& errors, dialect spelling,
@@ -230,7 +228,7 @@ result<catalog_registration> read_catalog_registration(std::string_view body) {
         });
       });
   if (!ok)
-    return with_hint(ok.failure());
+    return ok.failure();
   if (single)
     out.checks.push_back(std::move(*single));
   return out;
@@ -252,7 +250,7 @@ read_catalog_deregistration(std::string_view body) {
         });
       });
   if (!ok)
-    return with_hint(ok.failure());
+    return ok.failure();
   return out;
 }
 

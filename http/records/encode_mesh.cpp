@@ -134,6 +134,18 @@ void write_map(json_writer& json, const std::map<std::string, T>& all) {
   json.end_object();
 }
 
+// Whether no router, splitter or resolver entry contributed to the chain. A
+// redirect leads to the default resolver of another service.
+bool is_default_chain(const model::compiled_chain& chain) {
+  auto start = chain.nodes.find(chain.start);
+  auto* resolver =
+      start == chain.nodes.end()
+          ? nullptr
+          : std::get_if<model::chain_resolver>(&start->second.what);
+  return resolver && resolver->is_default && chain.targets.size() == 1 &&
+         chain.targets.begin()->second.service == chain.service;
+}
+
 void write_name(json_writer& json, std::string_view name) {
   json.begin_object();
   json.field("Name", name);
@@ -263,6 +275,9 @@ void write(json_writer& json, const model::compiled_chain& chain) {
   field_writer{json}.field("CustomizationHash", chain.customization,
                            blank::left_out);
   json.field("Protocol", chain.protocol);
+  field_writer fields{json};
+  fields.field("Default", is_default_chain(chain), blank::left_out);
+  fields.field("ServiceMeta", chain.service_meta, blank::left_out);
   json.field("StartNode", chain.start);
   json.key("Nodes");
   write_map(json, chain.nodes);

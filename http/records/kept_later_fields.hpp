@@ -78,13 +78,26 @@ struct later_probe {
   bool tcp_uses_tls = false;
   std::string udp;
   std::string system_service;
+  std::string tls_server_name;
+  bool disables_redirects = false;
+  std::string grpc;
+  bool grpc_uses_tls = false;
+  std::string h2ping;
+  bool h2ping_uses_tls = false;
 };
 template <class V, is_a<later_probe> T>
 void describe(V& v, T& x) {
-  auto& [tcp_uses_tls, udp, system_service] = x;
+  auto& [tcp_uses_tls, udp, system_service, tls_server_name, disables_redirects,
+         grpc, grpc_uses_tls, h2ping, h2ping_uses_tls] = x;
   v.field("TCPUseTLS", tcp_uses_tls, blank::left_out);
   v.field("UDP", udp, blank::left_out);
   v.field("OSService", system_service, blank::left_out);
+  v.field("TLSServerName", tls_server_name, blank::left_out);
+  v.field("DisableRedirects", disables_redirects, blank::left_out);
+  v.field("GRPC", grpc, blank::left_out);
+  v.field("GRPCUseTLS", grpc_uses_tls, blank::left_out);
+  v.field("H2PING", h2ping, blank::left_out);
+  v.field("H2PingUseTLS", h2ping_uses_tls, blank::left_out);
 }
 
 } // namespace praetor::http::kept

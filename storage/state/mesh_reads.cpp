@@ -263,7 +263,11 @@ result<model::compiled_chain> find_chain(const state& from,
   asked.mesh_gateway_mode = query.option("mesh_gateway_mode");
   if (auto timeout = parse_duration(query.option("connect_timeout")))
     asked.connect_timeout = *timeout;
-  return compile_chain(asked, mesh);
+  auto chain = compile_chain(asked, mesh);
+  auto defaults = mesh.find(model::entry_kind::service_defaults, query.name);
+  if (chain && defaults)
+    chain->service_meta = defaults->meta;
+  return chain;
 }
 
 // The index of the last change of links. With a wildcard, they also change with

@@ -56,6 +56,9 @@ def services_filter(binary):
         {"NodeName": "live", "Datacenter": "dc1"}]}, headers=ROOT).json()
     equal(node.get(f"{by_team}&token={token['SecretID']}"), {"web": ["live"]})
     equal(node.get(by_team), {})
+    for secret, flag in (token["SecretID"], "true"), ("anonymous", None):
+        headers = node.http("GET", f"{by_team}&token={secret}").headers
+        equal(headers.get("X-Consul-Results-Filtered-By-ACLs"), flag)
     by_stage = "/v1/catalog/services?filter=" + quote("NodeMeta.stage == new")
     equal(woken(node, by_stage, lambda: register(
         node, "test", None, NodeMeta={"stage": "new"})).json(),
@@ -204,6 +207,25 @@ def agent_fields(binary):
           ["1h0m0s", "2s", 21500])
     direct = "/v1/agent/services?filter=" + quote("Proxy.Mode == direct")
     equal(list(node.get(direct)), ["web-sidecar-proxy"])
+
+
+@test("external checks and discovery chains have their newer fields")
+def server_fields(binary):
+    node = Node(binary).start()
+    definition = {"GRPC": "127.0.0.9:1", "GRPCUseTLS": True,
+                  "TLSServerName": "web", "Interval": "1s"}
+    register(node, "n", None, Check={"Name": "c", "Definition": definition})
+    stored, = node.get("/v1/health/node/n")
+    equal((stored["Type"], stored["Definition"]), ("grpc", definition))
+    node.put("/v1/config", {"Kind": "service-defaults", "Name": "web",
+                            "Meta": {"team": "a"}})
+    node.put("/v1/config", {"Kind": "service-resolver", "Name": "old",
+                            "Redirect": {"Service": "web"}})
+    path = "/v1/discovery-chain/"
+    until("the CA", lambda: node.http("GET", path + "web").status == 200)
+    chain = node.get(path + "web")["Chain"]
+    equal((chain["Default"], chain["ServiceMeta"]), (True, {"team": "a"}))
+    equal(node.get(path + "old")["Chain"].get("Default"), None)
 
 
 @test("unsupported routes and fields are rejected with the reason")

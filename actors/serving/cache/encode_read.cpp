@@ -97,6 +97,7 @@ http::rendered_ptr encode_read(const http::read_action& asked,
       return refusal(seen.failure());
     found = *std::move(seen);
     is_filtered = !asked.options.token.empty() &&
+                  asked.options.token != model::anonymous_secret &&
                   std::visit(counter{}, found.records) < all;
   }
   if (merges_central_config(asked.query))

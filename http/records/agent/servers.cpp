@@ -125,6 +125,7 @@ render_raft_configuration(const std::vector<server_status>& servers,
     json.field("Leader", server.is_leader);
     json.field("ProtocolVersion", "3");
     json.field("Voter", server.is_voter);
+    json.field("LastIndex", server.last_index);
     json.end_object();
   }
   json.end_array();

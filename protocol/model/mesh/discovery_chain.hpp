@@ -111,6 +111,7 @@ struct compiled_chain {
   std::string start; // the key of a node
   std::map<std::string, chain_node> nodes;
   std::map<std::string, chain_target> targets;
+  string_map service_meta = {}; // of the service-defaults entry
   friend bool operator==(const compiled_chain&,
                          const compiled_chain&) = default;
 };

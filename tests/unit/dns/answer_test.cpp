@@ -222,7 +222,7 @@ TEST_CASE("addresses as names answer whatever type is asked for") {
   auto six = "20010db8000000000000000000000001.addr.consul"s;
   CHECK(w.ask(six, type::aaaa).answers == strings{six + " 4 AAAA 2001:db8::1"});
   check_negative(w.ask("7f00000z.addr.consul", type::a), name_error);
-  CHECK(w.ask("7f0000.addr.consul", type::a).code == no_error);
+  CHECK(w.ask("7f0000.addr.consul", type::a).code == name_error);
 }
 
 TEST_CASE("reverse names lead to nodes first, then to services") {
@@ -233,8 +233,7 @@ TEST_CASE("reverse names lead to nodes first, then to services") {
   CHECK(w.ask("2.0.9.10.in-addr.arpa", type::ptr).answers ==
         strings{"2.0.9.10.in-addr.arpa 0 PTR db.service.dc1.consul"});
   auto got = w.ask("1.1.1.1.in-addr.arpa", type::ptr);
-  CHECK(got.code == server_failure);
-  CHECK_FALSE(got.authoritative);
+  check_negative(got, name_error);
   w.rules.has_recursors = true;
   CHECK(w.ask(make_query("1.1.1.1.in-addr.arpa", type::ptr)).what ==
         outcome::kind::recurse);

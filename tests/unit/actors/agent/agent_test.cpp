@@ -217,9 +217,9 @@ TEST_CASE_FIXTURE(agent_fixture, "metrics that the rules block are not shown") {
 }
 
 TEST_CASE_FIXTURE(agent_fixture, "what nobody registered is not taken away, "
-                                 "and that is no error") {
-  CHECK(call(http::agent::deregister_service{"none"})->status == 200);
-  CHECK(call(http::agent::deregister_check{"none"})->status == 200);
+                                 "and the status is 404") {
+  CHECK(call(http::agent::deregister_service{"none"})->status == 404);
+  CHECK(call(http::agent::deregister_check{"none"})->status == 404);
   CHECK(raft.commands.empty());
 }
 
@@ -275,7 +275,7 @@ TEST_CASE_FIXTURE(agent_fixture, "a TTL check follows its client's word, and "
 
 TEST_CASE_FIXTURE(agent_fixture, "only checks with a TTL take a client's "
                                  "word") {
-  CHECK(call(http::agent::update_check{"none", "passing", ""})->status == 500);
+  CHECK(call(http::agent::update_check{"none", "passing", ""})->status == 404);
   model::check_definition tcp;
   tcp.id = tcp.name = "port";
   tcp.tcp = "127.0.0.1:80";
