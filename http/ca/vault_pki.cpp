@@ -195,7 +195,7 @@ status vault_pki::prepare_role() {
                     {"key_type", "any"},
                     {"max_ttl", format_duration(settings().common.leaf_ttl)},
                     {"no_store", true},
-                    {"not_before_duration", clock_difference_max},
+
                     {"require_cn", false},
                     {"use_csr_common_name", false},
                     {"use_csr_sans", false}});

@@ -323,10 +323,11 @@ result<model::mesh_root> describe_external_root(const std::string& chain) {
         "the root certificate is not a PEM-encoded CA certificate");
   model::mesh_root root;
   root.id = fingerprint(first);
-  // The API has room for the low 64 bits only.
+  // Clients read the serial number as a signed 64-bit integer.
   auto* serial = X509_get0_serialNumber(first);
   for (int i = 0; i < ASN1_STRING_length(serial); ++i)
-    root.serial = root.serial << 8 | ASN1_STRING_get0_data(serial)[i];
+    root.serial =
+        (root.serial << 8 | ASN1_STRING_get0_data(serial)[i]) & INT64_MAX;
   auto* subject_key = X509_get0_subject_key_id(first);
   root.signing_key_id = subject_key ? pairs(subject_key) : key_id(key);
   root.not_before = format_time(validity_of(*first).after);

@@ -1,0 +1,42 @@
+// Cases that need no server: the requests are recorded and never sent.
+
+#include "http/cloud/aws_account.hpp"
+#include "http/cloud/discover.hpp"
+
+#include <doctest/doctest.h>
+
+TEST_CASE("the AWS signature matches the test vector post-vanilla") {
+  namespace cloud = praetor::http::cloud;
+  cloud::external_request call{"POST", "https://example.amazonaws.com"};
+  cloud::aws_account account{
+      "us-east-1",
+      {"AKIDEXAMPLE", "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY", ""}};
+  REQUIRE(sign_aws_request(call, account, "service", 1440938160).has_value());
+  CHECK(call.headers["Authorization"].ends_with(
+      "5da7c1a2acd57cee7505fc6676e4e544621c30862966e37dddb68e92efbe5d6b"));
+}
+
+TEST_CASE("auto-join in a pod uses the pod's service account") {
+  namespace client = praetor::http::client;
+  client::external_request sent;
+  client::external_io io;
+  io.send = [&](auto& call) {
+    sent = call;
+    return client::response{200, R"({"items":[{"status":
+      {"phase":"Running","podIP":"::1"}}]})"};
+  };
+  io.read_file = [](auto& path) -> praetor::result<std::string> {
+    if (path.find("/serviceaccount/") == path.npos)
+      return praetor::bad_input("no such file");
+    return path.substr(path.rfind('/') + 1);
+  };
+  io.variable = [](auto& name) {
+    return name == "KUBERNETES_SERVICE_HOST" ? "127.0.0.1" : "";
+  };
+  auto addresses = praetor::http::cloud::discover("provider=k8s", io);
+  REQUIRE(addresses.has_value());
+  CHECK(*addresses == std::vector<std::string>{"[::1]"});
+  CHECK(sent.url == "https://127.0.0.1:443/api/v1/namespaces/default/pods?");
+  CHECK(sent.headers["Authorization"] == "Bearer token");
+  CHECK(sent.tls.authorities == "ca.crt");
+}
