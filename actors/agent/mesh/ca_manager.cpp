@@ -105,10 +105,27 @@ void ca_manager::maintain_vault(const model::mesh_authority_ptr& ca) {
       });
 }
 
+void ca_manager::remove_retired_roots(const model::mesh_authority& ca) {
+  auto settings = http::read_authority_settings(ca.config_json);
+  // A secondary without an intermediate still serves leaves of the old root.
+  if (!settings || !http::ca::can_sign(ca))
+    return;
+  auto ids = retired_.expired(ca, settings->leaf_ttl, context_->time->now());
+  if (ids.empty() || !context_->published->raft.is_leader())
+    return;
+  propose_mesh_change(
+      self_, *context_, model::roots_remove{std::move(ids)}, [](auto& outcome) {
+        if (outcome.failure.code == errc::ok && outcome.accepted)
+          log::info("connect: removed the roots of earlier CAs");
+      });
+}
+
 void ca_manager::maintain() {
   if (next_maintenance_ == instant::max())
     return;
   auto ca = current_ca(*context_);
+  if (ca)
+    remove_retired_roots(*ca);
   auto& provider = ca ? ca->provider : context_->config().connect.ca_provider;
   if (provider != http::ca::vault_provider)
     return ca ? void() : initialize("consul");

@@ -1,12 +1,14 @@
 #pragma once
 
 #include "actors/agent/context.hpp"
+#include "actors/agent/mesh/retired_roots.hpp"
 #include "actors/certificates/ca_runner.hpp"
 
 namespace praetor::actors {
 
 /// The part of the `connect_ca` actor that changes the CA: it initializes and
-/// reconfigures it, and renews Vault's token and intermediate certificate.
+/// reconfigures it, removes old roots, and renews Vault's token and
+/// intermediate certificate.
 class ca_manager {
 public:
   using on_done = std::function<void(const status&)>;
@@ -27,6 +29,7 @@ public:
 private:
   void initialize(const std::string& provider);
   void maintain_vault(const model::mesh_authority_ptr& ca);
+  void remove_retired_roots(const model::mesh_authority& ca);
   void store(const model::authority_set& command, const on_done& done);
   void finish_maintenance(const char* action, const status& outcome);
 
@@ -34,6 +37,7 @@ private:
   agent_context_ptr context_;
   /// Separate from the one for leaves, whose queue could delay a token renewal.
   ca_runner runner_;
+  retired_roots retired_;
   instant next_maintenance_ = instant::min(); // the maximum while it runs
   std::string last_error_;                    // logged only when it changes
 };
