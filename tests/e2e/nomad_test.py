@@ -7,7 +7,6 @@ import os
 import subprocess
 
 import hashicorp
-from cluster import certificates
 from node import Node, Skipped, clean_environment, main, run, test, until
 from proxies import Service, Sidecar, answers, envoy, register
 
@@ -35,7 +34,9 @@ client {
 }
 plugin "raw_exec" { config { enabled = true } }
 consul {
-  address = "%(address)s:8500"
+  address = "%(address)s:8501"
+  ssl = true
+  ca_file = "%(home)s/consul-agent-ca.pem"
   grpc_address = "%(address)s:8503"
   grpc_ca_file = "%(home)s/consul-agent-ca.pem"
 }
@@ -85,6 +86,7 @@ job "shop" {
             }
           }
           ingress {
+            tls { enabled = false }
             listener {
               port = 9000
               protocol = "tcp"
@@ -140,9 +142,17 @@ def wait_for(what, condition):
 
 @test("Nomad runs a job with a check, a template and an ingress gateway")
 def job(binary, home):
-    tls = certificates(binary, home)["server"] | {"verify_incoming": False}
+    ca_file = f"{home}/consul-agent-ca.pem"
     node = Node(binary, config={
-        **tls, "ports": {"grpc": -1, "grpc_tls": 8503}}).start()
+        "ca_file": ca_file, "cert_file": f"{home}/dc1-server-consul-0.pem",
+        "key_file": f"{home}/dc1-server-consul-0-key.pem",
+        "ports": {"https": 8501, "grpc": -1, "grpc_tls": 8503},
+        "check_update_interval": "0s"})
+    with contextlib.chdir(home):
+        run(binary, "tls", "ca", "create").ok()
+        run(binary, "tls", "cert", "create", "-server",
+            f"-additional-ipaddress={node.address}").ok()
+    node.start()
     node.put("/v1/kv/color", "blue")
     register(node, "db", 8080, 21000)
 
@@ -151,7 +161,7 @@ def job(binary, home):
                 for check in node.get("/v1/health/checks/worker")]
 
     with nomad_agent(node, home) as nomad, Service(node, "db", 8080), \
-            Sidecar(node, "db", 0, f"-grpc-ca-file={tls['ca_file']}"):
+            Sidecar(node, "db", 0, f"-grpc-ca-file={ca_file}"):
         wait_for("Nomad's own checks pass", lambda: len(
             node.get("/v1/health/service/nomad?passing")) == 3)
         nomad("job", "run", "-detach", home / "job.hcl")

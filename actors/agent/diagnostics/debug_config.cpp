@@ -52,6 +52,8 @@ void add_addresses(settings& fields, const agent_config& config) {
       .set("ExposeMinPort", config.ports.expose_min)
       .set("GRPCAddrs", listeners(addresses.grpc, config.ports.grpc))
       .set("GRPCPort", config.ports.grpc)
+      .set("GRPCTLSAddrs", listeners(addresses.grpc_tls, config.ports.grpc_tls))
+      .set("GRPCTLSPort", config.ports.grpc_tls)
       .set("HTTPAddrs", listeners(addresses.http, config.ports.http))
       .set("HTTPPort", config.ports.http)
       .set("HTTPSAddrs", listeners(addresses.https, config.ports.https))
