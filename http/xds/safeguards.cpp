@@ -171,7 +171,10 @@ result<tls_rules> read_ingress_tls(const boost::json::value& gateway,
   auto tls = owners.part("TLS");
   for (auto& service : elements_of(member_of(listener, "Services")))
     owners.add(service);
-  if (!owners.part("TLS").value("SDS").is_null())
+  // Entries that Nomad wrote to Consul have an empty SDS object.
+  auto sds = owners.part("TLS").part("SDS");
+  if (!sds.value("ClusterName").is_null() ||
+      !sds.value("CertResource").is_null())
     return bad_input("TLS.SDS: not supported");
   auto rules = read_tls_rules(tls);
   return rules ? rules : bad_input("TLS." + rules.failure().text);

@@ -66,6 +66,13 @@ def ready_listener(binary):
         contains(result.err, flag.split("=")[0])
 
 
+@test("the empty SDS object of Nomad's ingress gateways is dropped")
+def empty_sds(binary):
+    node = Node(binary, config=MESH).start()
+    define(node, "ingress-gateway", "door", TLS={"Enabled": True, "SDS": {}})
+    equal(node.get("/v1/config/ingress-gateway/door")["TLS"], {"Enabled": True})
+
+
 @test("Envoy serves a backend's metrics over TLS, and /ready", extended=True)
 def prometheus(binary, home):
     tls = certificates(binary, home)["server"]

@@ -28,6 +28,22 @@ struct input_normalizer {
     if (auto& upstream = defaults.upstreams->defaults)
       (*this)(*upstream);
   }
+  // Nomad sends an empty SDS object with every TLS block. Agents of earlier
+  // releases would take it for an SDS certificate and close the listener.
+  void operator()(model::ingress_gateway& gateway) const {
+    auto drop_empty_sds = [](auto& tls) {
+      if (tls.sds == model::sds_source())
+        tls.sds.reset();
+    };
+    drop_empty_sds(gateway.tls);
+    for (auto& listener : items(gateway.listeners)) {
+      if (listener.tls)
+        drop_empty_sds(*listener.tls);
+      for (auto& service : items(listener.services))
+        if (service.tls)
+          drop_empty_sds(*service.tls);
+    }
+  }
   void operator()(model::exported_services& exports) const {
     for (auto& service : exports.services)
       if (service.name_space == model::default_namespace)
