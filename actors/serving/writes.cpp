@@ -80,13 +80,11 @@ void mark(model::command& command, const storage::acl_table& acl) {
 }
 
 // Validates an ACL command and adapts it to the releases of the servers.
-// Returns the response that rejects it, or null.
-http::rendered_ptr prepare_acl_write(const open_request& to,
-                                     const serving_parts& with,
-                                     model::command& command) {
+status prepare_acl_write(const open_request& to, const serving_parts& with,
+                         model::command& command) {
   auto* change = std::get_if<model::acl_change>(&command);
   if (!change)
-    return nullptr;
+    return {};
   auto newest = with.readers->newest();
   storage::assign_datacenter(command, newest->acl, to.acl_datacenter());
   bool is_open =
@@ -94,15 +92,7 @@ http::rendered_ptr prepare_acl_write(const open_request& to,
   if (auto* grants = grants_of(*change); grants && !is_open)
     templates_to_identities(*grants, with.node_context->datacenter);
   auto ok = storage::check_acl_change(*change, newest->acl);
-  if (ok)
-    ok = pass_acl_gate(*change, is_open);
-  if (ok)
-    return nullptr;
-  auto& why = ok.failure();
-  // Vault compares the whole body, and agents prefix a forwarded `error_reply`.
-  return why.code == errc::not_found
-             ? http::text_reply(why.text, 404)
-             : http::error_reply(http::status_of(why.code), why.text);
+  return ok ? pass_acl_gate(*change, is_open) : ok;
 }
 
 // Shows a record that was written just now.
@@ -251,13 +241,13 @@ void send_write(const open_request& to, const serving_parts& with,
     ok = check_servers(asked.command, with.readers->source().gossip);
   if (ok)
     ok = adapt_mesh_write(asked.command, with.readers->source().gossip);
+  if (ok)
+    ok = prepare_acl_write(to, with, asked.command);
   if (!ok) {
     model::outcome refused;
     refused.failure = ok.failure();
     return to.answer(http::render(asked.response, refused));
   }
-  if (auto rejection = prepare_acl_write(to, with, asked.command))
-    return to.answer(rejection);
   auto followed = leave_for_log(to, with);
   proposal bytes{encode_for(to, with, asked), followed};
   // The leader's session expirer knows the lock delays, and counts the time.

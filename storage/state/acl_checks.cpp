@@ -1,6 +1,5 @@
 #include "storage/state/acl_checks.hpp"
 
-#include "protocol/base/uuid.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/later_fields.hpp"
@@ -71,36 +70,11 @@ struct acl_proposal_check {
                               "verify AWS identities"));
   }
 
-  status operator()(const model::acl_remove& removal) const {
-    using kind = model::acl_remove::kind;
-    const auto& id = removal.id;
-    // Applying the command reports a malformed ID.
-    if (removal.what != kind::auth_method && !is_uuid(id))
-      return {};
-    switch (removal.what) {
-    case kind::token:
-      return deletable(table.token(id).get(), "token");
-    case kind::policy:
-      return deletable(table.policy(id).get(), "policy");
-    case kind::role:
-      return deletable(table.role(id).get(), "role");
-    case kind::binding_rule:
-      return deletable(table.binding_rule(id).get(), "binding rule");
-    case kind::auth_method:
-      return deletable(table.auth_method(id).get(), "auth method");
-    default:
-      return {};
-    }
-  }
-
+  // Unlike in Consul, deleting a missing record succeeds: with status 404,
+  // Vault cannot revoke the lease of a token that is already gone.
+  status operator()(const model::acl_remove&) const { return {}; }
   status operator()(const model::acl_role_put&) const { return {}; }
   status operator()(const model::acl_begin&) const { return {}; }
-
-  static status deletable(const void* record, const std::string& noun) {
-    if (record)
-      return {};
-    return fail(errc::not_found, "Cannot find " + noun + " to delete");
-  }
 };
 
 } // namespace

@@ -7,7 +7,6 @@
 
 namespace praetor::storage {
 
-/// Fails with `errc::not_found` if the record to delete does not exist.
 status check_acl_change(const model::acl_change& change,
                         const acl_table& table);
 

@@ -76,7 +76,7 @@ def errors(binary, home):
     node = start_with_acls(binary)
     for kind in ("token", "policy", "role", "binding-rule", "auth-method"):
         path = f"/v1/acl/{kind}/{ROOT}"
-        equal(node.http("DELETE", path, headers=AS_ROOT).status, 404)
+        node.http("DELETE", path, headers=AS_ROOT).ok()  # Vault relies on it
         equal(node.http("DELETE", path).status, 403)
     path = "/v1/acl/policy/name/builtin%252Fglobal-read-only"
     until("the policy under the name that the Go client sends",

@@ -81,12 +81,6 @@ def grants(binary, home):
     for name, status in (("web", 200), ("db", 403)):
         equal(client.http("PUT", "/v1/agent/service/register", {"Name": name},
                           {"X-Consul-Token": token["SecretID"]}).status, status)
-    # Vault compares the whole body when it revokes a token twice.
-    path = f"/v1/acl/token/{token['AccessorID']}"
-    client.http("DELETE", path, headers=AS_ROOT).ok()
-    for node in (follower, client):
-        again = node.http("DELETE", path, headers=AS_ROOT)
-        equal((again.status, again.text), (404, "Cannot find token to delete"))
 
 
 @test("invalid links, binding rules and claims are rejected")
