@@ -150,6 +150,7 @@ def cluster_ca(binary, home):
         client = Node(binary, "-node=c", f"-retry-join={leader.address}",
                       config={"ca_file": tls["ca_file"],
                               "verify_outgoing": True,
+                              "connect": {"enabled": True},
                               "auto_encrypt": {"tls": True}},
                       data_dir=home / "c").start()
         for node in (*cluster.nodes, client):
