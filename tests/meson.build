@@ -189,6 +189,7 @@ e2e_extended = e2e_sanitized + [
   # Third-party programs, or an earlier release.
   'advisories_mesh_test', 'clients_test', 'envoy_test', 'gateways_test',
   'model_test', 'monitoring_test', 'upgrade_test',
+  'vault_test',
   'nomad_test',
   'terraform_test',
   # Heavy load.
