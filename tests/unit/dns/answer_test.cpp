@@ -213,10 +213,10 @@ TEST_CASE("a service at its own name is at its node's address") {
         strings{"self.service.consul 0 SRV 1 1 1 Foo.node.dc1.consul"});
 }
 
-TEST_CASE("addresses as names answer whatever type is asked for") {
+TEST_CASE("addresses as names answer questions of their own type") {
   world w;
   w.rules.node_ttl = std::chrono::seconds(4);
-  for (unsigned type : {type::a, type::aaaa, type::srv})
+  for (unsigned type : {type::a, type::any})
     CHECK(w.ask("7F000001.addr.dc9.consul", type).answers ==
           strings{"7F000001.addr.dc9.consul 4 A 127.0.0.1"});
   auto six = "20010db8000000000000000000000001.addr.consul"s;

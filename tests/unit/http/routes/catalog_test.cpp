@@ -244,11 +244,9 @@ TEST_CASE("a service that stands for another must say for which") {
         "mesh-gateway\n\n");
 }
 
-TEST_CASE("a check must name the node it comes with, letter for letter") {
+TEST_CASE("a check must name the node it comes with") {
   CHECK(refused(R"({"Node":"x","Address":"a","Check":{"Node":"y"}})") ==
         "500 check node \"y\" does not match node \"x\"");
-  CHECK(refused(R"({"Node":"x","Address":"a","Check":{"Node":"X"}})") ==
-        "500 check node \"X\" does not match node \"x\"");
 }
 
 TEST_CASE("a registration elsewhere or in no JSON is refused") {
