@@ -84,7 +84,7 @@ inline constexpr request_limit query_conditions{
     "each is compared with every instance"};
 inline constexpr request_limit datacenters{
     "datacenters", 1024, "items",
-    "`Datacenters` of a failover, a policy or an identity",
+    "`Datacenters` of a failover, a policy or an identity; `Targets`",
     "a failover queries them one after the other"};
 
 // -- ACLs --------------------------------------------------------------------

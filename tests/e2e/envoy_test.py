@@ -258,6 +258,17 @@ def balancing(binary):
         contains(web.ask_admin("/config_dump"), '"timeout": "7s"')
         define(node, "service-router", "db")
         until("no second try", lambda: reached() == both)
+        define(node, "service-defaults", "web", UpstreamConfig={
+            "Overrides": [{"Name": "db", "Peer": "east",
+                           "PassiveHealthCheck": {"Consecutive5xx": 1}}],
+            "Defaults": {"PassiveHealthCheck": {
+                "Consecutive5xx": 71, "ConsecutiveGatewayFailure": 72,
+                "EnforcingConsecutiveGatewayFailure": 73}}})
+        for setting in ('"consecutive_5xx": 71',
+                        '"consecutive_gateway_failure": 72',
+                        '"enforcing_consecutive_gateway_failure": 73'):
+            until(setting,
+                  lambda text=setting: text in web.ask_admin("/config_dump"))
         passive(2)
         until("the bad one is left out", lambda: reached() == {"good /"})
         node.put("/v1/agent/maintenance?enable=true")

@@ -220,9 +220,10 @@ TEST_CASE("the intentions for a service are a configuration entry, too") {
     return std::pair(std::string("/v1/config") + query,
                      R"({"Kind":"service-intentions",)" + fields + "}");
   };
-  auto [path, body] = apply(
-      R"("Name":"db","Sources":[{"Name":"web","Action":"allow"},{"Name":"*"}])",
-      "?cas=5");
+  auto [path, body] =
+      apply(R"("Name":"db","Sources":[{"Name":"web","Action":"allow"},)"
+            R"({"Name":"*","Action":"deny"}])",
+            "?cas=5");
   auto put = at.change<model::intentions_set>("PUT", path, body);
   CHECK(put.destination.name == "db");
   CHECK_FALSE(put.source);

@@ -152,7 +152,7 @@ TEST_CASE("a listener fits its protocol") {
   CHECK(fault_of(named({{"a", host}}, "")) ==
         "Associating hosts to a service is not supported for the tcp protocol "
         "(listener on port 80)");
-  CHECK(fault_of(named({{"a", {}}, {"b", {}}}, "http2")) ==
+  CHECK(fault_of(named({{"a", {}}, {"b", {}}}, "tcp")) ==
         "Multiple services per listener are only supported for protocol = "
         "'http' (listener on port 80)");
   CHECK(fault_of(named({{"a", host}, {"b", host}}, "http")) ==
