@@ -106,6 +106,8 @@ def fits(row, expected, response):
     if expected == UNKNOWN:
         if row.needs == OPEN and status in row.allowed:
             return True
+        if row.request == "POST /v1/acl/logout" and status == 401:  # no token
+            return "Supplied token does not exist" in text
         # Consul 1.8.7 responds with 500 to an event with an unknown token.
         statuses = (403, 500) if "/event/fire/" in row.request else (403,)
         return status in statuses and (
