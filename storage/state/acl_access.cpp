@@ -78,7 +78,7 @@ bool changes(const model::catalog_register& command, const model::node& old) {
          (given.id != old.id || !model::equal_folded(given.name, old.name) ||
           given.address != old.address || given.datacenter != old.datacenter ||
           given.tagged_addresses != old.tagged_addresses ||
-          given.meta != old.meta);
+          given.meta != old.meta || given.later_json != old.later_json);
 }
 
 // Has an overload for every command, so a new one without an ACL rule does not

@@ -252,5 +252,18 @@ def unsupported(binary, home):
     node.put("/v1/agent/service/register", service)
 
 
+@test("changing the locality of a node requires node:write")
+def locality_permission(binary):
+    node = Node(binary, config=DENY).start()
+    register(node, "db", {"Service": "web"})
+    token = node.put("/v1/acl/token", headers=ROOT, body={
+        "ServiceIdentities": [{"ServiceName": "web"}]}).json()["SecretID"]
+    path = f"/v1/catalog/register?token={token}"
+    body = {"Node": "db", "Address": "127.0.0.9", "Service": {"Service": "web"}}
+    node.put(path, body)
+    rejected(node.http("PUT", path, {**body, "Locality": {"Region": "west"}}),
+             403, "node:write")
+
+
 if __name__ == "__main__":
     main()
