@@ -25,6 +25,7 @@ advertise { http = "%(address)s" rpc = "%(address)s" serf = "%(address)s" }
 server { enabled = true bootstrap_expect = 1 heartbeat_grace = "5m" }
 client {
   enabled = true
+  servers = ["%(address)s"]
   network_interface = "lo"
   cpu_total_compute = 20000
   options {
@@ -71,11 +72,11 @@ job "shop" {
   group "ingress" {
     network {
       mode = "host"
-      port "http" { static = 9000 }
+      port "ready" {}
     }
     service {
       name = "ingress"
-      port = "http"
+      port = "ready"
       connect {
         gateway {
           proxy {
@@ -95,6 +96,8 @@ job "shop" {
           }
         }
         sidecar_task {
+          # On the host's network, Nomad ignores grpc_address.
+          env { CONSUL_GRPC_ADDR = "%(address)s:8503" }
           driver = "raw_exec"
           config {
             command = "%(envoy)s"
@@ -130,7 +133,9 @@ def nomad_agent(node, home):
             yield lambda *words: run(nomad, *words, seconds=PATIENCE,
                                      **variables).ok()
         except AssertionError:
-            print((home / "nomad.log").read_text()[-4000:])
+            task_logs = home.glob("data/alloc/*/alloc/logs/*.stderr.0")
+            for path in (home / "nomad.log", *task_logs):
+                print(f"{path.name} ends with: {path.read_text()[-3000:]}")
             raise
         finally:
             process.kill()
