@@ -39,6 +39,7 @@ def grpc_tls(binary, home):
                       "-enable-config-gen-logging", "-token=hidden",
                       "-admin-bind=127.0.0.1:0", "-omit-deprecated-tags").ok()
     contains(result.err, f"{node.address}:8502 without TLS")
+    contains(result.err, "[WARN] With port 0 in -admin-bind")
     check("hidden" not in result.err, "the token is logged")
 
 
@@ -57,9 +58,11 @@ def ready_listener(binary):
                                       *flags.split())["listeners"]
         equal(listener["address"]["socket_address"],
               {"address": address, "port_value": port}, flags)
+    equal(static_resources(node, "-gateway=ingress", "-address=127.0.0.1:0",
+                           "-admin-bind=127.0.0.2:0")["listeners"], [])
     for flag in ("-envoy-ready-bind-port=7", "-prometheus-cert-file=a",
                  "-prometheus-backend-port=a", "-prometheus-scrape-path=a",
-                 "-admin-bind=127.0.0.1:0", "-grpc-ca-path=missing"):
+                 "-grpc-ca-path=missing"):
         result = node.cli("connect", "envoy", "-gateway=ingress", "-bootstrap",
                           flag)
         equal(result.code, 1, flag)

@@ -169,6 +169,9 @@ result<json::value> bootstrap_of(call& c, const client::client& api,
   if (!admin)
     return named("-admin-bind", admin.failure());
   from.admin = *admin;
+  if (admin->port == 0 && admin->path.empty())
+    c.to.err << "[WARN] With port 0 in -admin-bind, listeners for metrics and "
+                "/ready cannot reach Envoy's admin API\n";
   if (!how.admin_log.empty())
     from.admin_log = how.admin_log;
   from.token = api.how().token;

@@ -186,9 +186,6 @@ status add_statistics(const envoy_bootstrap& from, json::array& clusters,
     auto at = text_of(from.config, exposed.config_key);
     if (at.empty())
       continue;
-    if (from.admin.port == 0 && from.admin.path.empty())
-      return bad_input("-admin-bind needs a port other than 0: the listener " +
-                       exposed.name + " forwards to it");
     auto made = statistics_listener(exposed, at);
     if (!made)
       return named(exposed.config_key, made.failure());

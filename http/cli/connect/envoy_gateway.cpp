@@ -133,7 +133,10 @@ result<std::string> ingress_ready_address(call& c, const gateway_options& how,
       member_of(config, "envoy_gateway_bind_addresses").if_object();
   if (!how.registers && !how.address.empty()) {
     // Nomad registers the gateway with the port of an ingress listener, and
-    // passes a free port in -address.
+    // passes a free port in -address. On the host's network, that can be port
+    // 0, where no check could find the listener.
+    if (how.address.ends_with(":0"))
+      return std::string();
     auto& fields = address.emplace_object();
     if (auto ok = put_address(c, "-address", how.address, fields); !ok)
       return ok.failure();
