@@ -92,8 +92,13 @@ def upgrade(binary, home):
     settle("the start")
     for node in [nodes[2], nodes[1]]:
         switch(node, binary)
-    if is_gated:
+    lacks_feature = "current-api" not in run(
+        released, "operator", "features",
+        f"-http-addr={nodes[0].address}:8500").out
+    if lacks_feature:
         contains(features(nodes[1]), "no: an earlier release runs on s0")
+        contains(nodes[1].cli("doctor").out, "Servers with an older release")
+    if is_gated:
         equal(nodes[1].http("PUT", "/v1/config", LATER).status, 503)
     for node in [nodes[0], client]:
         switch(node, binary)
