@@ -32,8 +32,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         except (AssertionError, KeyError) as failure:
             status, reply = 403, repr(failure)
         self.send_response(status)
-        self.end_headers()
         text = reply if isinstance(reply, str) else json.dumps(reply)
+        self.send_header("Content-Length", str(len(text.encode())))
+        self.end_headers()
         self.wfile.write(text.encode())
 
     do_POST = do_PUT = do_GET

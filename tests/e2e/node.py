@@ -34,6 +34,8 @@ POLL_INTERVAL = 0.02
 DNS_PORT = 8600
 HTTP_PORT = 8500
 PR_SET_PDEATHSIG = 1
+UNREGISTERED = (b"Missing node registration",
+                b"Missing check 'serfHealth' registration")
 
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -270,7 +272,12 @@ class Node:
         return self.http("GET", path, **options).ok().json()
 
     def put(self, path, body=None, **options):
-        return self.http("PUT", path, body, **options).ok()
+        def attempt():
+            # A new leader is known shortly before its node is in the catalog.
+            response = self.http("PUT", path, body, **options)
+            return None if response.body.endswith(UNREGISTERED) else response
+
+        return until("the node is in the catalog", attempt).ok()
 
     def connect(self, port=HTTP_PORT, source=None, seconds=DEADLINE):
         """Opens a plain socket, from another client's address if given."""
