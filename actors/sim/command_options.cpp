@@ -28,8 +28,8 @@ constexpr const char* command_usage = R"(Usage: praetor sim [options]
 constexpr const char* command_example = R"(
 Example:
 
-  $ praetor sim -seed=7 -seconds=30 -picture=run.html
-  $ praetor sim -hunt=1000 -seconds=5
+  $ praetor sim --seed=7 --seconds=30 --picture=run.html
+  $ praetor sim --hunt=1000 --seconds=5
 )";
 
 struct integer_range {
@@ -91,16 +91,16 @@ void declare_run_flags(http::cli::flag_set& flags, command_options& options) {
                         "Virtual minutes of fault injection. Defaults to 1.",
                         60));
   flags.add("seconds", ranged_flag(options.seconds, {1, minutes_max * 60},
-                                   "Like -minutes, but in seconds."));
+                                   "Like --minutes, but in seconds."));
   flags.add(
       "hunt",
       ranged_flag(options.hunt, {1, UINT32_MAX},
-                  "Run this many seeds, starting at -seed, until one fails."));
+                  "Run this many seeds, starting at --seed, until one fails."));
   flags.add(
       "jobs",
       ranged_flag(
           options.jobs, {1, jobs_max},
-          "Number of parallel runs for -hunt. Defaults to one per core."));
+          "Number of parallel runs for --hunt. Defaults to one per core."));
   flags.add("profile",
             value_flag("name", "Set of faults to inject. See Profiles below.",
                        [&options](auto& name) -> status {
@@ -121,11 +121,11 @@ void declare_output_flags(http::cli::flag_set& flags,
   flags.text("trace", options.trace_file,
              "Write a text log of all events to this file.");
   flags.text("coverage", options.coverage_file,
-             "With -hunt, write a Markdown table of the cluster states in "
+             "With --hunt, write a Markdown table of the cluster states in "
              "which each fault was injected to this file.");
   flags.text("picture", options.picture,
              "Write a timeline diagram to this file: FILE.svg, or interactive "
-             "FILE.html. -hunt always writes one for a failed seed.");
+             "FILE.html. --hunt always writes one for a failed seed.");
   flags.add("from",
             value_flag("time", "Start time of the timeline, such as 12.5s.",
                        [&timeline](auto& text) {
@@ -179,7 +179,7 @@ std::string command_help() {
   declare_run_flags(flags, unused);
   declare_output_flags(flags, unused);
   std::ostringstream help;
-  help << command_usage << flags.help() << "\nProfiles:\n\n";
+  help << command_usage << flags.help("--") << "\nProfiles:\n\n";
   for (const auto& listed : profiles())
     help << "  " << std::left << std::setw(14) << listed.name << listed.about
          << (&listed == &profiles()[0] ? " (default)" : "") << "\n";

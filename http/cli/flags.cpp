@@ -248,14 +248,14 @@ std::string did_you_mean(std::string_view prefix, std::string_view typed,
   return "\nDid you mean " + std::string(prefix) + std::string(*closest) + "?";
 }
 
-std::string flag_set::help() const {
+std::string flag_set::help(const std::string& dashes) const {
   std::string out;
   for (bool connection : {true, false}) {
     std::string part;
     for (const auto& [name, what] : flags_) {
       if (what.is_connection != connection)
         continue;
-      part += "\n  -" + name;
+      part += "\n  " + dashes + name;
       part += what.placeholder.empty() ? "" : "=<" + what.placeholder + ">";
       part += '\n' + wrapped(what.help, 5, 72);
     }

@@ -56,7 +56,8 @@ public:
   const std::map<std::string, flag>& all() const { return flags_; }
 
   /// The list of flags for people, in the order of their names.
-  std::string help() const;
+  /// `dashes` precedes each name; the parser accepts one or two.
+  std::string help(const std::string& dashes = "-") const;
 
 private:
   struct rejection {

@@ -17,7 +17,7 @@ API_HEADING = "HTTP API Options"
 # A command that accepts every HTTP API option.
 API_COMMAND = ("kv", "get")
 # Text that is already code, or a flag or placeholder that should be.
-CODE = re.compile(r"`[^`]*`|(?<!\S)(?:-[a-z][\w-]*(?:=\w+)?|@FILE|-(?= for)"
+CODE = re.compile(r"`[^`]*`|(?<!\S)(?:-+[a-z][\w-]*(?:=\w+)?|@FILE|-(?= for)"
                   r"|\$\{\.\.\.\}|\$SHELL|_[a-z]+|(?:https|unix)://[A-Z:]+"
                   r"|(?:PRAETOR|CONSUL)_[A-Z_]+)")
 

@@ -1,5 +1,7 @@
 #include "http/cli/connect/envoy_options.hpp"
 
+#include "http/scope.hpp"
+
 namespace praetor::http::cli {
 namespace {
 
@@ -78,6 +80,16 @@ void envoy_options::declare(flag_set& flags) {
   flags.boolean("no-central-config", without_config,
                 "Ignore the proxy's Proxy.Config and the proxy-defaults "
                 "entry when generating the bootstrap configuration.");
+  flags.add("namespace",
+            {.help = "Only \"default\" is accepted: namespaces are a Consul "
+                     "Enterprise feature.",
+             .placeholder = "string",
+             .set = [](const std::string& name) {
+               return is_default_scope(name)
+                          ? status()
+                          : bad_input(
+                                "namespaces are a Consul Enterprise feature");
+             }});
   gateway.declare(flags);
   flags.boolean("mesh-gateway", is_mesh_gateway,
                 "Deprecated: use -gateway=mesh.");
