@@ -34,16 +34,24 @@ status check_tls_version(const std::string& key, const std::string& version) {
                    "[tls10, tls11, tls12, tls13]");
 }
 
-void check_cipher_suites(config_draft& draft, const std::string& prefix,
-                         const std::string& suites) {
-  if (auto list = to_cipher_list(suites); !list)
-    draft.bad_values.push_back(
-        prefix +
-        "tls_cipher_suites: invalid tls cipher suites: " + list.failure().text);
+status check_tls_ciphers(const std::string& prefix, const std::string& suites) {
+  auto list = to_cipher_list(suites);
+  return list ? status()
+              : bad_input(prefix +
+                          "tls_cipher_suites: invalid tls cipher suites: " +
+                          list.failure().text);
 }
 
-tls_protocol_settings resolve_tls_block(config_draft& draft,
-                                        const std::string& prefix,
+// Checks the version and the cipher suites, unless they are unset.
+status check_tls_block(const std::string& prefix,
+                       const tls_protocol_settings& block) {
+  if (auto version = tls_version_or(block.min_version, ""); !version.empty())
+    if (auto ok = check_tls_version(prefix + "tls_min_version", version); !ok)
+      return ok;
+  return check_tls_ciphers(prefix, block.cipher_suites);
+}
+
+tls_protocol_settings resolve_tls_block(const config_draft& draft,
                                         const tls_block& block,
                                         bool deprecated_verify_incoming) {
   auto merged = draft.tls.defaults;
@@ -54,12 +62,7 @@ tls_protocol_settings resolve_tls_block(config_draft& draft,
   for (const auto& [key, member] : tls_file_keys)
     if (!(own.*member).empty())
       merged.*member = own.*member;
-  if (auto version = tls_version_or(own.min_version, ""); !version.empty()) {
-    if (auto ok = check_tls_version(prefix + "tls_min_version", version); !ok)
-      draft.bad_values.push_back(ok.failure().text);
-    merged.min_version = version;
-  }
-  check_cipher_suites(draft, prefix, own.cipher_suites);
+  merged.min_version = tls_version_or(own.min_version, merged.min_version);
   if (!own.cipher_suites.empty())
     merged.cipher_suites = own.cipher_suites;
   merged.verify_incoming = block.verify_incoming.value_or(
@@ -116,14 +119,19 @@ void resolve_tls_blocks(config_draft& draft) {
   auto& blocks = draft.tls;
   blocks.defaults.min_version = tls_version_or(
       blocks.defaults.min_version, tls_protocol_settings().min_version);
-  check_cipher_suites(draft, "", blocks.defaults.cipher_suites);
-  tls.rpc =
-      resolve_tls_block(draft, "tls.internal_rpc.", blocks.rpc,
-                        tls.verify_incoming || blocks.verify_incoming_rpc);
-  tls.https =
-      resolve_tls_block(draft, "tls.https.", blocks.https,
-                        tls.verify_incoming || blocks.verify_incoming_https);
-  tls.grpc = resolve_tls_block(draft, "tls.grpc.", blocks.grpc, false);
+  // Released versions of `validate` accept any value in tls.grpc, so that block
+  // is checked only at startup and on a reload, in `check_tls`.
+  for (const auto& ok :
+       {check_tls_ciphers("", blocks.defaults.cipher_suites),
+        check_tls_block("tls.internal_rpc.", blocks.rpc.values),
+        check_tls_block("tls.https.", blocks.https.values)})
+    if (!ok)
+      draft.bad_values.push_back(ok.failure().text);
+  tls.rpc = resolve_tls_block(
+      draft, blocks.rpc, tls.verify_incoming || blocks.verify_incoming_rpc);
+  tls.https = resolve_tls_block(
+      draft, blocks.https, tls.verify_incoming || blocks.verify_incoming_https);
+  tls.grpc = resolve_tls_block(draft, blocks.grpc, false);
   tls.verify_server_hostname =
       blocks.rpc_verify_server_hostname.value_or(tls.verify_server_hostname);
   tls.verify_outgoing =
@@ -134,10 +142,12 @@ void resolve_tls_blocks(config_draft& draft) {
 
 status check_tls(const agent_config& config) {
   const auto& tls = config.tls;
-  for (const auto* protocol : {&tls.rpc, &tls.https, &tls.grpc})
+  for (const auto* protocol : {&tls.rpc, &tls.https})
     if (auto ok = check_tls_version("TLSMinVersion", protocol->min_version);
         !ok)
       return ok;
+  if (auto ok = check_tls_block("tls.grpc.", tls.grpc); !ok)
+    return ok;
   if (auto files = read_rpc_tls_files(tls); !files)
     return files.failure();
   for (const auto& [block, protocol, is_used] :

@@ -50,9 +50,17 @@ status node_certificates::configure_links(tls_settings files) {
   for (auto& one : own->authorities)
     authorities += http::to_pem(one.get());
   std::int64_t end = 0;
-  for (auto& one : own->own.chain)
-    if (auto its = http::validity_of(*one).before; end == 0 || its < end)
-      end = its;
+  auto note_expiry = [&](const http::key_pair& pair) {
+    for (auto& certificate : pair.chain)
+      if (auto expiry = http::validity_of(*certificate).before;
+          end == 0 || expiry < end)
+        end = expiry;
+  };
+  note_expiry(own->own);
+  for (auto* protocol : {&files.https, &files.grpc})
+    if (auto pair =
+            http::read_key_pair(protocol->cert_file, protocol->key_file))
+      note_expiry(*pair);
   if (auto ok = add_signed(more_, *own); !ok)
     return ok;
   auto how = files;

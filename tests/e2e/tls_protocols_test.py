@@ -3,6 +3,7 @@
 
 import contextlib
 import ssl
+import subprocess
 
 from cluster import certificates
 from node import Node, check, contains, equal, main, run, test
@@ -108,6 +109,17 @@ def _(binary, home):
     check(handshake(client, "https", public), "HTTPS has its own certificate")
     check(handshake(client, "grpc", {"ca_file": mesh}),
           "gRPC has the issued certificate")
+
+
+@test("doctor warns about an HTTPS certificate that expires soon")
+def _(binary, home):
+    files = make_files(binary, home, ["all"])["all"]
+    https = {"cert_file": str(home / "short.pem")}
+    subprocess.run(["openssl", "req", "-x509", "-subj", "/CN=api", "-days", "2",
+                    "-key", files["key_file"], "-out", https["cert_file"]],
+                   check=True)
+    node = start(binary, home, {"defaults": files, "https": https})
+    contains(node.cli("doctor").out, " certificates ")
 
 
 if __name__ == "__main__":
