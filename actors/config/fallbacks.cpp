@@ -5,30 +5,23 @@
 namespace praetor::actors {
 
 void downgrade_block_errors(reading_log& log, agent_config& config) {
-  for (const std::string block : {"locality.", "limits.request_limits."}) {
-    std::erase_if(log.unknown_keys, [&](const std::string& key) {
-      if (!key.starts_with(block))
-        return false;
-      config.warnings.push_back(key + " has no effect: there is no such key");
-      return true;
-    });
-    std::erase_if(log.wrong_types, [&](const std::string& message) {
-      if (!message.starts_with("wrong type for " + block))
-        return false;
-      config.warnings.push_back(message + "; the setting has no effect");
-      return true;
-    });
-  }
+  const std::string block = "locality.";
+  std::erase_if(log.unknown_keys, [&](const std::string& key) {
+    if (!key.starts_with(block))
+      return false;
+    config.warnings.push_back(key + " has no effect: there is no such key");
+    return true;
+  });
+  std::erase_if(log.wrong_types, [&](const std::string& message) {
+    if (!message.starts_with("wrong type for " + block))
+      return false;
+    config.warnings.push_back(message + "; the setting has no effect");
+    return true;
+  });
 }
 
 void replace_unusable_values(agent_config& config) {
   auto& warnings = config.warnings;
-  if (auto& mode = config.limits.request_limits.mode;
-      mode != "disabled" && mode != "permissive" && mode != "enforcing") {
-    warnings.push_back("limits.request_limits.mode has no effect: \"" + mode +
-                       R"(" is not "disabled", "permissive" or "enforcing")");
-    mode = "disabled";
-  }
   if (!config.server && config.limits.request_limits.mode != "disabled")
     warnings.emplace_back("limits.request_limits has no effect on a client "
                           "agent: set limits.rpc_rate instead");

@@ -7,7 +7,7 @@
 
 namespace praetor::actors {
 
-/// Turns the unknown keys and wrong types in such blocks into warnings.
+/// Turns the unknown keys and wrong types in `locality` into warnings.
 void downgrade_block_errors(reading_log& log, agent_config& config);
 
 /// Replaces each bad value with a usable one, and adds a warning.

@@ -203,7 +203,7 @@ constexpr setting service_table[] = {
              "except to blocking queries and snapshots. 0s means no limit."),
     RELOADED("limits.request_limits.mode", config.limits.request_limits.mode,
              "What a server does with requests above its rate limits: "
-             "\"disabled\", \"permissive\" (count and log them) or "
+             "\"disabled\", \"permissive\" (count them in a metric) or "
              "\"enforcing\" (also reject them)."),
     RELOADED("limits.request_limits.read_rate",
              config.limits.request_limits.read_rate,

@@ -39,6 +39,11 @@ def request_limits(binary, home):
         node.put("/v1/kv/a")
         node.get("/v1/status/leader")
         node.get("/v1/operator/raft/configuration")
+    contains(server.cli("doctor").out, "raise limits.request_limits")
+    for typo in {"mode": "enforce"}, {"read_rate": "1"}, {"readrate": 1}:
+        server.define("limits", {"limits": {"request_limits": typo}})
+        contains(server.http("PUT", "/v1/agent/reload").text, *typo)
+        equal(server.http("GET", "/v1/kv/a").status, 429)
     limit(mode="enforcing", read_rate=1)
     for status in 200, 429, 200:
         until(f"status {status}", lambda wanted=status:
@@ -144,14 +149,13 @@ def warnings(binary, home):
         "raft_boltdb": {"NoFreelistSync": True}, "raft_prevote_disabled": True,
         "performance": {"enable_xds_load_balancing": True},
         "dns_config": {"prefer_namespace": True, "recursor_strategy": "x"},
-        "limits": {"request_limits": {"mode": "x", "read_rate": "1"}},
         "service": {"name": "a", "port": 1, "connect": {"sidecar_service": {
             "proxy": {"expose": {"port": 1}}}}},
         "locality": {"planet": "x"}, "tagged_addresses": {"lan": "127.0.0.9"},
         "advertise_reconnect_timeout": "1m", "server_rejoin_age_max": "1s"}
     (home / "a.json").write_text(json.dumps(settings))
     output = run(binary, "validate", str(home / "a.json"), "-dev").ok()
-    for key in [*settings, "prefer_namespace", "strategy", "read_rate"]:
+    for key in [*settings, "prefer_namespace", "strategy"]:
         contains(output.out + output.err, key)
 
 
