@@ -110,8 +110,8 @@ plan plan_going_on(const std::vector<survivor>& all, std::size_t voters) {
     made.steps.push_back({what, &one});
   }
   made.text +=
-      "If the missing servers can still be started, answer no and start them. "
-      "If a majority of the servers is still running, answer no and rerun with "
+      "If the missing servers can still be started, start them instead. "
+      "If a majority of the servers is still running, cancel and rerun with "
       "-others-run.\nNever restart a missing server with its old data: empty "
       "its data directory first, so that it joins as a new server.\n";
   std::sort(made.servers.begin(), made.servers.end());

@@ -121,10 +121,12 @@ status core::transfer_leadership(const node_id& to) {
     return fail(errc::no_leader, "No cluster leader");
   auto next = to.empty() ? best_successor() : to;
   if (next == settings_.self || !members().is_voter(next))
-    return fail(errc::bad_input,
-                "failed to transfer leadership: " +
-                    (next.empty() ? "the cluster has no other voter"
-                                  : "\"" + next + "\" is not another voter"));
+    return fail(
+        errc::bad_input,
+        "failed to transfer leadership: " +
+            (next.empty()
+                 ? "the cluster has no other voter"
+                 : "\"" + next + "\" is not the ID of a voting follower"));
   if (!lead_.successor.empty())
     return fail(errc::conflict,
                 "Raft: leadership is being transferred to " + lead_.successor);
