@@ -183,15 +183,13 @@ e2e_long = {'bad_days_test': 3, 'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
 e2e_extended = e2e_sanitized + [
   # A browser.
   'picture_test', 'ui_changes_test', 'ui_test', 'ui_work_test',
-  # Packages, containers or root.
-  'btrfs_test', 'bundles_test', 'container_test', 'docker_test',
-  'failing_disk_test', 'faults_test', 'package_test',
+  # Packages, containers, namespaces or root.
+  'auto_join_test', 'btrfs_test', 'bundles_test', 'container_test',
+  'docker_test', 'failing_disk_test', 'faults_test', 'package_test',
   # Third-party programs, or an earlier release.
   'advisories_mesh_test', 'clients_test', 'envoy_test', 'gateways_test',
-  'model_test', 'monitoring_test', 'upgrade_test',
-  'vault_test',
-  'nomad_test',
-  'terraform_test',
+  'model_test', 'monitoring_test', 'nomad_test', 'terraform_test',
+  'upgrade_test', 'vault_test',
   # Heavy load.
   'busy_test', 'crowd_test', 'hostile_test', 'scale_test',
   # A minute or more.
