@@ -74,8 +74,9 @@ std::optional<std::uint64_t> read_number(std::string_view header,
   }
   text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
   text = text.substr(0, text.find_first_of(std::string_view("\0 ", 2)));
-  const auto* end = text.data() + text.size();
-  auto parsed = std::from_chars(text.data(), end, value, 8);
+  const auto* begin = text.data();
+  const auto* end = begin + text.size();
+  auto parsed = std::from_chars(begin, end, value, 8);
   if (parsed.ec != std::errc{} || parsed.ptr != end)
     return std::nullopt;
   return value;

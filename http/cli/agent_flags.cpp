@@ -207,8 +207,9 @@ result<std::int64_t> parse_decimal_flag(std::string_view text) {
   if (text.starts_with('+'))
     text.remove_prefix(1);
   std::int64_t number = 0;
-  const auto* end = text.data() + text.size();
-  auto parsed = std::from_chars(text.data(), end, number);
+  const auto* begin = text.data();
+  const auto* end = begin + text.size();
+  auto parsed = std::from_chars(begin, end, number);
   if (parsed.ptr != end || parsed.ec == std::errc::invalid_argument)
     return bad_input("expected an integer");
   if (parsed.ec == std::errc::result_out_of_range)

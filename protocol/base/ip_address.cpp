@@ -23,8 +23,11 @@ std::optional<ip_address> parse_ipv4(std::string_view text,
   ip_address address;
   std::size_t position = 0;
   for (std::size_t i = 0; i < ip_address::v4_size; ++i) {
-    if (i > 0 && (position == text.size() || text[position++] != '.'))
-      return std::nullopt;
+    if (i > 0) {
+      if (position == text.size() || text[position] != '.')
+        return std::nullopt;
+      ++position;
+    }
     auto start = position;
     unsigned octet = 0;
     while (position < text.size() && position - start < octet_digits_max &&

@@ -80,11 +80,11 @@ void add_server_gauges(const agent_context& context, gauge_list& gauges) {
     gauges.push_back({"raft.disk.total_bytes", disk.total});
   }
   // Only the leader has these, so alerts take the maximum over all servers.
-  if (auto backups = context.backups->load(); backups->last) {
+  if (auto backup = context.backups->load()->last) {
     auto now = static_cast<wall_ns>(context.wall_ms() * 1'000'000);
     gauges.push_back(
-        {"snapshot.backup.age_seconds", age_in_seconds(*backups->last, now)});
-    gauges.push_back({"snapshot.backup.bytes", backups->last->bytes});
+        {"snapshot.backup.age_seconds", age_in_seconds(*backup, now)});
+    gauges.push_back({"snapshot.backup.bytes", backup->bytes});
   }
 }
 

@@ -19,8 +19,9 @@ struct bootstrap_entry {
 std::optional<bootstrap_entry>
 plan_bootstrap_entry(const std::string& json, const storage::mesh_table& mesh,
                      std::chrono::milliseconds now) {
-  if (auto parsed = http::read_service_intentions(json); parsed && *parsed) {
-    auto& [name, sources, fault] = **parsed;
+  auto decoded = http::read_service_intentions(json);
+  if (auto intentions = decoded ? *std::move(decoded) : std::nullopt) {
+    auto& [name, sources, fault] = *intentions;
     auto destination = model::parse_end(name);
     if (!mesh.intentions_for(destination, std::nullopt).empty())
       return std::nullopt;
