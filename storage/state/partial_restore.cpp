@@ -147,6 +147,11 @@ std::vector<model::check> checks_of(const state& in, const model::service& of) {
   for (auto& one : in.catalog.checks_of_node(of.node))
     if (one->service_id == of.id)
       found.push_back(*one);
+  // These copies can be outdated, and a registration always renews them.
+  for (auto& check : found) {
+    check.service_name = of.name;
+    check.service_tags = of.tags;
+  }
   return found;
 }
 
@@ -167,6 +172,10 @@ void planner::instance(const model::service& was) {
     node = old_.catalog.node(was.node);
   PRAETOR_ASSERT(node); // a service has one
   all.node = *node;
+  // Registering the ID of a renamed node would delete that node's records.
+  if (!all.skip_node_update && !node->id.empty() &&
+      now_.catalog.node_by_id(node->id))
+    all.node.id.clear();
   all.service = was;
   all.checks = std::move(checks);
   for (auto& one : checks_here)

@@ -73,7 +73,7 @@ TEST_CASE_FIXTURE(world, "a tree of keys is what it was") {
   CHECK(value("application") == "new");
   run(model::kv_operation{model::kv_verb::remove_tree, "app/"});
   auto plan = restore(archived, "kv/app/");
-  CHECK(plan.commands.size() == 4); // 64 keys each
+  CHECK(plan.commands.size() == 2); // 128 keys each
   CHECK(counts(restore(archived, "kv")) == "1 0 200");
 }
 
@@ -99,6 +99,22 @@ TEST_CASE_FIXTURE(world, "a service comes back with node and checks") {
   all.checks.clear();
   run(all);
   CHECK(counts(restore(archived, "service/web")) == "0 1 1");
+}
+
+TEST_CASE_FIXTURE(world, "restoring a service preserves its renamed node") {
+  model::catalog_register registration;
+  registration.node.id = "11111111-1111-1111-1111-111111111111";
+  registration.node.name = "old";
+  registration.service.emplace();
+  registration.service->id = registration.service->name = "web";
+  run(registration);
+  auto archived = now;
+  registration.node.name = "new";
+  registration.service->id = registration.service->name = "db";
+  run(registration);
+  CHECK(counts(restore(archived, "service/web")) == "1 0 0");
+  CHECK(now.catalog.service("old", "web"));
+  CHECK(now.catalog.service("new", "db"));
 }
 
 TEST_CASE("whatever has happened, each part is restored, and twice is once") {
