@@ -138,7 +138,9 @@ std::string setting_origins::explain(config_draft& finished) const {
     auto value = named.value == nullptr ? "{...}" : named.value(finished);
     if (value.empty() && set == origins_.end())
       continue; // neither set nor of any effect
-    if (named.is_secret && !value.empty())
+    // A cloud auto-join entry can contain credentials.
+    bool is_secret = named.is_secret || value.find("provider=") != value.npos;
+    if (is_secret && !value.empty())
       value = "(hidden)";
     lines[named.key] = {std::string(named.key), "= " + value,
                         set == origins_.end() ? preset_of(named, finished)

@@ -333,5 +333,14 @@ def rejected(binary, home):
         check(output.code and SECRET not in output.out + output.err, entry)
 
 
+@test("validate -explain does not print the credentials of a provider")
+def explained(binary, home):
+    entry = f"provider=aws tag_key=a tag_value=b secret_access_key={SECRET[:6]}"
+    output = run(binary, "validate", "-explain", str(home), "-dev",
+                 f"-retry-join={entry} access_key_id=x").ok().out
+    contains(output, "retry_join ")
+    check(SECRET[:6] not in output, "the secret is printed")
+
+
 if __name__ == "__main__":
     main()
