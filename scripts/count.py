@@ -22,6 +22,8 @@ PLAIN = re.compile(r"(\d+) passed, (\d+) failed")
 FAILED_CASE = re.compile(r"^(?:FAILED:|TEST CASE:) +(.*)", re.MULTILINE)
 SKIPPED_CASE = re.compile(r"^skipped \((.*?)\): (.*) \([\d.]+ s\)$",
                           re.MULTILINE)
+SKIPPED_DOCTEST = re.compile(r"^TEST CASE: +(.*)\s+.*MESSAGE: skipped: (.*)$",
+                             re.MULTILINE)
 COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
 
@@ -32,6 +34,7 @@ def cases(entry):
     last = text.rsplit("\n", 1)[-1].strip()
     if found:
         passed, failed = (sum(int(one[i]) for one in found) for i in (0, 1))
+        passed -= len(SKIPPED_DOCTEST.findall(text))
     elif plain := PLAIN.fullmatch(last):
         passed, failed = int(plain[1]), int(plain[2])
     elif entry["result"] == "SKIP":
@@ -45,13 +48,15 @@ def cases(entry):
 
 def failure(entry: dict[str, str]) -> str:
     text = COLOUR.sub("", entry.get("stdout") or "")
-    named = dict.fromkeys(FAILED_CASE.findall(text))
+    named = dict.fromkeys(FAILED_CASE.findall(SKIPPED_DOCTEST.sub("", text)))
     return f"{entry['name']}: {'; '.join(named) or entry['result']}"
 
 
 def skipped_cases(entry: dict[str, str]) -> list[str]:
-    return [f"skipped: {entry['name']}: {name} ({reason})" for reason, name
-            in SKIPPED_CASE.findall(entry.get("stdout") or "")]
+    text = COLOUR.sub("", entry.get("stdout") or "")
+    found = [(name, reason) for reason, name in SKIPPED_CASE.findall(text)]
+    return [f"skipped: {entry['name']}: {name} ({reason})"
+            for name, reason in found + SKIPPED_DOCTEST.findall(text)]
 
 
 def main():
