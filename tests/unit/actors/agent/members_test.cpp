@@ -173,8 +173,9 @@ TEST_CASE_FIXTURE(members_fixture, "only servers are in the WAN") {
 
 TEST_CASE_FIXTURE(members_fixture, "who is made to leave leaves both pools") {
   CHECK(call(http::agent::force_leave{"web", true})->status == 200);
-  CHECK(asked == std::vector<std::string>{"wan remove web.dc1 prune",
-                                          "lan remove web prune"});
+  std::ranges::sort(asked); // the two pools are independent actors
+  CHECK(asked == std::vector<std::string>{"lan remove web prune",
+                                          "wan remove web.dc1 prune"});
   known = fail(errc::not_found, "who?");
   auto refused = call(http::agent::force_leave{"nobody", false});
   CHECK(refused->status == 500);

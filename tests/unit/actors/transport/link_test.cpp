@@ -44,6 +44,8 @@ public:
     char buffer[4096];
     for (;;) {
       auto size = ::recv(socket_, buffer, sizeof buffer, 0);
+      if (size < 0 && errno == EINTR)
+        continue;
       if (size < 0 && errno != ECONNRESET)
         return std::nullopt;
       if (size <= 0)
