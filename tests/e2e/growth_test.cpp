@@ -234,6 +234,8 @@ TEST_CASE("a check costs an agent the same among many sidecars") {
 TEST_CASE_FIXTURE(tests::watch_fixture,
                   "a change costs the same among many watchers") {
   raft.set_key("first", "1"); // an empty store shows index 1 already
+  // Otherwise every change would wake the watchers of the empty prefixes.
+  raft.set_key("others/first", "1");
   std::uint64_t number = 0;
   auto wake = [&](query_kind kind, const std::string& name) {
     return [&, kind, name] {
