@@ -26,9 +26,9 @@ NEW_MOUNTS, NEW_NETWORK = 0x00020000, 0x40000000
 ENGINE_SECONDS = 60
 
 
-def ask(address, path, method="GET", body=None, port=HTTP_PORT):
+def ask(address, path, method="GET", body=None, port=HTTP_PORT, seconds=30):
     """Returns the status and the body; nothing while nobody answers."""
-    connection = http.client.HTTPConnection(address, port, timeout=30)
+    connection = http.client.HTTPConnection(address, port, timeout=seconds)
     try:
         connection.request(method, path, body)
         answer = connection.getresponse()
@@ -191,7 +191,8 @@ def balance(docker, home, template, agent):
 
     def answers(*names):
         """Whether exactly these answer, on both ports."""
-        return all({ask("127.0.0.1", "/", port=port)[1].decode()
+        # A request to a stopped container hangs until it times out.
+        return all({ask("127.0.0.1", "/", port=port, seconds=2)[1].decode()
                     for _ in range(10)} == set(names) for port in (8080, 8081))
 
     source = SOURCES / "consul-template" / "balancer.conf.ctmpl"
