@@ -111,12 +111,12 @@ class Proxy:
 class Sidecar(Proxy):
     """An Envoy beside a service; without one, what its flags say."""
 
-    def __init__(self, node, service, number, *flags, token=""):
+    def __init__(self, node, service, number, *flags, token="", envoy_flags=()):
         self.admin = ADMIN_PORT + number
         super().__init__(
             node, "envoy", *([f"-sidecar-for={service}"] if service else []),
             *flags, f"-envoy-binary={envoy()}",
-            f"-admin-bind={node.address}:{self.admin}", "--",
+            f"-admin-bind={node.address}:{self.admin}", "--", *envoy_flags,
             "--concurrency", "1", "--log-level", "warning", token=token)
 
     def ask_admin(self, path):
