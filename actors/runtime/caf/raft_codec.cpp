@@ -26,12 +26,20 @@ constexpr std::tuple forms{
     form<model::outcome>{"\0\0\x1B@<>+praetor::model::outcome"sv},
     form<caf::atom_value, read_mode>{"\0\0\x1D@<>+@atom+praetor::read_proof"sv},
     form<read_index_reply>{"\0\0\x17@<>+praetor::read_grant"sv},
+    form<caf::atom_value, remote_request>{
+        "\0\0\x21@<>+@atom+praetor::remote_request"sv},
+    form<remote_reply>{"\0\0\x19@<>+praetor::remote_reply"sv},
+    form<caf::atom_value, remote_question>{
+        "\0\0\x22@<>+@atom+praetor::remote_question"sv},
+    form<remote_packet>{"\0\0\x1A@<>+praetor::remote_packet"sv},
     form<raft::request_vote>{"\0\0\x1F@<>+praetor::raft::request_vote"sv},
     form<raft::request_vote_reply>{
         "\0\0\x25@<>+praetor::raft::request_vote_reply"sv}};
 
 // Index, term, kind and the size of the bytes.
 constexpr std::size_t entry_bytes_min = 8 + 8 + 1 + 1;
+
+using service_ttls = decltype(dns::settings::service_ttl);
 
 template <class T>
 concept is_number = std::is_integral_v<T> || std::is_enum_v<T>;
@@ -57,9 +65,12 @@ struct field_writer {
   void field(T& x) {
     if constexpr (sizeof x == 1)
       to.byte(static_cast<std::uint8_t>(x));
+    else if constexpr (sizeof x == 4)
+      for (int shift = 24; shift >= 0; shift -= 8)
+        to.byte(static_cast<std::uint32_t>(x) >> shift);
     else
       to.word(__builtin_bswap64(static_cast<std::uint64_t>(x)));
-    static_assert(sizeof x == 1 || sizeof x == 8);
+    static_assert(sizeof x == 1 || sizeof x == 4 || sizeof x == 8);
   }
   void field(std::string& x) {
     size(x.size());
@@ -74,6 +85,14 @@ struct field_writer {
     size(all.size());
     for (auto& one : all)
       field(one);
+  }
+  void field(service_ttls& ttls) {
+    size(ttls.size());
+    for (auto& [service, ttl] : ttls) {
+      size(service.size());
+      to.text(service);
+      field(ttl);
+    }
   }
   template <class T>
   void field(T& x) {
@@ -111,13 +130,15 @@ struct field_reader {
   bool field(T& x) {
     if constexpr (sizeof x == 1)
       x = static_cast<T>(in.u8());
+    else if constexpr (sizeof x == 4)
+      x = static_cast<T>(__builtin_bswap32(in.u32()));
     else
       x = static_cast<T>(__builtin_bswap64(in.u64()));
-    static_assert(sizeof x == 1 || sizeof x == 8);
+    static_assert(sizeof x == 1 || sizeof x == 4 || sizeof x == 8);
     return !in.failed();
   }
   bool field(std::string& x) {
-    x.append(in.view()); // of a new message
+    x = in.view();
     return !in.failed();
   }
   bool field(std::vector<raft::entry>& all) {
@@ -131,6 +152,15 @@ struct field_reader {
   bool field(std::vector<T>& all) {
     for (auto count = in.count(); count > 0 && !in.failed(); --count)
       field(all.emplace_back());
+    return !in.failed();
+  }
+  bool field(service_ttls& ttls) {
+    for (auto count = in.count(); count > 0 && !in.failed(); --count) {
+      std::string service;
+      span ttl{};
+      if ((*this)(service, ttl))
+        ttls.emplace(std::move(service), ttl);
+    }
     return !in.failed();
   }
   bool field(span& x) {

@@ -1,7 +1,7 @@
 #pragma once
 
-// Writes and reads most of what servers send: appends, votes, the writes and
-// reads that they pass to the leader, and the answers. The bytes are those of
+// Writes and reads most of what nodes send: appends, votes, forwarded
+// requests and DNS queries, and the responses. The bytes are those of
 // CAF's serializer, which takes several times as long: it makes a virtual call
 // for each field and looks each type up by name.
 

@@ -84,9 +84,8 @@ TEST_CASE_FIXTURE(codec_fixture, "votes have the bytes of CAF") {
   }
 }
 
-TEST_CASE_FIXTURE(codec_fixture,
-                  "what is passed to the leader, and its answer, "
-                  "has the bytes of CAF") {
+TEST_CASE_FIXTURE(codec_fixture, "a forwarded request, and its response, "
+                                 "has the bytes of CAF") {
   model::outcome full{chance.next(), false, fail(errc::conflict, text())};
   full.results = {model::kv_entry{text(), text()}};
   full.failures = {{3, text()}, {4, text()}};
@@ -94,8 +93,24 @@ TEST_CASE_FIXTURE(codec_fixture,
   full.ended_sessions = {text(), "", text()};
   proposal command{std::make_shared<std::string>(text())};
   read_index_reply grant{fail(errc::no_leader, text()), {chance.next()}};
+  remote_request request{chance.next(),      text(), "GET", text(),
+                         {{text(), text()}}, text(), true};
+  remote_reply response{grant.failure,
+                        404,
+                        text(),
+                        request.headers,
+                        text(),
+                        true,
+                        {chance.next(), false, 7}};
+  remote_question question{text(), dns::transport::tcp, {}, text()};
+  question.rules.service_ttl = {{"*", span{5}}, {"web", span{6}}};
+  question.rules.a_record_limit = -2;
   for (auto& one :
-       {caf::make_message(at::propose::value, command),
+       {caf::make_message(at::call::value, request),
+        caf::make_message(response),
+        caf::make_message(at::resolve::value, question),
+        caf::make_message(remote_packet{text()}),
+        caf::make_message(at::propose::value, command),
         caf::make_message(at::lock::value, proposal()), caf::make_message(full),
         caf::make_message(model::outcome()),
         caf::make_message(at::read::value, read_mode::quorum),
