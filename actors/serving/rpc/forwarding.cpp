@@ -29,6 +29,8 @@ remote_request to_remote(const http_services& services,
   made.node = services.node_context->node_name;
   made.method = asked.method_text;
   made.target = asked.target;
+  constexpr std::size_t usual_headers = 4;
+  made.headers.reserve(usual_headers);
   for (auto* name : forwarded_headers)
     if (auto* value = asked.find_header(name))
       made.headers.push_back({name, std::string(*value)});

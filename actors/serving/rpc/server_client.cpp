@@ -145,7 +145,7 @@ void ask(server_client_ptr self, const job_ptr& one, Handle server::*which,
   auto serial = track_attempt(self, one);
   request(self, first.*which, what...)
       .then(
-          [=](const Reply& given) mutable {
+          [=, done = std::move(done)](const Reply& given) mutable {
             if (!settle_attempt(self->state, serial))
               return;
             if (lacks_leader(given))
@@ -221,42 +221,73 @@ bool may_take_long(const remote_request& request) {
           request.target.find("index=") != std::string::npos);
 }
 
-caf::typed_response_promise<remote_reply> call(server_client_ptr self,
-                                               const remote_request& asked) {
-  auto promise = self->make_response_promise<remote_reply>();
-  auto finish = [=, ticket = asked.ticket](const remote_reply& given) mutable {
-    self->state.asked.erase(ticket);
-    promise.deliver(given);
+remote_reply failure_reply(error cause) {
+  if (cause.text != rate_exceeded)
+    return refusal<remote_reply>(std::move(cause));
+  remote_reply reply;
+  reply.status = 429;
+  reply.content_type = "text/plain";
+  reply.body = std::move(cause.text);
+  return reply;
+}
+
+void send_call(server_client_ptr self, read_batch::group group) {
+  auto rpc = std::make_shared<read_batch::group>(std::move(group));
+  auto finish = [self, rpc](const remote_reply& reply) {
+    self->state.asked.erase(rpc->request.ticket);
+    auto shared_reply = caf::make_message(reply);
+    for (auto& client : rpc->clients)
+      client.deliver(shared_reply);
   };
   begin(
-      self, is_repeatable(asked),
-      [=](const job_ptr& one) {
-        one->ticket = asked.ticket;
-        one->is_watched = one->is_watched && !may_take_long(asked);
-        one->may_time_out =
-            !may_take_long(asked) && !asked.target.starts_with("/v1/snapshot");
-        auto whom = self->state.servers.front().rpc_server;
-        self->state.asked[asked.ticket] = whom;
+      self, is_repeatable(rpc->request),
+      [=](const job_ptr& job) {
+        auto& request = rpc->request;
+        bool is_quick = !may_take_long(request);
+        job->ticket = request.ticket;
+        job->is_watched = job->is_watched && is_quick;
+        job->may_time_out =
+            is_quick && !request.target.starts_with("/v1/snapshot");
+        auto receiver = self->state.servers.front().rpc_server;
+        self->state.asked[request.ticket] = receiver;
         ask<remote_reply>(
-            self, one, &server::rpc_server,
-            [=](const remote_reply& given) {
+            self, job, &server::rpc_server,
+            [=](const remote_reply& reply) {
               // The server has not executed the request: it is stopping, or
               // the request was withdrawn.
-              if (given.failure.code == errc::no_leader)
-                return hold(self, one, given.failure);
-              complete_reply(self, whom, given, finish);
+              if (reply.failure.code == errc::no_leader)
+                return hold(self, job, reply.failure);
+              complete_reply(self, receiver, reply, finish);
             },
-            at::call::value, asked);
+            at::call::value, request);
       },
-      [finish](error why) mutable {
-        if (why.text != rate_exceeded)
-          return finish(refusal<remote_reply>(std::move(why)));
-        remote_reply told;
-        told.status = 429;
-        told.content_type = "text/plain";
-        told.body = std::move(why.text);
-        finish(told);
-      });
+      [finish](error cause) { finish(failure_reply(std::move(cause))); });
+}
+
+void flush_reads(server_client_ptr self) {
+  for (auto& group : self->state.unsent_reads.take()) {
+    // A client that disconnects must not cancel the RPC for the others.
+    if (group.clients.size() > 1)
+      group.request.ticket = self->state.chance.next() | 1;
+    send_call(self, std::move(group));
+  }
+}
+
+caf::typed_response_promise<remote_reply> call(server_client_ptr self,
+                                               remote_request request) {
+  auto promise = self->make_response_promise<remote_reply>();
+  caf::response_promise& client = promise;
+  if (may_take_long(request) || !can_share_response(request)) {
+    send_call(self, {std::move(request), {client}});
+    return promise;
+  }
+  auto& batch = self->state.unsent_reads;
+  // This message arrives after the requests that are already in the mailbox.
+  if (batch.empty())
+    self->send(self, at::flush::value);
+  batch.add(std::move(request), client);
+  if (batch.is_full())
+    flush_reads(self);
   return promise;
 }
 
@@ -341,7 +372,7 @@ void tick_soon(server_client_ptr self) {
   state.time->remind(self, leader_retry, at::tick::value);
 }
 
-cluster_client_actor::behavior_type
+server_client_actor::behavior_type
 server_client(server_client_ptr self,
               std::shared_ptr<server_client_parts> parts) {
   auto& state = self->state;
@@ -379,7 +410,7 @@ server_client(server_client_ptr self,
       [](at::transfer, const node_id&) {
         return fail(errc::unsupported, "requires a server");
       },
-      [=](at::call, const remote_request& asked) { return call(self, asked); },
+      [=](at::call, remote_request& rpc) { return call(self, std::move(rpc)); },
       [=](at::unwatch, std::uint64_t ticket) {
         auto& asked = self->state.asked;
         auto found = asked.find(ticket);
@@ -407,6 +438,7 @@ server_client(server_client_ptr self,
       [](at::lead, bool) {},
       [](at::publish, const state_update&) {},
       [=](at::tick) { tick(self); },
+      [=](at::flush) { flush_reads(self); },
   };
 }
 

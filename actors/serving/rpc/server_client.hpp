@@ -2,6 +2,7 @@
 
 #include "actors/messages/remote_interfaces.hpp"
 #include "actors/raft/leader_client.hpp"
+#include "actors/serving/rpc/read_batch.hpp"
 #include "protocol/base/token_bucket.hpp"
 
 #include <atomic>
@@ -110,6 +111,7 @@ struct server_client_state : server_client_parts {
   std::optional<span> usual_response_time;
   std::vector<leadership_listener_actor> listeners;
   std::deque<job_ptr> held;
+  read_batch unsent_reads;
   /// Who has the request of that ticket.
   std::map<std::uint64_t, rpc_server_actor> asked;
   std::optional<token_bucket> bucket; // while there is a limit
@@ -118,10 +120,13 @@ struct server_client_state : server_client_parts {
   prng chance{1};
 };
 
+/// It sends itself `at::flush` to send the `unsent_reads`.
+using server_client_actor =
+    cluster_client_actor::extend<caf::reacts_to<at::flush>>;
 using server_client_ptr =
-    io::pinned_ptr<cluster_client_actor, server_client_state>;
+    io::pinned_ptr<server_client_actor, server_client_state>;
 
-cluster_client_actor::behavior_type
+server_client_actor::behavior_type
 server_client(server_client_ptr self,
               std::shared_ptr<server_client_parts> parts);
 

@@ -196,5 +196,50 @@ TEST_CASE_FIXTURE(failover_fixture, "a blocking query causes no probe") {
   CHECK(world.time.timers() == 0);
 }
 
+TEST_CASE_FIXTURE(failover_fixture, "only identical reads share an RPC") {
+  current->responds = true;
+  remote_request first{1, "web1", "GET", "/v1/kv/a", {}, {}};
+  auto second = first;
+  second.ticket = 2;
+  int rpcs = 2;
+  SUBCASE("identical reads") {
+    rpcs = 1;
+  }
+  SUBCASE("another key") {
+    second.target += "b";
+  }
+  SUBCASE("another token") {
+    second.headers.push_back({"X-Consul-Token", "secret"});
+  }
+  SUBCASE("writes") {
+    first.method = second.method = "PUT";
+  }
+  SUBCASE("prepared queries") {
+    first.target = second.target = "/v1/query/web/execute";
+  }
+  auto early =
+      world.post_request<remote_reply>(gateway, at::call::value, first);
+  auto late = world.ask<remote_reply>(gateway, at::call::value, second);
+  CHECK(current->requests == rpcs);
+  CHECK(response_of(early).status == 200);
+  CHECK(response_of(late).status == 200);
+}
+
+TEST_CASE_FIXTURE(failover_fixture, "a read does not join an RPC in flight") {
+  call("GET");
+  call("GET");
+  CHECK(current->requests == 2);
+}
+
+TEST_CASE_FIXTURE(failover_fixture, "a shared RPC moves to another server") {
+  remote_request read{1, "web1", "GET", "/v1/kv/a", {}, {}};
+  auto early = world.post_request<remote_reply>(gateway, at::call::value, read);
+  auto late = call("GET");
+  world.pass(500ms);
+  CHECK(response_of(early).status == 200);
+  CHECK(response_of(late).status == 200);
+  CHECK(elsewhere(&fake_server::requests) == 1);
+}
+
 } // namespace server_failover_test
 } // namespace praetor::actors

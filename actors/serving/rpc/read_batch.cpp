@@ -1,0 +1,33 @@
+#include "actors/serving/rpc/read_batch.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace praetor::actors {
+namespace {
+
+// The headers include the ACL token.
+auto without_ticket(const remote_request& request) {
+  const auto& [ticket, node, method, target, headers, body,
+               shows_wan_addresses] = request;
+  return std::tie(target, headers, node, method, body, shows_wan_addresses);
+}
+
+} // namespace
+
+bool can_share_response(const remote_request& request) {
+  return is_read(request) && (request.target.starts_with("/v1/kv/") ||
+                              request.target.starts_with("/v1/health/") ||
+                              request.target.starts_with("/v1/catalog/"));
+}
+
+void read_batch::add(remote_request request, caf::response_promise client) {
+  auto same = std::ranges::find_if(groups_, [&](const group& waiting) {
+    return without_ticket(waiting.request) == without_ticket(request);
+  });
+  if (same == groups_.end())
+    same = groups_.insert(same, {std::move(request), {}});
+  same->clients.push_back(std::move(client));
+}
+
+} // namespace praetor::actors
