@@ -4,6 +4,7 @@
 #include "protocol/base/assert.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace praetor::dns {
 namespace {
@@ -432,6 +433,42 @@ std::vector<record> decode_answers(std::string_view packet, reply& into) {
     records.push_back(made);
   }
   return records;
+}
+
+srv_response decode_srv_response(std::string_view packet) {
+  constexpr std::size_t port_offset = 4; // after priority and weight
+  std::size_t at = header_size;
+  wire_name name;
+  if (packet.size() < header_size || !read_name(packet, at, name) ||
+      packet.size() - at < 4)
+    return {};
+  at += 4;
+  srv_response response{static_cast<rcode>(u16_at(packet, 2) & 0xF), {}};
+  std::map<std::string, std::string> addresses;
+  for (raw_record record; at < packet.size();) {
+    if (!read_record(packet, at, record))
+      return {};
+    if (record.type == type::srv) {
+      auto name_at = record.data + port_offset + 2;
+      if (name_at >= at || !read_name(packet, name_at, name))
+        return {};
+      auto& target = response.targets.emplace_back();
+      append_text(target.name, name.view());
+      target.port =
+          static_cast<std::uint16_t>(u16_at(packet, record.data + port_offset));
+    } else if ((record.type == type::a && record.data_size == 4) ||
+               (record.type == type::aaaa && record.data_size == 16)) {
+      ip_address address;
+      address.size = record.data_size;
+      std::copy_n(&packet[record.data], address.size, address.bytes.begin());
+      std::string owner;
+      append_text(owner, record.owner.view());
+      addresses[owner] = format_address(address);
+    }
+  }
+  for (auto& target : response.targets)
+    target.address = addresses[target.name];
+  return response;
 }
 
 } // namespace praetor::dns

@@ -157,4 +157,18 @@ std::size_t extension_size(const reply& message);
 /// first byte that makes no sense.
 std::vector<record> decode_answers(std::string_view packet, reply& into);
 
+struct srv_target {
+  std::string name;
+  std::uint16_t port = 0;
+  std::string address; // from the additional section; may be empty
+};
+
+struct srv_response {
+  rcode code = rcode::server_failure;
+  std::vector<srv_target> targets;
+};
+
+/// Decodes the response to an SRV query. A malformed one counts as SERVFAIL.
+srv_response decode_srv_response(std::string_view packet);
+
 } // namespace praetor::dns

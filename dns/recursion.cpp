@@ -40,7 +40,8 @@ bool read_question(std::string_view packet, wire_name& name,
 } // namespace
 
 std::string make_address_query(std::string_view host, std::uint16_t wanted) {
-  PRAETOR_ASSERT(wanted == type::a || wanted == type::aaaa);
+  PRAETOR_ASSERT(wanted == type::a || wanted == type::aaaa ||
+                 wanted == type::srv);
   std::string packet("\0\0\x01\0\0\x01\0\0\0\0\0\0", header_size);
   if (!append_name(packet, host))
     return {};

@@ -13,8 +13,8 @@
 
 namespace praetor::dns {
 
-/// A query for the addresses of a host, of type A or AAAA; empty when that is
-/// no name.
+/// A query for the addresses of a host, of type A, AAAA or SRV; empty when that
+/// is no name.
 std::string make_address_query(std::string_view host,
                                std::uint16_t wanted = type::a);
 

@@ -60,6 +60,7 @@ struct read_options {
 enum class read_form : std::uint8_t {
   plain,
   summaries,         // of services, for web views
+  instance_health,   // of services, for the web UI
   overview,          // numbers of nodes, services and checks
   first_token,       // of access control, with its secret as "ID", too
   rules,             // of a token, in the current syntax
@@ -202,6 +203,10 @@ struct profile {
   std::vector<std::uint64_t> addresses = {};
 };
 struct host {};
+struct doctor {};
+struct explain_dns {
+  std::string name; // empty: only report on the token
+};
 struct reload {};
 struct leave {};
 struct force_leave {
@@ -342,17 +347,16 @@ struct list_proxies {
   bool of_all = false;
 };
 
-using any_request =
-    std::variant<register_service, deregister_service, register_check,
-                 deregister_check, update_check, service_maintenance,
-                 node_maintenance, list_services, list_checks, get_service,
-                 health_by_id, health_by_name, self, members, metrics, profile,
-                 host, reload, leave, force_leave, join, keyring, renew_session,
-                 status, raft_configuration, remove_peer, transfer_leadership,
-                 server_health, fire_event, list_events, update_coordinate,
-                 datacenter_coordinates, set_token, told, leaf_certificate,
-                 authorize, set_authority, sign_intermediate, set_weights,
-                 order, order_step, list_watchers, list_proxies>;
+using any_request = std::variant<
+    register_service, deregister_service, register_check, deregister_check,
+    update_check, service_maintenance, node_maintenance, list_services,
+    list_checks, get_service, health_by_id, health_by_name, self, members,
+    metrics, profile, host, doctor, explain_dns, reload, leave, force_leave,
+    join, keyring, renew_session, status, raft_configuration, remove_peer,
+    transfer_leadership, server_health, fire_event, list_events,
+    update_coordinate, datacenter_coordinates, set_token, told,
+    leaf_certificate, authorize, set_authority, sign_intermediate, set_weights,
+    order, order_step, list_watchers, list_proxies>;
 struct request : any_request {
   using any_request::any_request;
   PRAETOR_OUTLINED_COPIES(request);

@@ -101,6 +101,19 @@ public:
   status operator()(const http::agent::host&) const {
     return operators(access::read);
   }
+  status operator()(const http::agent::doctor&) const {
+    return operators(access::read);
+  }
+  // A lookup uses the DNS token, and must not reveal more than the caller's.
+  status operator()(const http::agent::explain_dns& x) const {
+    if (x.name.empty())
+      return agent(access::read);
+    if (who_.allows_reading_all(resource::service) &&
+        who_.allows_reading_all(resource::node))
+      return {};
+    return permission_denied("a DNS lookup requires service:read on all "
+                             "services and node:read on all nodes");
+  }
   status operator()(const http::agent::reload&) const {
     return agent(access::write);
   }

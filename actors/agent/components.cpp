@@ -27,6 +27,8 @@ agent_components::agent_components(caf::scheduled_actor* agent,
   diagnostics_ = spawn(
       diagnostics, diagnostics_sources{owner, coordinate_sender_, user_events_},
       rng_.next());
+  troubleshooter_ = spawn_troubleshooter(agent_->system(), context_);
+  agent_->link_to(troubleshooter_);
   if (context_->config().server && context_->datacenters &&
       !is_primary_datacenter(*context_))
     spawn(mesh_replicator, rng_.next());
@@ -121,6 +123,13 @@ struct agent_components::router {
   }
   routed operator()(const http::agent::list_watchers& request) const {
     return to(components.diagnostics_, request);
+  }
+
+  routed operator()(const http::agent::doctor& request) const {
+    return to(components.troubleshooter_, request);
+  }
+  routed operator()(const http::agent::explain_dns& request) const {
+    return to(components.troubleshooter_, request);
   }
 
   routed operator()(const http::agent::members& request) const {

@@ -4,6 +4,7 @@
 // checks, and the routing of API requests to them.
 
 #include "actors/agent/diagnostics/diagnostics.hpp"
+#include "actors/agent/diagnostics/troubleshooter.hpp"
 #include "actors/agent/events/user_events.hpp"
 #include "actors/agent/membership/coordinate_sender.hpp"
 #include "actors/agent/mesh/connect_ca.hpp"
@@ -37,6 +38,7 @@ private:
   operator_commands_actor operator_commands_;
   user_events_actor user_events_;
   diagnostics_actor diagnostics_;
+  troubleshooter_actor troubleshooter_;
 };
 
 } // namespace praetor::actors

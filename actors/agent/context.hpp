@@ -63,6 +63,10 @@ struct agent_context {
   io::carrier* carrier = nullptr; // null if there are no other nodes
   /// Returns the `blocking_queries` actor of every loop.
   std::function<std::vector<blocking_queries_actor>()> query_actors;
+  /// Spawns an HTTP session on `loop`, for `own_api`. Empty in tests.
+  std::function<http_session_actor()> open_api_session;
+  /// Returns the actor behind the DNS port. Empty in tests.
+  std::function<dns_responder_actor()> dns_responder;
   std::shared_ptr<proxy_board> proxies = std::make_shared<proxy_board>();
   /// Null if the configuration is never reloaded.
   std::shared_ptr<const shared_cell<agent_config>> live_config;

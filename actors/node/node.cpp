@@ -188,6 +188,11 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
   made->journal_time = wall_now;
   made->proxies = proxies.board();
   made->query_actors = [this] { return watches_of_loops(); };
+  made->open_api_session = [this] {
+    const auto* services = &per_loop.front()->services;
+    return io::spawn_on(system, loops.front().get(), http_session, services);
+  };
+  made->dns_responder = [this] { return dns.responder; };
   made->on_leave = std::move(on_leave);
   made->on_reload = std::move(on_reload);
   own = io::spawn_main(system, loops.front().get(), agent, std::move(made));

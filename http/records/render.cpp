@@ -6,6 +6,7 @@
 #include "http/records/encode_coordinate.hpp"
 #include "http/records/encode_federation.hpp"
 #include "http/records/encode_operator.hpp"
+#include "http/records/instance_health.hpp"
 #include "http/records/wan_addresses.hpp"
 #include "http/replies.hpp"
 
@@ -91,6 +92,8 @@ struct record_writer {
   void operator()(const model::entry_list& entries) {
     if (asked.form == read_form::summaries)
       return write_summaries(json, entries);
+    if (asked.form == read_form::instance_health)
+      return write_instance_health(json, entries);
     if (asked.form != read_form::plain)
       return write_federation(json, asked, entries, answer.index);
     bool flat = asked.query.kind == model::query_kind::catalog_service ||

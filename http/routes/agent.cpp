@@ -110,6 +110,14 @@ action agent_metrics(const call& c) {
   return ask(c, agent::metrics{prometheus});
 }
 
+action agent_dns(const call& c) {
+  return ask(c, agent::explain_dns{std::string(c.from.query_value("name"))});
+}
+
+action agent_doctor(const call& c) {
+  return ask(c, agent::doctor{});
+}
+
 action agent_host(const call& c) {
   return ask(c, agent::host{});
 }

@@ -41,7 +41,9 @@ action internal_ui_node(const call& c) {
 
 action internal_ui_services(const call& c) {
   return of_form(read(c, query_kind::service_dump, quiet),
-                 read_form::summaries);
+                 c.from.has_query("instance-health")
+                     ? read_form::instance_health
+                     : read_form::summaries);
 }
 
 action internal_ui_overview(const call& c) {

@@ -60,6 +60,7 @@ constexpr parameter parameters[] = {
     {"index", "integer", "Block until the result changes after this index"},
     {"keep-locked", "flag", "Skip keys that are locked by a session"},
     {"key", "string", "The name of a key"},
+    {"instance-health", "flag", "Count instances instead of checks"},
     {"keys", "flag", "Return only key names, without values"},
     {"kind", "string",
      "Return only changes of this kind, such as key, service or check"},

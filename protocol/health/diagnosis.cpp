@@ -279,6 +279,16 @@ void judge_backups(const backup_facts& made, findings& out) {
               out);
 }
 
+void judge_dns(const dns_facts& dns, findings& out) {
+  if (!dns.problem.empty())
+    out.push_back(
+        {severity::warning, "dns",
+         "DNS on this agent answers NXDOMAIN for every service: it uses the " +
+             dns.token + " token, which " + dns.problem + ".",
+         "Create a token with the templated policy builtin/dns, then run: "
+         "praetor acl set-agent-token dns TOKEN"});
+}
+
 // One setting may concern many proxies.
 void judge_proxies(const std::vector<proxy_facts>& failing, findings& out) {
   std::map<std::string, std::vector<std::string>> by_reason;
@@ -313,6 +323,7 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   judge_clocks(facts.agents, out);
   judge_members(facts, out);
   judge_agent_tokens(facts.members, out);
+  judge_dns(facts.dns, out);
   judge_releases(facts, out);
   judge_proxies(facts.failing_proxies, out);
   if (facts.has_leader)

@@ -66,12 +66,19 @@ struct proxy_facts {
   std::string reason;
 };
 
+/// The DNS interface of the agent that was asked.
+struct dns_facts {
+  std::string token;   // "dns", "default" or "anonymous"
+  std::string problem; // such as "cannot read any node"; empty: none
+};
+
 struct cluster_facts {
   bool has_leader = false;
   std::vector<voter_facts> voters; // as the leader sees them
   std::vector<agent_facts> agents;
   std::vector<member_facts> members;
   backup_facts backups;
+  dns_facts dns;
   std::vector<proxy_facts> failing_proxies;
   std::optional<std::int64_t> mesh_root_seconds; // until the active root ends
   /// Until features are used that older releases cannot read; absent: they are.

@@ -89,6 +89,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   run(bytes, transport::udp, rules, more);
   if (auto ip = parse_address(bytes))
     PRAETOR_ASSERT(parse_address(format_address(*ip)) == ip);
+  (void)decode_srv_response(bytes);
   std::string wire;
   (void)append_name(wire, bytes);
   return 0;

@@ -1,6 +1,8 @@
 // doctor: gathers what the agents tell of themselves and of the cluster, and
 // prints what is wrong with it.
 
+#include "http/cli/operator/doctor.hpp"
+
 #include "http/cli/commands.hpp"
 #include "http/cli/operator/features.hpp"
 #include "http/cli/text.hpp"
@@ -22,12 +24,19 @@ using health::cluster_facts;
 
 constexpr std::uint64_t failed_status = 4; // of a member, Serf's number
 
+result<json::value> fetch_path(const api_reader& api, const std::string& path) {
+  auto response = api(path);
+  if (!response)
+    return response.failure();
+  if (response->status != 200)
+    return client::unexpected(*response);
+  return parse_json(response->body);
+}
+
 /// The JSON, or null after the reason was added to what is unknown.
-json::value read(const client::client& api, const char* what, std::string path,
-                 cluster_facts& facts) {
-  client::request ask;
-  ask.path = std::move(path);
-  auto got = fetch(api, ask);
+json::value read(const api_reader& api, const char* what,
+                 const std::string& path, cluster_facts& facts) {
+  auto got = fetch_path(api, path);
   if (got)
     return *std::move(got);
   facts.unknown.push_back(std::string(what) + ": " + got.failure().text);
@@ -97,7 +106,8 @@ agent_facts server_from(const json::value& told) {
     return out;
   }
   const auto& report = member_of(told, "Report");
-  out.name = text_of(report, "Name");
+  if (auto name = text_of(report, "Name"); !name.empty())
+    out.name = name;
   auto milliseconds = [](const json::value& from, std::string_view name) {
     return static_cast<std::int64_t>(number_of(from, name));
   };
@@ -157,10 +167,8 @@ std::optional<std::int64_t> mesh_root_end(const json::value& told) {
 }
 
 // Older releases do not have the route.
-void add_proxies(const client::client& api, cluster_facts& facts) {
-  client::request ask;
-  ask.path = "/v1/connect/proxies";
-  if (auto proxies = fetch(api, ask))
+void add_proxies(const api_reader& api, cluster_facts& facts) {
+  if (auto proxies = fetch_path(api, "/v1/connect/proxies"))
     for (const auto& proxy : items_of(*proxies))
       if (text_of(proxy, "Status") == "refused")
         facts.failing_proxies.push_back({printable(text_of(proxy, "ID")),
@@ -168,7 +176,7 @@ void add_proxies(const client::client& api, cluster_facts& facts) {
                                          printable(text_of(proxy, "Error"))});
 }
 
-void add_leader_facts(const client::client& api, const json::value& members,
+void add_leader_facts(const api_reader& api, const json::value& members,
                       cluster_facts& facts) {
   auto autopilot = read(api, "autopilot", autopilot_path, facts);
   for (const auto& [which, use] : features_of(members, autopilot)) {
@@ -183,16 +191,14 @@ void add_leader_facts(const client::client& api, const json::value& members,
   facts.backups = backups_from(backups);
   facts.backups.are_made |= !backups.is_object(); // nothing is known
   add_proxies(api, facts);
-  auto roots = client::request();
-  roots.path = "/v1/connect/ca/roots";
   // Without a service mesh there is an error instead.
-  if (auto got = fetch(api, roots))
+  if (auto got = fetch_path(api, "/v1/connect/ca/roots"))
     if (auto end = mesh_root_end(*got))
       facts.mesh_root_seconds = *end - seconds_now();
 }
 
 // A client agent is asked about itself, too.
-void add_client(const client::client& api, cluster_facts& facts) {
+void add_client(const api_reader& api, cluster_facts& facts) {
   auto self = read(api, "agent configuration", "/v1/agent/self", facts);
   const auto& config = member_of(self, "Config");
   if (!config.is_object() || truth_of(config, "Server"))
@@ -202,8 +208,20 @@ void add_client(const client::client& api, cluster_facts& facts) {
   add_metrics(read(api, "agent metrics", "/v1/agent/metrics", facts), one);
 }
 
-cluster_facts gather(const client::client& api, bool has_servers,
-                     bool has_leader) {
+// Older releases do not have the route.
+void add_dns_facts(const api_reader& api, cluster_facts& facts) {
+  auto dns = fetch_path(api, "/v1/agent/dns");
+  if (dns && truth_of(*dns, "Enabled"))
+    facts.dns = {text_of(*dns, "Token"), text_of(*dns, "TokenProblem")};
+}
+
+result<cluster_facts> gather(const api_reader& api) {
+  auto leader = api("/v1/status/leader");
+  if (!leader)
+    return leader.failure();
+  // A client agent that finds no server answers with an error.
+  bool has_servers = leader->status == 200;
+  bool has_leader = has_servers && !leader->body.starts_with("\"\"");
   cluster_facts facts;
   facts.has_leader = has_leader;
   if (has_servers)
@@ -217,6 +235,7 @@ cluster_facts gather(const client::client& api, bool has_servers,
   if (has_leader)
     add_leader_facts(api, members, facts);
   add_client(api, facts);
+  add_dns_facts(api, facts);
   return facts;
 }
 
@@ -243,22 +262,29 @@ std::string to_page(const std::vector<health::finding>& found) {
 
 } // namespace
 
+result<std::string> doctor_report(const api_reader& api) {
+  auto facts = gather(api);
+  if (!facts)
+    return facts.failure();
+  return to_json(health::diagnose(*facts));
+}
+
 int doctor(call& c) {
   constexpr int has_errors = 2;
   std::string format = "pretty";
   auto api = begin_in_format(c, format);
   if (!api)
     return api.exit_code();
-  client::request ask;
-  ask.path = "/v1/status/leader";
-  auto leader = api->call(ask);
-  if (!leader) {
-    c.refuse("Error querying agent: " + leader.failure().text);
+  auto gathered = gather([&](const std::string& path) {
+    client::request request;
+    request.path = path;
+    return api->call(request);
+  });
+  if (!gathered) {
+    c.refuse("Error querying agent: " + gathered.failure().text);
     return has_errors;
   }
-  // A client agent that finds no server answers with an error.
-  bool has_servers = leader->status == 200;
-  auto facts = gather(*api, has_servers, has_servers && leader->body != "\"\"");
+  const auto& facts = *gathered;
   auto found = health::diagnose(facts);
   if (format == "json")
     c.say(to_json(found));

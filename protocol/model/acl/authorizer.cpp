@@ -183,6 +183,18 @@ bool authorizer::allows_reading_below(std::string_view prefix) const {
   return grants_some(rules_.of(resource::key), prefix, access::read, default_);
 }
 
+bool authorizer::allows_reading_any(resource what) const {
+  return grants_some(rules_.of(what), "", access::read, default_);
+}
+
+bool authorizer::allows_reading_all(resource what) const {
+  auto& rules = rules_.of(what);
+  auto denies = [](auto& rule) { return rule.second == access::deny; };
+  return (default_ || longest(rules.prefixes, "") != access::unset) &&
+         std::ranges::none_of(rules.prefixes, denies) &&
+         std::ranges::none_of(rules.exact, denies);
+}
+
 bool authorizer::allows_listing_of(std::string_view key) const {
   for (auto length = key.size() + 1; length-- > 0;)
     if (allows(resource::key, key.substr(0, length), access::list))

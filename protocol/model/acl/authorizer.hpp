@@ -85,6 +85,9 @@ public:
   bool allows_tree(std::string_view prefix) const;
   /// False if no key with this prefix may be read.
   bool allows_reading_below(std::string_view prefix) const;
+  /// Whether at least one name, or every name, of the resource may be read.
+  bool allows_reading_any(resource what) const;
+  bool allows_reading_all(resource what) const;
   /// Whether some prefix of the key may be listed, which reveals its name.
   bool allows_listing_of(std::string_view key) const;
   bool allows_any_service_write() const { return writes_any_service_; }

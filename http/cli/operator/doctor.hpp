@@ -1,0 +1,18 @@
+#pragma once
+
+// The part of `praetor doctor` that agents also run, for GET /v1/agent/doctor.
+
+#include "http/client/client.hpp"
+
+#include <functional>
+
+namespace praetor::http::cli {
+
+/// Sends a GET request for a path of the HTTP API.
+using api_reader = std::function<result<client::response>(const std::string&)>;
+
+/// Returns the output of `praetor doctor -format=json`. Has no other effect
+/// than calling `api`.
+result<std::string> doctor_report(const api_reader& api);
+
+} // namespace praetor::http::cli
