@@ -50,8 +50,9 @@ void conversation::take(const request& given) {
     into.refusal = given.refusal.value_or("");
     if (given.refusal && into.refusal.empty())
       into.refusal = "rejected without a reason";
-    if (std::exchange(into.awaits_answer, false) && refers_to_others(*what))
-      given.refusal ? take_rejection(into, *what) : take_acceptance(into);
+    if (std::exchange(into.awaits_answer, false))
+      given.refusal ? take_rejection(into, *what)
+                    : take_acceptance(into, *what);
   } else if (!given.nonce.empty() && spoken_ == dialect::world) {
     return; // it has not seen our latest response yet
   }
@@ -62,11 +63,18 @@ void conversation::take(const request& given) {
   into.is_asked = true;
 }
 
-void conversation::take_acceptance(interest& into) {
+void conversation::take_acceptance(interest& into, kind what) {
+  if (sends_all(what) && !refers_to_others(what))
+    into.rejected.clear();
   for (auto& name : into.removed)
     into.accepted.erase(name);
-  for (auto& [name, version] : into.sent)
-    into.accepted[name] = version;
+  for (auto& [name, version] : std::exchange(into.sent, {})) {
+    if (refers_to_others(what))
+      into.accepted[name] = version;
+    if (auto found = into.rejected.find(name);
+        found != into.rejected.end() && found->second.version == version)
+      into.rejected.erase(found);
+  }
 }
 
 // A rejection does not say reliably which resource is at fault, and the others
@@ -95,7 +103,7 @@ void conversation::take_rejection(interest& into, kind what) {
 
 // A rejection ends when another version is offered.
 void conversation::forget_outdated() {
-  for (auto what : {kind::listener, kind::route}) {
+  for (auto what : all_kinds) {
     auto& offered = (*offered_)[index_of(what)];
     auto& rejected = at(what).rejected;
     auto outdated = std::erase_if(rejected, [&](auto& entry) {
@@ -106,6 +114,9 @@ void conversation::forget_outdated() {
     // They were rejected together, perhaps for the one that has changed.
     if (outdated > 0 && sends_all(what))
       rejected.clear();
+    // No response follows for a resource that the client no longer wants.
+    if (outdated > 0 && is_settled(what))
+      at(what).refusal.clear();
   }
   if (is_settled(kind::listener) && is_settled(kind::route))
     leaving_ = {};
@@ -268,8 +279,7 @@ void conversation::note_sent(response& about) {
         suspect && suspect.mapped() != one->version)
       it.accepted.erase(name);
     auto [place, is_new] = it.has.try_emplace(name, one->version);
-    if (refers_to_others(about.what) &&
-        (is_new || place->second != one->version))
+    if (is_new || place->second != one->version)
       it.sent[name] = one->version;
     // A proxy sets up a changed cluster anew, and asks nobody for its
     // instances.

@@ -57,10 +57,9 @@ private:
     std::set<std::string> names;
     std::set<std::string> owed;             // are answered even if absent
     std::map<std::string, std::string> has; // versions by name
-    // The rest is for listeners and routes.
-    versions accepted;             // what is certain to be in force
-    versions sent;                 // by the latest response
-    std::set<std::string> removed; // by the latest response
+    versions accepted;                      // listeners and routes in force
+    versions sent;                          // by the latest response
+    std::set<std::string> removed;          // by the latest response
     versions suspects; // of a rejected response; each is sent again on its own
     std::map<std::string, rejection> rejected;
   };
@@ -71,7 +70,7 @@ private:
   }
   void take_world(interest& into, kind what, const request& given);
   void take_delta(interest& into, kind what, const request& given);
-  void take_acceptance(interest& into);
+  void take_acceptance(interest& into, kind what);
   void take_rejection(interest& into, kind what);
   void forget_outdated();
   bool sends_all(kind what) const;

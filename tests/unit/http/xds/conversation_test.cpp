@@ -228,6 +228,38 @@ TEST_CASE("a refusal is remembered until the client takes something") {
   CHECK(it.server.refusal(kind::listener).empty());
 }
 
+TEST_CASE("a rejected cluster is reported while others are accepted") {
+  talk it(dialect::delta);
+  it.set(kind::cluster, "bad");
+  it.set(kind::cluster, "good");
+  it.offer();
+  it.ask(kind::cluster);
+  it.answer(it.next().at(0), {}, "no CA file");
+  it.answer(it.next().at(0), {}, "no CA file");
+  auto alone = it.next().at(0);
+  CHECK(alone.names == names{"good"});
+  it.answer(alone);
+  CHECK(it.next().empty());
+  CHECK(it.server.refusal(kind::cluster) == "no CA file");
+  it.set(kind::cluster, "bad", "2");
+  it.offer();
+  it.answer(it.next().at(0));
+  CHECK(it.server.refusal(kind::cluster).empty());
+}
+
+TEST_CASE("a rejected secret is forgotten when nothing uses it") {
+  talk it(dialect::delta);
+  it.set(kind::secret, "file");
+  it.offer();
+  it.ask(kind::secret, {"file"});
+  it.answer(it.next().at(0), {}, "no such file");
+  it.ask(kind::secret, {}, {.dropped = {"file"}});
+  it.drop(kind::secret, "file");
+  it.offer();
+  CHECK(it.next().empty());
+  CHECK(it.server.refusal(kind::secret).empty());
+}
+
 // The client has accepted the listeners "in", which has a guard, and "out".
 talk listening(dialect spoken) {
   talk it(spoken);
