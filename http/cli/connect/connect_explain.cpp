@@ -50,6 +50,30 @@ std::string closing_setting(const client::client& api,
   return {};
 }
 
+bool carries_call(call& c, const client::client& api,
+                  const json::value& proxy) {
+  auto service = text_of(proxy, "Service");
+  if (text_of(proxy, "Kind") == "terminating-gateway")
+    for (auto& link : items_of(
+             read_if_permitted(api, "/v1/catalog/gateway-services/" + service)))
+      if (text_of(member_of(link, "Service"), "Name") == c.arguments()[1])
+        return true;
+  return service == c.arguments()[0] || service == c.arguments()[1];
+}
+
+// A proxy that lacks a part of its configuration may not act as explained.
+void report_refusing_proxies(call& c, const client::client& api) {
+  auto proxies = read_if_permitted(api, "/v1/connect/proxies");
+  if (proxies.is_null())
+    proxies = read_if_permitted(api, "/v1/agent/connect/proxies");
+  for (auto& proxy : items_of(proxies))
+    if (text_of(proxy, "Status") == "refused" && carries_call(c, api, proxy))
+      c.say(printable("Warning: the proxy " + text_of(proxy, "ID") + " on " +
+                      text_of(proxy, "Node") +
+                      " has rejected or cannot apply its configuration: " +
+                      text_of(proxy, "Error")));
+}
+
 bool requires_token(const json::value& rule) {
   return xds::names_jwt_provider(member_of(rule, "JWT"));
 }
@@ -130,8 +154,10 @@ int connect_explain(call& c) {
     return 1;
   }
   auto policy = default_intention_policy(*got);
-  return explain_call(c, rules, policy,
-                      got->headers["x-consul-default-acl-policy"]);
+  int code = explain_call(c, rules, policy,
+                          got->headers["x-consul-default-acl-policy"]);
+  report_refusing_proxies(c, *api);
+  return code;
 }
 
 } // namespace praetor::http::cli
