@@ -24,10 +24,14 @@ std::vector<std::string> ingress_dns_names(const std::string& service,
       model::entry_kind::ingress_gateway, service);
   if (!gateway || !gateway->listeners)
     return {};
-  auto domain =
-      config.domain.substr(0, config.domain.find_last_not_of('.') + 1);
-  std::vector<std::string> names = {
-      "*.ingress." + domain, "*.ingress." + config.datacenter + "." + domain};
+  std::vector<std::string> names;
+  for (auto domain : {config.domain, config.alt_domain}) {
+    domain.resize(domain.find_last_not_of('.') + 1);
+    if (domain.empty())
+      continue;
+    names.push_back("*.ingress." + domain);
+    names.push_back("*.ingress." + config.datacenter + "." + domain);
+  }
   for (auto& listener : *gateway->listeners)
     if (listener.services)
       for (auto& upstream : *listener.services)
