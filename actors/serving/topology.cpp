@@ -26,6 +26,10 @@ std::set<mesh_call> calls_of(const storage::state& state,
     for (auto& one : std::get<model::gateway_link_list>(links->what))
       out.insert({proxy.name, one.service, {}});
   }
+  if (proxy.kind == "api-gateway")
+    for (auto& service :
+         model::routed_services(proxy.name, storage::mesh_of(state)))
+      out.insert({proxy.name, service, {}});
   if (proxy.proxy->upstreams_json.empty())
     return out;
   auto upstreams = http::parse_json(proxy.proxy->upstreams_json);

@@ -49,6 +49,33 @@ void write_permissions(json_writer& json, const model::intention& what) {
   json.raw(what.permissions_json);
 }
 
+struct entry_field_writer : field_writer {
+  const model::condition_list& conditions;
+
+  void derived_status() {
+    json.key("Status");
+    if (conditions.empty())
+      return json.raw(R"({"Conditions":null})");
+    json.begin_object();
+    json.key("Conditions");
+    json.begin_array();
+    for (auto& condition : conditions) {
+      json.begin_object();
+      json.field("Type", condition.type);
+      json.field("Status",
+                 std::string_view(condition.is_true ? "True" : "False"));
+      json.field("Reason", condition.reason);
+      json.field("Message", condition.message);
+      field("Resource", condition.resource, blank::shown);
+      json.key("LastTransitionTime"); // derived conditions have no history
+      json.null();
+      json.end_object();
+    }
+    json.end_array();
+    json.end_object();
+  }
+};
+
 struct node_writer {
   json_writer& json;
 
@@ -178,12 +205,13 @@ void write(json_writer& json, const model::mesh_root& root,
 
 } // namespace
 
-void write(json_writer& json, const model::config_entry& entry) {
+void write(json_writer& json, const model::config_entry& entry,
+           const model::condition_list& conditions) {
   json.begin_object();
   json.field("Kind", model::name_of(kind_of(entry)));
   if (kind_of(entry) != model::entry_kind::mesh) // it has no name at Consul's
     json.field("Name", entry.name);
-  field_writer fields{json};
+  entry_field_writer fields{{json}, conditions};
   std::visit([&](auto& body) { describe(fields, body); }, entry.body);
   fields.field("Meta", entry.meta, blank::left_out);
   json.field("CreateIndex", entry.created);

@@ -49,6 +49,7 @@ rendered_ptr in_other_form(const read_action& asked,
 struct mesh_writer {
   json_writer& json;
   const read_action& asked;
+  const model::mesh_answer& answer;
 
   template <class List>
   void list(const List& all) const {
@@ -58,11 +59,20 @@ struct mesh_writer {
     json.end_array();
   }
 
+  void write_entry(const model::config_entry_ptr& entry) const {
+    auto status = answer.conditions.find(entry);
+    if (status == answer.conditions.end())
+      write(json, *entry);
+    else
+      write(json, *entry, status->second);
+  }
   void operator()(const model::config_entry_list& all) const {
     if (asked.query.kind == model::query_kind::config_entry)
-      write(json, *all.front());
-    else
-      list(all);
+      return write_entry(all.front());
+    json.begin_array();
+    for (auto& entry : all)
+      write_entry(entry);
+    json.end_array();
   }
   void operator()(const model::gateway_link_list& all) const {
     if (asked.form == read_form::summaries)
@@ -148,7 +158,7 @@ rendered_ptr render(const read_action& asked, const model::mesh_answer& found,
     return with_index(other, index);
   std::string body;
   json_writer json(body, asked.pretty);
-  std::visit(mesh_writer{json, asked}, found.what);
+  std::visit(mesh_writer{json, asked, found}, found.what);
   auto response = with_index(json_reply(std::move(body), asked.pretty), index);
   auto& policy = asked.query.option("default");
   if (policy.empty())

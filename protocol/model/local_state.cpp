@@ -110,7 +110,8 @@ namespace {
 // A gateway does not stand for one service, so it must not name one.
 std::vector<std::string> gateway_faults(const service& what) {
   std::vector<std::string> faults;
-  if (what.port == 0 && what.kind != "ingress-gateway")
+  if (what.port == 0 && what.kind != "ingress-gateway" &&
+      what.kind != "api-gateway")
     faults.push_back("Port must be non-zero for a " + what.kind);
   auto refuse = [&](const char* field) {
     faults.push_back("The Proxy." + std::string(field) +
@@ -132,7 +133,7 @@ std::vector<std::string> gateway_faults(const service& what) {
 
 bool is_gateway(const service& what) {
   return what.kind == "mesh-gateway" || what.kind == "terminating-gateway" ||
-         what.kind == "ingress-gateway";
+         what.kind == "ingress-gateway" || what.kind == "api-gateway";
 }
 
 } // namespace

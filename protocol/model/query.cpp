@@ -2,7 +2,7 @@
 
 #include "protocol/base/ascii.hpp"
 #include "protocol/model/change.hpp"
-#include "protocol/model/mesh/config_entry.hpp"
+#include "protocol/model/mesh/gateway_status.hpp"
 
 #include <algorithm>
 
@@ -22,6 +22,11 @@ std::vector<std::string> topics_of_others(const read_query& query) {
   switch (query.kind) {
   case query_kind::config_entry:
   case query_kind::config_entries:
+    // Status conditions depend on entries of other kinds.
+    if (auto kind =
+            entry_kind_named(query.name.substr(0, query.name.find('/')));
+        kind && has_conditions(*kind))
+      return {topic::all_config};
     return {topic::config(fold(query.name))};
   case query_kind::discovery_chain:
     return {topic::all_config, topic::authority};

@@ -298,6 +298,10 @@ model::mesh_answer_ptr mesh_records(const state& from,
   case query_kind::config_entry:
   case query_kind::config_entries:
     made->what = find_config_entries(from, query);
+    // The list of all kinds is for replication, which needs no status.
+    for (auto& entry : std::get<model::config_entry_list>(made->what))
+      if (!query.name.empty() && has_conditions(kind_of(*entry)))
+        made->conditions[entry] = conditions_of(*entry, mesh);
     break;
   case query_kind::intention:
   case query_kind::intentions:

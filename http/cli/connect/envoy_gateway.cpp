@@ -67,7 +67,8 @@ status add_addresses(call& c, const gateway_options& how, json::object& to) {
   }
   auto check = gateway_check(how, bound.empty() ? json::value(to)
                                                 : bound.begin()->value());
-  to["Check"] = check;
+  if (how.kind != "api") // it listens only on the ports of its config entry
+    to["Check"] = check;
   to["TaggedAddresses"] = tagged;
   if (!bound.empty())
     to["Proxy"].emplace_object()["Config"] = {
@@ -104,7 +105,7 @@ result<std::string> find_gateway(const client::client& api,
 
 void gateway_options::declare(flag_set& flags) {
   flags.text("gateway", kind,
-             "Kind of gateway to run: mesh, terminating or ingress.");
+             "Kind of gateway to run: api, mesh, terminating or ingress.");
   flags.boolean(
       "register", registers,
       "Register the gateway with the local agent before starting Envoy.");

@@ -124,12 +124,12 @@ const char* envoy_options::problem() const {
   if (!omits_deprecated_tags)
     return "'-omit-deprecated-tags=false' is not supported: the deprecated "
            "tags are never generated";
-  if (gateway == "api")
-    return "'-gateway=api' is not supported: API gateways are not implemented; "
-           "use an ingress gateway";
+  if (gateway == "api" && !this->gateway.deregister_after.empty())
+    return "'-deregister-after-critical' cannot be used for API gateways, "
+           "which have no health check";
   if (!gateway.empty() && !is_mesh && gateway != "terminating" &&
-      gateway != "ingress")
-    return "Gateway must be one of: terminating, mesh, or ingress";
+      gateway != "ingress" && gateway != "api")
+    return "Gateway must be one of: api, terminating, mesh, or ingress";
   bool is_gateway = is_mesh_gateway || !gateway.empty();
   if (id.empty() && sidecar.empty() && !is_gateway)
     return "No proxy ID specified. One of -proxy-id, -sidecar-for, or "

@@ -117,8 +117,10 @@ std::string parents_fault(std::span<const model::resource_reference> parents) {
 
 template <class Services>
 std::string backends_fault(const Services& services) {
-  return item_fault(items(services), "Service", ", ",
-                    [](auto& service) { return limits_fault(service.limits); });
+  return item_fault(items(services), "Service", ", ", [](auto& service) {
+    return service.name.empty() ? "missing required Name field"
+                                : limits_fault(service.limits);
+  });
 }
 
 std::string fault_of(const model::tcp_route& route) {
@@ -202,9 +204,11 @@ std::string fault_of(const model::inline_certificate& pem) {
   auto pair = parse_key_pair(pem.certificate, pem.private_key);
   if (!pair)
     return pair.failure().text;
+  auto type = EVP_PKEY_base_id(pair->key.get());
+  if (type != EVP_PKEY_RSA && type != EVP_PKEY_EC)
+    return "PrivateKey: Envoy supports only RSA and ECDSA keys";
   // Envoy silently rejects shorter keys.
-  bool is_short = EVP_PKEY_base_id(pair->key.get()) == EVP_PKEY_RSA &&
-                  EVP_PKEY_bits(pair->key.get()) < 2048;
+  bool is_short = type == EVP_PKEY_RSA && EVP_PKEY_bits(pair->key.get()) < 2048;
   return is_short ? "key length must be at least 2048 bits" : "";
 }
 

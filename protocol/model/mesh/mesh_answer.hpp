@@ -2,7 +2,7 @@
 
 // The results of queries about the service mesh. A `read_answer` contains one.
 
-#include "protocol/model/mesh/discovery_chain.hpp"
+#include "protocol/model/mesh/gateway_status.hpp"
 #include "protocol/model/mesh/intention.hpp"
 #include "protocol/model/mesh/mesh_authority.hpp"
 #include "protocol/model/query.hpp"
@@ -39,6 +39,8 @@ struct mesh_answer {
                intention_matches, result<compiled_chain>, mesh_authority_ptr,
                exported_services>
       what;
+  /// The status of the API gateways and routes in a list of config entries.
+  std::map<config_entry_ptr, condition_list> conditions = {};
 };
 
 } // namespace praetor::model

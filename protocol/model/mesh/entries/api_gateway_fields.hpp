@@ -7,12 +7,16 @@
 
 namespace praetor::model {
 
-/// In Consul, a controller sets Status, and the value in a request is ignored.
-/// There is no such controller here, so an entry never has conditions.
+/// Status is derived on each read (gateway_status.hpp). It is stored without
+/// conditions, and the value in a request is ignored.
 template <class V>
-void empty_status(V& v) {
-  free_object no_conditions{R"({"Conditions":null})"};
-  v.field("Status", no_conditions, blank::shown);
+void derived_status(V& v) {
+  if constexpr (requires { v.derived_status(); }) {
+    v.derived_status();
+  } else {
+    free_object no_conditions{R"({"Conditions":null})"};
+    v.field("Status", no_conditions, blank::shown);
+  }
 }
 
 template <class V, is_a<resource_reference> T>
@@ -60,7 +64,7 @@ void describe(V& v, T& x) {
   v.field("TLS", tls, blank::left_out);
   v.field("Listeners", listeners, blank::shown);
   v.field("Defaults", defaults, blank::left_out);
-  empty_status(v);
+  derived_status(v);
 }
 
 template <class V, is_a<inline_certificate> T>
@@ -175,7 +179,7 @@ void describe(V& v, T& x) {
   v.field("Parents", parents, blank::shown);
   v.field("Rules", rules, blank::shown);
   v.field("Hostnames", hostnames, blank::shown);
-  empty_status(v);
+  derived_status(v);
 }
 
 template <class V, is_a<tcp_route_service> T>
@@ -192,7 +196,7 @@ void describe(V& v, T& x) {
   auto& [parents, services] = x;
   v.field("Parents", parents, blank::shown);
   v.field("Services", services, blank::shown);
-  empty_status(v);
+  derived_status(v);
 }
 
 } // namespace praetor::model
