@@ -1,6 +1,7 @@
 #include "actors/config/runnable.hpp"
 
 #include "http/records/decode.hpp"
+#include "http/records/later_records.hpp"
 #include "http/records/mesh_checks.hpp"
 #include "protocol/health/check.hpp"
 #include "protocol/model/limit_checks.hpp"
@@ -46,6 +47,19 @@ std::string service_fault(const model::service_definition& definition,
     if (auto fault = check_fault(check, config); !fault.empty())
       return fault;
   return {};
+}
+
+// A sidecar reaches a service without a port through the service's socket.
+void inherit_socket_path(const model::service& owner, model::service& sidecar) {
+  constexpr std::string_view field = "LocalServiceSocketPath";
+  if (owner.socket_path.empty() || owner.port != 0 ||
+      sidecar.proxy->local_port != 0 ||
+      sidecar.proxy->later_json.find(field) != std::string::npos)
+    return;
+  std::string fault; // every string is a valid value
+  http::take_later(field, boost::json::value(owner.socket_path),
+                   http::later_record::proxy, sidecar.proxy.edit()->later_json,
+                   fault);
 }
 
 } // namespace
@@ -110,6 +124,7 @@ read_sidecar(const model::service_definition& owner) {
   auto faults = model::sidecar_faults(*given);
   if (!faults.empty())
     return fail(errc::bad_input, model::joined_faults(faults));
+  inherit_socket_path(owner.service, given->service);
   if (auto ok = http::check_written_proxy(*given->service.proxy); !ok)
     return bad_input("SidecarService." + ok.failure().text);
   if (auto fault = model::metadata_fault(given->service); !fault.empty())

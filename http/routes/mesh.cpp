@@ -172,19 +172,36 @@ action connect_topology(const call& c) {
   return with_default_intention(c, std::move(asked));
 }
 
+namespace {
+
+// Proxies follow a chain with GET, so they send their overrides as parameters.
+result<chain_overrides> chain_overrides_of(const request& from) {
+  if (from.verb == method::post)
+    return read_chain_overrides(from.body);
+  chain_overrides overrides;
+  overrides.protocol = from.query_value("override-protocol");
+  overrides.mesh_gateway.mode = from.query_value("override-mesh-gateway");
+  if (auto text = from.query_value("override-connect-timeout"); !text.empty()) {
+    auto timeout = parse_duration(text);
+    if (!timeout)
+      return named("override-connect-timeout", timeout.failure());
+    overrides.connect_timeout = *timeout;
+  }
+  return overrides;
+}
+
+} // namespace
+
 action discovery_chain(const call& c) {
   auto options = parse_options(c.from, c.node);
   if (auto* refused = std::get_if<rendered_ptr>(&options))
     return reply(*refused);
   if (c.rest.empty())
     return bad_request("Missing chain name");
-  chain_overrides wishes;
-  if (c.from.verb == method::post) {
-    auto given = read_chain_overrides(c.from.body);
-    if (!given)
-      return bad_request("Request decoding failed: " + given.failure().text);
-    wishes = *std::move(given);
-  }
+  auto overrides = chain_overrides_of(c.from);
+  if (!overrides)
+    return bad_request("Request decoding failed: " + overrides.failure().text);
+  auto& wishes = *overrides;
   auto& mode = wishes.mesh_gateway.mode;
   if (!model::is_gateway_mode(mode))
     return refuse(400, "Invalid OverrideMeshGateway.Mode parameter");

@@ -26,10 +26,11 @@ void choose_protocol(message& cluster, std::string_view protocol) {
       protobuf::pack_any("type.googleapis.com/" + name, http2.bytes()));
 }
 
-void wrap_if_set(message& to, int field, const settings& from,
-                 const char* key) {
+// Earlier releases stored values beyond the limits that Envoy accepts.
+void wrap_if_set(message& to, int field, const settings& from, const char* key,
+                 std::uint64_t min = 1, std::uint64_t max = UINT32_MAX) {
   if (auto number = from.number(key).value_or(0))
-    to.wrapper(field, number);
+    to.wrapper(field, std::clamp(number, min, max));
 }
 
 // Instances that fail are left out for a while.
@@ -42,18 +43,20 @@ message passive_check(const settings& how) {
               "consecutive_gateway_failure");
   wrap_if_set(out,
               envoy::outlier_detection::enforcing_consecutive_gateway_failure,
-              how, "enforcing_consecutive_gateway_failure");
+              how, "enforcing_consecutive_gateway_failure", 1, percent_max);
   if (auto time = how.milliseconds("interval"))
     out.duration_ms(envoy::outlier_detection::interval, time);
   if (auto time = how.milliseconds("base_ejection_time"))
     out.duration_ms(envoy::outlier_detection::base_ejection_time, time);
   if (auto percent = how.number("max_ejection_percent"))
-    out.wrapper(envoy::outlier_detection::max_ejection_percent, *percent);
+    out.wrapper(envoy::outlier_detection::max_ejection_percent,
+                std::min(*percent, percent_max));
   else // Envoy's 10 % are none of fewer than ten
     out.wrapper(envoy::outlier_detection::always_eject_one_host,
                 how.number("max_failures").has_value());
   if (auto percent = how.number("enforcing_consecutive_5xx"))
-    out.wrapper(envoy::outlier_detection::enforcing_consecutive_5xx, *percent);
+    out.wrapper(envoy::outlier_detection::enforcing_consecutive_5xx,
+                std::min(*percent, percent_max));
   return out;
 }
 
@@ -73,21 +76,30 @@ void add_limits(message& to, const settings& how) {
              message().embed(envoy::circuit_breakers::thresholds, limits));
 }
 
+message ring_sizes(const settings& ring) {
+  constexpr std::uint64_t default_min = 1024;
+  auto min = ring.number("MinimumRingSize").value_or(default_min);
+  auto max = std::min(ring.number("MaximumRingSize").value_or(ring_size_max),
+                      ring_size_max);
+  return message()
+      .wrapper(envoy::ring_hash_lb_config::minimum_ring_size,
+               std::min(min, max))
+      .wrapper(envoy::ring_hash_lb_config::maximum_ring_size, max);
+}
+
 void add_balancer(plan& to, message& cluster, const settings& how) {
   auto policy = how.text("Policy", "round_robin");
   message more;
   if (policy == "least_request") {
     wrap_if_set(more, envoy::least_request_lb_config::choice_count,
-                how.part("LeastRequestConfig"), "ChoiceCount");
+                how.part("LeastRequestConfig"), "ChoiceCount",
+                choice_count_min);
     cluster.varint(envoy::cluster::lb_policy, envoy::lb_policy::least_request)
         .embed(envoy::cluster::least_request_lb_config, more);
   } else if (policy == "ring_hash") {
-    wrap_if_set(more, envoy::ring_hash_lb_config::minimum_ring_size,
-                how.part("RingHashConfig"), "MinimumRingSize");
-    wrap_if_set(more, envoy::ring_hash_lb_config::maximum_ring_size,
-                how.part("RingHashConfig"), "MaximumRingSize");
     cluster.varint(envoy::cluster::lb_policy, envoy::lb_policy::ring_hash)
-        .embed(envoy::cluster::ring_hash_lb_config, more);
+        .embed(envoy::cluster::ring_hash_lb_config,
+               ring_sizes(how.part("RingHashConfig")));
   } else if (policy == "random" || policy == "maglev") {
     cluster.varint(envoy::cluster::lb_policy, policy == "random"
                                                   ? envoy::lb_policy::random
@@ -140,7 +152,7 @@ void add_cluster(plan& to, const cluster& wanted) {
     made.varint(envoy::cluster::type, envoy::discovery_type::eds)
         .embed(envoy::cluster::eds_cluster_config,
                message().embed(envoy::eds_cluster_config::eds_config,
-                               same_stream()));
+                               same_stream(to.own)));
     to.add(kind::endpoints, wanted.name, places);
   }
   auto limit =
@@ -162,10 +174,11 @@ void add_cluster(plan& to, const cluster& wanted) {
 }
 
 void add_local_cluster(plan& to, const std::string& name,
-                       const message& address, std::string_view protocol) {
-  auto where =
-      message().embed(envoy::lb_endpoint::endpoint,
-                      message().embed(envoy::endpoint::address, address));
+                       const std::string& address, int port,
+                       std::string_view protocol) {
+  auto where = message().embed(
+      envoy::lb_endpoint::endpoint,
+      message().embed(envoy::endpoint::address, address_of(address, port)));
   auto limit = to.own.number("local_connect_timeout_ms").value_or(0);
   message made;
   made.string(envoy::cluster::name, name)
@@ -178,6 +191,10 @@ void add_local_cluster(plan& to, const std::string& name,
               .embed(envoy::cluster_load_assignment::endpoints,
                      message().embed(envoy::locality_lb_endpoints::lb_endpoints,
                                      where)));
+  if (!is_socket_path(address) && !parse_ip_address(address))
+    made.varint(envoy::cluster::type, envoy::discovery_type::strict_dns)
+        .varint(envoy::cluster::dns_lookup_family,
+                envoy::dns_lookup_family::v4_preferred);
   if (auto most = to.own.number("max_inbound_connections").value_or(0))
     made.embed(envoy::cluster::circuit_breakers,
                message().embed(envoy::circuit_breakers::thresholds,
@@ -198,6 +215,10 @@ void add_clusters(plan& to, const upstream& of, const std::string& protocol) {
     if (std::ranges::any_of(ways, &way::has_gateway)) {
       auto up = std::ranges::find_if(ways, &way::is_up);
       ways = {up == ways.end() ? ways.front() : *up};
+    }
+    if (!is_server_name(ways.front().sni)) {
+      to.complain("the server name (SNI) of " + of.name + " is not valid");
+      continue;
     }
     auto& first = of.chain->destinations.at(end->target);
     cluster made{first.name, {}, protocol, end->connect_timeout_ms, of.how};

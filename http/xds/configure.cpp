@@ -80,6 +80,7 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
   if (made.own.text("MutualTLSMode") == "permissive")
     made.complain("MutualTLSMode: permissive is not supported");
   planner(made);
+  made.complain(all.ignored_setting);
   return std::move(made.out);
 }
 

@@ -5,6 +5,7 @@
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/rbac.hpp"
 #include "http/xds/envoy/route.hpp"
+#include "http/xds/format_string.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/plan.hpp"
 #include "http/xds/routes.hpp"
@@ -27,6 +28,12 @@ constexpr const char* usual_log_line = R"json({
   "connection_termination_details": "%CONNECTION_TERMINATION_DETAILS%",
   "bytes_received": "%BYTES_RECEIVED%", "bytes_sent": "%BYTES_SENT%",
   "downstream_remote_address": "%DOWNSTREAM_REMOTE_ADDRESS%",
+  "downstream_local_address": "%DOWNSTREAM_LOCAL_ADDRESS%",
+  "requested_server_name": "%REQUESTED_SERVER_NAME%",
+  "route_name": "%ROUTE_NAME%", "x_forwarded_for": "%REQ(X-FORWARDED-FOR)%",
+  "upstream_local_address": "%UPSTREAM_LOCAL_ADDRESS%",
+  "upstream_service_time": "%RESP(X-ENVOY-UPSTREAM-SERVICE-TIME)%",
+  "upstream_transport_failure_reason": "%UPSTREAM_TRANSPORT_FAILURE_REASON%",
   "downstream_peer": "%DOWNSTREAM_PEER_URI_SAN%",
   "upstream_cluster": "%UPSTREAM_CLUSTER%", "upstream_host": "%UPSTREAM_HOST%"
 })json";
@@ -36,6 +43,10 @@ std::optional<message> access_log(plan& to) {
   auto how = to.own.part("AccessLogs");
   if (!how.flag("Enabled"))
     return {};
+  if (auto fault = log_format_fault(how); !fault.empty()) {
+    to.complain(fault);
+    return {};
+  }
   message format;
   if (auto text = how.text("TextFormat"); !text.empty()) {
     format.embed(envoy::substitution_format_string::text_format_source,
@@ -71,13 +82,14 @@ std::optional<message> access_log(plan& to) {
 // down.
 message request_chain(plan& to, const std::string& name, const message& hosts,
                       message manager, std::string_view guard = {}) {
-  to.add(kind::route, name,
-         message().string(envoy::route_configuration::name, name).merge(hosts),
-         guard);
+  auto routes = message().string(envoy::route_configuration::name, name);
+  if (truth_of(to.mesh.entry("mesh", "mesh"), "ValidateClusters"))
+    routes.wrapper(envoy::route_configuration::validate_clusters, 1);
+  to.add(kind::route, name, routes.merge(hosts), guard);
   manager
       .embed(envoy::http_connection_manager::rds,
              message()
-                 .embed(envoy::rds::config_source, same_stream())
+                 .embed(envoy::rds::config_source, same_stream(to.own))
                  .string(envoy::rds::route_config_name, name))
       .embed(envoy::http_connection_manager::http_filters,
              filter("envoy.filters.http.router",
@@ -103,23 +115,12 @@ message request_chain(plan& to, const std::string& name, const message& hosts,
                                 manager));
 }
 
-message rules_of(plan& to, const std::vector<permission>& permissions,
-                 bool sees_requests) {
-  return access_rules({to.mesh.trust()->trust_domain, &permissions,
-                       to.mesh.agent.allows_by_default, sees_requests});
-}
-
 bool has_path_rule(const std::vector<permission>& permissions) {
   for (auto& intention : permissions)
     for (auto& rule : intention.rules)
       if (rule.what.path.how != text_pattern::form::any)
         return true;
   return false;
-}
-
-bool merges_slashes(const guarded_service& wanted) {
-  return wanted.requests.merges_slashes.value_or(
-      has_path_rule(wanted.permissions));
 }
 
 // The fields of an HttpConnectionManager that prepare a request for intentions
@@ -196,6 +197,17 @@ message guard_requests(plan& to, const guarded_service& wanted) {
 
 } // namespace
 
+message rules_of(plan& to, const std::vector<permission>& permissions,
+                 bool sees_requests) {
+  return access_rules({to.mesh.trust()->trust_domain, &permissions,
+                       to.mesh.agent.allows_by_default, sees_requests});
+}
+
+bool merges_slashes(const guarded_service& wanted) {
+  return wanted.requests.merges_slashes.value_or(
+      has_path_rule(wanted.permissions));
+}
+
 const std::vector<permission>&
 enforceable(plan& to, const std::string& service,
             const std::vector<permission>& permissions,
@@ -216,9 +228,13 @@ void add_listener(plan& to, const std::string& name, const std::string& address,
                   int port, direction where, const message& rest,
                   unsigned socket_mode) {
   auto whole = name + ":" + address + ":" + std::to_string(port);
+  auto bound = bindable_address(address);
+  if (!bound)
+    return to.complain("failed to add listener: " + whole +
+                       ": Envoy listens only on IP addresses");
   message made;
   made.string(envoy::listener::name, whole)
-      .embed(envoy::listener::address, address_of(address, port, socket_mode))
+      .embed(envoy::listener::address, address_of(*bound, port, socket_mode))
       .merge(rest)
       .varint(envoy::listener::traffic_direction, static_cast<unsigned>(where));
   // Connections that no filter chain takes.

@@ -2,8 +2,11 @@
 
 #include "http/uri.hpp"
 #include "http/xds/read_json.hpp"
+#include "protocol/model/mesh/entries/common.hpp"
+#include "protocol/model/query.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace praetor::http::xds {
 namespace {
@@ -86,10 +89,24 @@ const std::vector<permission>* mesh::permissions_of(const std::string& service,
 }
 
 const chain* mesh::chain_of(const std::string& service,
-                            const std::string& datacenter) {
+                            const std::string& datacenter,
+                            const settings& overrides) {
   auto question = chain_question(service);
-  if (!datacenter.empty())
-    question += "?compile-dc=" + encode_query(datacenter);
+  char separator = '?';
+  auto add = [&](const std::string& name, const std::string& value) {
+    if (!value.empty())
+      question +=
+          std::exchange(separator, '&') + name + "=" + encode_query(value);
+  };
+  add("compile-dc", datacenter);
+  if (auto protocol = model::fold(overrides.text("protocol"));
+      protocol == "tcp" || has_requests(protocol))
+    add("override-protocol", protocol);
+  if (auto timeout = overrides.number("connect_timeout_ms").value_or(0))
+    add("override-connect-timeout", std::to_string(timeout) + "ms");
+  if (auto mode = overrides.part("MeshGateway").text("Mode");
+      model::is_gateway_mode(mode))
+    add("override-mesh-gateway", mode);
   return known_.ask(question).as<chain>(as_record, read_chain);
 }
 
@@ -104,12 +121,26 @@ const instances& mesh::places(const std::string& question,
   return found ? *found : none;
 }
 
+// The chain of a service that is redirected to a peer ends at the local service
+// of that name, which must not get the traffic.
+const instances& mesh::health(const char* path, const destination& where) {
+  static const instances none;
+  auto& redirect =
+      member_of(entry("service-resolver", where.service), "Redirect");
+  if (text_of(redirect, "Peer").empty())
+    return places(health_question(path, where), where);
+  ignored_setting =
+      "Redirect.Peer: praetor does not support cluster peering; " +
+      where.service + " is unavailable";
+  return none;
+}
+
 const instances& mesh::proxies_of(const destination& where) {
-  return places(health_question("/v1/health/connect/", where), where);
+  return health("/v1/health/connect/", where);
 }
 
 const instances& mesh::instances_of(const destination& where) {
-  return places(health_question("/v1/health/service/", where), where);
+  return health("/v1/health/service/", where);
 }
 
 const instances& mesh::gateways_of(const std::string& datacenter) {
@@ -141,7 +172,7 @@ upstream mesh::upstream_of(const boost::json::value& given,
       out.how.add(one);
   out.how.add(member_of(central, "Defaults"));
   if (text_of(given, "DestinationType") != "prepared_query") {
-    out.chain = chain_of(service, datacenter);
+    out.chain = chain_of(service, datacenter, out.how);
     return out;
   }
   out.name = "prepared_query:" + out.name;
@@ -173,6 +204,8 @@ std::vector<way> mesh::ways_of(const upstream& from, const resolver& to,
         from.how.part("MeshGateway")
             .text("Mode",
                   own.part("MeshGateway").text("Mode", where.gateway_mode));
+    if (!model::is_gateway_mode(mode))
+      ignored_setting = "MeshGateway.Mode: must be none, local or remote";
     if (mode != "local" && mode != "remote")
       continue;
     auto& gateways =

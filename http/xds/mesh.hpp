@@ -69,8 +69,10 @@ public:
   /// Also makes `agent` deny by default if the servers do.
   const std::vector<permission>* permissions_of(const std::string& service,
                                                 need how);
+  /// `overrides` are the settings of an upstream.
   const chain* chain_of(const std::string& service,
-                        const std::string& datacenter = {});
+                        const std::string& datacenter = {},
+                        const settings& overrides = {});
 
   /// The proxies of a destination, or its instances themselves.
   const instances& proxies_of(const destination& where);
@@ -88,8 +90,11 @@ public:
   std::string sni_of(const std::string& datacenter, const std::string& service);
 
   agent_facts agent;
+  /// A stored setting that had to be ignored, and why; empty if there is none.
+  std::string ignored_setting;
 
 private:
+  const instances& health(const char* path, const destination& where);
   const instances& places(const std::string& question, const destination& of);
 
   inquiry& known_;

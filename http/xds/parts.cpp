@@ -4,6 +4,7 @@
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/route.hpp"
+#include "protocol/base/ip_address.hpp"
 
 namespace praetor::http::xds {
 
@@ -57,15 +58,36 @@ message filter(const char* name, const char* type, const message& config) {
       .any(envoy::filter::typed_config, type_name(type), config);
 }
 
-message same_stream() {
-  return message()
-      .embed(envoy::config_source::ads, message())
-      .varint(envoy::config_source::resource_api_version,
-              envoy::api_version::v3);
+message same_stream(const settings& proxy) {
+  auto source = message()
+                    .embed(envoy::config_source::ads, message())
+                    .varint(envoy::config_source::resource_api_version,
+                            envoy::api_version::v3);
+  if (auto timeout = proxy.number("xds_fetch_timeout_ms"))
+    source.duration_ms(envoy::config_source::initial_fetch_timeout, *timeout);
+  return source;
+}
+
+std::string socket_path(const std::string& path) {
+  return path.empty() || is_socket_path(path) ? path : "./" + path;
+}
+
+bool is_socket_path(std::string_view address) {
+  return address.starts_with('/') || address.starts_with("./") ||
+         address.starts_with('@'); // Linux's abstract namespace
+}
+
+std::optional<std::string> bindable_address(const std::string& address) {
+  if (address == "localhost")
+    return "127.0.0.1";
+  auto without_zone = address.substr(0, address.find('%'));
+  if (is_socket_path(address) || parse_ip_address(without_zone))
+    return address;
+  return {};
 }
 
 message address_of(const std::string& address, int port, unsigned socket_mode) {
-  if (address.starts_with('/'))
+  if (is_socket_path(address))
     return message().embed(envoy::address::pipe,
                            message()
                                .string(envoy::pipe::path, address)
@@ -73,8 +95,8 @@ message address_of(const std::string& address, int port, unsigned socket_mode) {
   return message().embed(envoy::address::socket_address,
                          message()
                              .string(envoy::socket_address::address, address)
-                             .varint(envoy::socket_address::port_value,
-                                     static_cast<unsigned>(port)));
+                             .explicit_varint(envoy::socket_address::port_value,
+                                              static_cast<unsigned>(port)));
 }
 
 message load_assignment(const std::string& cluster,

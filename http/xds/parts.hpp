@@ -3,9 +3,20 @@
 // Parts of Envoy's configuration that several resources have.
 
 #include "http/xds/proxy.hpp"
+#include "http/xds/settings.hpp"
 #include "protocol/base/protobuf.hpp"
 
 namespace praetor::http::xds {
+
+// Envoy rejects a cluster that exceeds these limits.
+inline constexpr std::uint64_t percent_max = 100;
+inline constexpr std::uint64_t ring_size_max = 8 << 20;
+inline constexpr std::uint64_t choice_count_min = 2;
+
+/// Whether Envoy accepts the text as the server name (SNI) of a cluster.
+inline bool is_server_name(std::string_view text) {
+  return text.size() <= UINT8_MAX && text.find('\0') == text.npos;
+}
 
 /// "type.googleapis.com/envoy.extensions.REST".
 std::string type_name(std::string_view rest);
@@ -19,9 +30,17 @@ protobuf::message filter(const char* name, const char* type,
 inline constexpr const char* access_filter = "envoy.filters.http.rbac";
 
 /// "On the same stream as this": where other resources come from.
-protobuf::message same_stream();
+/// The settings of a proxy may limit how long Envoy waits for them.
+protobuf::message same_stream(const settings& proxy = {});
 
-/// config.core.v3.Address; an absolute path is that of a socket, which a
+/// Marks a relative path, so that it can be told from a host name.
+std::string socket_path(const std::string& path);
+/// Whether the address is a result of `socket_path`.
+bool is_socket_path(std::string_view address);
+/// Nothing for a host name other than localhost, which Envoy cannot listen on.
+std::optional<std::string> bindable_address(const std::string& address);
+
+/// config.core.v3.Address; a path is that of a socket, which a
 /// listener creates with the permissions `socket_mode` unless they are 0.
 protobuf::message address_of(const std::string& address, int port,
                              unsigned socket_mode = 0);

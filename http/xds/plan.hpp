@@ -75,7 +75,7 @@ struct cluster {
 void add_cluster(plan& to, const cluster& wanted);
 /// Leads to the proxy's own service.
 void add_local_cluster(plan& to, const std::string& name,
-                       const protobuf::message& address,
+                       const std::string& address, int port,
                        std::string_view protocol);
 /// One for each resolver of its chain.
 void add_clusters(plan& to, const upstream& of, const std::string& protocol);
@@ -116,6 +116,11 @@ struct guarded_service {
   const request_rules& requests;
   protobuf::message action = {}; // more of the route's
 };
+/// Whether "//" in a path becomes "/" before intentions decide.
+bool merges_slashes(const guarded_service& wanted);
+/// The intentions as an envoy.config.rbac.v3.RBAC.
+protobuf::message rules_of(plan& to, const std::vector<permission>& permissions,
+                           bool sees_requests);
 /// Ends mutual TLS, keeps intentions, and leads to the cluster.
 protobuf::message guard_service(plan& to, const guarded_service& wanted);
 

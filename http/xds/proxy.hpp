@@ -3,6 +3,7 @@
 // What proxies need of the API's answers: certificates, intentions, discovery
 // chains and instances.
 
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/result.hpp"
 
 #include <cstdint>
@@ -114,6 +115,7 @@ struct route {
   std::uint64_t retries = 0;
   bool retries_connecting = false;
   std::vector<std::uint64_t> retried_codes;
+  bool is_valid = true; // earlier releases stored routes that Envoy rejects
 };
 
 using chain_node =
@@ -128,12 +130,13 @@ struct chain {
   std::map<std::string, destination> destinations; // by id
 };
 
+inline bool is_http2(std::string_view protocol) {
+  return equals_ignoring_case(protocol, "http2") ||
+         equals_ignoring_case(protocol, "grpc");
+}
 /// Whether proxies look at single requests of that protocol.
 inline bool has_requests(std::string_view protocol) {
-  return protocol == "http" || protocol == "http2" || protocol == "grpc";
-}
-inline bool is_http2(std::string_view protocol) {
-  return protocol == "http2" || protocol == "grpc";
+  return equals_ignoring_case(protocol, "http") || is_http2(protocol);
 }
 
 // Each reads what the agent's HTTP API answers.

@@ -1,9 +1,12 @@
 // Reads what decides about connections and requests: intentions and discovery
 // chains.
 
+#include "http/xds/format_string.hpp"
 #include "http/xds/proxy.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
+
+#include <re2/re2.h>
 
 #include <algorithm>
 
@@ -79,6 +82,18 @@ share read_share(const json::value& given) {
           text_of(given, "NextNode")};
 }
 
+bool is_valid_match(const request_pattern& match) {
+  auto compiles = [](const text_pattern& pattern) {
+    return pattern.how != text_pattern::form::regex ||
+           re2::RE2(pattern.text, re2::RE2::Quiet).ok();
+  };
+  auto is_valid = [&](const field_pattern& field) {
+    return !has_header_delimiter(field.name) && compiles(field.value);
+  };
+  return compiles(match.path) && std::ranges::all_of(match.headers, is_valid) &&
+         std::ranges::all_of(match.parameters, is_valid);
+}
+
 route read_route(const json::value& given) {
   auto& definition = member_of(given, "Definition");
   auto& to = member_of(definition, "Destination");
@@ -87,6 +102,8 @@ route read_route(const json::value& given) {
       read_request_pattern(member_of(member_of(definition, "Match"), "HTTP"));
   out.next = text_of(given, "NextNode");
   out.prefix_rewrite = text_of(to, "PrefixRewrite");
+  out.is_valid =
+      is_valid_match(out.match) && !has_header_delimiter(out.prefix_rewrite);
   out.timeout_ms = milliseconds_of(to, "RequestTimeout");
   out.retries = number_of(to, "NumRetries");
   out.retries_connecting = truth_of(to, "RetryOnConnectFailure");
@@ -165,6 +182,10 @@ result<chain> read_chain(std::string_view body) {
   if (auto& all = member_of(whole, "Targets"); all.is_object())
     for (auto& [id, one] : all.get_object())
       out.destinations[std::string(id)] = read_destination(one);
+  // An upstream with overrides must not share the clusters of others.
+  if (auto hash = text_of(whole, "CustomizationHash"); !hash.empty())
+    for (auto& [id, target] : out.destinations)
+      target.name.insert(0, hash + "~");
   if (auto& all = member_of(whole, "Nodes"); all.is_object())
     for (auto& [name, one] : all.get_object())
       out.nodes[std::string(name)] = read_node(one);

@@ -67,6 +67,8 @@ instance read_instance(const json::value& entry, bool only_passing,
   judge(checks, only_passing, out);
   auto& weights = member_of(service, "Weights");
   auto weight = number_of(weights, has_warning(checks) ? "Warning" : "Passing");
+  if (has_warning(checks) && member_of(weights, "Warning") == 0)
+    out.is_healthy = false;
   // Envoy knows no weight of 0, and at most this one.
   out.weight = std::clamp<std::uint64_t>(weight, 1, 128);
   return out;

@@ -2,6 +2,7 @@
 
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/route.hpp"
+#include "http/xds/format_string.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
 #include "protocol/base/assert.hpp"
@@ -35,26 +36,34 @@ constexpr header_fields of_share = {
     envoy::cluster_weight::response_headers_to_remove,
 };
 
+// Where several places change one header in the same way, the first decides.
+// Changes that Envoy would reject, which earlier releases stored, are left out.
 void change_headers(message& to, const settings& how, int add, int remove) {
   constexpr auto append = envoy::header_append_action::append_if_exists_or_add;
   constexpr auto overwrite =
       envoy::header_append_action::overwrite_if_exists_or_add;
   for (auto [key, mode] :
-       {std::pair("Add", append), std::pair("Set", overwrite)})
-    if (auto* all = how.value(key).if_object())
-      for (auto& [name, value] : *all)
-        if (value.is_string())
-          to.embed(add, message()
-                            .embed(envoy::header_value_option::header,
-                                   message()
-                                       .string(envoy::header_value::key, name)
-                                       .string(envoy::header_value::value,
-                                               value.get_string()))
-                            .varint(envoy::header_value_option::append_action,
-                                    mode));
-  for (auto& one : elements_of(how.value("Remove")))
-    if (one.is_string())
-      to.string(remove, one.get_string());
+       {std::pair("Add", append), std::pair("Set", overwrite)}) {
+    std::map<std::string_view, std::string_view> headers;
+    for (auto* changes : how.values(key))
+      if (changes->is_object())
+        for (auto& header : changes->get_object())
+          if (auto* value = header.value().if_string())
+            headers.emplace(header.key(), *value);
+    for (auto [name, value] : headers)
+      if (header_change_fault(name, value).empty())
+        to.embed(add,
+                 message()
+                     .embed(envoy::header_value_option::header,
+                            message()
+                                .string(envoy::header_value::key, name)
+                                .string(envoy::header_value::value, value))
+                     .varint(envoy::header_value_option::append_action, mode));
+  }
+  for (auto* names : how.values("Remove"))
+    for (auto& name : elements_of(*names))
+      if (name.is_string() && header_change_fault(name.get_string()).empty())
+        to.string(remove, name.get_string());
 }
 
 void change_headers(message& to, const settings& how, header_fields in) {
@@ -62,6 +71,53 @@ void change_headers(message& to, const settings& how, header_fields in) {
                  in.request_remove);
   change_headers(to, how.part("ResponseHeaders"), in.response_add,
                  in.response_remove);
+}
+
+// The splits that lead to one share of the traffic, the outermost first.
+using split_path = std::vector<const boost::json::value*>;
+
+// A chain flattens nested splitters and lacks their header changes, so this
+// follows the entries in the same order. They arrive separately from the chain,
+// and may disagree with it or form a cycle for a moment; hence the limits.
+void collect_splits(mesh& all, const std::string& service, split_path path,
+                    std::size_t count_max, std::vector<split_path>& paths) {
+  constexpr std::size_t depth_max = 64;
+  auto splits =
+      elements_of(member_of(all.entry("service-splitter", service), "Splits"));
+  if (splits.empty() || path.size() == depth_max)
+    return paths.push_back(std::move(path));
+  path.emplace_back();
+  for (auto& split : splits) {
+    if (paths.size() > count_max)
+      return;
+    path.back() = &split;
+    auto target = settings{&split}.text("Service", service);
+    if (target == service || !text_of(split, "ServiceSubset").empty())
+      paths.push_back(path);
+    else
+      collect_splits(all, target, path, count_max, paths);
+  }
+}
+
+// The split that a request or a response passes last decides.
+void change_split_headers(message& to, const split_path& path) {
+  settings request;
+  settings response;
+  for (std::size_t i = 0; i < path.size(); ++i) {
+    request.add(member_of(*path[path.size() - 1 - i], "RequestHeaders"));
+    response.add(member_of(*path[i], "ResponseHeaders"));
+  }
+  change_headers(to, request, of_share.request_add, of_share.request_remove);
+  change_headers(to, response, of_share.response_add, of_share.response_remove);
+}
+
+// A negative duration disables the timeout, for which Envoy uses 0.
+std::optional<std::uint64_t> route_timeout(const settings& from,
+                                           const char* key) {
+  span time{};
+  if (!read_duration(from.value(key), time) || time == span{})
+    return {};
+  return time < span{} ? 0 : std::max<std::uint64_t>(from.milliseconds(key), 1);
 }
 
 // A chain lacks the later fields of its entries. They are found by position.
@@ -80,8 +136,9 @@ message action_to(mesh& all, const chain& in, const std::string& node) {
     return message().string(envoy::route_action::cluster, name_of(end));
   auto service = node.substr(node.find(':') + 1);
   service.resize(std::min(service.size(), service.rfind(".default")));
-  auto& splits = member_of(all.entry("service-splitter", service), "Splits");
   auto shares = shares_of(in, from);
+  std::vector<split_path> paths;
+  collect_splits(all, service, {}, shares.size(), paths);
   message clusters;
   for (std::size_t i = 0; i < shares.size(); ++i) {
     auto [end, part] = shares[i];
@@ -89,8 +146,8 @@ message action_to(mesh& all, const chain& in, const std::string& node) {
                    .string(envoy::cluster_weight::name, name_of(end))
                    .wrapper(envoy::cluster_weight::weight,
                             static_cast<std::uint64_t>(part * 10'000 + 0.5));
-    if (elements_of(splits).size() == shares.size()) // none splits again
-      change_headers(one, element_at(splits, i), of_share);
+    if (paths.size() == shares.size())
+      change_split_headers(one, paths[i]);
     clusters.embed(envoy::weighted_cluster::clusters, one);
   }
   return message().embed(envoy::route_action::weighted_clusters, clusters);
@@ -152,15 +209,21 @@ message route_to(mesh& all, const chain& in, const route& from,
       action_to(all, in, from.next)
           .string(envoy::route_action::prefix_rewrite, from.prefix_rewrite);
   auto time = from.timeout_ms > 0 ? from.timeout_ms
-                                  : resolvers.milliseconds("RequestTimeout");
-  add_timeout(action, protocol, time > 0 ? std::optional(time) : std::nullopt);
-  if (auto idle = later.milliseconds("IdleTimeout"))
-    action.duration_ms(envoy::route_action::idle_timeout, idle);
+                                  : route_timeout(later, "RequestTimeout");
+  add_timeout(action, protocol,
+              time ? time : route_timeout(resolvers, "RequestTimeout"));
+  if (auto idle = route_timeout(later, "IdleTimeout"))
+    action.duration_ms(envoy::route_action::idle_timeout, *idle);
   if (auto retries = retries_of(from, later); !retries.bytes().empty())
     action.embed(envoy::route_action::retry_policy, retries);
   add_hash_policies(action, resolvers.part("LoadBalancer"));
-  auto match = match_of(from.match);
-  if (entry.part("Match").part("HTTP").flag("CaseInsensitive"))
+  bool ignores_case = entry.part("Match").part("HTTP").flag("CaseInsensitive");
+  auto pattern = from.match;
+  // Envoy's case_sensitive does not apply to regular expressions.
+  if (ignores_case && pattern.path.how == text_pattern::form::regex)
+    pattern.path.text.insert(0, "(?i)");
+  auto match = match_of(pattern);
+  if (ignores_case)
     match.wrapper(envoy::route_match::case_sensitive, 0);
   auto out = message()
                  .embed(envoy::route::match, match)
@@ -181,6 +244,9 @@ void add_hash_policies(message& action, const settings& balancer) {
   for (auto& given : elements_of(balancer.value("HashPolicies"))) {
     settings how{&given};
     auto field = how.text("Field");
+    if (auto name = how.text("FieldValue");
+        !how.flag("SourceIP") && (name.empty() || has_header_delimiter(name)))
+      continue;
     // A header, a cookie and a query parameter are named by the same field.
     static_assert(envoy::cookie_hash::name == envoy::header_hash::header_name);
     static_assert(envoy::query_parameter_hash::name ==
@@ -216,8 +282,14 @@ message upstream_routes(mesh& all, const chain& by, std::string_view protocol) {
   auto& given = member_of(all.entry("service-router", by.service), "Routes");
   message host;
   for (std::size_t i = 0; i < routes->size(); ++i)
-    host.embed(envoy::virtual_host::routes,
-               route_to(all, by, (*routes)[i], protocol, element_at(given, i)));
+    if ((*routes)[i].is_valid)
+      host.embed(
+          envoy::virtual_host::routes,
+          route_to(all, by, (*routes)[i], protocol, element_at(given, i)));
+    else
+      all.ignored_setting = "service-router " + by.service + ": Routes[" +
+                            std::to_string(i) +
+                            "] is not valid, and is skipped";
   return host;
 }
 

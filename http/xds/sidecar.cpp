@@ -9,6 +9,7 @@
 #include "http/xds/from_json.hpp"
 #include "http/xds/plan.hpp"
 #include "http/xds/routes.hpp"
+#include "http/xds/sidecar/custom_listener.hpp"
 
 namespace praetor::http::xds {
 
@@ -33,54 +34,26 @@ message with_balance(message listener, const settings& how, const char* key) {
   return listener;
 }
 
-// Each filter chain of the user's listener gets mutual TLS and the intentions:
-// no setting opens the service.
-void add_given_listener(plan& to, const escape_hatch& hatch,
-                        const std::vector<permission>& permissions) {
-  message made;
-  protobuf::reader fields(hatch.made.bytes());
-  while (auto one = fields.next()) {
-    if (!one->is_length_delimited()) {
-      made.explicit_varint(one->number, one->integer);
-    } else if (one->number != envoy::listener::filter_chains &&
-               one->number != envoy::listener::default_filter_chain) {
-      made.explicit_string(one->number, one->payload);
-    } else {
-      auto chain = guard_connections(to, permissions);
-      protobuf::reader parts(one->payload);
-      while (auto part = parts.next())
-        if (part->number != envoy::filter_chain::transport_socket)
-          chain.explicit_string(part->number, part->payload);
-      made.embed(one->number,
-                 chain.embed(envoy::filter_chain::transport_socket,
-                             mutual_tls_server(to, own_certificate)));
-    }
-  }
-  auto name = settings{&hatch.given}.text("name", public_name);
-  // Its own filters may restrict access, too.
-  to.add(kind::listener, name, made.string(envoy::listener::name, name),
-         to.listener_guard + hatch.made.bytes());
-}
-
 void add_inbound(plan& to, const std::vector<permission>& intentions) {
   auto& own = to.own;
   auto usable = check_public_listener(own);
   auto& permissions =
       enforceable(to, to.service, intentions,
                   usable ? to.safeguards.inbound_fault : usable.failure().text);
-  auto address = own.text("LocalServiceSocketPath",
-                          own.text("LocalServiceAddress", local_host));
+  auto address = socket_path(own.text("LocalServiceSocketPath"));
+  if (address.empty())
+    address = own.text("LocalServiceAddress", local_host);
   if (auto given = to.hatch(own, "envoy_local_cluster_json", "Cluster"))
     to.add(kind::cluster, local_cluster,
            given->made.string(envoy::cluster::name, local_cluster));
   else
-    add_local_cluster(to, local_cluster,
-                      address_of(address, own.port("LocalServicePort")),
+    add_local_cluster(to, local_cluster, address, own.port("LocalServicePort"),
                       own.text("protocol"));
+  guarded_service service{public_name, local_cluster, own_certificate,
+                          permissions, own,           to.safeguards.requests};
   if (auto given = to.hatch(own, "envoy_public_listener_json", "Listener"))
-    return add_given_listener(to, *given, permissions);
-  auto chain = guard_service(to, {public_name, local_cluster, own_certificate,
-                                  permissions, own, to.safeguards.requests});
+    return add_custom_listener(to, *given, service);
+  auto chain = guard_service(to, service);
   auto port = own.port("bind_port");
   add_listener(
       to, public_name, public_address(to),
@@ -96,24 +69,42 @@ message range_of(const std::string& address, unsigned bits) {
       .wrapper(envoy::cidr_range::prefix_len, bits);
 }
 
+// The paths of checks, which the agent adds to the registration, do not replace
+// the paths in config entries.
+std::vector<settings> paths_to_expose(const settings& proxy) {
+  std::vector<settings> paths;
+  for (auto* list : proxy.part("Expose").values("Paths")) {
+    bool has_only_checks = true;
+    for (auto& path : elements_of(*list)) {
+      paths.push_back({&path});
+      has_only_checks = has_only_checks && truth_of(path, "ParsedFromCheck");
+    }
+    if (!has_only_checks)
+      break;
+  }
+  return paths;
+}
+
 // Single paths of the service, without TLS. Those of checks are for the agent
 // alone.
 void add_exposed_paths(plan& to) {
   std::map<int, std::pair<message, bool>> by_port;
-  for (auto& given : elements_of(to.own.part("Expose").value("Paths"))) {
-    settings one{&given};
+  for (auto& one : paths_to_expose(to.own)) {
+    if (one.port("ListenerPort") == 0) {
+      to.complain("Expose.Paths: " + one.text("Path") + " has no ListenerPort");
+      continue;
+    }
     auto port = one.port("LocalPathPort");
     auto protocol = one.text("Protocol", "http");
     auto cluster = "exposed_" + protocol + "_" + std::to_string(port);
-    add_local_cluster(
-        to, cluster,
-        address_of(to.own.text("LocalServiceAddress", local_host), port),
-        protocol);
+    add_local_cluster(to, cluster,
+                      to.own.text("LocalServiceAddress", local_host), port,
+                      protocol);
     auto& [routes, is_check] = by_port[one.port("ListenerPort")];
     routes.merge(
         one_route({{text_pattern::form::exact, one.text("Path")}},
                   message().string(envoy::route_action::cluster, cluster)));
-    is_check = one.flag("ParsedFromCheck");
+    is_check = is_check || one.flag("ParsedFromCheck");
   }
   for (auto& [port, one] : by_port) {
     auto name = "exposed_path_" + std::to_string(port);
@@ -157,7 +148,7 @@ void add_outbound(plan& to, const upstream& one) {
                 virtual_host(one.name, {"*"},
                              upstream_routes(to.mesh, chain, protocol)),
                 statistics);
-  auto socket = one.how.text("LocalBindSocketPath");
+  auto socket = socket_path(one.how.text("LocalBindSocketPath"));
   auto port = one.how.port("LocalBindPort");
   auto mode = read_socket_mode(one.how);
   if (!mode && port == 0)

@@ -33,6 +33,7 @@ inline constexpr int prefix_len = 2;
 /// envoy.config.core.v3.ConfigSource
 namespace config_source {
 inline constexpr int ads = 3;
+inline constexpr int initial_fetch_timeout = 4;
 inline constexpr int resource_api_version = 6;
 } // namespace config_source
 

@@ -9,6 +9,7 @@ namespace praetor::http::xds::envoy {
 namespace route_configuration {
 inline constexpr int name = 1;
 inline constexpr int virtual_hosts = 2;
+inline constexpr int validate_clusters = 7;
 } // namespace route_configuration
 
 /// envoy.config.route.v3.VirtualHost
