@@ -1,6 +1,7 @@
 #include "actors/agent/sidecar.hpp"
 
 #include "http/records/decode.hpp"
+#include "http/records/proxies.hpp"
 #include "protocol/model/mesh/sidecar.hpp"
 #include "protocol/model/metadata.hpp"
 
@@ -17,6 +18,8 @@ result<optional_definition> sidecar_of(const agent_state& state,
                           {ports.sidecar_min, ports.sidecar_max}, state.local);
   if (!made)
     return made.failure();
+  if (auto fault = http::proxy_fault(made->service); !fault.empty())
+    return bad_input("Invalid SidecarService: " + fault);
   return optional_definition(*std::move(made));
 }
 

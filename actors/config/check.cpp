@@ -6,10 +6,12 @@
 
 #include "actors/config/draft.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/config/runnable.hpp"
 #include "http/ca/providers.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/json/base64.hpp"
 #include "http/records/decode_mesh.hpp"
+#include "http/records/entries/proxy_values.hpp"
 #include "http/records/mesh_checks.hpp"
 #include "http/records/proxies.hpp"
 #include "protocol/base/ascii.hpp"
@@ -111,7 +113,8 @@ status check_config_entries(agent_config& config) {
     if (auto ok = check_entry(*entry); !ok)
       return bad_input(where + ok.failure().text);
     if (auto ok = http::check_entry_rules(*entry); !ok) {
-      if (kind_of(*entry) > model::entry_kind::exported_services)
+      if (kind_of(*entry) > model::entry_kind::exported_services &&
+          kind_of(*entry) != model::entry_kind::mesh)
         return bad_input(where + ok.failure().text);
       // Agents of earlier releases started with such entries.
       config.warnings.push_back(where + ok.failure().text);
@@ -406,10 +409,18 @@ void check_service(const model::service_definition& definition,
     errors.push_back("invalid meta for service " + service.name + ": " + meta);
 }
 
-status check_proxies(const agent_config& config) {
-  for (auto& definition : config.services)
-    if (auto fault = http::proxy_fault(definition.service); !fault.empty())
-      return bad_input("service \"" + definition.service.name + "\": " + fault);
+status check_proxies(agent_config& config) {
+  for (auto& definition : config.services) {
+    auto where = "service \"" + definition.service.name + "\": ";
+    auto fault = http::configured_proxy_fault(definition.service);
+    if (!fault.empty())
+      return bad_input(where + fault);
+    auto sidecar = read_sidecar(definition);
+    auto& proxy = sidecar && *sidecar ? **sidecar : definition;
+    fault = http::entries::proxy_values_fault(*proxy.service.proxy);
+    if (!fault.empty())
+      config.warnings.push_back(where + fault);
+  }
   return {};
 }
 

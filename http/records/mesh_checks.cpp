@@ -2,8 +2,10 @@
 
 #include "http/json/lenient_read.hpp"
 #include "http/records/encode_mesh.hpp"
+#include "http/records/entries/proxy_values.hpp"
 #include "http/records/entries/rules.hpp"
 #include "http/records/permissions.hpp"
+#include "http/xds/format_string.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
 
@@ -100,13 +102,9 @@ private:
   int instructions_ = 0;
 };
 
-bool breaks_header(std::string_view text) {
-  return text.find_first_of(std::string_view("\0\r\n", 3)) != text.npos;
-}
-
 status check_match(const value& http, pattern_checker& patterns) {
   auto check_field = [&](const value& field) -> status {
-    if (breaks_header(xds::text_of(field, "Name")))
+    if (xds::has_header_delimiter(xds::text_of(field, "Name")))
       return bad_input("Name: must not contain NUL, CR or LF");
     return patterns.check(field, "Regex");
   };
@@ -248,7 +246,8 @@ status check_entry_rules(const model::config_entry& entry) {
     return ok;
   auto fault = entries::first_fault(
       {entries::defaults_fault(entry), entries::routing_fault(entry),
-       entries::gateway_fault(entry), entries::jwt_provider_fault(entry)});
+       entries::gateway_fault(entry), entries::jwt_provider_fault(entry),
+       entries::proxy_values_fault(entry)});
   return fault.empty() ? status() : status(bad_input(std::move(fault)));
 }
 

@@ -78,6 +78,9 @@ constexpr parameter parameters[] = {
     {"node-meta", "string",
      "Return only nodes with this metadata, as key:value"},
     {"note", "string", "The output to store with the check"},
+    {"override-connect-timeout", "string", "Use this connect timeout"},
+    {"override-mesh-gateway", "string", "Use this mesh gateway mode"},
+    {"override-protocol", "string", "Use this protocol"},
     {"only", "string",
      "The part of the snapshot to restore: kv/PREFIX, service/NAME, queries, "
      "config, intentions or acl"},

@@ -248,7 +248,8 @@ constexpr route route_table[] = {
     {"/v1/discovery-chain/",
      discovery_chain,
      {{"GET", "Read the compiled discovery chain of a service", "object",
-       "+read"},
+       "+read,override-protocol,override-connect-timeout,override-mesh-"
+       "gateway"},
       {"POST", "Read the compiled discovery chain of a service, with overrides",
        "object", "dc", "object"}},
      "service"},

@@ -2,6 +2,8 @@
 
 #include "http/records/entries/rules.hpp"
 #include "http/scope.hpp"
+#include "http/xds/format_string.hpp"
+#include "http/xds/parts.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/model/filter/filter_grammar.hpp"
 #include "protocol/model/filter/filter_text.hpp"
@@ -16,11 +18,27 @@ std::string scope_fault(const std::string& field, const std::string& name) {
              : "Setting " + field + " requires Consul Enterprise";
 }
 
+// The fields that the destination of a route and a split have in common.
+template <class Target>
+std::string traffic_target_fault(const Target& target) {
+  return first_fault(
+      {scope_fault("Namespace", target.name_space),
+       scope_fault("Partition", target.partition),
+       prefixed("RequestHeaders: ", headers_fault(target.request_headers)),
+       prefixed("ResponseHeaders: ", headers_fault(target.response_headers))});
+}
+
 std::string route_fault(const model::service_route& route) {
-  if (auto http = route.match.value_or(model::route_match{}).http)
+  constexpr std::size_t parameter_bytes_max = 1024;
+  if (auto http = route.match.value_or(model::route_match{}).http) {
     for (auto& method : http->methods)
       if (!is_http_method(method))
         return "Methods contains an invalid method " + model::quoted(method);
+    for (auto& parameter : http->parameters)
+      if (parameter.name.size() > parameter_bytes_max)
+        return "QueryParam Name may have at most " +
+               std::to_string(parameter_bytes_max) + " bytes";
+  }
   if (!route.destination)
     return {};
   auto& destination = *route.destination;
@@ -31,13 +49,14 @@ std::string route_fault(const model::service_route& route) {
                     "refused-stream", "reset", "resource-exhausted",
                     "retriable-4xx", "unavailable"}))
       return "contains an invalid retry condition: " + model::quoted(condition);
-  return scope_fault("Partition", destination.partition);
+  if (xds::has_header_delimiter(destination.prefix_rewrite))
+    return "PrefixRewrite must not contain NUL, CR or LF";
+  return traffic_target_fault(destination);
 }
 
 std::string split_fault(const model::service_split& split) {
-  return split.weight.hundredths < 0
-             ? "Weight must not be negative"
-             : scope_fault("Partition", split.partition);
+  return split.weight.hundredths < 0 ? "Weight must not be negative"
+                                     : traffic_target_fault(split);
 }
 
 std::string redirect_fault(const model::service_redirect& redirect) {
@@ -48,6 +67,7 @@ std::string redirect_fault(const model::service_redirect& redirect) {
       return "Redirect.Peer cannot be set with Redirect.Datacenter";
     if (redirect.service.empty())
       return "Redirect.Peer defined without Redirect.Service";
+    return peer_fault("Redirect.Peer", redirect.peer);
   }
   return prefixed("Redirect: ", scope_fault("Namespace", redirect.name_space));
 }
@@ -73,7 +93,8 @@ std::string failover_fault(const std::string& name,
         !resolver.subsets.contains(target.subset))
       return "ServiceSubset " + model::quoted(target.subset) +
              " is not a valid subset of " + model::quoted(name);
-    return scope_fault("Namespace", target.name_space);
+    return first_fault({peer_fault("Peer", target.peer),
+                        scope_fault("Namespace", target.name_space)});
   };
   return first_fault(
       {prefixed(": ", scope_fault("Namespace", failover.name_space)),
@@ -98,6 +119,26 @@ std::string hash_policy_fault(const model::hash_policy& policy) {
   if (policy.cookie && policy.cookie->session &&
       policy.cookie->ttl.time != span{})
     return "a session cookie cannot have an associated TTL";
+  if (policy.cookie && policy.cookie->ttl.time < span{})
+    return "the TTL of a cookie must not be negative";
+  if (xds::has_header_delimiter(policy.field_value))
+    return "FieldValue must not contain NUL, CR or LF";
+  return {};
+}
+
+// A size of 0 selects Envoy's default.
+std::string balancer_sizes_fault(const model::load_balancer_config& balancer) {
+  auto [choices] =
+      balancer.least_request.value_or(model::least_request_config{});
+  if (choices != 0 && choices < xds::choice_count_min)
+    return "ChoiceCount must be at least " +
+           std::to_string(xds::choice_count_min);
+  auto [min, max] = balancer.ring_hash.value_or(model::ring_hash_config{});
+  if (std::max(min, max) > xds::ring_size_max)
+    return "MinimumRingSize and MaximumRingSize must be at most " +
+           std::to_string(xds::ring_size_max);
+  if (max != 0 && min > max)
+    return "MinimumRingSize must not exceed MaximumRingSize";
   return {};
 }
 
@@ -117,6 +158,8 @@ std::string balancer_fault(const model::load_balancer_config& balancer) {
   if (!hashes && !balancer.hash_policies.empty())
     return "configuration: HashPolicies specified for non-hash-based Policy: " +
            policy;
+  if (auto fault = balancer_sizes_fault(balancer); !fault.empty())
+    return "configuration: " + fault;
   return item_fault(balancer.hash_policies, "HashPolicy", ": ",
                     hash_policy_fault);
 }
@@ -147,6 +190,22 @@ std::string resolver_fault(const std::string& name,
 }
 
 } // namespace
+
+std::string
+headers_fault(const std::optional<model::header_modifiers>& changes) {
+  constexpr std::size_t added_headers_max = 1000;
+  if (!changes)
+    return {};
+  if (changes->add.size() + changes->set.size() > added_headers_max)
+    return "Add and Set may have at most " + std::to_string(added_headers_max) +
+           " headers";
+  for (auto* headers : {&changes->add, &changes->set})
+    for (auto& [name, value] : *headers)
+      if (auto fault = xds::header_change_fault(name, value); !fault.empty())
+        return fault;
+  return item_fault(changes->remove, "Remove", ": ",
+                    [](auto& name) { return xds::header_change_fault(name); });
+}
 
 std::string routing_fault(const model::config_entry& entry) {
   if (auto* router = std::get_if<model::service_router>(&entry.body))

@@ -26,7 +26,18 @@ std::string jwt_provider_fault(const model::config_entry& entry);
 std::string
 passive_check_fault(const std::optional<model::passive_health_check>& check);
 std::string limits_fault(const std::optional<model::upstream_limits>& limits);
+/// Why Envoy would reject these changes to headers.
+std::string
+headers_fault(const std::optional<model::header_modifiers>& changes);
 std::string upper_case(std::string text);
+
+inline constexpr const char* no_peering =
+    "praetor does not support cluster peering";
+
+inline std::string peer_fault(const std::string& field,
+                              const std::string& peer) {
+  return peer.empty() ? "" : field + ": " + no_peering;
+}
 
 inline bool is_one_of(std::string_view text,
                       std::initializer_list<std::string_view> choices) {
