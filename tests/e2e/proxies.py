@@ -6,6 +6,7 @@ import fcntl
 import functools
 import http.client
 import http.server
+import json
 import os
 import shutil
 import subprocess
@@ -210,6 +211,25 @@ def intend(node, source, destination, action):
 
 def define(node, kind, name, **more):
     node.put("/v1/config", {"Kind": kind, "Name": name, **more})
+
+
+def http_listener_json(address, port):
+    """A custom listener that sends all requests to the local service."""
+    filters = "type.googleapis.com/envoy.extensions.filters"
+    router = [{"name": "router",
+               "typedConfig": {"@type": f"{filters}.http.router.v3.Router"}}]
+    return json.dumps({
+        "name": f"custom-{port}",
+        "address": {"socketAddress": {"address": address, "portValue": port}},
+        "filterChains": [{"filters": [{"name": "http", "typedConfig": {
+            "@type": f"{filters}.network.http_connection_manager.v3."
+                     "HttpConnectionManager",
+            "stat_prefix": "custom", "httpFilters": router,
+            "upgradeConfigs": [{"upgradeType": "websocket", "filters": router}],
+            "routeConfig": {"virtualHosts": [{
+                "name": "all", "domains": ["*"], "routes": [{
+                    "match": {"prefix": "/"},
+                    "route": {"cluster": "local_app"}}]}]}}}]}]})
 
 
 def state_of(node, proxy):
