@@ -44,6 +44,16 @@ using rendered_ptr = std::shared_ptr<const rendered>;
 /// How fresh a read must be. Consul's three modes.
 enum class consistency : std::uint8_t { leader, stale, consistent };
 
+/// The directives of Cache-Control that limit the age of a cached response.
+struct cache_limits {
+  span max_age = span::max();
+  span stale_if_error = span::min();
+  bool must_revalidate = false;
+
+  bool accepts(span age) const { return !must_revalidate && age <= max_age; }
+  bool accepts_after_error(span age) const { return age <= stale_if_error; }
+};
+
 /// What every read may carry beside its own parameters.
 struct read_options {
   consistency level = consistency::leader;
@@ -54,6 +64,9 @@ struct read_options {
   std::string token = {};
   /// A stale read needs a leader contact this recent; 0: no limit.
   span max_stale{};
+  cache_limits limits = {};
+  /// A server answers this `?cached` read without contacting the leader.
+  bool is_cache_hit = false;
 };
 
 /// In what shape records are shown, where there are several.
@@ -378,8 +391,6 @@ struct query_action {
   bool explain = false;
   read_options options;
   bool pretty = false;
-  /// `Cache-Control: max-age=0`: what was kept does not do.
-  bool must_look = false;
   std::string datacenter; // our own
   bool shows_wan_addresses = false;
   std::string cache_key;

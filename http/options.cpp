@@ -14,26 +14,44 @@ namespace {
 
 using parsed = std::variant<parsed_options, rendered_ptr>;
 
-// Only the numbers can be wrong: whatever else stands there is for caches on
-// the way (RFC 9111, 5.2).
-rendered_ptr refused_cache_control(const request& from) {
-  auto* given = from.find_header("Cache-Control");
-  if (!given)
+// The value of a directive, which may have a sign as in Go's strconv.Atoi.
+std::optional<span> parse_cache_seconds(std::string_view text) {
+  bool is_negative = text.starts_with('-');
+  if (is_negative || text.starts_with('+'))
+    text.remove_prefix(1);
+  auto seconds = parse_uint(text);
+  if (!seconds)
+    return std::nullopt;
+  return std::chrono::seconds(
+      is_negative ? 0 : std::min<std::uint64_t>(*seconds, INT32_MAX));
+}
+
+// Other directives are for caches on the way (RFC 9111, 5.2). Consul's
+// documentation separates directives by a space.
+rendered_ptr parse_cache_control(const request& from, cache_limits& limits) {
+  auto* header = from.find_header("Cache-Control");
+  if (!header)
     return nullptr;
-  std::string_view rest = *given;
+  std::string_view rest = *header;
   while (!rest.empty()) {
-    auto comma = std::min(rest.find(','), rest.size());
-    auto one = trimmed(rest.substr(0, comma));
-    rest.remove_prefix(std::min(comma + 1, rest.size()));
-    auto value = one.substr(std::min(one.find('=') + 1, one.size()));
-    auto name = one.substr(0, one.size() - value.size());
-    if (!equals_ignoring_case(name, "max-age=") &&
-        !equals_ignoring_case(name, "stale-if-error="))
+    auto end = std::min(rest.find_first_of(", \t"), rest.size());
+    auto directive = rest.substr(0, end);
+    rest.remove_prefix(std::min(end + 1, rest.size()));
+    if (equals_ignoring_case(directive, "must-revalidate"))
+      limits.must_revalidate = true;
+    auto name = directive.substr(0, directive.find('=') + 1);
+    bool is_max_age = equals_ignoring_case(name, "max-age=");
+    if (!is_max_age && !equals_ignoring_case(name, "stale-if-error="))
       continue;
-    if (value.starts_with('+') || value.starts_with('-'))
-      value.remove_prefix(1); // as Go's strconv.Atoi
-    if (!parse_uint(value))
+    auto seconds = parse_cache_seconds(directive.substr(name.size()));
+    if (!seconds)
       return error_reply(400, "Invalid Cache-Control header.");
+    if (!is_max_age)
+      limits.stale_if_error = *seconds;
+    else if (*seconds > span{})
+      limits.max_age = *seconds;
+    else
+      limits.must_revalidate = true;
   }
   return nullptr;
 }
@@ -86,7 +104,7 @@ rendered_ptr parse_consistency(const request& from, read_options& options) {
     options.level = consistency::stale;
   if (consistent)
     options.level = consistency::consistent;
-  return refused_cache_control(from);
+  return parse_cache_control(from, options.limits);
 }
 
 /// What the agent's settings say of requests that wish for nothing.

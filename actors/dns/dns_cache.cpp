@@ -17,19 +17,21 @@ std::string key_of(const std::string& query, dns::transport via) {
 
 } // namespace
 
-void dns_cache::keep(const std::string& query, dns::transport via,
-                     const std::string& reply, instant now) {
+void dns_cache::keep(const std::string& scope, const std::string& query,
+                     dns::transport via, const std::string& reply,
+                     instant now) {
   if (!dns::is_settled(reply))
     return;
   if (replies_.size() >= dns_replies_kept_max)
     replies_.clear();
-  replies_[key_of(query, via)] = {reply, now};
+  replies_[scope + '\0' + key_of(query, via)] = {reply, now};
 }
 
-std::optional<std::string> dns_cache::find(const std::string& query,
+std::optional<std::string> dns_cache::find(const std::string& scope,
+                                           const std::string& query,
                                            dns::transport via, instant now,
                                            span age_max) const {
-  auto found = replies_.find(key_of(query, via));
+  auto found = replies_.find(scope + '\0' + key_of(query, via));
   if (found == replies_.end() ||
       (age_max > span{} && now - found->second.at > age_max))
     return std::nullopt;

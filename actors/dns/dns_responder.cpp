@@ -2,6 +2,7 @@
 
 #include "actors/acl/ask_rights.hpp"
 #include "actors/dns/dns_permitted.hpp"
+#include "actors/dns/dns_views.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/prepared_queries.hpp"
 #include "dns/address.hpp"
@@ -336,26 +337,13 @@ void ask_again(dns_responder_ptr self, const pending_ptr& job) {
                      job->view.catalogue(), self->state.chance, job->more));
 }
 
-// Sends what a server answered in place of an agent without a state, or what
-// one answered before if none can be reached.
+// Sends what a server answered in place of this node.
 void take_packet(dns_responder_state& state, const dns_question& question,
                  const std::string& reply) {
-  auto* wanted = state.help.freshness.get();
-  bool caches = wanted && wanted->use_cache && state.help.time;
-  if (!reply.empty()) {
-    if (caches)
-      state.cache.keep(*question.packet, question.via, reply,
-                       state.help.time->now());
-    return question.from->send(reply);
-  }
-  auto kept =
-      caches ? state.cache.find(*question.packet, question.via,
-                                state.help.time->now(), wanted->cache_max_age)
-             : std::nullopt;
-  if (kept)
-    question.from->send(*std::move(kept));
-  else
+  if (reply.empty())
     send_failure(state, question);
+  else
+    question.from->send(reply);
 }
 
 void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
@@ -440,6 +428,9 @@ void reply_to(dns_responder_ptr self, const dns_question& question,
 
 void on_question(dns_responder_ptr self, const dns_question& question) {
   auto& help = self->state.help;
+  if (help.views && help.freshness && help.freshness->use_cache &&
+      answer_from_views(self, question, token_for(self->state, question)))
+    return;
   if (!help.access || help.servers)
     return reply_to(self, question, false);
   ask_rights(self, {help.access, {}, help.datacenters},
@@ -455,9 +446,8 @@ dns_responder(dns_responder_ptr self,
               std::shared_ptr<shared_state> readers, std::uint64_t seed,
               dns_helpers help) {
   self->state.rules = std::move(rules);
-  self->state.memory = std::make_unique<dns_memory>(readers, [] {
-    return static_cast<std::uint32_t>(std::time(nullptr));
-  });
+  self->state.memory = std::make_unique<dns_memory>(
+      readers, [] { return static_cast<std::uint32_t>(std::time(nullptr)); });
   self->state.chance = prng(seed);
   self->state.help = std::move(help);
   return {

@@ -13,6 +13,8 @@
 
 namespace praetor::actors {
 
+class agent_cache;
+
 /// Services whose instances are kept joined for DNS; a query for another one
 /// joins them anew.
 inline constexpr std::size_t dns_services_kept_max = 4096;
@@ -53,7 +55,7 @@ private:
 
 /// The catalogue for one query: the same state from its first look-up to its
 /// last, however long other nodes are asked in between.
-class dns_view final : public dns::catalogue_view {
+class dns_view : public dns::catalogue_view {
 public:
   dns_view(dns_memory& memory, held_state state)
       : memory_(memory), state_(std::move(state)) {}
@@ -90,8 +92,8 @@ struct dns_freshness {
   bool allow_stale = true;
   /// The same counts for a server that has not heard of the leader for so long.
   span max_stale = span::max();
-  /// An agent that reaches no server repeats what servers answered before, up
-  /// to this age; 0: of any age. Implies `allow_stale`.
+  /// A client agent answers from its views, up to this age; 0: of any age.
+  /// Implies `allow_stale`.
   bool use_cache = false;
   span cache_max_age{};
 };
@@ -112,6 +114,8 @@ struct dns_helpers {
   std::shared_ptr<const dns_freshness> freshness;
   /// Gets the times of queries, which also needs `time`.
   std::shared_ptr<metrics_registry> measured = {};
+  /// Of a client agent, for `use_cache`, which also needs `time`.
+  std::shared_ptr<const agent_cache> views = {};
 };
 
 /// Answers DNS queries: one packet in, at most one out.

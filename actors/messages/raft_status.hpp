@@ -66,6 +66,8 @@ public:
     // The index goes first: a reader that sees the new lease must see it too.
     commit_index_.store(commit_index.value, std::memory_order_release);
     lease_end_.store(end_ticks, std::memory_order_release);
+    if (end && *end != instant::max())
+      last_lease_end_.store(end_ticks, std::memory_order_relaxed);
   }
   /// True if the lease lets a snapshot at index `applied` serve a read in the
   /// default consistency mode. A cached `now` could hide an expired lease.
@@ -88,6 +90,10 @@ public:
   instant last_contact() const {
     return instant(span(last_contact_.load(std::memory_order_relaxed)));
   }
+  /// The end of this server's latest lease, even if it no longer leads.
+  instant last_lease_end() const {
+    return instant(span(last_lease_end_.load(std::memory_order_relaxed)));
+  }
 
 private:
   static constexpr span::rep no_lease =
@@ -99,6 +105,7 @@ private:
   std::atomic<bool> caught_up_{false};
   std::atomic<span::rep> lease_end_{no_lease};
   std::atomic<std::uint64_t> commit_index_{0};
+  std::atomic<span::rep> last_lease_end_{0};
   std::atomic<span::rep> last_contact_{0};
 };
 

@@ -23,8 +23,8 @@ typename Inspector::result_type inspect(Inspector& f, header& x) {
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, read_source& x) {
-  auto& [index, leader_known, last_contact_ms, level, tells_consistency,
-         cache] = x;
+  auto& [index, leader_known, last_contact_ms, level, tells_consistency, cache,
+         local_age, local_is_cache_only] = x;
   return f(index, leader_known, last_contact_ms, level, tells_consistency,
            cache);
 }
@@ -76,8 +76,10 @@ struct remote_request {
   bool shows_wan_addresses = false;
 };
 
+/// A discovery chain is also read by POST, with overrides in the body.
 inline bool is_read(const remote_request& request) {
-  return request.method == "GET" || request.method == "HEAD";
+  return request.method == "GET" || request.method == "HEAD" ||
+         request.target.starts_with("/v1/discovery-chain/");
 }
 
 template <class Inspector>

@@ -26,6 +26,8 @@ using rpc_server_actor = caf::typed_actor<
     caf::replies_to<at::execute, remote_query>::with<remote_entries>,
     /// The answer of `blocking_queries` to one of these requests.
     caf::reacts_to<at::watch, watch_answer>,
+    /// To itself: check the subscriptions of agents' views.
+    caf::reacts_to<at::tick>,
     /// To itself: drop the rests of long replies that nobody fetches.
     caf::reacts_to<at::expire>>;
 

@@ -272,8 +272,10 @@ void node::parts::spawn_dns() {
   auto& last = *loops.back();
   dns_helpers help;
   help.cluster = core.cluster;
-  if (!config.server)
+  if (!config.server) {
     help.servers = core.cluster;
+    help.views = per_loop.back()->services.views;
+  }
   help.datacenters = gossip.datacenters;
   help.access = access.on(loops.size() - 1);
   help.tokens = access.tokens;
@@ -392,6 +394,7 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
   parts.spawn_acl_copier();
   parts.spawn_agent(std::move(on_leave), std::move(on_reload));
   parts.spawn_lanes();
+  parts.spawn_agent_cache();
   parts.watches.start(parts.system, *parts.loops.front(),
                       parts.per_loop.front()->services);
   parts.spawn_rpc_server();

@@ -104,6 +104,7 @@ public:
   void spawn_trace_sender();
   void spawn_state();
   void spawn_client();
+  void spawn_agent_cache();
   void spawn_rpc_server();
   void spawn_acl_copier();
   void spawn_signer();

@@ -3,6 +3,7 @@
 #include "actors/base/random.hpp"
 #include "actors/node/carrier.hpp"
 #include "actors/node/parts.hpp"
+#include "actors/serving/views/agent_cache.hpp"
 
 namespace praetor::actors {
 
@@ -24,6 +25,23 @@ void node::parts::limit_requests(const agent_config& fresh) {
   limit->rate = fresh.limits.rpc_rate;
   limit->timeout = fresh.limits.rpc_client_timeout;
   rate_limiter.configure(fresh.limits.request_limits);
+}
+
+void node::parts::spawn_agent_cache() {
+  if (config.server && !gossip.datacenters)
+    return;
+  auto acl = make_access_rules(config);
+  view_settings settings;
+  settings.token_ttl = acl.ttl;
+  settings.denies_when_down = acl.while_down == down_policy::deny;
+  settings.budget = [this](const http::rendered_ptr& response) {
+    return unsent.count(response);
+  };
+  auto views = std::make_shared<const agent_cache>(
+      system, loops.front().get(), per_loop.front()->services,
+      std::move(settings), random_seed());
+  for (auto& loop : per_loop)
+    loop->services.views = views;
 }
 
 // What others ask is carried out beside what the clients of the first loop

@@ -14,7 +14,7 @@ feed* feed_of(proxy_feeds_ptr self, std::uint64_t number) {
 
 void ask_api(feed* one) {
   if (one && !std::exchange(one->is_asking, true))
-    one->api.get(one->follows.target(), one->token);
+    one->api.get(one->follows.target(), one->token, true);
 }
 
 void hang_up(proxy_feeds_ptr self, feed& one) {

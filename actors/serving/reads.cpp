@@ -11,15 +11,15 @@ namespace praetor::actors {
 namespace {
 
 void show(const open_request& to, const serving_parts& with,
-          const http::read_action& asked, const http::rendered_ptr& what,
-          http::cache_use cache) {
+          const http::read_action& asked, const http::rendered_ptr& what) {
   if (what->status == 404 && what->index == 0)
     return to.answer(what);
   if (asked.query.kind == model::query_kind::usage && what->status == 200 &&
       !asked.query.option("global").empty())
     return respond_with_global_usage(to, with, asked, *what);
-  auto source = source_of(with, asked, *what, cache);
-  to.answer(what, tells_source(asked, *what) ? &source : nullptr);
+  auto source = source_of(with, asked, *what);
+  source.is_cache_only = !tells_source(asked, *what);
+  to.answer(what, &source);
 }
 
 void answer_here(const open_request& to, const serving_parts& with,
@@ -32,12 +32,11 @@ void answer_here(const open_request& to, const serving_parts& with,
   if (asked.options.index > 0 && !is_nowhere(*newest, asked) &&
       storage::index_of(*newest, asked.query) <= asked.options.index)
     return to.wait(std::make_shared<const http::read_action>(std::move(asked)));
-  auto cache = cache_of(with, asked);
   if (auto what = with.readers->answer(asked, *newest))
-    return show(to, with, asked, what, cache);
+    return show(to, with, asked, what);
   auto kept = std::make_shared<const http::read_action>(std::move(asked));
   auto done = [=, &with](const http::rendered_ptr& what) {
-    show(to, with, *kept, what, cache);
+    show(to, with, *kept, what);
   };
   with.readers->answer_later(to.actor(), kept, newest.shared(),
                              if_awaited<http::rendered_ptr>(to, done));
@@ -145,11 +144,20 @@ void tell_backups(const open_request& to, const serving_parts& with,
 
 void execute(const open_request& to, const serving_parts& with,
              http::read_action&& asked) {
+  auto& options = asked.options;
+  options.cached = options.cached && http::may_be_cached(asked.query.kind) &&
+                   asked.form == http::read_form::plain;
+  options.is_cache_hit =
+      options.cached && is_replica_hit(with, options, asked.cache_key);
   read(to, with, std::move(asked));
 }
 
 void execute(const open_request& to, const serving_parts& with,
              http::query_action&& asked) {
+  auto& options = asked.options;
+  options.cached = options.cached && !asked.explain;
+  options.is_cache_hit =
+      options.cached && is_replica_hit(with, options, asked.cache_key);
   read(to, with, std::move(asked));
 }
 

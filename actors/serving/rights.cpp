@@ -65,12 +65,15 @@ void when_fresh(const open_request& to, const serving_parts& with,
                                                              : read_mode::lease;
   bool is_stale = options.level == http::consistency::stale;
   leave(to, with, tracing::part::leader);
-  auto granted = [=, &with,
+  auto granted = [=, &with, is_cached = options.cached, limits = options.limits,
                   act = std::move(act)](const read_index_reply& given) {
     come_back(to, with);
     // The leader may have been lost while it was asked.
+    bool allows_stale =
+        is_stale || (is_cached && mode == read_mode::lease &&
+                     limits.accepts_after_error(replica_age(with)));
     if (given.failure.code == errc::ok ||
-        (is_stale && with.readers->source().can_serve_stale_reads()))
+        (allows_stale && with.readers->source().can_serve_stale_reads()))
       act();
     else
       refuse(to, given.failure);

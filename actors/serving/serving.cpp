@@ -22,10 +22,15 @@ std::uint64_t last_contact_ms(const serving_parts& with,
       std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
 }
 
-http::cache_use cache_use_of(const serving_parts& with,
-                             const std::string& key) {
-  return with.cached && with.cached->note(key) ? http::cache_use::hit
-                                               : http::cache_use::miss;
+// The leader may also have been lost while it was asked.
+void describe_replica(const serving_parts& with,
+                      const http::read_options& options,
+                      http::read_source& source) {
+  source.age = replica_age(with);
+  bool is_hit =
+      options.is_cache_hit ||
+      (source.age > span{} && options.limits.accepts_after_error(source.age));
+  source.cache = is_hit ? http::cache_use::hit : http::cache_use::miss;
 }
 
 } // namespace
@@ -44,16 +49,17 @@ http::read_source source_of(const serving_parts& with,
 
 http::read_source source_of(const serving_parts& with,
                             const http::read_action& asked,
-                            const http::rendered& what, http::cache_use cache) {
+                            const http::rendered& what) {
   auto source = source_of(with, asked.options, what);
   source.tells_consistency = asked.tells_consistency && what.status < 400;
-  source.cache = cache;
+  if (asked.options.cached && what.status < 400)
+    describe_replica(with, asked.options, source);
   return source;
 }
 
 bool is_fresh(const serving_parts& with, const http::read_options& options) {
   auto& source = with.readers->source();
-  if (options.level == http::consistency::stale)
+  if (options.level == http::consistency::stale || options.is_cache_hit)
     return source.can_serve_stale_reads();
   auto now = with.time->now();
   auto newest = with.readers->newest();
@@ -72,11 +78,24 @@ bool tells_source(const http::read_action& asked, const http::rendered& what) {
   return asked.tells_source && !is_no_node;
 }
 
-http::cache_use cache_of(const serving_parts& with,
-                         const http::read_action& asked) {
-  if (!asked.options.cached || !http::may_be_cached(asked.query.kind))
-    return http::cache_use::none;
-  return cache_use_of(with, asked.cache_key);
+span replica_age(const serving_parts& with) {
+  auto& raft = with.readers->source().raft;
+  if (raft.is_leader() || raft.current_leadership()->leader_known)
+    return {};
+  auto current_at = std::max(raft.last_contact(), raft.last_lease_end());
+  return std::max(with.time->now() - current_at, span{1});
+}
+
+bool is_replica_hit(const serving_parts& with,
+                    const http::read_options& options, const std::string& key) {
+  bool is_repeated = with.cached && with.cached->note(key);
+  if (!with.readers->source().raft.has_caught_up() ||
+      options.level == http::consistency::consistent)
+    return false;
+  auto age = replica_age(with);
+  if (age == span{})
+    return is_repeated && options.limits.accepts(age);
+  return options.limits.accepts(age) || options.limits.accepts_after_error(age);
 }
 
 bool is_nowhere(const storage::state& newest, const http::read_action& asked) {
@@ -128,11 +147,8 @@ query_answer tell(const serving_parts& with, const http::query_action& asked,
   auto& source =
       made.source.emplace(source_of(with, asked.options, *made.what));
   source.tells_consistency = true;
-  if (asked.options.cached && !asked.explain) {
-    source.cache = cache_use_of(with, asked.cache_key);
-    if (asked.must_look)
-      source.cache = http::cache_use::miss;
-  }
+  if (asked.options.cached)
+    describe_replica(with, asked.options, source);
   return made;
 }
 

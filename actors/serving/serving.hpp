@@ -16,6 +16,7 @@
 
 namespace praetor::actors {
 
+class agent_cache;
 class server_rate_limiter;
 
 /// What those who serve share on one loop. Outlives them.
@@ -44,6 +45,7 @@ struct serving_parts {
   /// What is known of the backups that the leader makes.
   std::shared_ptr<const backup_reports> backups = no_backups();
   server_rate_limiter* rate_limiter = nullptr; // null on client agents
+  std::shared_ptr<const agent_cache> views;    // null: everything is forwarded
 
   /// Metrics that every request would update take a lock, so they are recorded
   /// only if Prometheus or a sink is configured.
@@ -62,8 +64,7 @@ http::read_source source_of(const serving_parts& with,
                             const http::rendered& what);
 http::read_source source_of(const serving_parts& with,
                             const http::read_action& asked,
-                            const http::rendered& what,
-                            http::cache_use cache = http::cache_use::none);
+                            const http::rendered& what);
 
 /// Whether what is published here may answer at once, without asking whoever
 /// leads.
@@ -73,9 +74,15 @@ bool is_fresh(const serving_parts& with, const http::read_options& options);
 /// web views are told nothing at all.
 bool tells_source(const http::read_action& asked, const http::rendered& what);
 
-/// Whether and how Consul's agents would have kept the answer.
-http::cache_use cache_of(const serving_parts& with,
-                         const http::read_action& asked);
+/// How long this server's state may have missed changes: 0 while it has a
+/// leader.
+span replica_age(const serving_parts& with);
+
+/// A server's cache is its replica of the state. Returns true if that may serve
+/// a `?cached` read without the leader, which confirms the first read of a
+/// `key`.
+bool is_replica_hit(const serving_parts& with,
+                    const http::read_options& options, const std::string& key);
 
 /// Whether there is nothing to wait for: an answer that does not exist has no
 /// source either.

@@ -243,9 +243,15 @@ void add_source(header_lines& to, const read_source& source) {
            source.level == consistency::stale        ? "stale"
            : source.level == consistency::consistent ? "consistent"
                                                      : "leader");
-  // What is kept here is never older than the state itself.
+}
+
+void add_cache_status(header_lines& to, const read_source& source) {
   if (source.cache == cache_use::hit)
-    to.add_own("X-Cache: HIT\r\nAge: 0\r\n");
+    to.add_own(
+        "X-Cache: HIT\r\nAge: ",
+        decimal_digits(
+            std::chrono::round<std::chrono::seconds>(source.age).count()),
+        "\r\n");
   else if (source.cache == cache_use::miss)
     to.add_own("X-Cache: MISS\r\n");
 }
@@ -276,6 +282,7 @@ bool may_be_cached(model::query_kind kind) {
   case model::query_kind::health_connect:
   case model::query_kind::ingress_service:
   case model::query_kind::discovery_chain:
+  case model::query_kind::intention_match:
   case model::query_kind::mesh_authority:
     return true;
   default:
@@ -407,8 +414,10 @@ response finish(const request& asked, const node_context& node,
     out.headers.add("Content-Type", answer->content_type);
   for (auto& one : answer->headers)
     out.headers.add(one.name, one.value);
-  if (source)
+  if (source && !source->is_cache_only)
     add_source(out.headers, *source);
+  if (source)
+    add_cache_status(out.headers, *source);
   if (matched) {
     for (auto& one : node.extra_headers)
       out.headers.add(one.name, one.value);

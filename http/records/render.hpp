@@ -45,6 +45,9 @@ struct read_source {
   consistency level = consistency::leader;
   bool tells_consistency = false;
   cache_use cache = cache_use::none;
+  // These two describe this agent's cache, and are not sent between nodes.
+  span age{};
+  bool is_cache_only = false; // the response has no X-Consul-Index and the like
 };
 
 /// The response to send: the answer with the headers that all of a route's

@@ -103,7 +103,8 @@ action catalog_datacenters(const call& c) {
   if (auto refused = refused_consistency(c.from))
     return reply(refused);
   return agent_action{
-      agent::status{agent::status_of::datacenters, c.from.has_query("cached")},
+      agent::status{agent::status_of::datacenters,
+                    c.node.uses_cache && c.from.has_query("cached")},
       pretty(c)};
 }
 

@@ -70,8 +70,6 @@ action run(const call& c, std::string_view suffix, bool explain) {
   out.pretty = parsed.pretty;
   out.datacenter = c.node.datacenter;
   out.shows_wan_addresses = c.node.shows_wan_addresses;
-  auto* control = c.from.find_header("Cache-Control");
-  out.must_look = control && control->find("max-age=0") != std::string::npos;
   out.cache_key = cache_key(c.from, out.pretty);
   return out;
 }

@@ -15,6 +15,7 @@
 #include "actors/serving/http/event_stream.hpp"
 #include "actors/serving/http/log_follower.hpp"
 #include "actors/serving/http/session_deadline.hpp"
+#include "actors/serving/http/view_requests.hpp"
 #include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/server_client.hpp"
@@ -257,6 +258,8 @@ void execute_route(http_session_ptr self, http::routed&& routed) {
     return send_response(self, reply->answer, nullptr, routed.matched);
   if (auto* monitor = std::get_if<http::monitor_action>(&action))
     return stream_log(self, active_handle(self), *monitor);
+  if (serve_from_view(state, active_handle(self), action))
+    return;
   if (auto* remote = std::get_if<http::forward_action>(&action))
     return forward_to_datacenter(self, *remote);
   auto& shared = services.readers->source();
@@ -372,6 +375,8 @@ void cancel_active_request(http_session_ptr self) {
   if (auto* forwarded = stage_if<request_stage::forwarded>(state.activity)) {
     if (forwarded->via == forward_relay::datacenter_router)
       self->send(services.datacenters, at::unwatch::value, forwarded->ticket);
+    else if (forwarded->via == forward_relay::agent_cache)
+      cancel_view_request(services, forwarded->ticket);
     else
       self->send(services.cluster, at::unwatch::value, forwarded->ticket);
   }

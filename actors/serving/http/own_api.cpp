@@ -61,7 +61,8 @@ std::string_view header_value(std::string_view head, std::string_view name) {
 
 } // namespace
 
-void own_api::get(const std::string& target, const std::string& token) {
+void own_api::get(const std::string& target, const std::string& token,
+                  bool uses_cache) {
   arriving_.clear();
   if (!session_) {
     session_ = open_();
@@ -72,6 +73,8 @@ void own_api::get(const std::string& target, const std::string& token) {
   auto text = "GET " + target + " HTTP/1.1\r\nHost: 127.0.0.1\r\n";
   if (!token.empty())
     text += "X-Consul-Token: " + token + "\r\n";
+  if (uses_cache)
+    text += "Cache-Control: must-revalidate, stale-if-error=2147483647\r\n";
   caf::anon_send(session_, at::received::value,
                  received_bytes{std::make_shared<const std::string>(
                      std::move(text) + "\r\n")});

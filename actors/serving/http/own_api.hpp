@@ -35,8 +35,10 @@ public:
   /// The session hears that its client is gone.
   ~own_api() { drop(); }
 
-  /// Asks for this path and query; an empty token is none.
-  void get(const std::string& target, const std::string& token);
+  /// Asks for this path and query; an empty token is none. With `uses_cache`,
+  /// the agent's views serve the request, also while no server is reachable.
+  void get(const std::string& target, const std::string& token,
+           bool uses_cache = false);
   /// Nothing: not all of the answer is here.
   std::optional<answer> take(const received_bytes& part);
   /// Bytes of the answer so far.

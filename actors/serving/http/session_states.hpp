@@ -104,7 +104,11 @@ struct blocked {
 /// Another node executes the request.
 struct forwarded {
   /// The actor that relays the request, and cancels it if the client leaves.
-  enum class relay : std::uint8_t { cluster_client, datacenter_router };
+  enum class relay : std::uint8_t {
+    cluster_client,
+    datacenter_router,
+    agent_cache
+  };
 
   std::uint64_t ticket = 0;
   relay via = relay::cluster_client;

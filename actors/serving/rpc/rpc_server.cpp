@@ -5,6 +5,7 @@
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/agent_rpc.hpp"
+#include "actors/serving/views/view_protocol.hpp"
 #include "http/options.hpp"
 #include "http/routes/router.hpp"
 #include "http/uri.hpp"
@@ -20,7 +21,7 @@ remote_reply packed(const http::rendered& what,
   out.status = what.status;
   out.content_type = what.content_type;
   out.headers = what.headers;
-  out.is_read = source != nullptr;
+  out.is_read = source != nullptr && !source->is_cache_only;
   if (source)
     out.source = *source;
   return out;
@@ -32,9 +33,15 @@ void expire_later(rpc_server_ptr self) {
     state.with->time->remind(self, rest_kept_for, at::expire::value);
 }
 
+void check_views_later(rpc_server_ptr self) {
+  auto& state = self->state;
+  if (state.views->needs_checks() && !std::exchange(state.checks_views, true))
+    state.with->time->remind(self, stamp_check_interval, at::tick::value);
+}
+
 // Takes the call out: it is answered, or nobody waits for it.
 void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
-             const std::shared_ptr<const std::string>& body) {
+             std::shared_ptr<const std::string> body) {
   auto& state = self->state;
   auto found = state.calls.find(number);
   PRAETOR_ASSERT(found != state.calls.end());
@@ -42,6 +49,8 @@ void deliver(rpc_server_ptr self, std::uint64_t number, remote_reply head,
   state.calls.erase(found);
   state.numbers.erase(one.ticket);
   end_notes(*state.with, std::move(one.notes), head.status);
+  state.views->finish(number, head, body);
+  check_views_later(self);
   if (body && one.takes_parts && body->size() > whole_body_bytes_max) {
     head = state.rests.begin(std::move(head), body, state.with->time->now());
     expire_later(self);
@@ -219,8 +228,23 @@ void execute_with_leader(rpc_server_ptr self, const open_request& to,
       .then(if_awaited<read_index_reply>(to, resume), answer_failure(to));
 }
 
+// The cache of `?cached` is that of the agent which the client has asked.
+void bypass_cache(http::action& action) {
+  if (auto* read = std::get_if<http::read_action>(&action))
+    read->options.limits = {.must_revalidate = true};
+  else if (auto* query = std::get_if<http::query_action>(&action))
+    query->options.limits = {.must_revalidate = true};
+  else if (auto* local = std::get_if<http::agent_action>(&action))
+    if (auto* status = std::get_if<http::agent::status>(&local->request))
+      status->cached = false;
+}
+
 void execute_here(rpc_server_ptr self, const open_request& to,
-                  http::action action, std::string& body) {
+                  http::action action, http::request& request) {
+  if (auto rejection = self->state.views->begin(to.number, request))
+    return to.answer(rejection);
+  check_views_later(self);
+  bypass_cache(action);
   auto& with = *self->state.with;
   auto& source = with.readers->source();
   auto* write = std::get_if<http::write_action>(&action);
@@ -228,7 +252,7 @@ void execute_here(rpc_server_ptr self, const open_request& to,
       !source.raft.current_leadership()->leader_known)
     execute_with_leader(self, to, std::move(*write));
   else
-    execute(to, with, std::move(action), body);
+    execute(to, with, std::move(action), request.body);
 }
 
 reply_promise call(rpc_server_ptr self, const remote_request& asked) {
@@ -287,7 +311,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   else if (!one.acl_datacenter.empty())
     execute_for_secondary(to, *state.with, std::move(what), token);
   else if (is_for_others(what))
-    execute_here(self, to, std::move(what), request.body);
+    execute_here(self, to, std::move(what), request);
   else
     to.answer(http::error_reply(
         400, "this endpoint cannot be forwarded to a server"));
@@ -317,6 +341,18 @@ void unwatch(rpc_server_ptr self, std::uint64_t ticket) {
          http::error_reply(500,
                            "the request was canceled by the forwarding agent"),
          nullptr);
+}
+
+void reset_outdated_views(rpc_server_ptr self) {
+  auto& state = self->state;
+  state.checks_views = false;
+  for (auto number : state.views->check()) {
+    self->send(state.with->watches, at::unwatch::value, watcher_actor{self},
+               number);
+    finish(self, number, http::empty_reply(view_protocol::reset_status),
+           nullptr);
+  }
+  check_views_later(self);
 }
 
 void on_watch_answer(rpc_server_ptr self, const watch_answer& given) {
@@ -388,6 +424,7 @@ rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
   PRAETOR_ASSERT(state.dns);
   state.answers = std::make_unique<rpc_responder>(self);
   state.rests = reply_rests(state.seed);
+  state.views = std::make_unique<view_publisher>(*state.with, ~state.seed);
   // CAF would print each unknown message, with any token in it.
   self->set_default_handler(caf::drop);
   return {
@@ -412,6 +449,7 @@ rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
       [=](at::watch, const watch_answer& given) {
         on_watch_answer(self, given);
       },
+      [=](at::tick) { reset_outdated_views(self); },
       [=](at::expire) {
         auto& state = self->state;
         state.expires_rests = false;

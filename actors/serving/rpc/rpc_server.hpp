@@ -3,6 +3,7 @@
 #include "actors/runtime/loop.hpp"
 #include "actors/serving/request_times.hpp"
 #include "actors/serving/serving.hpp"
+#include "actors/serving/views/view_publisher.hpp"
 #include "actors/transport/reply_parts.hpp"
 
 namespace praetor::actors {
@@ -46,6 +47,8 @@ struct rpc_server_state : rpc_server_parts {
   std::uint64_t next_number = 1;
   reply_rests rests{1};
   bool expires_rests = false; // a timer runs
+  std::unique_ptr<view_publisher> views;
+  bool checks_views = false; // a timer runs
   /// By the node's name, and whether it is shown addresses for outside.
   std::map<std::pair<std::string, bool>, http::node_context> contexts;
 };

@@ -5,6 +5,7 @@
 
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/views/view_protocol.hpp"
 #include "actors/transport/reply_parts.hpp"
 
 #include <algorithm>
@@ -213,11 +214,17 @@ bool is_repeatable(const remote_request& request) {
   return is_read(request) || request.target.starts_with("/v1/session/renew/");
 }
 
+bool is_subscription(const remote_request& request) {
+  return std::ranges::count(request.headers,
+                            std::string_view(view_protocol::stamp_header),
+                            &http::header::name) > 0;
+}
+
 // A large upload, such as a snapshot, delays the probes behind it.
 bool may_take_long(const remote_request& request) {
   constexpr std::size_t quick_body_bytes_max = 1u << 20;
   return request.body.size() > quick_body_bytes_max ||
-         (is_read(request) &&
+         (is_read(request) && !request.target.ends_with("index=0") &&
           request.target.find("index=") != std::string::npos);
 }
 
@@ -248,6 +255,11 @@ void send_call(server_client_ptr self, read_batch::group group) {
         job->is_watched = job->is_watched && is_quick;
         job->may_time_out =
             is_quick && !request.target.starts_with("/v1/snapshot");
+        // A view must know at once that it is no longer kept current.
+        if (!is_quick && is_subscription(request)) {
+          job->until = {};
+          job->losses = lost_questions_max;
+        }
         auto receiver = self->state.servers.front().rpc_server;
         self->state.asked[request.ticket] = receiver;
         ask<remote_reply>(

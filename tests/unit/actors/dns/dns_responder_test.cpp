@@ -333,8 +333,7 @@ TEST_CASE_FIXTURE(agent_fixture, "an agent leaves it to its servers which "
         static_cast<unsigned>(dns::rcode::server_failure));
 }
 
-TEST_CASE_FIXTURE(agent_fixture, "an agent that reaches no server says so, or "
-                                 "repeats what it was told if it may") {
+TEST_CASE_FIXTURE(agent_fixture, "an agent that reaches no server says so") {
   auto is_failure = [&] {
     return ask("web.service.consul").code ==
            static_cast<unsigned>(dns::rcode::server_failure);
@@ -342,21 +341,8 @@ TEST_CASE_FIXTURE(agent_fixture, "an agent that reaches no server says so, or "
   reply = reply_of_server();
   reply[3] = 0; // no error
   CHECK_FALSE(is_failure());
-  auto told = std::exchange(reply, "");
-  CHECK(is_failure()); // it was not to keep it
-  freshness->use_cache = true;
-  freshness->cache_max_age = std::chrono::minutes(1);
-  reply = told;
-  CHECK_FALSE(is_failure());
   reply.clear();
-  world.pass(std::chrono::minutes(1));
-  CHECK_FALSE(is_failure());
-  CHECK(ask("api.service.consul").code ==
-        static_cast<unsigned>(dns::rcode::server_failure));
-  world.pass(std::chrono::seconds(1));
   CHECK(is_failure());
-  freshness->cache_max_age = {};
-  CHECK_FALSE(is_failure());
 }
 
 TEST_CASE_FIXTURE(agent_fixture, "an agent that wants fresh answers lets its "

@@ -1,0 +1,200 @@
+#include "actors/dns/dns_views.hpp"
+
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/views/agent_cache.hpp"
+#include "actors/transport/reply_parts.hpp"
+#include "dns/recursion.hpp"
+#include "http/uri.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// An instance's address may be another name in our domain, with its own view.
+constexpr std::size_t fetches_per_dns_query_max = 8;
+
+using dns_entries_ptr = std::shared_ptr<const dns::service_entries>;
+
+// The views that were fetched for one DNS query, by their keys.
+using fetched_views = std::map<std::string, view_result>;
+
+// Serves the lookups of services and nodes for one query. All other lookups go
+// to the base class, which has no catalog on a client agent.
+class cached_catalog final : public dns_view {
+public:
+  cached_catalog(const dns_responder_state& responder, const std::string& token,
+                 const fetched_views& fetched)
+      : dns_view(*responder.memory, responder.memory->newest()),
+        responder_(responder), token_(token), fetched_(fetched) {}
+
+  // The endpoint also finds a node by a prefix of its ID, which DNS does not.
+  std::shared_ptr<const model::node>
+  node(std::string_view name) const override {
+    auto found = entries("/v1/catalog/node/", name);
+    auto record = found && !found->empty() ? found->front().node : nullptr;
+    return record && model::equal_folded(record->name, name) ? record : nullptr;
+  }
+  dns_entries_ptr service(std::string_view name) const override {
+    return entries("/v1/health/service/", name);
+  }
+  dns_entries_ptr connect(std::string_view name) const override {
+    return entries("/v1/health/connect/", name);
+  }
+  dns_entries_ptr ingress(std::string_view name) const override {
+    return entries("/v1/health/ingress/", name);
+  }
+  // Every lookup, of whatever kind, begins with this call.
+  bool has_leader() const override {
+    ++unserved_;
+    return true;
+  }
+
+  /// True if views have served all lookups so far.
+  bool is_complete() const { return unserved_ == 0 && !was_asked(); }
+  /// The first view that a lookup has lacked. Its ticket is not set.
+  std::optional<view_query> take_missing() { return std::move(missing_); }
+  /// A view that rarely changes. It shows whether the servers are reachable,
+  /// and whether the token is still valid with the same permissions.
+  std::optional<view_result> token_status() const {
+    return find("/v1/catalog/service/", "consul");
+  }
+
+private:
+  std::optional<view_result> find(std::string_view path,
+                                  std::string_view name) const {
+    auto& help = responder_.help;
+    view_query query;
+    append_all(query.key, path, decimal_digits(name.size()), ":", name, token_);
+    if (auto known = fetched_.find(query.key); known != fetched_.end())
+      return known->second;
+    if (help.freshness->cache_max_age > span{})
+      query.limits.max_age = help.freshness->cache_max_age;
+    auto hit = help.views->find(query, help.time->now());
+    if (hit || missing_)
+      return hit;
+    query.is_for_dns = true;
+    query.request.node = responder_.rules->node_name;
+    query.request.method = "GET";
+    append_all(query.request.target, path, http::encode_path(name), "?stale&");
+    query.request.headers.push_back({takes_parts_header, "1"});
+    if (!token_.empty())
+      query.request.headers.push_back({"X-Consul-Token", token_});
+    missing_ = std::move(query);
+    return std::nullopt;
+  }
+
+  dns_entries_ptr entries(std::string_view path, std::string_view name) const {
+    auto found = find(path, name);
+    auto records = found ? found->content->entries() : nullptr;
+    unserved_ -= records ? 1 : 0;
+    return records;
+  }
+
+  const dns_responder_state& responder_;
+  const std::string& token_;
+  const fetched_views& fetched_;
+  mutable int unserved_ = 0;
+  mutable std::optional<view_query> missing_;
+};
+
+void send_servfail(dns_responder_ptr self, const dns_question& question) {
+  question.from->send(
+      dns::server_failure(*question.packet, self->state.rules->has_recursors));
+}
+
+// Replies are stored under the token and its permissions. Returns nothing if
+// the token may not read cached data now.
+std::optional<std::string> reply_scope(const std::optional<view_result>& status,
+                                       const std::string& token) {
+  if (!status || status->cache == http::cache_use::none)
+    return std::nullopt;
+  return std::to_string(status->rights) + ':' + token;
+}
+
+bool repeat_last_reply(dns_responder_ptr self, const dns_question& question,
+                       const std::string& token) {
+  auto& state = self->state;
+  auto scope =
+      reply_scope(cached_catalog(state, token, {}).token_status(), token);
+  auto reply = scope ? state.cache.find(*scope, *question.packet, question.via,
+                                        state.help.time->now(),
+                                        state.help.freshness->cache_max_age)
+                     : std::nullopt;
+  if (reply)
+    question.from->send(*reply);
+  return reply.has_value();
+}
+
+void forward_dns_query(dns_responder_ptr self, const dns_question& question,
+                       const std::string& token,
+                       const std::optional<view_result>& status) {
+  auto& state = self->state;
+  // The search for a server takes longer than resolvers wait.
+  if (status && status->age >= stale_fallback_delay &&
+      repeat_last_reply(self, question, token))
+    return;
+  auto on_packet =
+      [=, scope = reply_scope(status, token)](const remote_packet& reply) {
+        if (scope && !reply.bytes.empty())
+          self->state.cache.keep(*scope, *question.packet, question.via,
+                                 reply.bytes, self->state.help.time->now());
+        if (!reply.bytes.empty())
+          question.from->send(reply.bytes);
+        else if (!repeat_last_reply(self, question, token))
+          send_servfail(self, question);
+      };
+  request(self, state.help.servers, at::resolve::value,
+          remote_question{*question.packet, question.via, *state.rules, token})
+      .then(on_packet, [=](caf::error&) { on_packet({}); });
+}
+
+bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,
+                         const std::string& token,
+                         const fetched_views& fetched);
+
+void fetch_dns_view(dns_responder_ptr self, const dns_question& question,
+                    const std::string& token, fetched_views fetched,
+                    view_query query) {
+  query.request.ticket = self->state.chance.next();
+  auto on_result = [=, fetched = std::move(fetched),
+                    key = query.key](const view_result& found) mutable {
+    fetched[key] = found;
+    if (found.content->response()->status >= 500 ||
+        !answer_with_fetched(self, question, token, fetched))
+      send_servfail(self, question);
+  };
+  request(self, self->state.help.views->actor(), at::read::value,
+          std::move(query))
+      .then(on_result, [=](caf::error&) { send_servfail(self, question); });
+}
+
+bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,
+                         const std::string& token,
+                         const fetched_views& fetched) {
+  using kind = dns::outcome::kind;
+  auto& state = self->state;
+  cached_catalog catalog(state, token, fetched);
+  auto outcome = dns::answer(*question.packet, question.via, *state.rules,
+                             catalog, state.chance);
+  if (outcome.what == kind::recurse || outcome.what == kind::drop)
+    return outcome.what == kind::drop;
+  if (outcome.what == kind::reply && catalog.is_complete()) {
+    question.from->send(std::move(outcome.bytes));
+    return true;
+  }
+  auto status = catalog.token_status();
+  auto missing = catalog.take_missing();
+  if (missing && fetched.size() < fetches_per_dns_query_max)
+    fetch_dns_view(self, question, token, fetched, *std::move(missing));
+  else
+    forward_dns_query(self, question, token, status);
+  return true;
+}
+
+} // namespace
+
+bool answer_from_views(dns_responder_ptr self, const dns_question& question,
+                       const std::string& token) {
+  return answer_with_fetched(self, question, token, {});
+}
+
+} // namespace praetor::actors

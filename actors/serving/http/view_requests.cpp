@@ -1,0 +1,87 @@
+#include "actors/serving/http/view_requests.hpp"
+
+#include "actors/serving/execution.hpp"
+#include "actors/serving/http/compression.hpp"
+#include "actors/serving/rpc/forwarding.hpp"
+#include "actors/serving/views/agent_cache.hpp"
+
+#include <caf/send.hpp>
+
+namespace praetor::actors {
+namespace {
+
+void send_view_result(const open_request& call, const http::request& request,
+                      const view_result& found) {
+  auto& response = found.content->response();
+  if (request.find_header("Accept-Encoding") && response->body &&
+      response->body->size() <= quick_gzip_bytes_max)
+    found.content->compress();
+  auto source = found.source.value_or(http::read_source{.is_cache_only = true});
+  source.cache = found.cache;
+  source.age = found.age;
+  call.answer(response, &source);
+}
+
+// Completes the request that the view sends to the servers.
+void add_fetch_details(http_session_state& session, const open_request& call,
+                       view_query& query) {
+  auto& services = *session.services;
+  auto rpc = to_remote(services, *session.active().request);
+  rpc.target = std::move(query.request.target);
+  rpc.shows_wan_addresses = !query.datacenter.empty() &&
+                            services.node_context->translate_wan_addresses;
+  // A view outlives this request, and serves clients with other headers.
+  std::erase_if(rpc.headers, [](const http::header& header) {
+    return !header.name.starts_with("X-");
+  });
+  if (auto address = session.stream->peer_address(); !address.empty())
+    rpc.headers.push_back({client_header, std::move(address)});
+  if (query.mode == view_mode::shared)
+    leave_for_node(call, services, rpc.headers);
+  else
+    leave(call, services, tracing::part::wait);
+  query.request = std::move(rpc);
+}
+
+} // namespace
+
+bool serve_from_view(http_session_state& session, const open_request& call,
+                     const http::action& action) {
+  auto& services = *session.services;
+  auto& active = session.active();
+  auto& received = *active.request;
+  // Of the agent's own clients, only `proxy_feeds` sends this header.
+  bool is_from_proxy =
+      session.stream->is_in_process() && received.find_header("Cache-Control");
+  if (!services.views || !(is_from_proxy || may_use_view(action)))
+    return false;
+  if (!std::holds_alternative<http::forward_action>(action) &&
+      !(services.has_no_state && needs_server(action)))
+    return false;
+  auto query = view_query_of(received, action, *services.node_context,
+                             token_for(services, received), is_from_proxy);
+  if (!query)
+    return false;
+  if (auto hit = services.views->find(*query, services.time->now())) {
+    services.count_request("cache.hit");
+    send_view_result(call, received, *hit);
+    return true;
+  }
+  add_fetch_details(session, call, *query);
+  active.stage = request_stage::forwarded{
+      query->request.ticket, request_stage::forwarded::relay::agent_cache};
+  auto on_result = [&session, call](const view_result& found) {
+    come_back(call, *session.services);
+    send_view_result(call, *session.active().request, found);
+  };
+  request(call.actor(), services.views->actor(), at::read::value,
+          *std::move(query))
+      .then(if_awaited<view_result>(call, on_result), answer_failure(call));
+  return true;
+}
+
+void cancel_view_request(const http_services& services, std::uint64_t ticket) {
+  caf::anon_send(services.views->actor(), at::unwatch::value, ticket);
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,85 @@
+#include "actors/serving/views/sent_bodies.hpp"
+
+#include "protocol/base/byte_delta.hpp"
+
+#include <algorithm>
+
+namespace praetor::actors {
+
+sent_bodies::encoding sent_bodies::encode(const body_ptr& body,
+                                          std::uint64_t base,
+                                          const std::string& token,
+                                          instant now) {
+  constexpr std::size_t token_overhead = 96;
+  if (!body || body->size() < sent_body_bytes_min ||
+      body->size() > delta_version_bytes_max)
+    return {};
+  encoding encoded{intern(body), nullptr};
+  auto old = by_version_.find(base);
+  if (old != by_version_.end() && old->second.tokens.contains(token)) {
+    encoded.delta = delta_between(old->second, encoded.version);
+    set_expiry(base,
+               std::min(old->second.expires, now + replaced_body_lifetime));
+  }
+  auto& current = by_version_.at(encoded.version);
+  if (current.tokens.insert(token).second)
+    set_bytes(current, current.bytes + token.size() + token_overhead);
+  set_expiry(encoded.version, now + sent_body_lifetime);
+  trim(now);
+  return encoded;
+}
+
+void sent_bodies::trim(instant now) {
+  while (!by_expiry_.empty() &&
+         (bytes_ > sent_bodies_bytes_max || by_expiry_.begin()->first <= now)) {
+    auto oldest = by_version_.extract(by_expiry_.begin()->second);
+    by_expiry_.erase(by_expiry_.begin());
+    by_hash_.erase(oldest.mapped().hash);
+    set_bytes(oldest.mapped(), 0);
+  }
+}
+
+std::uint64_t sent_bodies::intern(const body_ptr& body) {
+  constexpr std::size_t entry_overhead = 384;
+  if (last_body_.lock() == body && by_version_.contains(last_version_))
+    return last_version_;
+  auto hash = std::hash<std::string>()(*body);
+  auto& version = by_hash_[hash];
+  if (version == 0 || *by_version_.at(version).body != *body) {
+    // Versions are random, because an agent takes its own to the next server.
+    version = chance_.next() | 1;
+    auto& added = by_version_[version];
+    // The original has spare capacity, and counts as an unsent response.
+    added.body = std::make_shared<const std::string>(*body);
+    added.hash = hash;
+    set_bytes(added, body->size() + entry_overhead);
+  }
+  last_body_ = body;
+  return last_version_ = version;
+}
+
+sent_bodies::body_ptr sent_bodies::delta_between(entry& base,
+                                                 std::uint64_t version) {
+  if (base.successor != version) {
+    auto replaced = base.delta ? base.delta->size() : 0;
+    base.successor = version;
+    base.delta = std::make_shared<const std::string>(
+        make_delta(*base.body, *by_version_.at(version).body));
+    set_bytes(base, base.bytes - replaced + base.delta->size());
+  }
+  return base.delta;
+}
+
+void sent_bodies::set_expiry(std::uint64_t version, instant expires) {
+  auto& stored = by_version_.at(version);
+  by_expiry_.erase({stored.expires, version});
+  by_expiry_.emplace(expires, version);
+  stored.expires = expires;
+}
+
+void sent_bodies::set_bytes(entry& stored, std::size_t bytes) {
+  bytes_ = bytes_ - stored.bytes + bytes;
+  stored.bytes = bytes;
+}
+
+} // namespace praetor::actors

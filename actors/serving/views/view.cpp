@@ -1,0 +1,411 @@
+#include "actors/serving/views/view.hpp"
+
+#include "actors/serving/views/view_protocol.hpp"
+#include "http/uri.hpp"
+
+#include <algorithm>
+
+namespace praetor::actors {
+namespace {
+
+constexpr span subscription_wait = std::chrono::minutes(5);
+constexpr span view_retry_min = std::chrono::milliseconds(250);
+constexpr span view_retry_max = std::chrono::seconds(8);
+
+// Longer than the default of `rpc_hold_timeout`.
+constexpr span renewed_fetch_time_min = std::chrono::seconds(15);
+
+std::string wait_parameter(span wait) {
+  auto rounded = std::chrono::ceil<std::chrono::milliseconds>(wait);
+  return std::to_string(rounded.count()) + "ms";
+}
+
+bool is_view_data(const view_snapshot& reply) {
+  auto status = reply.content->response()->status;
+  return status == 200 || status == 404;
+}
+
+// With `?cached`, a deleted prepared query has status 500, as in Consul.
+bool is_temporary_failure(const view_snapshot& reply) {
+  auto& response = *reply.content->response();
+  return (response.status >= 500 || response.status == 429) &&
+         !(response.body && response.body->ends_with("Query not found"));
+}
+
+// Rounds up, so that many clients time out in few groups.
+instant grouped_deadline(instant now, span wait) {
+  auto step = std::max(wait / 32, span{1});
+  return now + wait + step - (now + wait).time_since_epoch() % step;
+}
+
+} // namespace
+
+// -- reading the snapshot -----------------------------------------------------
+
+bool agent_view::is_subscribed() const {
+  return fetch_ && fetch_->index > 0 &&
+         !snapshot_.stamp.ends_with(view_protocol::leaderless);
+}
+
+span agent_view::age(instant now) const {
+  return is_subscribed() ? span{} : std::max(now - confirmed_at_, span{});
+}
+
+span agent_view::poll_interval() const {
+  return std::clamp<span>(context_.settings.token_ttl, std::chrono::seconds(1),
+                          std::chrono::seconds(30));
+}
+
+// Whether the token may still see the snapshot.
+bool agent_view::is_readable(instant now) const {
+  if (!snapshot_.content || now >= snapshot_.valid_until)
+    return false;
+  if (age(now) <= context_.settings.token_ttl ||
+      view_protocol::rights_in(snapshot_.stamp) == view_protocol::no_acls)
+    return true;
+  // A server of an earlier release does not say when a token expires.
+  bool may_have_expired =
+      snapshot_.stamp.empty() &&
+      std::ranges::count(query_.request.headers, "X-Consul-Token",
+                         &http::header::name) > 0;
+  return !context_.settings.denies_when_down && !may_have_expired;
+}
+
+bool agent_view::is_fresh_for(const http::cache_limits& limits,
+                              instant now) const {
+  return is_readable(now) && limits.accepts(age(now));
+}
+
+bool agent_view::is_fallback_for(const http::cache_limits& limits,
+                                 instant now) const {
+  return is_readable(now) && limits.accepts_after_error(age(now));
+}
+
+view_result agent_view::miss(const view_snapshot& snapshot) const {
+  return {.content = snapshot.content,
+          .source = snapshot.source,
+          .cache = is_cached() && is_view_data(snapshot)
+                       ? http::cache_use::miss
+                       : http::cache_use::none,
+          .rights = std::hash<std::string_view>()(
+              view_protocol::rights_in(snapshot.stamp))};
+}
+
+view_result agent_view::hit(instant now) const {
+  auto cached = miss(snapshot_);
+  cached.cache = http::cache_use::hit;
+  cached.age = age(now);
+  return cached;
+}
+
+std::optional<view_result> agent_view::find(const view_query& query,
+                                            instant now) {
+  last_used_ = now;
+  if (!is_cached() || (snapshot_.index > 0 && snapshot_.index <= query.index))
+    return std::nullopt;
+  if (is_fresh_for(query.limits, now) ||
+      (is_failing_ && fetch_ && is_fallback_for(query.limits, now)))
+    return hit(now);
+  return std::nullopt;
+}
+
+instant agent_view::idle_deadline() const {
+  return last_used_ +
+         (is_cached() ? cached_view_idle_max : shared_view_idle_max);
+}
+
+bool agent_view::is_obsolete(instant now) const {
+  return clients_.empty() && (!snapshot_.content || now >= idle_deadline());
+}
+
+std::size_t agent_view::bytes() const {
+  constexpr std::size_t overhead = 2048;
+  // The table and a fetch in progress have copies of the key and the request.
+  auto total =
+      overhead + 6 * query_.key.size() + 3 * query_.request.body.size();
+  if (snapshot_.content)
+    if (auto& body = snapshot_.content->response()->body)
+      total += body->capacity() * (query_.is_for_dns ? 3 : 1);
+  return total;
+}
+
+// -- clients ------------------------------------------------------------------
+
+// Thousands of clients return after a change, so this does not look at the
+// others unless the fetch has to be replaced.
+void agent_view::add_client(const view_query& query, instant now) {
+  auto ticket = query.request.ticket;
+  if (auto cached = find(query, now)) {
+    context_.output.results.emplace_back(ticket, *std::move(cached));
+    return;
+  }
+  bool is_first = clients_.empty();
+  auto& added = clients_[ticket];
+  added = {query.index, query.limits, now,
+           is_first ? now + query.wait : grouped_deadline(now, query.wait)};
+  if (is_cached()) {
+    added.needs_refresh = !is_fresh_for(query.limits, now);
+    wake_at(added.needs_refresh ? now + stale_fallback_delay : added.deadline);
+    if (added.needs_refresh && (!fetch_ || fetch_->index > 0))
+      start_fetch(0, {}, {}, now);
+    return;
+  }
+  query_.request = query.request; // has the client's address and trace
+  if (is_first)
+    start_fetch(query.index, query.wait, query.wait_text, now);
+  else if (!fetch_ || added.index < fetch_->index ||
+           added.deadline < fetch_->ends_at)
+    advance(now);
+  else
+    wake_at(now + shared_fetch_renewal);
+}
+
+void agent_view::remove_client(std::uint64_t ticket, instant now) {
+  clients_.erase(ticket);
+  last_used_ = now;
+  if (clients_.empty())
+    advance(now);
+}
+
+void agent_view::respond(
+    const std::function<std::optional<view_result>(client&)>& result_for) {
+  for (auto next = clients_.begin(); next != clients_.end();) {
+    auto current = next++;
+    if (auto response = result_for(current->second)) {
+      context_.output.results.emplace_back(current->first,
+                                           *std::move(response));
+      clients_.erase(current);
+    }
+  }
+}
+
+// -- fetches ------------------------------------------------------------------
+
+void agent_view::start_fetch(modify_index index, span wait,
+                             const std::string& wait_text, instant now) {
+  cancel_fetch(now);
+  auto request = query_.request;
+  request.ticket = context_.chance.next() | 1;
+  // Some responses have an index only if the request has.
+  request.target += "index=" + std::to_string(index);
+  if (!wait_text.empty())
+    request.target += "&wait=" + http::encode_query(wait_text);
+  bool has_base = snapshot_.content && !snapshot_.version.empty();
+  request.headers.push_back(
+      {view_protocol::version_header, has_base ? snapshot_.version : "0"});
+  if (is_cached() && index > 0)
+    request.headers.push_back({view_protocol::stamp_header, snapshot_.stamp});
+  fetch_ = {request.ticket, index, now, now + wait};
+  for (auto& [ticket, waiting] : clients_)
+    waiting.is_covered = true;
+  context_.output.fetches.push_back(
+      {query_.key, query_.datacenter, std::move(request)});
+}
+
+void agent_view::end_fetch(instant now) {
+  if (is_subscribed())
+    confirmed_at_ = now;
+  fetch_.reset();
+  is_renewed_ = false;
+  can_subscribe_ = false;
+}
+
+void agent_view::cancel_fetch(instant now) {
+  if (!fetch_)
+    return;
+  context_.output.canceled.push_back(fetch_->ticket);
+  end_fetch(now);
+}
+
+void agent_view::advance(instant now) {
+  if (has_clients())
+    last_used_ = now;
+  next_deadline_ = idle_deadline();
+  if (is_cached())
+    advance_cached(now);
+  else
+    advance_shared(now);
+}
+
+void agent_view::on_reply(std::uint64_t ticket, const remote_reply& reply,
+                          instant now) {
+  if (!fetch_ || fetch_->ticket != ticket)
+    return;
+  auto fetch = *fetch_;
+  end_fetch(now);
+  if (has_clients())
+    last_used_ = now;
+  auto snapshot =
+      read_view_reply(reply, snapshot_, context_.settings.budget, now);
+  if (!snapshot)
+    snapshot_.version.clear(); // the next fetch gets the whole body
+  else if (is_cached())
+    on_cached_reply(fetch, *std::move(snapshot), now);
+  else
+    on_shared_reply(fetch, *std::move(snapshot), now);
+  advance(now);
+}
+
+// -- shared views -------------------------------------------------------------
+
+// The fetch waits for the lowest index, until the earliest deadline.
+void agent_view::advance_shared(instant now) {
+  if (clients_.empty())
+    return cancel_fetch(now);
+  auto index = clients_.begin()->second.index;
+  auto deadline = instant::max();
+  auto renewal = instant::max();
+  for (auto& [ticket, waiting] : clients_) {
+    index = std::min(index, waiting.index);
+    deadline = std::min(deadline, waiting.deadline);
+    if (!waiting.is_covered)
+      renewal = std::min(renewal, waiting.arrived_at + shared_fetch_renewal);
+  }
+  if (fetch_ && fetch_->index == 0)
+    return;
+  if (fetch_ && index >= fetch_->index && deadline >= fetch_->ends_at) {
+    // A slow response or error must get through while clients keep arriving.
+    if (is_renewed_)
+      renewal = std::max(renewal, fetch_->sent_at + renewed_fetch_time_min);
+    if (now < renewal)
+      return wake_at(renewal);
+  }
+  bool is_renewal = fetch_.has_value();
+  if (deadline <= now)
+    start_fetch(0, {}, {}, now);
+  else
+    start_fetch(index, deadline - now, wait_parameter(deadline - now), now);
+  is_renewed_ = is_renewal;
+}
+
+void agent_view::on_shared_reply(const pending_fetch& fetch,
+                                 view_snapshot reply, instant now) {
+  bool is_timeout = reply.index <= fetch.index;
+  // The server has a lower limit for waits, or the endpoint does not block.
+  bool is_cut_short = is_timeout && now - fetch.sent_at <
+                                        (fetch.ends_at - fetch.sent_at) / 8 * 7;
+  bool is_for_all = !is_view_data(reply) || reply.index == 0 || is_cut_short;
+  auto waited_until = is_timeout ? std::max(now, fetch.ends_at) : now;
+  auto response = miss(reply);
+  respond([&](client& waiting) {
+    bool is_due = is_for_all || reply.index > waiting.index ||
+                  waiting.deadline <= waited_until;
+    return waiting.is_covered && is_due ? std::optional(response)
+                                        : std::nullopt;
+  });
+  // Only a base for deltas is worth storing.
+  snapshot_ = is_view_data(reply) && !reply.version.empty() ? std::move(reply)
+                                                            : view_snapshot();
+}
+
+// -- cached views -------------------------------------------------------------
+
+void agent_view::advance_cached(instant now) {
+  bool needs_refresh = false;
+  respond([&](client& waiting) -> std::optional<view_result> {
+    if (!waiting.needs_refresh && now < waiting.deadline) {
+      wake_at(waiting.deadline);
+      return std::nullopt;
+    }
+    if (!waiting.needs_refresh && is_fresh_for(waiting.limits, now))
+      return hit(now);
+    auto fallback_at = waiting.arrived_at + stale_fallback_delay;
+    if (now < fallback_at)
+      wake_at(fallback_at);
+    else if (is_fallback_for(waiting.limits, now))
+      return fall_back(waiting, now);
+    needs_refresh = waiting.needs_refresh = true;
+    return std::nullopt;
+  });
+  if (is_obsolete(now) || (fetch_ && (fetch_->index == 0 || !needs_refresh)))
+    return;
+  if (!needs_refresh && now < next_fetch_at_)
+    return wake_at(next_fetch_at_);
+  if (needs_refresh || !can_subscribe_)
+    return start_fetch(0, {}, {}, now);
+  // A server of an earlier release checks the token only when it responds.
+  auto wait = snapshot_.stamp.empty() ? poll_interval() : subscription_wait;
+  start_fetch(snapshot_.index, wait, wait_parameter(wait), now);
+}
+
+// A blocking query keeps waiting, or its client would repeat it at once.
+std::optional<view_result> agent_view::fall_back(client& waiting, instant now) {
+  if (waiting.index == 0 || waiting.index < snapshot_.index ||
+      now >= waiting.deadline)
+    return hit(now);
+  waiting.needs_refresh = false;
+  wake_at(waiting.deadline);
+  return std::nullopt;
+}
+
+void agent_view::on_cached_reply(const pending_fetch& fetch,
+                                 view_snapshot reply, instant now) {
+  next_fetch_at_ = now;
+  if (is_view_data(reply))
+    return store_cached(fetch, std::move(reply), now);
+  if (is_temporary_failure(reply))
+    return on_cached_failure(fetch, reply, now);
+  if (reply.content->response()->status != view_protocol::reset_status) {
+    snapshot_ = {};
+    respond([&](client& waiting) {
+      // A later request may have been sent after its token was created.
+      return waiting.needs_refresh && !waiting.is_covered
+                 ? std::nullopt
+                 : std::optional(miss(reply));
+    });
+  } else if (view_protocol::rights_in(reply.stamp) !=
+             view_protocol::rights_in(snapshot_.stamp)) {
+    snapshot_.valid_until = instant::min();
+  }
+}
+
+// A subscription fails with its server. The refresh that follows tries all
+// servers, so only its failure is reported to clients.
+void agent_view::on_cached_failure(const pending_fetch& fetch,
+                                   const view_snapshot& reply, instant now) {
+  if (fetch.index > 0 && now - fetch.sent_at > view_retry_max)
+    failures_ = 0;
+  if (failures_ > 0) {
+    auto half = std::min(view_retry_min * (1 << failures_), view_retry_max) / 2;
+    next_fetch_at_ += half + span(context_.chance.below(half.count()));
+  }
+  failures_ = std::min(failures_ + 1, 8);
+  if (fetch.index > 0)
+    return;
+  is_failing_ = true;
+  respond([&](client& waiting) -> std::optional<view_result> {
+    if (!waiting.needs_refresh)
+      return std::nullopt;
+    return is_fallback_for(waiting.limits, now) ? fall_back(waiting, now)
+                                                : miss(reply);
+  });
+}
+
+void agent_view::store_cached(const pending_fetch& fetch, view_snapshot reply,
+                              instant now) {
+  // New permissions, or another server's certificate, raise no index.
+  bool is_changed = snapshot_.content && snapshot_.content != reply.content;
+  snapshot_ = std::move(reply);
+  confirmed_at_ = now;
+  if (snapshot_.source && !snapshot_.source->leader_known)
+    confirmed_at_ -= std::chrono::milliseconds(
+        std::min<std::uint64_t>(snapshot_.source->last_contact_ms, UINT32_MAX));
+  can_subscribe_ = query_.mode == view_mode::subscribed && snapshot_.index > 0;
+  if (std::exchange(is_failing_, false) || fetch.index > 0)
+    failures_ = 0;
+  if (!can_subscribe_)
+    next_fetch_at_ = now + poll_interval();
+  else if (snapshot_.index == fetch.index) // in case the server does not block
+    next_fetch_at_ = fetch.sent_at + std::chrono::seconds(1);
+  auto response = miss(snapshot_);
+  respond([&](client& waiting) -> std::optional<view_result> {
+    if (waiting.limits.must_revalidate && !waiting.is_covered)
+      return std::nullopt;
+    waiting.needs_refresh = false;
+    bool is_due = is_changed || !can_subscribe_ ||
+                  snapshot_.index > waiting.index || now >= waiting.deadline;
+    return is_due ? std::optional(response) : std::nullopt;
+  });
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,37 @@
+#pragma once
+
+// How an agent fetches its views. A fetch is a forwarded HTTP request with the
+// headers below, and a subscription is a series of blocking fetches. A server
+// of an earlier release ignores the headers and sends whole responses.
+
+#include <string_view>
+
+namespace praetor::actors::view_protocol {
+
+/// In a request: the version of the body that the agent has, or "0". In a
+/// response: the version of its body, if the server has retained it.
+inline constexpr const char* version_header = "X-Praetor-View-Version";
+
+/// In a response: the body is a delta against the version in the request.
+inline constexpr const char* delta_header = "X-Praetor-View-Delta";
+
+/// "RIGHTS/SERVER": what a response depends on besides the queried data. Each
+/// response has it. A subscription sends it back, and the server ends the
+/// subscription with `reset_status` as soon as the stamp is outdated.
+inline constexpr const char* stamp_header = "X-Praetor-View-Stamp";
+inline constexpr int reset_status = 205;
+
+/// In a response: the time until the ACL token expires, if it does.
+inline constexpr const char* expiry_header = "X-Praetor-View-Expiry";
+
+/// The rights in a stamp if ACLs are disabled.
+inline constexpr std::string_view no_acls = "open";
+
+/// The end of the stamp of a server that has been without a leader for a while.
+inline constexpr std::string_view leaderless = "leaderless";
+
+inline std::string_view rights_in(std::string_view stamp) {
+  return stamp.substr(0, stamp.find('/'));
+}
+
+} // namespace praetor::actors::view_protocol

@@ -1,0 +1,164 @@
+#include "actors/serving/views/view_publisher.hpp"
+
+#include "actors/serving/views/view_protocol.hpp"
+#include "http/options.hpp"
+#include "http/replies.hpp"
+#include "protocol/base/duration.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// An ordinary election is over sooner, and resets no subscription.
+constexpr span leaderless_grace = std::chrono::seconds(2);
+
+model::acl_token_ptr stored_token(const storage::acl_table& acl,
+                                  std::string_view secret) {
+  return acl.token_of_secret(secret.empty() ? model::anonymous_secret : secret);
+}
+
+// Changes with the token, its roles and its policies. Resolving the rules would
+// be too slow to repeat for every subscription after every ACL write.
+std::string rights_stamp(const serving_parts& with, const std::string& secret) {
+  if (!with.access)
+    return std::string(view_protocol::no_acls);
+  auto newest = with.readers->newest();
+  auto& acl = newest->acl;
+  auto versions = std::to_string(newest->restored);
+  auto add = [&](const auto& record) {
+    versions += ' ' + std::to_string(record ? record->modified : 0);
+  };
+  auto add_with_policies = [&](const auto& holder) {
+    add(holder);
+    if (holder)
+      for (auto& id : holder->grants.policies)
+        add(acl.policy(id));
+  };
+  if (!with.access->is_known_here(secret)) {
+    if (auto rules = with.access->told_rules(secret))
+      versions += *rules;
+  } else if (auto token = stored_token(acl, secret)) {
+    add_with_policies(token);
+    for (auto& id : token->roles)
+      add_with_policies(acl.role(id));
+  }
+  return std::to_string(std::hash<std::string>()(versions));
+}
+
+std::string_view replica_condition(const serving_parts& with) {
+  if (replica_age(with) > leaderless_grace)
+    return view_protocol::leaderless;
+  return with.readers->source().is_lagging_follower() ? "lagging" : "";
+}
+
+// The primary datacenter does not announce changes of its tokens, so their
+// subscriptions start over once per `token_ttl`.
+std::string token_ttl_period(const serving_parts& with) {
+  auto ttl = std::max<span>(with.access->rules().ttl, std::chrono::seconds(1));
+  return std::to_string(with.time->now().time_since_epoch() / ttl);
+}
+
+std::string view_stamp(const serving_parts& with, const std::string& token) {
+  auto stamp = rights_stamp(with, token) + '/';
+  if (with.access && !with.access->is_known_here(token))
+    stamp += token_ttl_period(with);
+  return stamp.append(replica_condition(with));
+}
+
+// No stamp changes while this stays the same.
+std::string stamp_inputs(const serving_parts& with) {
+  std::string inputs(replica_condition(with));
+  if (!with.access)
+    return inputs;
+  auto newest = with.readers->newest();
+  inputs += std::to_string(with.access->version(*newest)) + ' ' +
+            std::to_string(newest->restored) + ' ';
+  return with.access->rules().asks_others ? inputs + token_ttl_period(with)
+                                          : inputs;
+}
+
+std::optional<span> time_to_expiry(const serving_parts& with,
+                                   const std::string& secret) {
+  if (!with.access)
+    return std::nullopt;
+  if (!with.access->is_known_here(secret))
+    return with.access->lifetime_of(secret);
+  auto newest = with.readers->newest();
+  auto token = stored_token(newest->acl, secret);
+  if (!token || token->expires == 0)
+    return std::nullopt;
+  return span(token->expires - wall_now());
+}
+
+} // namespace
+
+http::rendered_ptr view_publisher::begin(std::uint64_t call,
+                                         const http::request& request) {
+  auto* version = request.find_header(view_protocol::version_header);
+  if (!version)
+    return nullptr;
+  auto base = http::parse_uint(*version);
+  auto token = http::token_of(request);
+  auto& added = fetches_[call];
+  added = {token, base ? *base : 0, view_stamp(with_, token)};
+  auto* stamp = request.find_header(view_protocol::stamp_header);
+  if (!stamp)
+    return nullptr;
+  if (*stamp != added.stamp)
+    return http::empty_reply(view_protocol::reset_status);
+  if (subscriptions_ >= subscriptions_max)
+    return http::error_reply(429, "too many subscriptions: the limit of " +
+                                      std::to_string(subscriptions_max) +
+                                      " is reached");
+  added.is_subscription = true;
+  ++subscriptions_;
+  // The server's condition may return to the checked one before the next check.
+  if (checked_ != stamp_inputs(with_))
+    checked_.reset();
+  return nullptr;
+}
+
+void view_publisher::finish(std::uint64_t call, remote_reply& head,
+                            sent_bodies::body_ptr& body) {
+  auto entry = fetches_.extract(call);
+  if (!entry)
+    return;
+  auto& ended = entry.mapped();
+  subscriptions_ -= ended.is_subscription ? 1 : 0;
+  auto& headers = head.headers;
+  headers.push_back({view_protocol::stamp_header, std::move(ended.stamp)});
+  if (auto remaining = time_to_expiry(with_, ended.token))
+    headers.push_back(
+        {view_protocol::expiry_header, format_duration(*remaining)});
+  if (head.status != 200)
+    return;
+  auto encoded =
+      bodies_.encode(body, ended.base, ended.token, with_.time->now());
+  if (encoded.version != 0)
+    headers.push_back(
+        {view_protocol::version_header, std::to_string(encoded.version)});
+  if (encoded.delta) {
+    headers.push_back({view_protocol::delta_header, "1"});
+    body = std::move(encoded.delta);
+  }
+}
+
+std::vector<std::uint64_t> view_publisher::check() {
+  bodies_.trim(with_.time->now());
+  auto inputs = stamp_inputs(with_);
+  if (std::exchange(checked_, inputs) == inputs)
+    return {};
+  std::vector<std::uint64_t> outdated;
+  std::unordered_map<std::string_view, std::string> stamps; // by token
+  for (auto& [call, waiting] : fetches_) {
+    if (!waiting.is_subscription)
+      continue;
+    auto& stamp = stamps[waiting.token];
+    if (stamp.empty())
+      stamp = view_stamp(with_, waiting.token);
+    if (std::exchange(waiting.stamp, stamp) != stamp)
+      outdated.push_back(call);
+  }
+  return outdated;
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,53 @@
+#pragma once
+
+// The server's side of view_protocol.hpp. `rpc_server` owns it, and identifies
+// each fetch by the number of its call.
+
+#include "actors/serving/serving.hpp"
+#include "actors/serving/views/sent_bodies.hpp"
+
+namespace praetor::actors {
+
+/// How often subscriptions are checked for outdated stamps.
+inline constexpr span stamp_check_interval = std::chrono::milliseconds(250);
+
+/// Leaves room for other requests. A rejected agent polls instead.
+inline constexpr std::size_t subscriptions_max = remote_requests_max / 2;
+
+class view_publisher {
+public:
+  view_publisher(const serving_parts& with, std::uint64_t seed)
+      : with_(with), bodies_(seed) {}
+
+  /// Registers the request if it fetches a view. Returns null, or the response
+  /// to send instead of executing the request.
+  http::rendered_ptr begin(std::uint64_t call, const http::request& request);
+  /// Ends any call. For a fetch, adds the headers and may replace `body` with a
+  /// delta.
+  void finish(std::uint64_t call, remote_reply& head,
+              sent_bodies::body_ptr& body);
+  /// Drops expired bodies, and returns the subscriptions that must be reset.
+  std::vector<std::uint64_t> check();
+  /// False while `check` has nothing to do.
+  bool needs_checks() const {
+    return subscriptions_ > 0 || bodies_.bytes() > 0;
+  }
+
+private:
+  struct fetch {
+    std::string token;
+    std::uint64_t base = 0;
+    /// Taken before the read, so that no later change of the ACLs is missed.
+    std::string stamp;
+    bool is_subscription = false;
+  };
+
+  const serving_parts& with_;
+  sent_bodies bodies_;
+  std::map<std::uint64_t, fetch> fetches_;
+  std::size_t subscriptions_ = 0;
+  /// What the stamps depended on at the last check.
+  std::optional<std::string> checked_;
+};
+
+} // namespace praetor::actors

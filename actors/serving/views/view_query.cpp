@@ -1,0 +1,145 @@
+#include "actors/serving/views/view_query.hpp"
+
+#include "http/options.hpp"
+#include "http/uri.hpp"
+
+#include <algorithm>
+
+namespace praetor::actors {
+namespace {
+
+// Requests are classified by their paths, because the action of a request for
+// another datacenter does not say what it reads.
+using path_prefixes = std::initializer_list<std::string_view>;
+
+bool path_is_below(const http::request& request, path_prefixes prefixes) {
+  return std::ranges::any_of(prefixes, [&](std::string_view prefix) {
+    return request.path.starts_with(prefix);
+  });
+}
+
+bool has_background_refresh(const http::request& request) {
+  return path_is_below(request, {"/v1/health/service/", "/v1/health/connect/",
+                                 "/v1/health/ingress/", "/v1/catalog/services",
+                                 "/v1/catalog/service/", "/v1/catalog/connect/",
+                                 "/v1/discovery-chain/",
+                                 "/v1/connect/intentions/match"});
+}
+
+bool has_simple_caching(const http::request& request) {
+  return request.path == "/v1/catalog/datacenters" ||
+         (request.path.starts_with("/v1/query/") &&
+          request.path.ends_with("/execute"));
+}
+
+// The response of the change feed depends on the client's index.
+bool can_share_waits(const http::request& request, const http::action& action) {
+  if (auto* read = std::get_if<http::read_action>(&action))
+    return read->query.kind != model::query_kind::changes;
+  return std::holds_alternative<http::forward_action>(action) &&
+         path_is_below(request, {"/v1/health/", "/v1/catalog/", "/v1/kv/"});
+}
+
+std::optional<view_mode> view_mode_of(const http::request& request,
+                                      const http::action& action,
+                                      const http::read_options& options,
+                                      bool is_from_proxy) {
+  bool is_read = request.verb == http::method::get ||
+                 request.path.starts_with("/v1/discovery-chain/");
+  if (!is_read || request.has_query("delta"))
+    return std::nullopt;
+  if (has_simple_caching(request))
+    return options.cached || is_from_proxy ? std::optional(view_mode::polled)
+                                           : std::nullopt;
+  bool is_always_cached = request.path.starts_with("/v1/agent/connect/ca/") &&
+                          options.level != http::consistency::consistent;
+  if (is_from_proxy || is_always_cached ||
+      (options.cached && has_background_refresh(request)))
+    return view_mode::subscribed;
+  if (options.index > 0 && can_share_waits(request, action))
+    return view_mode::shared;
+  return std::nullopt;
+}
+
+// A cached view notices a new default intention policy by itself.
+std::string view_target(const http::request& request, view_mode mode) {
+  auto target = request.raw_path + '?';
+  for (auto& [name, value] : request.query)
+    if (name != "index" && name != "wait" && name != "token" &&
+        (name != "seen-default" || mode == view_mode::shared))
+      append_all(target, http::encode_query(name), "=",
+                 http::encode_query(value), "&");
+  return target;
+}
+
+// Lengths keep the parts apart, whatever bytes the client puts into them.
+std::string view_key(std::initializer_list<std::string_view> parts) {
+  std::string key;
+  key.reserve(160);
+  for (auto part : parts)
+    append_all(key, decimal_digits(part.size()), ":", part);
+  return key;
+}
+
+// No subscription reports a changed decision, so the servers are always asked.
+view_query authorization_query(const http::request& request,
+                               const http::agent::authorize& connection,
+                               const std::string& token) {
+  view_query query;
+  query.mode = view_mode::polled;
+  query.limits = {.stale_if_error = span::max(), .must_revalidate = true};
+  query.request.target = view_target(request, query.mode);
+  query.key = view_key({query.request.target, token, connection.target,
+                        connection.source_namespace, connection.source});
+  return query;
+}
+
+std::optional<http::read_options> view_options(const http::request& request,
+                                               const http::action& action,
+                                               const http::node_context& node) {
+  if (auto* read = std::get_if<http::read_action>(&action))
+    return read->options;
+  auto parsed = http::parse_options(request, node);
+  auto* options = std::get_if<http::parsed_options>(&parsed);
+  return options ? std::optional(options->read) : std::nullopt;
+}
+
+} // namespace
+
+bool may_use_view(const http::action& action) {
+  if (auto* read = std::get_if<http::read_action>(&action))
+    return read->options.cached || read->options.index > 0;
+  return !std::holds_alternative<http::write_action>(action);
+}
+
+std::optional<view_query> view_query_of(const http::request& request,
+                                        const http::action& action,
+                                        const http::node_context& node,
+                                        const std::string& token,
+                                        bool is_from_proxy) {
+  if (auto* local = std::get_if<http::agent_action>(&action))
+    if (auto* connection = std::get_if<http::agent::authorize>(&local->request))
+      return authorization_query(request, *connection, token);
+  auto options = view_options(request, action, node);
+  if (!options)
+    return std::nullopt;
+  auto mode = view_mode_of(request, action, *options, is_from_proxy);
+  if (!mode)
+    return std::nullopt;
+  view_query query;
+  query.mode = *mode;
+  query.limits = options->limits;
+  query.index = *mode == view_mode::polled ? 0 : options->index;
+  // A subscription validates the view for as long as a query blocks.
+  query.limits.must_revalidate &= query.index == 0;
+  query.wait = options->wait;
+  query.wait_text = request.query_value("wait");
+  if (auto* remote = std::get_if<http::forward_action>(&action))
+    query.datacenter = remote->datacenter;
+  query.request.target = view_target(request, *mode);
+  query.key = view_key({query.request.target, token, request.method_text,
+                        request.body, *mode == view_mode::shared ? "s" : "c"});
+  return query;
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,93 @@
+#include "actors/serving/views/view_table.hpp"
+
+namespace praetor::actors {
+
+std::optional<view_result> view_table::find(const view_query& query,
+                                            instant now) {
+  auto entry = views_.find(query.key);
+  if (entry == views_.end())
+    return std::nullopt;
+  mark_used(entry->second);
+  return entry->second.view.find(query, now);
+}
+
+void view_table::add_client(const view_query& query, instant now) {
+  auto entry = views_.find(query.key);
+  if (entry == views_.end())
+    entry =
+        views_.emplace(query.key, slot{.view = {context_, query, now}}).first;
+  mark_used(entry->second);
+  entry->second.view.add_client(query, now);
+  account(entry, now);
+}
+
+void view_table::remove_client(const std::string& key, std::uint64_t ticket,
+                               instant now) {
+  auto entry = views_.find(key);
+  PRAETOR_ASSERT(entry != views_.end());
+  entry->second.view.remove_client(ticket, now);
+  account(entry, now);
+}
+
+void view_table::on_reply(const std::string& key, std::uint64_t ticket,
+                          const remote_reply& reply, instant now) {
+  auto entry = views_.find(key);
+  if (entry == views_.end())
+    return;
+  auto& view = entry->second.view;
+  view.on_reply(ticket, reply, now);
+  // One huge response must not displace all others.
+  if (view.bytes() > context_.settings.bytes_max / 2)
+    view.evict();
+  account(entry, now);
+  enforce_limits(now);
+}
+
+void view_table::advance(instant now) {
+  while (next_deadline() <= now) {
+    auto entry = views_.find(std::string(deadlines_.begin()->second));
+    entry->second.view.advance(now);
+    account(entry, now);
+  }
+}
+
+void view_table::mark_used(const slot& used) {
+  if (used.position)
+    recent_.splice(recent_.begin(), recent_, *used.position);
+}
+
+// Updates the indexes after a change of the view, or drops the view.
+void view_table::account(slot_map::iterator entry, instant now) {
+  auto& key = entry->first;
+  auto& changed = entry->second;
+  bool is_obsolete = changed.view.is_obsolete(now);
+  bool is_stored = !is_obsolete && changed.view.has_snapshot();
+  bytes_ -= changed.bytes;
+  changed.bytes = is_stored ? changed.view.bytes() : 0;
+  bytes_ += changed.bytes;
+  if (is_stored && !changed.position) {
+    changed.position = recent_.insert(recent_.begin(), &key);
+  } else if (!is_stored && changed.position) {
+    recent_.erase(*changed.position);
+    changed.position.reset();
+  }
+  deadlines_.erase({changed.deadline, key});
+  if (is_obsolete) {
+    changed.view.cancel_fetch(now);
+    views_.erase(entry);
+    return;
+  }
+  changed.deadline = changed.view.next_deadline();
+  deadlines_.emplace(changed.deadline, key);
+}
+
+void view_table::enforce_limits(instant now) {
+  while (bytes_ > context_.settings.bytes_max ||
+         recent_.size() > context_.settings.views_max) {
+    auto oldest = views_.find(*recent_.back());
+    oldest->second.view.evict();
+    account(oldest, now);
+  }
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,60 @@
+#pragma once
+
+// All views of an agent, within its limits. It does no I/O: after each call
+// except `find`, the owner executes `take_output` and resets its timer.
+
+#include "actors/serving/views/view.hpp"
+
+#include <list>
+#include <set>
+#include <unordered_map>
+
+namespace praetor::actors {
+
+class view_table {
+public:
+  view_table(view_settings settings, std::uint64_t seed)
+      : context_{std::move(settings), prng(seed), {}} {}
+  view_table(const view_table&) = delete; // views refer to the context
+  view_table& operator=(const view_table&) = delete;
+
+  /// Returns a cache hit, or nothing.
+  std::optional<view_result> find(const view_query& query, instant now);
+  /// The response will appear in the output under the query's ticket.
+  void add_client(const view_query& query, instant now);
+  void remove_client(const std::string& key, std::uint64_t ticket, instant now);
+  /// Takes the reply to a fetch. That of a canceled fetch is ignored.
+  void on_reply(const std::string& key, std::uint64_t ticket,
+                const remote_reply& reply, instant now);
+  void advance(instant now);
+
+  view_output take_output() { return std::exchange(context_.output, {}); }
+  /// When to call `advance`; `instant::max()` if there are no views.
+  instant next_deadline() const {
+    return deadlines_.empty() ? instant::max() : deadlines_.begin()->first;
+  }
+  std::size_t size() const { return views_.size(); }
+  std::size_t bytes() const { return bytes_; }
+
+private:
+  struct slot {
+    agent_view view;
+    instant deadline{};
+    std::size_t bytes = 0;
+    /// Unset while the view has no snapshot, so that eviction skips it.
+    std::optional<std::list<const std::string*>::iterator> position = {};
+  };
+  using slot_map = std::unordered_map<std::string, slot>;
+
+  void mark_used(const slot& used);
+  void account(slot_map::iterator entry, instant now);
+  void enforce_limits(instant now);
+
+  view_context context_;
+  slot_map views_;
+  std::list<const std::string*> recent_; // keys, the last read first
+  std::set<std::pair<instant, std::string_view>> deadlines_;
+  std::size_t bytes_ = 0;
+};
+
+} // namespace praetor::actors

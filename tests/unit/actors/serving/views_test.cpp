@@ -1,0 +1,197 @@
+#include "actors/serving/views/sent_bodies.hpp"
+#include "actors/serving/views/view_protocol.hpp"
+#include "actors/serving/views/view_table.hpp"
+#include "protocol/base/byte_delta.hpp"
+
+#include <doctest/doctest.h>
+
+namespace praetor::actors::views_test {
+
+using namespace std::chrono_literals;
+
+std::string list_without(const std::set<int>& missing) {
+  std::string list;
+  for (int i = 0; i < 1000; ++i)
+    if (!missing.contains(i))
+      list += "{node-" + std::to_string(i) + std::string(200, '.') + "},";
+  return list;
+}
+
+TEST_CASE("a delta is about as large as the changes, and needs its base") {
+  auto base = list_without({3, 700});
+  auto target = list_without({400, 990});
+  auto delta = make_delta(base, target);
+  CHECK(delta.size() < 1000);
+  CHECK(apply_delta(base, delta) == target);
+  CHECK_FALSE(apply_delta(list_without({}), delta));
+  CHECK_FALSE(apply_delta("", delta));
+  CHECK_FALSE(apply_delta(base, delta.substr(0, delta.size() - 1)));
+}
+
+TEST_CASE("a server makes a delta once, and only from a token's own body") {
+  auto body = [](int missing) {
+    return std::make_shared<const std::string>(list_without({missing}));
+  };
+  sent_bodies sent(1);
+  auto base = sent.encode(body(1), 0, "a", {}).version;
+  CHECK(sent.encode(body(1), 0, "b", {}).version == base);
+  auto delta = sent.encode(body(2), base, "a", {}).delta;
+  CHECK(delta);
+  CHECK(sent.encode(body(2), base, "b", {}).delta == delta);
+  CHECK_FALSE(sent.encode(body(2), base, "stranger", {}).delta);
+  for (char filler = 0; filler < 40; ++filler)
+    sent.encode(std::make_shared<std::string>(1 << 20, filler), 0, "a", {});
+  CHECK(sent.bytes() <= sent_bodies_bytes_max);
+  sent.trim(instant(sent_body_lifetime));
+  CHECK(sent.bytes() == 0);
+}
+
+/// A table, with the test as its clients and its server.
+struct table_fixture {
+  view_table table{{.bytes_max = 100'000, .views_max = 8}, 1};
+  instant now{1h};
+  view_query query{.key = "web", .wait = 1min};
+  std::map<std::uint64_t, view_output::fetch> open; // by ticket
+  std::vector<view_result> results;
+  int fetches = 0;
+  std::vector<http::header> headers{{view_protocol::stamp_header, "1/"}};
+
+  void collect() {
+    auto output = table.take_output();
+    for (auto& fetch : output.fetches) {
+      open[fetch.request.ticket] = fetch;
+      ++fetches;
+    }
+    for (auto ticket : output.canceled)
+      open.erase(ticket);
+    for (auto& [ticket, response] : output.results)
+      results.push_back(response);
+  }
+  void ask(modify_index index = 0) {
+    query.index = index;
+    ++query.request.ticket;
+    table.add_client(query, now);
+    collect();
+  }
+  void reply(int status, modify_index index = 0, std::string body = "[]") {
+    auto fetch = std::ranges::find(
+        open, query.key, [](auto& entry) { return entry.second.key; });
+    REQUIRE(fetch != open.end());
+    table.on_reply(query.key, open.extract(fetch).key(),
+                   {.status = status,
+                    .headers = headers,
+                    .body = std::move(body),
+                    .is_read = true,
+                    .source = {.index = index}},
+                   now);
+    collect();
+  }
+  void pass(span time) {
+    table.advance(now += time);
+    collect();
+  }
+  /// -1 s for a miss.
+  span age() {
+    return table.find(query, now).value_or(view_result{.age = -1s}).age;
+  }
+};
+
+TEST_CASE_FIXTURE(table_fixture, "a thousand blocking queries share a fetch") {
+  query.mode = view_mode::shared;
+  for (int i = 0; i < 1000; ++i)
+    ask(5);
+  CHECK(fetches == 1);
+  pass(shared_fetch_renewal);
+  CHECK(open.size() == 1);
+  ask(5);
+  reply(200, 6);
+  CHECK(results.size() == 1000); // the reply may be older than the last request
+  reply(200, 7);
+  CHECK(results.size() == 1001);
+  CHECK(fetches == 3);
+  CHECK(table.size() == 0);
+}
+
+TEST_CASE_FIXTURE(table_fixture,
+                  "shared queries have their own indexes and waits") {
+  query.mode = view_mode::shared;
+  ask(99);
+  ask(3);
+  reply(200, 5);
+  CHECK(results.size() == 1);
+  query.wait = 2s;
+  ask(5);
+  pass(3s);
+  reply(200, 5);
+  CHECK(results.size() == 2);
+  table.remove_client(query.key, 1, now);
+  collect();
+  CHECK(open.empty());
+}
+
+TEST_CASE_FIXTURE(table_fixture, "a view ages only without a subscription") {
+  ask();
+  reply(200, 5);
+  pass(4min);
+  CHECK(age() == 0s);
+  reply(500);
+  pass(20s);
+  CHECK(age() == 20s);
+  query.limits = {.max_age = 10s, .stale_if_error = 30s};
+  ask();
+  pass(stale_fallback_delay);
+  CHECK(results.back().age == 21s);
+  pass(10s);
+  ask();
+  reply(500);
+  CHECK(results.back().content->response()->status == 500);
+  pass(8s);
+  reply(200, 5);
+  CHECK(age() == 0s);
+}
+
+TEST_CASE_FIXTURE(table_fixture, "a view ends with its token's permissions") {
+  headers.push_back({view_protocol::expiry_header, "10s"});
+  ask();
+  reply(200, 5);
+  SUBCASE("expired") {
+    pass(10s);
+  }
+  SUBCASE("deleted") {
+    reply(403);
+  }
+  SUBCASE("changed") {
+    headers[0].value = "2/";
+    reply(view_protocol::reset_status);
+  }
+  CHECK(age() == -1s);
+}
+
+TEST_CASE_FIXTURE(table_fixture, "a delta that does not fit is fetched whole") {
+  headers.push_back({view_protocol::version_header, "7"});
+  ask();
+  reply(200, 5);
+  headers.push_back({view_protocol::delta_header, "1"});
+  reply(200, 6, make_delta("another base", "another body"));
+  REQUIRE(open.size() == 1);
+  CHECK(open.begin()->second.request.headers.at(0).value == "0");
+}
+
+TEST_CASE_FIXTURE(table_fixture, "views are limited, and dropped when idle") {
+  for (std::size_t size : {10, 20'000, 60'000}) {
+    for (int i = 0; i < 20; ++i) {
+      query.key += 'x';
+      ask();
+      reply(200, 5, std::string(size, 'x'));
+    }
+    CHECK(table.bytes() <= 100'000);
+    CHECK(table.size() == (size == 10 ? 8 : 4));
+    CHECK(open.size() == table.size());
+  }
+  CHECK(results.size() == 60);
+  pass(cached_view_idle_max);
+  CHECK(table.bytes() == 0);
+  CHECK(open.empty());
+}
+
+} // namespace praetor::actors::views_test
