@@ -91,9 +91,12 @@ void keep_first_of_each(std::vector<std::string>& names) {
 /// Words that Consul passes over in files, too: a kind that it does not know
 /// makes a service like any other, and a status none at all.
 void settle_definitions(agent_config& config) {
-  constexpr std::array<std::string_view, 5> kinds = {
-      "", "connect-proxy", "mesh-gateway", "terminating-gateway",
-      "ingress-gateway"};
+  constexpr std::array<std::string_view, 6> kinds = {"",
+                                                     "connect-proxy",
+                                                     "mesh-gateway",
+                                                     "terminating-gateway",
+                                                     "ingress-gateway",
+                                                     "api-gateway"};
   auto settle_status = [&](model::check_definition& check) {
     if (check.status.empty() || model::check_status::is_known(check.status))
       return;

@@ -6,6 +6,8 @@
 #include "http/records/entries/rules.hpp"
 #include "http/records/permissions.hpp"
 #include "http/xds/format_string.hpp"
+#include "http/xds/gateway/listener_tls.hpp"
+#include "http/xds/gateway/route_checks.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
 
@@ -186,13 +188,16 @@ status check_proxy_settings(const settings& proxy) {
 // -- gateways -----------------------------------------------------------------
 
 status check_ingress_listener(const value& gateway, const value& listener) {
-  if (auto rules = xds::read_ingress_tls(gateway, listener); !rules)
-    return rules.failure();
+  auto resolved = xds::read_ingress_listener(gateway, listener);
+  if (!resolved)
+    return resolved.failure();
   auto tls = settings{&listener}.part("TLS");
   if (auto ok = check_tls(tls); !ok)
     return within("TLS", ok);
-  bool has_tls =
-      tls.flag("Enabled") || settings{&gateway}.part("TLS").flag("Enabled");
+  bool has_tls = resolved->is_enabled;
+  for (auto& service : elements_of(member_of(listener, "Services")))
+    has_tls =
+        has_tls || !xds::read_service_sds(service, *resolved)->name.empty();
   if (!has_tls && *xds::read_tls_rules(tls) != xds::tls_rules{})
     return bad_input("TLS.Enabled: must be true for TLSMinVersion, "
                      "TLSMaxVersion and CipherSuites to take effect");
@@ -202,8 +207,6 @@ status check_ingress_listener(const value& gateway, const value& listener) {
 
 status check_ingress(const value& gateway) {
   settings entry{&gateway};
-  if (auto rules = xds::read_ingress_tls(gateway, nullptr); !rules)
-    return rules.failure();
   return first_failure(
       {within("TLS", check_tls(entry.part("TLS"))),
        within("Defaults", check_passive(entry.part("Defaults"))),
@@ -211,6 +214,37 @@ status check_ingress(const value& gateway) {
                [&](auto& listener) {
                  return check_ingress_listener(gateway, listener);
                })});
+}
+
+status check_api_gateway(const value& gateway) {
+  auto check_listener = [&](const value& listener) -> status {
+    if (auto tls = xds::read_api_listener(gateway, listener); !tls)
+      return tls.failure();
+    return at_most({&listener}, "MaxRequestHeadersKB",
+                   xds::request_headers_kb_max);
+  };
+  return first_failure(
+      {within("TLS", check_tls(settings{&gateway}.part("TLS"))),
+       each_of(member_of(gateway, "Listeners"), "Listeners", check_listener)});
+}
+
+status check_gateway_route(const value& route, pattern_checker& patterns) {
+  auto check_pattern = [&](const value& condition) {
+    return xds::text_of(condition, "Match") == "regex"
+               ? patterns.check(condition, "Value")
+               : status();
+  };
+  auto check_patterns = [&](const value& match) {
+    return first_failure(
+        {within("Path", check_pattern(member_of(match, "Path"))),
+         each_of(member_of(match, "Headers"), "Headers", check_pattern),
+         each_of(member_of(match, "Query"), "Query", check_pattern)});
+  };
+  // The limits on patterns come first, because the second check has none.
+  auto ok = each_of(member_of(route, "Rules"), "Rules", [&](auto& rule) {
+    return each_of(member_of(rule, "Matches"), "Matches", check_patterns);
+  });
+  return ok ? xds::check_http_route(route) : ok;
 }
 
 // `entry` is as the API shows it, and so as proxies read it.
@@ -222,6 +256,10 @@ status check_fields(model::entry_kind kind, const value& entry) {
     return check_proxy_settings({&entry, &member_of(entry, "Config")});
   case model::entry_kind::mesh:
     return check_mesh({&entry});
+  case model::entry_kind::api_gateway:
+    return check_api_gateway(entry);
+  case model::entry_kind::http_route:
+    return check_gateway_route(entry, patterns);
   case model::entry_kind::ingress_gateway:
     return check_ingress(entry);
   case model::entry_kind::terminating_gateway:

@@ -167,6 +167,7 @@ void add_cluster(plan& to, const cluster& wanted) {
                              message()));
   if (wanted.tls)
     made.embed(envoy::cluster::transport_socket, *wanted.tls);
+  made.merge(wanted.extra_fields);
   add_limits(made, wanted.how);
   add_balancer(to, made, wanted.balancer);
   choose_protocol(made, wanted.protocol);

@@ -47,6 +47,7 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
     return waits;
   auto kind = text_of(given, "Kind");
   auto* planner = kind == "connect-proxy"         ? plan_sidecar
+                  : kind == "api-gateway"         ? plan_api_gateway
                   : kind == "ingress-gateway"     ? plan_ingress_gateway
                   : kind == "terminating-gateway" ? plan_terminating_gateway
                   : kind == "mesh-gateway"        ? plan_mesh_gateway
@@ -54,7 +55,7 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
   if (!planner)
     return bad_input("the service " + id + " is " +
                      (kind.empty() ? "not a proxy" : "of kind " + kind) +
-                     "; only sidecar proxies and ingress, terminating and mesh "
+                     "; only sidecar proxies and "
                      "gateways are supported");
   auto& proxy = member_of(given, "Proxy");
   auto service = planner == plan_sidecar

@@ -1,12 +1,13 @@
-// The configurations of gateways. An ingress gateway leads clients from outside
-// into the mesh. A terminating gateway stands for services outside it. A mesh
-// gateway passes connections between datacenters by the name in their TLS,
-// which it cannot read any further.
+// The configurations of gateways within the mesh. A terminating gateway stands
+// for services outside it. A mesh gateway passes connections between
+// datacenters by the name in their TLS, which it cannot read any further.
+// Ingress and API gateways are in gateway/.
 
 #include "http/uri.hpp"
+#include "http/xds/envoy/gateway.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/route.hpp"
-#include "http/xds/plan.hpp"
+#include "http/xds/gateway/public_listener.hpp"
 #include "http/xds/routes.hpp"
 
 namespace praetor::http::xds {
@@ -14,31 +15,6 @@ namespace praetor::http::xds {
 using protobuf::message;
 
 namespace {
-
-using link_list = std::vector<const boost::json::value*>;
-
-// Addresses and ports, each with its name.
-std::map<std::pair<std::string, int>, std::string> bindings_of(const plan& to) {
-  std::map<std::pair<std::string, int>, std::string> out;
-  auto add = [&](std::string_view name, const settings& one) {
-    out.try_emplace({one.text("Address", "0.0.0.0"), one.port("Port")}, name);
-  };
-  auto add_all = [&](const boost::json::value& all) {
-    if (all.is_object())
-      for (auto& one : all.get_object())
-        add(one.key(), settings{&all}.part(one.key()));
-  };
-  bool binds_default = true;
-  for (std::string prefix : {"envoy_gateway_", "envoy_mesh_gateway_"}) {
-    binds_default = binds_default && !to.own.flag(prefix + "no_default_bind");
-    add_all(to.own.value(prefix + "bind_addresses"));
-    if (to.own.flag(prefix + "bind_tagged_addresses"))
-      add_all(member_of(to.registration, "TaggedAddresses"));
-  }
-  if (binds_default)
-    add("default", {&to.registration});
-  return out;
-}
 
 message for_server_name(const std::string& name, message chain) {
   return message().embed(
@@ -51,15 +27,8 @@ message for_server_name(const std::string& name, message chain) {
 // A connection for any other name meets a chain without filters, and is closed.
 void listen_by_names(plan& to, message chains) {
   chains.embed(envoy::listener::filter_chains, message())
-      .embed(
-          envoy::listener::listener_filters,
-          message()
-              .string(envoy::listener_filter::name,
-                      "envoy.filters.listener.tls_inspector")
-              .any(envoy::listener_filter::typed_config,
-                   type_name("filters.listener.tls_inspector.v3.TlsInspector"),
-                   message()));
-  for (auto& [place, name] : bindings_of(to))
+      .merge(sni_inspection());
+  for (auto& [place, name] : gateway_bindings(to))
     add_listener(to, name, place.first, place.second, direction::inbound,
                  chains);
 }
@@ -76,12 +45,11 @@ std::string service_of(const boost::json::value& link) {
 // What a gateway's entry says of one service, or of all.
 settings listed_service(const boost::json::value& list,
                         const std::string& name) {
-  settings out;
   for (auto& wanted : {name, std::string("*")})
     for (auto& one : elements_of(list))
       if (text_of(one, "Name") == wanted)
-        out.add(one);
-  return out;
+        return {&one};
+  return {};
 }
 
 // A service in our datacenter, and each of its subsets.
@@ -99,65 +67,39 @@ std::vector<destination> destinations_of(plan& to, const std::string& service,
   return out;
 }
 
-std::vector<std::string> domains_of(const boost::json::value& link, int port) {
-  std::set<std::string> out;
-  for (auto& one : elements_of(member_of(link, "Hosts"))) {
-    std::string host(one.is_string() ? one.get_string().subview() : "*");
-    out.insert(host);
-    if (host != "*" && host.find(':') == host.npos)
-      out.insert(host + ":" + std::to_string(port));
-  }
-  if (out.empty())
-    return {service_of(link) + ".ingress.*"};
-  return {out.begin(), out.end()};
+// A resolver's ConnectTimeout overrides the gateway's connect_timeout_ms. The
+// limits are the UpstreamConfig.Defaults of the gateway's service-defaults.
+cluster gateway_cluster(plan& to, const std::string& name,
+                        const instances& places,
+                        const settings& resolver = {}) {
+  cluster wanted{name, {&places}};
+  wanted.connect_ms = resolver.milliseconds("ConnectTimeout");
+  if (wanted.connect_ms == 0)
+    wanted.connect_ms = to.own.number("connect_timeout_ms").value_or(0);
+  wanted.how = to.own.part("UpstreamConfig").part("Defaults");
+  for (auto* limits : to.own.values("limits"))
+    wanted.how.add(*limits);
+  wanted.balancer = resolver.part("LoadBalancer");
+  return wanted;
 }
 
-void add_ingress_listener(plan& to, int port, const link_list& links) {
-  auto& entry = to.mesh.entry("ingress-gateway", to.service);
-  auto listeners = elements_of(member_of(entry, "Listeners"));
-  auto found = std::ranges::find_if(listeners, [&](auto& candidate) {
-    return settings{&candidate}.port("Port") == port;
-  });
-  if (found == listeners.end())
-    return; // whether it has TLS is not known yet
-  settings listener{&*found};
-  auto tls = read_ingress_tls(entry, *found);
-  if (!tls)
-    return to.fail_closed(tls.failure().text,
-                          "port " + std::to_string(port) + " is closed");
-  auto protocol = text_of(*links.front(), "Protocol");
-  auto name = "ingress_upstream_" + std::to_string(port);
-  message chain, hosts;
-  for (auto* link : links) {
-    auto service = service_of(*link);
-    upstream one{service, listed_service(listener.value("Services"), service),
-                 to.mesh.chain_of(service)};
-    one.how.add(member_of(entry, "Defaults"));
-    if (!one.chain ||
-        has_requests(one.chain->protocol) != has_requests(protocol))
-      continue;
-    add_clusters(to, one, one.chain->protocol);
-    auto* only = std::get_if<resolver>(&one.chain->nodes.at(one.chain->start));
-    if (has_requests(protocol))
-      hosts.merge(virtual_host(service, domains_of(*link, port),
-                               upstream_routes(to.mesh, *one.chain, protocol),
-                               one.how));
-    else if (only)
-      chain = forward_connections(
-          to, one.chain->destinations.at(only->target).name, name);
-  }
-  if (has_requests(protocol))
-    chain = forward_requests(to, name, hosts, name);
-  to.listener_guard.clear();
-  if (listener.part("TLS").flag("Enabled") ||
-      truth_of(member_of(entry, "TLS"), "Enabled")) {
-    auto socket = public_tls_server(*tls, protocol);
-    to.listener_guard = socket.bytes();
-    chain.embed(envoy::filter_chain::transport_socket, socket);
-  }
-  for (auto& [place, unused] : bindings_of(to))
-    add_listener(to, protocol, place.first, port, direction::outbound,
-                 message().embed(envoy::listener::filter_chains, chain));
+// The cluster fields for connections that leave the datacenter or the mesh.
+message remote_keepalive(const plan& to) {
+  const std::string prefix = "envoy_gateway_remote_tcp_";
+  if (!to.own.flag(prefix + "enable_keepalive"))
+    return {};
+  message keepalive;
+  for (auto [key, field] :
+       {std::pair("keepalive_probes", envoy::tcp_keepalive::keepalive_probes),
+        std::pair("keepalive_time", envoy::tcp_keepalive::keepalive_time),
+        std::pair("keepalive_interval",
+                  envoy::tcp_keepalive::keepalive_interval)})
+    if (auto number = to.own.number(prefix + key).value_or(0))
+      keepalive.wrapper(field, number);
+  return message().embed(
+      envoy::cluster::upstream_connection_options,
+      message().embed(envoy::upstream_connection_options::tcp_keepalive,
+                      keepalive));
 }
 
 // The filter chains for one service outside the mesh.
@@ -171,7 +113,15 @@ message terminate(plan& to, const boost::json::value& link) {
   }
   auto certificate = "leaf:" + service;
   add_certificate(to, certificate, *own);
-  auto how = to.mesh.settings_of(service);
+  // The gateway's own limit overrides proxy-defaults, but not the service's.
+  constexpr const char* size_key = "max_request_headers_kb";
+  const boost::json::value header_limit =
+      boost::json::object{{size_key, to.own.value(size_key)}};
+  auto how = to.mesh.settings_of(
+      service,
+      settings{&to.mesh.entry("service-defaults", service)}.number(size_key)
+          ? settings()
+          : settings{&header_limit});
   auto safeguards = to.mesh.safeguards_of(how);
   if (auto ok = check_linked_service({&link}); !ok)
     safeguards.inbound_fault = ok.failure().text;
@@ -188,13 +138,15 @@ message terminate(plan& to, const boost::json::value& link) {
     action.duration_ms(envoy::route_action::timeout, time);
   message chains;
   for (auto& one : destinations_of(to, service, resolver)) {
-    cluster made{one.name,
-                 {&to.mesh.instances_of(one)},
-                 how.text("protocol"),
-                 resolver.milliseconds("ConnectTimeout"),
-                 to.own,
-                 resolver.part("LoadBalancer")};
-    if (!text_of(link, "CAFile").empty())
+    auto made =
+        gateway_cluster(to, one.name, to.mesh.instances_of(one), resolver);
+    made.protocol = how.text("protocol");
+    made.extra_fields = remote_keepalive(to);
+    if (auto timeout = how.number("local_connect_timeout_ms").value_or(0);
+        timeout != 0 && resolver.milliseconds("ConnectTimeout") == 0)
+      made.connect_ms = timeout;
+    if (!text_of(link, "CAFile").empty() &&
+        is_server_name(text_of(link, "SNI")))
       made.tls = outside_tls_client({&link});
     add_cluster(to, made);
     chains.merge(for_server_name(
@@ -219,14 +171,8 @@ bool lacks_extension(plan& to) {
 
 } // namespace
 
-void plan_ingress_gateway(plan& to) {
-  if (lacks_extension(to) || closes(to, to.safeguards.outbound_fault))
-    return;
-  std::map<int, link_list> by_port;
-  for (auto& one : links_of(to))
-    by_port[settings{&one}.port("Port")].push_back(&one);
-  for (auto& [port, links] : by_port)
-    add_ingress_listener(to, port, links);
+bool is_entrance_closed(plan& to) {
+  return lacks_extension(to) || closes(to, to.safeguards.outbound_fault);
 }
 
 void plan_terminating_gateway(plan& to) {
@@ -249,12 +195,14 @@ void plan_mesh_gateway(plan& to) {
       std::string service(each.key());
       auto resolver = listed_service(resolvers, service);
       for (auto& one : destinations_of(to, service, resolver))
-        if (auto& proxies = to.mesh.proxies_of(one); !proxies.empty())
-          add_cluster(to, {one.name,
-                           {&proxies},
-                           {},
-                           resolver.milliseconds("ConnectTimeout"),
-                           to.own});
+        if (auto& proxies = to.mesh.proxies_of(one); !proxies.empty()) {
+          auto wanted = gateway_cluster(to, one.name, proxies, resolver);
+          // The gateway cannot read the requests that it would have to hash.
+          if (auto policy = wanted.balancer.text("Policy");
+              policy == "ring_hash" || policy == "maglev")
+            wanted.balancer = {};
+          add_cluster(to, wanted);
+        }
     }
   // The name chooses the cluster, so a new service changes no listener.
   auto by_name =
@@ -270,7 +218,9 @@ void plan_mesh_gateway(plan& to) {
       others.emplace(one.get_string());
   for (auto& there : others) {
     auto name = to.mesh.sni_of(there);
-    add_cluster(to, {name, {&to.mesh.gateways_of(there)}, {}, 0, to.own});
+    auto wanted = gateway_cluster(to, name, to.mesh.gateways_of(there));
+    wanted.extra_fields = remote_keepalive(to);
+    add_cluster(to, wanted);
     chains.merge(for_server_name(
         "*." + name,
         forward_connections(to, name, "mesh_gateway_remote." + there)));

@@ -81,7 +81,8 @@ std::optional<message> access_log(plan& to) {
 // Routes are told apart from the filter, so that a change takes no connection
 // down.
 message request_chain(plan& to, const std::string& name, const message& hosts,
-                      message manager, std::string_view guard = {}) {
+                      message manager, std::string_view guard = {},
+                      const settings& service = {}) {
   auto routes = message().string(envoy::route_configuration::name, name);
   if (truth_of(to.mesh.entry("mesh", "mesh"), "ValidateClusters"))
     routes.wrapper(envoy::route_configuration::validate_clusters, 1);
@@ -99,7 +100,9 @@ message request_chain(plan& to, const std::string& name, const message& hosts,
           message().string(envoy::upgrade_config::upgrade_type, "websocket"));
   if (auto log = access_log(to))
     manager.embed(envoy::http_connection_manager::access_log, *log);
-  if (auto size = to.own.number("max_request_headers_kb").value_or(0))
+  constexpr const char* size_key = "max_request_headers_kb";
+  if (auto size = service.number(size_key).value_or(
+          to.own.number(size_key).value_or(0)))
     manager.wrapper(envoy::http_connection_manager::max_request_headers_kb,
                     std::min(size, request_headers_kb_max));
   if (auto given = to.hatch(to.own, "envoy_listener_tracing_json", "Tracing"))
@@ -125,8 +128,7 @@ bool has_path_rule(const std::vector<permission>& permissions) {
 
 // The fields of an HttpConnectionManager that prepare a request for intentions
 // and for the service.
-message normalization_of(const guarded_service& wanted) {
-  auto& rules = wanted.requests;
+message normalization_of(const request_rules& rules, bool merges) {
   message fields;
   // The service learns who calls, and believes no header of the client.
   if (!rules.removes_client_certificate)
@@ -140,8 +142,7 @@ message normalization_of(const guarded_service& wanted) {
   fields
       .wrapper(envoy::http_connection_manager::normalize_path,
                rules.normalizes_path)
-      .boolean(envoy::http_connection_manager::merge_slashes,
-               merges_slashes(wanted))
+      .boolean(envoy::http_connection_manager::merge_slashes, merges)
       .varint(envoy::http_connection_manager::path_with_escaped_slashes_action,
               rules.escaped_slashes);
   if (rules.underscores != 0)
@@ -181,7 +182,8 @@ message guard_requests(plan& to, const guarded_service& wanted) {
       envoy::virtual_host::typed_per_filter_config, access_filter,
       protobuf::pack_any(type_name("filters.http.rbac.v3.RBACPerRoute"),
                          rules.bytes()));
-  auto normalization = normalization_of(wanted);
+  auto normalization =
+      normalization_of(wanted.requests, merges_slashes(wanted));
   to.listener_guard += wanted.name + normalization.bytes();
   message manager;
   manager
@@ -192,7 +194,7 @@ message guard_requests(plan& to, const guarded_service& wanted) {
                     message().embed(envoy::http_rbac_filter::rules, message())))
       .merge(normalization);
   return request_chain(to, wanted.name, virtual_host(wanted.name, {"*"}, host),
-                       manager, rules.bytes());
+                       manager, rules.bytes(), wanted.how);
 }
 
 } // namespace
@@ -267,6 +269,18 @@ message forward_requests(plan& to, const std::string& name,
       to, name, hosts,
       message().string(envoy::http_connection_manager::stat_prefix,
                        statistics));
+}
+
+message forward_external_requests(plan& to, const std::string& name,
+                                  const message& hosts,
+                                  const settings& listener) {
+  auto rules = to.safeguards.requests;
+  rules.removes_client_certificate = true; // external clients have none
+  return request_chain(
+      to, name, hosts,
+      normalization_of(rules, rules.merges_slashes.value_or(false))
+          .string(envoy::http_connection_manager::stat_prefix, name),
+      {}, listener);
 }
 
 message guard_connections(plan& to,

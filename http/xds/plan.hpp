@@ -39,6 +39,7 @@ struct plan {
 };
 
 void plan_sidecar(plan& to);
+void plan_api_gateway(plan& to);
 void plan_ingress_gateway(plan& to);
 void plan_terminating_gateway(plan& to);
 void plan_mesh_gateway(plan& to);
@@ -51,9 +52,10 @@ void add_roots(plan& to, const authority& trust);
 void add_certificate(plan& to, const std::string& name, const identity& own);
 /// Takes clients with a certificate of the mesh.
 protobuf::message mutual_tls_server(plan& to, const std::string& certificate);
-/// Takes any client.
+/// Takes any client. `certificates` are fields of a CommonTlsContext.
 protobuf::message public_tls_server(const tls_rules& rules,
-                                    std::string_view protocol);
+                                    std::string_view protocol,
+                                    const protobuf::message& certificates);
 /// The server has to prove one of these names.
 protobuf::message mutual_tls_client(const tls_rules& rules,
                                     const std::string& sni,
@@ -71,6 +73,7 @@ struct cluster {
   settings how = {};            // limits, passive checks
   settings balancer = {};
   std::optional<protobuf::message> tls = {};
+  protobuf::message extra_fields = {};
 };
 void add_cluster(plan& to, const cluster& wanted);
 /// Leads to the proxy's own service.
@@ -97,6 +100,11 @@ protobuf::message forward_connections(plan& to, const std::string& cluster,
 protobuf::message forward_requests(plan& to, const std::string& name,
                                    const protobuf::message& hosts,
                                    const std::string& statistics);
+/// For an API gateway, whose routes decide what is exposed: requests are
+/// normalized first. `listener` may limit the size of their headers.
+protobuf::message forward_external_requests(plan& to, const std::string& name,
+                                            const protobuf::message& hosts,
+                                            const settings& listener);
 /// Lets in whom intentions allow every connection, and leads nowhere yet.
 protobuf::message guard_connections(plan& to,
                                     const std::vector<permission>& permissions);

@@ -217,16 +217,8 @@ message route_to(mesh& all, const chain& in, const route& from,
   if (auto retries = retries_of(from, later); !retries.bytes().empty())
     action.embed(envoy::route_action::retry_policy, retries);
   add_hash_policies(action, resolvers.part("LoadBalancer"));
-  bool ignores_case = entry.part("Match").part("HTTP").flag("CaseInsensitive");
-  auto pattern = from.match;
-  // Envoy's case_sensitive does not apply to regular expressions.
-  if (ignores_case && pattern.path.how == text_pattern::form::regex)
-    pattern.path.text.insert(0, "(?i)");
-  auto match = match_of(pattern);
-  if (ignores_case)
-    match.wrapper(envoy::route_match::case_sensitive, 0);
   auto out = message()
-                 .embed(envoy::route::match, match)
+                 .embed(envoy::route::match, request_match(from.match))
                  .embed(envoy::route::route, action);
   change_headers(out, later, of_route);
   return out;
@@ -274,22 +266,47 @@ void add_hash_policies(message& action, const settings& balancer) {
   }
 }
 
-message upstream_routes(mesh& all, const chain& by, std::string_view protocol) {
+message request_match(request_pattern pattern) {
+  if (!pattern.path.ignores_case)
+    return match_of(pattern);
+  // Envoy's case_sensitive does not apply to regular expressions.
+  if (pattern.path.how == text_pattern::form::regex)
+    pattern.path.text.insert(0, "(?i)");
+  return match_of(pattern).wrapper(envoy::route_match::case_sensitive, 0);
+}
+
+void change_route_headers(message& route, const settings& how) {
+  change_headers(route, how, of_route);
+}
+
+std::vector<std::pair<route, message>> chain_routes(mesh& all, const chain& by,
+                                                    std::string_view protocol) {
+  std::vector<std::pair<route, message>> encoded;
+  auto add = [&](route step, const settings& entry) {
+    step.match.path.ignores_case =
+        entry.part("Match").part("HTTP").flag("CaseInsensitive");
+    encoded.emplace_back(step, route_to(all, by, step, protocol, entry));
+  };
   auto* routes = std::get_if<std::vector<route>>(&by.nodes.at(by.start));
-  if (!routes)
-    return message().embed(envoy::virtual_host::routes,
-                           route_to(all, by, {.next = by.start}, protocol, {}));
+  if (!routes) {
+    add({.next = by.start}, {});
+    return encoded;
+  }
   auto& given = member_of(all.entry("service-router", by.service), "Routes");
-  message host;
   for (std::size_t i = 0; i < routes->size(); ++i)
     if ((*routes)[i].is_valid)
-      host.embed(
-          envoy::virtual_host::routes,
-          route_to(all, by, (*routes)[i], protocol, element_at(given, i)));
+      add((*routes)[i], element_at(given, i));
     else
       all.ignored_setting = "service-router " + by.service + ": Routes[" +
                             std::to_string(i) +
                             "] is not valid, and is skipped";
+  return encoded;
+}
+
+message upstream_routes(mesh& all, const chain& by, std::string_view protocol) {
+  message host;
+  for (auto& [unused, encoded] : chain_routes(all, by, protocol))
+    host.embed(envoy::virtual_host::routes, encoded);
   return host;
 }
 

@@ -15,6 +15,14 @@ protobuf::message upstream_routes(mesh& all, const chain& by,
 protobuf::message one_route(const request_pattern& what,
                             const protobuf::message& action);
 
+/// The routes of `upstream_routes`, each with its config.route.v3.Route.
+std::vector<std::pair<route, protobuf::message>>
+chain_routes(mesh& all, const chain& by, std::string_view protocol);
+/// config.route.v3.RouteMatch.
+protobuf::message request_match(request_pattern pattern);
+/// Adds the RequestHeaders and ResponseHeaders of `how` to a route.
+void change_route_headers(protobuf::message& route, const settings& how);
+
 /// A route configuration's field with one virtual host. `how` may change the
 /// headers of all its requests and responses.
 protobuf::message virtual_host(const std::string& name,

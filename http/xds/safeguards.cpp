@@ -1,7 +1,7 @@
 #include "http/xds/safeguards.hpp"
 
 #include "http/xds/from_json.hpp"
-#include "http/xds/proxy.hpp"
+#include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
 
 #include <algorithm>
@@ -159,25 +159,12 @@ status check_public_listener(const settings& proxy) {
 }
 
 status check_linked_service(const settings& link) {
+  if (!is_server_name(link.text("SNI")))
+    return bad_input("SNI: must have at most 255 bytes, and no NUL");
   if (!link.text("SNI").empty() && link.text("CAFile").empty())
     return bad_input(
         "SNI: requires CAFile, without which the gateway does not use TLS");
   return {};
-}
-
-result<tls_rules> read_ingress_tls(const boost::json::value& gateway,
-                                   const boost::json::value& listener) {
-  settings owners{&listener, &gateway};
-  auto tls = owners.part("TLS");
-  for (auto& service : elements_of(member_of(listener, "Services")))
-    owners.add(service);
-  // Entries that Nomad wrote to Consul have an empty SDS object.
-  auto sds = owners.part("TLS").part("SDS");
-  if (!sds.value("ClusterName").is_null() ||
-      !sds.value("CertResource").is_null())
-    return bad_input("TLS.SDS: not supported");
-  auto rules = read_tls_rules(tls);
-  return rules ? rules : bad_input("TLS." + rules.failure().text);
 }
 
 result<unsigned> read_socket_mode(const settings& upstream) {

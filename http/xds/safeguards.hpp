@@ -59,10 +59,6 @@ status check_public_listener(const settings& proxy);
 /// Fails if an element of a terminating gateway's Services asks for TLS and
 /// would get none.
 status check_linked_service(const settings& link);
-/// The TLS of an ingress listener. Fails if it, its gateway or one of its
-/// services takes certificates from SDS.
-result<tls_rules> read_ingress_tls(const boost::json::value& gateway,
-                                   const boost::json::value& listener);
 
 /// An upstream's LocalBindSocketMode; 0 if it has none.
 result<unsigned> read_socket_mode(const settings& upstream);

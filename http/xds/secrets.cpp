@@ -2,6 +2,7 @@
 // connection.
 
 #include "http/xds/envoy/core.hpp"
+#include "http/xds/envoy/gateway.hpp"
 #include "http/xds/envoy/tls.hpp"
 #include "http/xds/plan.hpp"
 
@@ -93,10 +94,9 @@ message mutual_tls_server(plan& to, const std::string& certificate) {
                    1));
 }
 
-message public_tls_server(const tls_rules& rules, std::string_view protocol) {
-  auto common = context_with(rules).embed(
-      envoy::common_tls_context::tls_certificate_sds_secret_configs,
-      secret_named(own_certificate));
+message public_tls_server(const tls_rules& rules, std::string_view protocol,
+                          const message& certificates) {
+  auto common = context_with(rules).merge(certificates);
   if (is_http2(protocol))
     common.string(envoy::common_tls_context::alpn_protocols, "h2");
   if (has_requests(protocol))
@@ -142,9 +142,11 @@ message outside_tls_client(const settings& link) {
   auto trusted = message().embed(
       envoy::certificate_validation_context::trusted_ca, file("CAFile"));
   if (!sni.empty())
-    trusted.embed(
-        envoy::certificate_validation_context::match_typed_subject_alt_names,
-        subject_named(envoy::san_type::dns, sni));
+    for (auto type : {envoy::san_type::dns, envoy::san_type::uri,
+                      envoy::san_type::ip_address})
+      trusted.embed(
+          envoy::certificate_validation_context::match_typed_subject_alt_names,
+          subject_named(type, sni));
   auto common =
       message().embed(envoy::common_tls_context::validation_context, trusted);
   if (!link.text("CertFile").empty())

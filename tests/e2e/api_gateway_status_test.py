@@ -22,7 +22,9 @@ def http_route(node, section="", service=None, **more):
 
 @test("conditions follow gateways, routes, services and certificates")
 def derived(binary, home):
-    node = Cluster(binary, home, size=1).nodes[0]
+    node = Cluster(binary, home, size=1, config={
+        "service": {"name": "edge", "kind": "api-gateway"}}).nodes[0]
+    equal(node.get("/v1/agent/service/edge")["Kind"], "api-gateway")
     equal(http_route(node), ["Accepted False InvalidDiscoveryChain",
                              "Bound False GatewayNotFound"])
     define(node, "api-gateway", "edge", Listeners=LISTENERS)

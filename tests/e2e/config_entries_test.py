@@ -44,8 +44,7 @@ ENTRIES = [
                                     "MaxConnections": 7}]}]),
     entry("terminating-gateway", "out",
           Services=[{"Name": "mail", "DisableAutoHostRewrite": True}]),
-    entry("tcp-route", Parents=PARENTS, Services=[{"Name": "db"}],
-          Status={"Conditions": None}),
+    entry("tcp-route", Parents=PARENTS, Services=[{"Name": "db"}]),
     entry("jwt-provider", ClockSkewSeconds=30, JSONWebKeySet={
         "Remote": {"URI": "https://127.0.0.1:1", "CacheDuration": 10**9}}),
     {"Kind": "mesh", "TransparentProxy": {"MeshDestinationsOnly": False},
@@ -72,7 +71,8 @@ CURRENT_ENTRIES = [
 def read_back(node, written):
     found = node.get(
         f"/v1/config/{written['Kind']}/{written.get('Name', 'mesh')}")
-    return {key: found[key] for key in found if not key.endswith("Index")}
+    return {key: found[key] for key in found
+            if not key.endswith(("Index", "Status"))}
 
 
 @test("entries read back as written, also from the log and from a snapshot")

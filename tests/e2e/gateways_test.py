@@ -3,9 +3,11 @@
 datacenters."""
 
 import ssl
+import types
 
 from cluster import certificates
-from node import Node, contains, equal, main, read_answer, test, until
+from gateway_support import ask_tls, sds, sds_clusters, sds_server
+from node import Node, contains, equal, main, read_answer, run, test, until
 from proxies import (
     Proxy,
     Service,
@@ -17,6 +19,9 @@ from proxies import (
     register,
 )
 
+DEFAULT_DENY = {"acl": {"enabled": True, "default_policy": "deny",
+                        "tokens": {"master": "root", "default": "root"}}}
+
 
 def gateway(node, kind, number, token=""):
     return Sidecar(node, None, number, f"-gateway={kind}", "-register",
@@ -25,7 +30,7 @@ def gateway(node, kind, number, token=""):
 
 @test("an ingress gateway leads to services by port and by host, with TLS")
 def ingress(binary):
-    node = Node(binary).start()
+    node = Node(binary, config={"alt_domain": "test"}).start()
     define(node, "service-defaults", "web", Protocol="http")
     register(node, "db", 8080, 21000)
     register(node, "web", 8081, 21001)
@@ -50,11 +55,84 @@ def ingress(binary):
                                server_hostname="shop.example") as client:
             client.sendall(b"GET / HTTP/1.1\r\nHost: shop.example:9002\r\n\r\n")
             equal(read_answer(client), (200, b"web /"))
+        trust.wrap_socket(node.connect(9002),
+                          server_hostname="web.ingress.test").close()
         intend(node, "ingress-gateway", "db", "deny")
         until("it is denied", lambda: not answers(node, 9000))
         equal({one["Destination"]: one["Decision"]
                for one in node.get("/v1/connect/topology")},
               {"db": "deny", "web": "allow"})
+
+
+@test("an ingress gateway serves SDS certificates, routers and gRPC")
+def ingress_features(binary):
+    node = Node(binary, config=DEFAULT_DENY).start()
+    served = sds_server(node, "default.test", "shop.test")
+    define(node, "proxy-defaults", "global",
+           Config={"protocol": "http", **sds_clusters(node.address, "sds")})
+    define(node, "service-defaults", "rpc", Protocol="grpc")
+    define(node, "service-router", "shop", Routes=[{
+        "Match": {"HTTP": {"PathPrefix": "/"}},
+        "Destination": {"Service": "web", "PrefixRewrite": "/shop/"}}])
+    register(node, "web", 8080, 21000)
+    register(node, "rpc", 8502, 21001)  # the agent's own gRPC server
+    intend(node, "ingress-gateway", "*", "allow")
+    shop = {"Name": "shop", "Hosts": ["shop.test"], "RequestHeaders": {
+        "Set": {"X-Client": "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%"}}}
+    define(node, "ingress-gateway", "ingress-gateway", Listeners=[
+        {"Port": 9000, "Protocol": "http", "TLS": sds("default.test"),
+         "Services": [{"Name": "*"}, {**shop, "TLS": sds("shop.test", "")}]},
+        {"Port": 9001, "Protocol": "http",
+         "Services": [{"Name": "web"}, {**shop, "TLS": sds("shop.test")}]},
+        {"Port": 9002, "Protocol": "grpc",
+         "Services": [{"Name": "rpc", "Hosts": ["*"]}]}])
+    token = node.put("/v1/acl/token", {"ServiceIdentities": [
+        {"ServiceName": "ingress-gateway"}]}).json()["SecretID"]
+    with Service(node, "web", 8080) as web, Sidecar(node, "web", 0), \
+            Sidecar(node, "rpc", 1), gateway(node, "ingress", 2, token):
+        until("the listener's certificate", lambda: ask_tls(
+            node, 9000, "web.ingress.consul") == (served["default.test"].der,
+                                                  "web /"))
+        for port in 9000, 9001:
+            until("the service's certificate", lambda at=port: ask_tls(
+                node, at, "shop.test") == (served["shop.test"].der,
+                                           "web /shop/"))
+        contains(web.seen[-1]["X-Client"], "127.")
+        equal(answers(node, 9001, Host="web.ingress.consul"), "web /")
+        equal(ask(node, 9001, Host="shop.test")[0], 404)
+        until("a gRPC response", lambda: "grpc-status: 12" in run(
+            "curl", "-si", "--noproxy", "*", "--http2-prior-knowledge", "-d",
+            "", "-H", "Content-Type: application/grpc",
+            f"http://{node.address}:9002/no.Such/Method").out)
+
+
+@test("a terminating gateway applies the subsets and settings of its services")
+def terminating_settings(binary):
+    node = Node(binary).start()
+    define(node, "service-defaults", "old", Protocol="http",
+           MaxRequestHeadersKB=8)
+    # As in Consul, the subset's filter must also match the gateway.
+    define(node, "service-resolver", "old", DefaultSubset="v2", Subsets={
+        "v2": {"Filter": "Service.ID != v1"}})
+    register(node, "web", 8083, 21000, [("old", 9191)])
+    localhost = types.SimpleNamespace(address="127.0.0.1")
+    with Service(localhost, "v2", 0) as new, Sidecar(node, "web", 0), \
+            gateway(node, "terminating", 1) as end:
+        until("it listens without services",
+              lambda: ":8443" in end.ask_admin("/listeners"))
+        # The health check would take up to ten seconds to pass.
+        node.put("/v1/agent/check/deregister/service:terminating-gateway")
+        for name, address, port in (
+                ("v1", node.address, 8080),
+                ("v2", "localhost", new.server.server_port)):
+            node.put("/v1/agent/service/register", {
+                "ID": name, "Name": "old", "Address": address, "Port": port})
+        define(node, "terminating-gateway", "terminating-gateway",
+               Services=[{"Name": "old"}])
+        until("the subset", lambda: answers(node, 9191) == "v2 /")
+        equal({answers(node, 9191) for _ in range(4)}, {"v2 /"})
+        equal(new.seen[-1]["Host"], "localhost")
+        equal(ask(node, 9191, Big="x" * 9000)[0], 431)
 
 
 @test("a terminating gateway stands for services outside the mesh, each with "
@@ -88,9 +166,7 @@ def terminating(binary, home):
 
 @test("gateways work with the least rights that the manual names")
 def with_tokens(binary):
-    node = Node(binary, config={"acl": {
-        "enabled": True, "default_policy": "deny",
-        "tokens": {"master": "root", "default": "root"}}}).start()
+    node = Node(binary, config=DEFAULT_DENY).start()
 
     def token(*names):
         rules = "".join(f'service "{one}" {{ policy = "write" }}\n'
@@ -144,8 +220,8 @@ def between_datacenters(binary):
             return [each.count(f"tcp.mesh_gateway_{name}.downstream_cx_total")
                     for each, name in ((near, "remote.dc2"), (far, "local"))]
 
-        def way():
-            before, body, after = passed(), answers(one, 9191), passed()
+        def way(port=9191):
+            before, body, after = passed(), answers(one, port), passed()
             return body, [a < b for a, b in zip(before, after)]
 
         for mode, gateways in (("none", [False, False]),
@@ -157,6 +233,13 @@ def between_datacenters(binary):
             one.put("/v1/agent/check/fail/service:db-sidecar-proxy")
             until(mode, lambda by=gateways: way() == ("far /", by), 60)
         until("the built-in proxy", lambda: answers(one, 9192) == "far /")
+        define(one, "service-resolver", "remote",
+               Redirect={"Service": "db", "Datacenter": "dc2"})
+        define(one, "ingress-gateway", "ingress-gateway", Listeners=[
+            {"Port": 9000, "Services": [{"Name": "remote"}]}])
+        with Sidecar(one, None, 3, "-gateway=ingress", "-register",
+                     f"-address={one.address}:8444"):
+            until("from outside", lambda: way(9000) == ("far /", [True, True]))
         intend(one, "web", "db", "deny")
         until("it is denied there", lambda: not answers(one, 9191))
 

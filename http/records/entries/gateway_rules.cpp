@@ -2,7 +2,7 @@
 
 #include "http/pki/certificates.hpp"
 #include "http/records/entries/rules.hpp"
-#include "http/xds/safeguards.hpp"
+#include "http/xds/gateway/listener_tls.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 
@@ -115,12 +115,21 @@ std::string parents_fault(std::span<const model::resource_reference> parents) {
   return {};
 }
 
+template <class Service>
+std::string backend_fault(const Service& service) {
+  if (service.name.empty())
+    return "missing required Name field";
+  if (service.tls && service.tls->sds &&
+      service.tls->sds->cert_resource.empty() &&
+      !service.tls->sds->cluster_name.empty())
+    return "TLS.SDS.CertResource is required if ClusterName is set";
+  return limits_fault(service.limits);
+}
+
 template <class Services>
 std::string backends_fault(const Services& services) {
-  return item_fault(items(services), "Service", ", ", [](auto& service) {
-    return service.name.empty() ? "missing required Name field"
-                                : limits_fault(service.limits);
-  });
+  return item_fault(items(services), "Service", ", ",
+                    [](auto& service) { return backend_fault(service); });
 }
 
 std::string fault_of(const model::tcp_route& route) {
@@ -166,10 +175,37 @@ std::string match_fault(const model::http_route_match& match) {
        prefixed("Path, ", path_match_fault(match.path))});
 }
 
+std::string header_filter_fault(const model::http_header_filter& filter) {
+  const model::header_modifiers none;
+  return headers_fault(model::header_modifiers{
+      filter.add.value_or(none.add), filter.set.value_or(none.set),
+      filter.remove.value_or(none.remove)});
+}
+
+// `owner` is a rule or one of its services.
+template <class Owner>
+std::string filters_fault(const Owner& owner) {
+  if (auto& retries = owner.filters.retry_filter)
+    for (auto& condition : items(retries->retry_on))
+      if (!is_retry_condition(condition) &&
+          !is_one_of(condition,
+                     {"retriable-status-codes", "reset-before-request"}))
+        return "Filters.RetryFilter.RetryOn contains an invalid retry "
+               "condition: " +
+               model::quoted(condition);
+  return first_fault(
+      {item_fault(items(owner.filters.headers), "Filters.Headers", ", ",
+                  header_filter_fault),
+       item_fault(items(owner.response_filters.headers),
+                  "ResponseFilters.Headers", ", ", header_filter_fault)});
+}
+
 std::string rule_fault(const model::http_route_rule& rule) {
   return first_fault(
       {item_fault(items(rule.matches), "Match", ", ", match_fault),
-       backends_fault(rule.services)});
+       backends_fault(rule.services), filters_fault(rule),
+       item_fault(items(rule.services), "Service", ", ",
+                  filters_fault<model::http_route_service>)});
 }
 
 std::string fault_of(const model::http_route& route) {
@@ -228,12 +264,20 @@ std::string ingress_service_fault(const model::ingress_service& service,
     if (service.response_headers.value_or(none) != none)
       return "response headers only valid for http, http2 and grpc protocols";
   }
-  return passive_check_fault(service.passive_check);
+  for (auto& host : items(service.hosts))
+    if (!xds::is_printable_host(host))
+      return "Hosts: must be valid DNS hostnames";
+  return first_fault(
+      {prefixed("RequestHeaders: ", headers_fault(service.request_headers)),
+       prefixed("ResponseHeaders: ", headers_fault(service.response_headers)),
+       passive_check_fault(service.passive_check)});
 }
 
 std::string fault_of(const model::ingress_gateway& gateway) {
   for (auto& listener : items(gateway.listeners)) {
     auto place = "listener on port " + std::to_string(listener.port) + ")";
+    if (listener.port <= 0 || listener.port > 65535)
+      return "Port must be in the range 1-65535 (" + place;
     std::set<std::string_view> names;
     for (auto& service : items(listener.services)) {
       if (auto fault = ingress_service_fault(service, listener.protocol);

@@ -43,11 +43,7 @@ std::string route_fault(const model::service_route& route) {
     return {};
   auto& destination = *route.destination;
   for (auto& condition : destination.retry_on)
-    if (!is_one_of(condition,
-                   {"5xx", "cancelled", "connect-failure", "deadline-exceeded",
-                    "envoy-ratelimited", "gateway-error", "internal",
-                    "refused-stream", "reset", "resource-exhausted",
-                    "retriable-4xx", "unavailable"}))
+    if (!is_retry_condition(condition))
       return "contains an invalid retry condition: " + model::quoted(condition);
   if (xds::has_header_delimiter(destination.prefix_rewrite))
     return "PrefixRewrite must not contain NUL, CR or LF";

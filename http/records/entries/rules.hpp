@@ -49,6 +49,14 @@ inline bool is_http_method(std::string_view method) {
                             "PATCH", "POST", "PUT", "TRACE"});
 }
 
+inline bool is_retry_condition(std::string_view condition) {
+  return is_one_of(condition,
+                   {"5xx", "cancelled", "connect-failure", "deadline-exceeded",
+                    "envoy-ratelimited", "gateway-error", "internal",
+                    "refused-stream", "reset", "resource-exhausted",
+                    "retriable-4xx", "unavailable"});
+}
+
 /// The items of a list that may be absent.
 template <class List>
 auto items(List& list) {

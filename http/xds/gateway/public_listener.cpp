@@ -1,0 +1,142 @@
+#include "http/xds/gateway/public_listener.hpp"
+
+#include "http/xds/envoy/core.hpp"
+#include "http/xds/envoy/gateway.hpp"
+#include "http/xds/envoy/listener.hpp"
+#include "http/xds/envoy/tls.hpp"
+
+namespace praetor::http::xds {
+
+using protobuf::message;
+
+namespace {
+
+// The ConfigSource for an SDS server behind a cluster of the bootstrap.
+message sds_server(const std::string& cluster) {
+  auto service = message().embed(
+      envoy::grpc_service::envoy_grpc,
+      message().string(envoy::envoy_grpc::cluster_name, cluster));
+  auto api =
+      message()
+          .varint(envoy::api_config_source::api_type, envoy::api_type::grpc)
+          .embed(envoy::api_config_source::grpc_services, service)
+          .varint(envoy::api_config_source::transport_api_version,
+                  envoy::api_version::v3);
+  return message()
+      .embed(envoy::config_source::api_config_source, api)
+      .varint(envoy::config_source::resource_api_version,
+              envoy::api_version::v3);
+}
+
+message certificate_fields(const std::vector<secret_source>& certificates) {
+  message fields;
+  for (const auto& [name, cluster] : certificates)
+    fields.embed(
+        envoy::common_tls_context::tls_certificate_sds_secret_configs,
+        message()
+            .string(envoy::sds_secret_config::name, name)
+            .embed(envoy::sds_secret_config::sds_config,
+                   cluster.empty() ? same_stream() : sds_server(cluster)));
+  return fields;
+}
+
+} // namespace
+
+std::map<std::pair<std::string, int>, std::string>
+gateway_bindings(const plan& to) {
+  std::map<std::pair<std::string, int>, std::string> bindings;
+  auto add = [&](std::string_view name, const settings& address) {
+    bindings.try_emplace(
+        {address.text("Address", "0.0.0.0"), address.port("Port")}, name);
+  };
+  auto add_all = [&](const boost::json::value& all) {
+    if (all.is_object())
+      for (const auto& address : all.get_object())
+        add(address.key(), settings{&all}.part(address.key()));
+  };
+  bool binds_default = true;
+  for (const std::string prefix : {"envoy_gateway_", "envoy_mesh_gateway_"}) {
+    binds_default = binds_default && !to.own.flag(prefix + "no_default_bind");
+    add_all(to.own.value(prefix + "bind_addresses"));
+    if (to.own.flag(prefix + "bind_tagged_addresses"))
+      add_all(member_of(to.registration, "TaggedAddresses"));
+  }
+  if (binds_default)
+    add("default", {&to.registration});
+  return bindings;
+}
+
+std::vector<secret_source> default_certificates(const listener_tls& tls) {
+  if (!tls.is_enabled)
+    return {};
+  return {tls.sds.name.empty() ? secret_source{own_certificate} : tls.sds};
+}
+
+message forward_to_chain(plan& to, const chain& target,
+                         const std::string& statistics) {
+  const auto* only = std::get_if<resolver>(&target.nodes.at(target.start));
+  if (only == nullptr)
+    return {}; // Envoy closes the connections of a chain without filters
+  return forward_connections(to, target.destinations.at(only->target).name,
+                             statistics);
+}
+
+message sni_inspection() {
+  return message().embed(
+      envoy::listener::listener_filters,
+      message()
+          .string(envoy::listener_filter::name,
+                  "envoy.filters.listener.tls_inspector")
+          .any(envoy::listener_filter::typed_config,
+               type_name("filters.listener.tls_inspector.v3.TlsInspector"),
+               message()));
+}
+
+std::string public_listener::name() const {
+  return "ingress_upstream_" + std::to_string(port_);
+}
+
+void public_listener::serve(const std::set<std::string>& hosts, message filters,
+                            const std::vector<secret_source>& certificates) {
+  message socket;
+  if (!certificates.empty()) {
+    socket =
+        public_tls_server(rules_, protocol_, certificate_fields(certificates));
+    filters.embed(envoy::filter_chain::transport_socket, socket);
+  }
+  message match;
+  for (const auto& host : hosts) {
+    auto name = host.substr(0, host.find(':')); // SNI has no port
+    if (name.empty() || !server_names_.insert(name).second)
+      continue;
+    if (name == "*")
+      chains_.embed(envoy::listener::filter_chains, filters);
+    else if (name.find('*', name.starts_with("*.") ? 1 : 0) == name.npos)
+      match.string(envoy::filter_chain_match::server_names, name);
+  }
+  if (!match.bytes().empty())
+    chains_.embed(
+        envoy::listener::filter_chains,
+        filters.embed(envoy::filter_chain::filter_chain_match, match));
+  guard_ += match.bytes() + socket.bytes();
+}
+
+void public_listener::add_to(plan& to) const {
+  if (chains_.bytes().empty())
+    return;
+  auto fields = chains_;
+  // The inspector waits for the client, which stalls protocols in which the
+  // server speaks first.
+  if (server_names_ != std::set<std::string>{"*"})
+    fields.merge(sni_inspection());
+  to.listener_guard = guard_;
+  for (const auto& [place, unused] : gateway_bindings(to))
+    add_listener(to, protocol_, place.first, port_, direction::outbound,
+                 fields);
+}
+
+void close_gateway_port(plan& to, int port, const error& cause) {
+  to.fail_closed(cause.text, "port " + std::to_string(port) + " is closed");
+}
+
+} // namespace praetor::http::xds
