@@ -65,8 +65,9 @@ defaults defaults_of(const std::string& service,
   auto* body = body_of<model::service_defaults>(own);
   if (!body)
     return found;
-  if (body->expose != model::exposure{})
-    found.expose = body->expose;
+  found.expose.checks = found.expose.checks || body->expose.checks;
+  if (!body->expose.paths.empty())
+    found.expose.paths = body->expose.paths;
   if (!body->mesh_gateway.mode.empty())
     found.mesh_gateway_mode = body->mesh_gateway.mode;
   if (!body->protocol.empty())
@@ -132,6 +133,20 @@ std::string filled_upstreams(const std::string& json,
   return text;
 }
 
+// Checks and Paths are inherited separately.
+std::string filled_exposure(const std::string& json,
+                            const model::exposure& central) {
+  std::string central_json;
+  json_writer out(central_json);
+  write(out, central);
+  auto own = parsed_json(json);
+  auto inherited = parsed_json(central_json);
+  if (!own.is_object() || !inherited.is_object())
+    return central_json;
+  fill(own.get_object(), inherited.get_object());
+  return canonical_json(own);
+}
+
 } // namespace
 
 bool takes_defaults(const model::service& what) {
@@ -153,10 +168,8 @@ model::service_proxy with_defaults(const model::service& what,
   }
   if (made.mesh_gateway_mode.empty())
     made.mesh_gateway_mode = found.mesh_gateway_mode;
-  if (made.expose_json.empty() && found.expose != model::exposure{}) {
-    json_writer out(made.expose_json);
-    write(out, found.expose);
-  }
+  if (found.expose != model::exposure{})
+    made.expose_json = filled_exposure(made.expose_json, found.expose);
   made.upstreams_json =
       filled_upstreams(made.upstreams_json, made.mesh_gateway_mode, entries);
   return made;
