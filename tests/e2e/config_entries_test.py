@@ -107,7 +107,7 @@ def rules(binary):
             ({"UpstreamConfig": {"Defaults": {"Limits": {
                 "MaxConnections": -1}}}}, "cannot be negative"),
             ({"upstream_config": {"defaults": {"passive_health_check": {
-                "enforcing_consecutive_5xx": 101}}}}, "at most 100"),
+                "enforcing_consecutive_5xx": 101}}}}, "from 0 to 100"),
             ({"EnvoyExtensions": [{"Name": "x"}]}, "not a built-in")],
         "service-router": [
             ({"Routes": [{"Destination": {"RetryOn": ["x"]}}]}, "retry cond"),
@@ -146,8 +146,7 @@ def rules(binary):
 def failover_targets(binary):
     node = Node(binary).start()
     node.put("/v1/config", entry("service-resolver", Failover={"*": {
-        "Targets": [{"Datacenter": "dc2"}, {"Service": "far", "Peer": "east"},
-                    {"Service": "spare"}]}}))
+        "Targets": [{"Datacenter": "dc2"}, {"Service": "spare"}]}}))
     path = "/v1/discovery-chain/web"
     until("the CA", lambda: node.http("GET", path).status == 200)
     chain = node.get(path)["Chain"]

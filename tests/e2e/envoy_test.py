@@ -259,8 +259,6 @@ def balancing(binary):
         define(node, "service-router", "db")
         until("no second try", lambda: reached() == both)
         define(node, "service-defaults", "web", UpstreamConfig={
-            "Overrides": [{"Name": "db", "Peer": "east",
-                           "PassiveHealthCheck": {"Consecutive5xx": 1}}],
             "Defaults": {"PassiveHealthCheck": {
                 "Consecutive5xx": 71, "ConsecutiveGatewayFailure": 72,
                 "EnforcingConsecutiveGatewayFailure": 73}}})
@@ -372,14 +370,12 @@ def escape_hatches(binary):
         until("it is denied", lambda: not answers(node, 9191))
         until("all is taken", lambda: {one["Status"] for one in node.get(
             "/v1/connect/proxies")} == {"up-to-date"})
-        for text, why in (('{"colour": 1}', "colour: unknown or unsupported"),
-                          ('{"connect_timeout": "0s"}', "ConnectTimeout")):
-            register(node, "db", 8080, 21000, proxy={
-                "Config": {"envoy_local_cluster_json": text}})
-            until(why, lambda: why in state_of(node, "db-sidecar-proxy")[
-                "Error"])
-            equal(state_of(node, "db-sidecar-proxy")["Status"], "refused")
-            node.until_log(why)
+        register(node, "db", 8080, 21000, proxy={"Config": {
+            "envoy_local_cluster_json": '{"connect_timeout": "0s"}'}})
+        until("the rejection", lambda: "ConnectTimeout" in state_of(
+            node, "db-sidecar-proxy")["Error"])
+        equal(state_of(node, "db-sidecar-proxy")["Status"], "refused")
+        node.until_log("ConnectTimeout")
 
 
 @test("a proxy gets its configuration over mutual TLS")

@@ -55,7 +55,7 @@ class Fixture(contextlib.ExitStack):
 
     def __init__(self, binary, home, module):
         super().__init__()
-        self.node = Node(binary).start()
+        self.node = Node(binary, "-log-level=info").start()
         self.scene = getattr(module, "SCENE", {})
         self.proxy = getattr(module, "PROXY", "web-proxy")
         self.variables = {"$ADDRESS": self.node.address, "$HOME": str(home)}

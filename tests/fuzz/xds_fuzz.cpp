@@ -1,9 +1,10 @@
 // Any bytes as requests of a proxy, in both dialects, as its connection, and as
-// the JSON of an escape hatch.
+// the JSON of an escape hatch or the format of an access log.
 
 #include "http/grpc_connection.hpp"
 #include "http/json/read.hpp"
 #include "http/xds/conversation.hpp"
+#include "http/xds/format_string.hpp"
 #include "http/xds/from_json.hpp"
 #include "protocol/base/assert.hpp"
 
@@ -53,6 +54,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   talk(xds::dialect::world, bytes);
   talk(xds::dialect::delta, bytes);
   convert(bytes);
+  (void)xds::format_string_fault(bytes);
   grpc_connection connection;
   if (auto events = connection.receive(bytes))
     for (auto& one : *events)

@@ -15,8 +15,8 @@ def tls_rows(tls, context):
         Adds(f"{tls}.CipherSuites", ["TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"],
              params + "ECDHE-ECDSA-AES256-GCM-SHA384"),
         Adds(f"{tls}.ECDHCurves", ["P-384", "P-256"], params + "P-384"),
-        Invalid(f"{tls}.TLSMinVersion", "TLS1.3"),
-        Invalid(f"{tls}.TLSMaxVersion", "TLSv1_2",
+        Invalid(f"{tls}.TLSMinVersion", "TLS1.3", "no matching TLS version"),
+        Invalid(f"{tls}.TLSMaxVersion", "TLSv1_2", "max version",
                 given={f"{tls}.TLSMinVersion": "TLSv1_3"}),
         Invalid(f"{tls}.CipherSuites", ["RC4"]),
         Invalid(f"{tls}.ECDHCurves", ["P-1"])]

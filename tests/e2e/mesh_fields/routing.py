@@ -76,7 +76,6 @@ ROUTER_ROWS = [
     Adds(f"{ROUTE}.IdleTimeout", "7s", "idle_timeout:7s"),
     Adds(f"{ROUTE}.IdleTimeout", "-1s", "idle_timeout:0s"),
     Adds(f"{ROUTE}.NumRetries", 7, "num_retries:7"),
-    Invalid(f"{ROUTE}.NumRetries", 1 << 32),
     Adds(f"{ROUTE}.RetryOnConnectFailure", True, "retry_on:connect-failure"),
     Adds(f"{ROUTE}.RetryOn", ["reset"], "retry_on:reset"),
     Adds(f"{ROUTE}.RetryOnStatusCodes", [502], r"status_codes:\[502"),

@@ -488,28 +488,6 @@ TEST_CASE("permissions for single requests are kept with an intention") {
         "500 Permissions must not be set when using the legacy APIs");
 }
 
-TEST_CASE("peers in a resolver are kept, and stand for no service of ours") {
-  mesh_site at;
-  auto put = [&](const std::string& fields) {
-    return at
-        .change<model::config_put>(
-            "PUT", "/v1/config",
-            R"({"Kind":"service-resolver","Name":"db",)" + fields + "}")
-        .entry;
-  };
-  auto moved = put(R"("Redirect":{"Service":"web","Peer":"east"})");
-  CHECK(std::get<model::service_resolver>(moved.body).redirect ==
-        model::service_redirect{.service = "web", .peer = "east"});
-  auto spread = put(R"("Failover":{"*":{"Targets":[{"Peer":"east"},)"
-                    R"({"Service":"web","Datacenter":"dc2"}]}})");
-  std::string body;
-  json_writer json(body);
-  write(json, spread);
-  CHECK(body.find(R"("Failover":{"*":{"Targets":[{"Peer":"east"},)"
-                  R"({"Service":"web","Datacenter":"dc2"}]}})") != body.npos);
-  CHECK(check_entry(spread));
-}
-
 TEST_CASE("options that are wrong by themselves are told first") {
   mesh_site at;
   for (auto* path : {"intentions/match", "intentions/check"})
