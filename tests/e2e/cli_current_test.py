@@ -20,7 +20,7 @@ def unsupported(binary):
     for line in ("peering list", "resource read -h", "services export -name=a",
                  "operator utilization", "connect redirect-traffic",
                  "connect envoy pipe-bootstrap", "connect envoy -node-name=a",
-                 "connect envoy -gateway=api", "debug -since 1h",
+                 "debug -since 1h",
                  "debug -capture=ports", "members -partition=a",
                  "intention list -namespace a", "snapshot agent -aws-s3-bucket",
                  "troubleshoot proxy -upstream-ip=127.0.0.1"):

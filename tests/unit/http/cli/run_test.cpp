@@ -280,8 +280,9 @@ TEST_CASE("a proxy that is told too little says what it lacks") {
   CHECK(got.out == "==> Consul Connect proxy starting...\n");
   CHECK(got.err == "==> Error preparing configuration: -service or -proxy-id "
                    "must be specified so that proxy can configure itself.\n");
-  check_refused({"connect", "envoy", "-gateway=x"},
-                "==> Gateway must be one of: terminating, mesh, or ingress\n");
+  check_refused(
+      {"connect", "envoy", "-gateway=x"},
+      "==> Gateway must be one of: api, terminating, mesh, or ingress\n");
 }
 
 TEST_CASE("validate hands its words to the configuration loader") {

@@ -127,7 +127,25 @@ TEST_CASE_FIXTURE(guarded, "a host with a stored SDS certificate is not served "
   entry = R"({"Listeners":[{"Port":80,"Services":[{"Name":"db",
     "TLS":{"SDS":{"CertResource":"db"}}}]}]})";
   CHECK(bytes_of(kind::listener, "tcp:0.0.0.0:80").empty());
-  CHECK(fault == "TLS.SDS: not supported; port 80 is closed");
+  CHECK(fault.starts_with("TLS.SDS.ClusterName is required"));
+}
+
+TEST_CASE_FIXTURE(guarded, "a stored JWT filter closes an API gateway's port") {
+  bodies[self] = R"({"Kind":"api-gateway","Service":"web"})";
+  auto is_open = [&](const std::string& policy, const std::string& filters) {
+    bodies["/v1/config/api-gateway/web"] = R"({"Listeners":[{"Name":"a",
+      "Port":80,"Protocol":"http","Default":)" +
+                                           policy + "}]}";
+    bodies["/v1/config/http-route"] = R"([{"Status":{"Conditions":[
+      {"Type":"Bound","Status":"True","Resource":{"Name":"web"}}]},
+      "Rules":[{"Services":[{"Name":"db"}],"Filters":)" +
+                                      filters + "}]}]";
+    return !bytes_of(kind::listener, "http:0.0.0.0:80").empty();
+  };
+  const std::string jwt = R"({"JWT":{"Providers":[{"Name":"login"}]}})";
+  CHECK(is_open("{}", "{}"));
+  CHECK(!is_open(jwt, "{}"));
+  CHECK(!is_open("{}", jwt));
 }
 
 TEST_CASE_FIXTURE(guarded, "an intention for another namespace allows no "
