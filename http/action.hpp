@@ -30,6 +30,8 @@ struct rendered {
   std::vector<header> headers;
   std::shared_ptr<const std::string> body;
   modify_index index = 0; // of the read behind it
+  /// The response stays open, and the request is repeated for its next part.
+  bool is_periodic = false;
 
   /// The body in the gzip coding, made when first asked for. Only on the
   /// thread that the answer belongs to.
@@ -184,6 +186,7 @@ struct get_service {
   std::string id;
   std::string hash; // wait while the content still has it
   span wait{};
+  bool as_registered = false; // without the defaults of config entries
 };
 struct health_by_id {
   std::string id;
@@ -200,6 +203,7 @@ struct members {
 };
 struct metrics {
   bool prometheus = false;
+  bool is_stream = false;
 };
 /// What this process does or has, for `go tool pprof`.
 struct profile {

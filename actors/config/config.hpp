@@ -20,6 +20,11 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include <memory>
+
+namespace praetor::http {
+struct jwt_settings;
+}
 
 namespace praetor::actors {
 
@@ -255,6 +260,8 @@ struct connect_settings {
 
 struct telemetry_settings {
   bool disable_hostname = false;
+  bool disable_compat_1_9 = false;
+  bool enable_host_metrics = false;
   std::string dogstatsd_address;
   std::vector<std::string> dogstatsd_tags;
   bool filter_default = true; // a metric that no rule names is kept
@@ -421,7 +428,7 @@ struct agent_config {
   /// "allow" or "deny"; empty: the default policy of ACLs decides.
   std::string default_intention_policy;
   /// Whether proxies are filled up by configuration entries.
-  bool central_service_config = false; // as Consul
+  bool central_service_config = false; // but see config_draft
   /// Entries of config_entries.bootstrap, each as compact JSON.
   std::vector<std::string> config_entries;
 
@@ -437,6 +444,8 @@ struct agent_config {
   /// The value of each setting as text, by key, so that a reload can name what
   /// has changed. It includes secrets.
   model::string_map setting_values;
+  /// Parsed from auto_config.authorization; null unless that is enabled.
+  std::shared_ptr<const http::jwt_settings> intro_verifier;
 
   backup_settings backups;
   journal_settings journal;

@@ -15,6 +15,8 @@
 
 namespace praetor::actors {
 
+class metrics_registry;
+
 struct shared_state {
   published_state state;
   raft_status raft;
@@ -23,6 +25,8 @@ struct shared_state {
   shutdown_status shutdown;
   /// A gauge that the `blocking_queries` actors of all loops update.
   mutable std::atomic<std::uint64_t> blocked_queries{0};
+  /// Null unless Prometheus or a sink is configured. Set before actors start.
+  std::shared_ptr<metrics_registry> metrics;
 
   /// Publishes a leadership change. A leaving follower is removed from the Raft
   /// configuration and then loses its leader. It retains the last known leader

@@ -116,6 +116,8 @@ public:
   void discard_outputs(bool discards) { local_.discards_output = discards; }
   /// The settings of a proxy with central defaults. True if they are new.
   bool merge_proxy(const std::string& id, model::service_proxy merged);
+  /// The port at which a sidecar exposes the check; 0 if none does.
+  void set_exposed_port(const std::string& check_id, int port);
 
   // -- checks ----------------------------------------------------------------
 

@@ -45,6 +45,13 @@ struct counters {
   std::uint64_t bytes_out = 0;
   std::uint64_t probes = 0;
   std::uint64_t probes_failed = 0;
+  std::uint64_t probes_degraded = 0; // begun with a health score above 0
+  std::uint64_t probes_answered = 0;
+  span last_round_trip{}; // of the latest answered probe
+  // Accepted claims about other members.
+  std::uint64_t alive_claims = 0;
+  std::uint64_t suspect_claims = 0;
+  std::uint64_t dead_claims = 0;
   std::uint64_t refutations = 0;
   std::uint64_t stalls = 0;
   friend bool operator==(const counters&, const counters&) = default;
@@ -98,6 +105,7 @@ public:
   /// wait longer.
   int health_score() const { return awareness_; }
   const counters& counted() const { return counters_; }
+  std::size_t queued_broadcasts() const { return rumours_.size() + event_rumours_.size(); }
   /// The last known coordinate of a member that we have probed.
   const coordinate* coordinate_of(const std::string& name) const;
   bool has_left() const { return farewell_ == farewell::done; }

@@ -48,8 +48,8 @@ struct time_limit {
 /// By the name of the key, or the id of the session.
 using time_limits = std::map<std::string, time_limit, std::less<>>;
 
-// `later_json` of a record has fields of later releases that nobody here acts
-// on: a compact JSON object in the names of Consul, or empty.
+// `later_json` of a record has the fields that Consul added after 1.8, as a
+// compact JSON object, or is empty. http/records/later_records.hpp checks it.
 
 /// One node of the catalogue. The name is its key and ignores letter case.
 struct node {
