@@ -325,6 +325,10 @@ constexpr setting service_table[] = {
             "election and on reload, unless they exist.",
             read_bootstrap_entries),
 
+    FIXED("telemetry.disable_compat_1.9", config.telemetry.disable_compat_1_9,
+          "Omits the timers consul.http.*, which consul.api.http replaces."),
+    FIXED("telemetry.enable_host_metrics", config.telemetry.enable_host_metrics,
+          "Reports the host's CPU, memory and disk usage as consul.host.*."),
     FIXED("telemetry.disable_hostname", config.telemetry.disable_hostname,
           "Omits the hostname from the names of gauges."),
     FIXED("telemetry.dogstatsd_addr", config.telemetry.dogstatsd_address,

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/base/clock.hpp"
+#include "actors/gossip/pool_metrics.hpp"
 #include "actors/gossip/seal.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/messages/gossip_port.hpp"
@@ -30,6 +31,7 @@ struct gossip_prober_parts {
   std::unique_ptr<gossip_port> port;  // sends and receives
   gossip_seal seal;
   clock* time = nullptr;
+  metrics_recorder metrics;
   std::string pool = lan_pool;
   std::string log_name = "agent.server"; // before ".serf.lan" in the log
   std::uint16_t default_port = 8301;     // for addresses that name none
@@ -74,6 +76,7 @@ struct gossip_prober_state : gossip_prober_parts {
   std::uint64_t refused = 0; // packets that did not open, since the last log
                              // line
   instant refused_line_due{};
+  gossip::counters reported; // as metrics
 };
 
 using gossip_prober_ptr =

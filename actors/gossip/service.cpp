@@ -286,6 +286,7 @@ status gossip_service::open(io::loop& on, const agent_config& config,
 void gossip_service::spawn_router(caf::actor_system& system, io::loop& on,
                                   const agent_config& config,
                                   const server& core, io::carrier* carrier) {
+  made_wan_->metrics = {core.readers->metrics.get(), &on};
   wan = io::spawn_main(system, &on, gossip_prober, std::move(made_wan_));
   auto parts = std::make_shared<datacenter_router_parts>();
   parts->datacenter = config.datacenter;
@@ -365,6 +366,7 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
                                      !has_history && upgrades_[i].since() ==
                                                          gossip::known_ever);
   core.readers->gossip.set_datacenters({config.datacenter});
+  made_->metrics = metrics_of(*parts);
   parts->prober = lan =
       io::spawn_main(system, &on, gossip_prober, std::move(made_));
   auto& join = config.join;

@@ -4,6 +4,7 @@
 #include "actors/leader/acl_copier.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/metrics/recorder.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
@@ -28,11 +29,12 @@ struct record_kind {
   const char* list;
   const char* one;
   const char* id; // the name of its field
+  const char* metric;
 };
 constexpr record_kind kinds[] = {
-    {"/v1/acl/policies", "/v1/acl/policy/", "ID"},
-    {"/v1/acl/roles", "/v1/acl/role/", "ID"},
-    {"/v1/acl/tokens", "/v1/acl/token/", "AccessorID"}};
+    {"/v1/acl/policies", "/v1/acl/policy/", "ID", "acl-policies"},
+    {"/v1/acl/roles", "/v1/acl/role/", "ID", "acl-roles"},
+    {"/v1/acl/tokens", "/v1/acl/token/", "AccessorID", "acl-tokens"}};
 
 // -- what differs ------------------------------------------------------------
 
@@ -274,6 +276,9 @@ void propose(acl_copier_ptr self, std::size_t which,
 void finish(acl_copier_ptr self, std::size_t which) {
   auto& state = self->state;
   auto& copy = state.copies[which];
+  metrics_of(state).set_replication(
+      kinds[which].metric,
+      copy.has_failed ? std::nullopt : std::optional(copy.index));
   // One record that cannot be copied must not keep others from it, nor leave
   // deleted tokens valid here.
   if (copy.has_failed)
@@ -378,6 +383,8 @@ void lead(acl_copier_ptr self, bool leads) {
     return;
   ++state.round;
   state.copies = {};
+  for (auto& records : kinds)
+    metrics_of(state).drop_replication(records.metric);
   if (!leads)
     return;
   log::info("agent.server.replication.acl: started ACL replication: from={}",

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/leader/time_limits.hpp"
+#include "actors/metrics/recorder.hpp"
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/duration.hpp"
@@ -168,8 +169,10 @@ void on_state_update(session_expirer_ptr self, const state_update& note) {
 // committed. `done` gets the result of this attempt.
 void destroy_expired(session_expirer_ptr self, const session_id& id,
                      std::function<void(const error&)> done) {
+  auto began = metrics_of(self->state).now();
   auto finish = [=](const error& failure) {
     auto& state = self->state;
+    metrics_of(state).time_since("session_ttl.invalidate", began);
     if (failure.code == errc::ok)
       state.expiring.erase(id);
     else if (state.expiring.contains(id))
@@ -281,9 +284,13 @@ void reap_upto(session_expirer_ptr self, modify_index ripe,
                   : tombstones_per_step;
   auto newest = state.readers->state.newest();
   auto upto = storage::next_reaping(*newest, ripe, most);
+  auto on_reaped = [=, began = metrics_of(state).now()] {
+    metrics_of(self->state).time_since("leader.reapTombstones", began);
+    reap_upto(self, ripe, upto);
+  };
   if (state.leads && upto > reaped)
     propose_quietly(self, model::reap_tombstones{upto}, "reap tombstones",
-                    [=] { reap_upto(self, ripe, upto); });
+                    on_reaped);
 }
 
 // Tombstones up to the oldest index that is still kept, if they are old enough.

@@ -15,6 +15,7 @@ struct proxy_report {
   bool is_up_to_date = false;
   std::string refusal;       // why it cannot use its newest configuration
   bool has_rejected = false; // the proxy itself has rejected a resource
+  bool is_anonymous = false; // ACLs are disabled, or it has sent no token
   friend bool operator==(const proxy_report&, const proxy_report&) = default;
 };
 
@@ -44,14 +45,21 @@ public:
   }
   /// The streams whose proxy has rejected a part of its configuration.
   std::size_t rejecting() const {
-    std::lock_guard guard(mutex_);
-    std::size_t count = 0;
-    for (auto& [stream, report] : all_)
-      count += report.has_rejected ? 1 : 0;
-    return count;
+    return count_with(&proxy_report::has_rejected);
+  }
+  std::size_t anonymous() const {
+    return count_with(&proxy_report::is_anonymous);
   }
 
 private:
+  std::size_t count_with(bool proxy_report::*flag) const {
+    std::lock_guard guard(mutex_);
+    std::size_t count = 0;
+    for (auto& [stream, report] : all_)
+      count += report.*flag ? 1 : 0;
+    return count;
+  }
+
   mutable std::mutex mutex_;
   std::map<const void*, proxy_report> all_;
 };

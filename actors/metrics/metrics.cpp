@@ -29,7 +29,7 @@ bool is_shown(const telemetry_settings& rules, std::string_view name) {
 }
 
 bool label_route_timer(std::string& name, metric_labels& labels) {
-  constexpr std::string_view prefix = "http.";
+  constexpr auto prefix = route_timer_prefix;
   auto method_end = name.find('.', prefix.size());
   if (!name.starts_with(prefix) || method_end == name.npos)
     return false;
@@ -41,6 +41,22 @@ bool label_route_timer(std::string& name, metric_labels& labels) {
             {"path", std::move(path)}};
   name = "api.http";
   return true;
+}
+
+bool wants_labeled_timer(const telemetry_settings& rules,
+                         const std::string& route_timer) {
+  if (rules.filter_default && rules.blocked_prefixes.empty())
+    return true;
+  auto prefix = rules.metrics_prefix + ".";
+  return is_shown(rules, prefix + route_timer) ||
+         longest_match(prefix + "api.http", rules.allowed_prefixes) >
+             std::ssize(prefix);
+}
+
+void metrics_registry::collect_request_counts(instant now) {
+  for (std::size_t i = 0; i < request_counts_.size(); ++i)
+    if (auto amount = request_counts_[i].exchange(0); amount > 0)
+      count(request_counter_names[i], now, amount);
 }
 
 void metrics_registry::count(std::string_view name, instant now,

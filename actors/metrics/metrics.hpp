@@ -9,6 +9,8 @@
 #include "protocol/base/recent_values.hpp"
 #include "protocol/base/tally.hpp"
 
+#include <array>
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -28,6 +30,13 @@ inline constexpr std::size_t measurements_max = 1u << 16;
 
 enum class metric_kind : std::uint8_t { gauge, counter, timer };
 
+/// Counters that nearly every request increments, so they take no lock.
+enum class request_counter : std::uint8_t { query, rpc, token_hit, token_miss };
+inline constexpr std::array request_counter_names = {
+    "rpc.query", "rpc.request", "acl.token.cache_hit", "acl.token.cache_miss"};
+
+inline constexpr std::string_view route_timer_prefix = "http.";
+
 /// One measurement. Timers are in milliseconds.
 struct measurement {
   metric_kind kind = metric_kind::gauge;
@@ -45,12 +54,24 @@ bool is_shown(const telemetry_settings& rules, std::string_view name);
 /// with the labels `method` and `path`. Returns false for any other name.
 bool label_route_timer(std::string& name, metric_labels& labels);
 
-/// Appends the labeled form of each route timer, so that both names exist.
+/// A filter that blocks a route timer also blocks its labeled form, unless
+/// another rule allows that by name.
+bool wants_labeled_timer(const telemetry_settings& rules,
+                         const std::string& route_timer);
+
+/// Appends the labeled form of each route timer, so that both names exist. With
+/// `disable_compat_1.9`, only the labeled form remains.
 template <class Metric>
-void add_labeled_route_timers(std::vector<Metric>& metrics) {
-  for (std::size_t i = 0, count = metrics.size(); i < count; ++i)
-    if (auto copy = metrics[i]; label_route_timer(copy.name, copy.labels))
-      metrics.push_back(std::move(copy));
+void add_labeled_route_timers(const telemetry_settings& rules,
+                              std::vector<Metric>& metrics) {
+  for (std::size_t i = 0, count = metrics.size(); i < count; ++i) {
+    if (!metrics[i].name.starts_with(route_timer_prefix) ||
+        !wants_labeled_timer(rules, metrics[i].name))
+      continue;
+    auto& timer = rules.disable_compat_1_9 ? metrics[i]
+                                           : metrics.emplace_back(metrics[i]);
+    label_route_timer(timer.name, timer.labels);
+  }
 }
 
 class metrics_registry {
@@ -59,6 +80,15 @@ public:
   explicit metrics_registry(bool is_sent = false) : is_sent_(is_sent) {}
 
   void count(std::string_view name, instant now, std::uint64_t times = 1);
+  /// The increment becomes visible with the next `collect_request_counts`.
+  void count(request_counter counter) {
+    request_counts_[static_cast<std::size_t>(counter)].fetch_add(
+        1, std::memory_order_relaxed);
+  }
+  void collect_request_counts(instant now);
+  void sample(std::string_view name, double value, instant now) {
+    note(metric_kind::timer, name, value, now);
+  }
   /// Tells the counter from now on, so that its first event shows as a change.
   void expect(const std::string& counter);
   void time(std::string_view name, span took, instant now);
@@ -99,6 +129,8 @@ private:
   void note(metric_kind kind, std::string_view name, double value, instant now);
 
   const bool is_sent_;
+  std::array<std::atomic<std::uint64_t>, request_counter_names.size()>
+      request_counts_{};
   mutable std::mutex mutex_; // guards what follows
   entries counters_;
   entries timers_;

@@ -37,7 +37,7 @@ void on_tick(metrics_sender_ptr self) {
   if (parts.live_config)
     parts.naming.rules = parts.live_config->load()->telemetry;
   auto given = parts.from->take();
-  add_labeled_route_timers(given);
+  add_labeled_route_timers(parts.naming.rules, given);
   for (std::size_t i = 0; i < parts.sinks.size(); ++i)
     send(self, i, given);
   self->delayed_send(self, metrics_flush, at::tick::value);

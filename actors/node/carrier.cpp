@@ -70,7 +70,8 @@ peer_gate(peer_gate_ptr self, cluster_client_actor to, rpc_server_actor rpc) {
 result<std::unique_ptr<io::carrier>>
 make_carrier(caf::actor_system& system, io::loop& on,
              const agent_config& config, const std::string& id,
-             std::shared_ptr<const io::link_tls> tls) {
+             std::shared_ptr<const io::link_tls> tls,
+             std::function<void()> on_accept) {
   auto& own = config.addresses;
   std::vector<std::string> listen, ours;
   if (config.server) {
@@ -94,6 +95,7 @@ make_carrier(caf::actor_system& system, io::loop& on,
   chosen.incarnation = random_seed();
   chosen.seed = random_seed();
   chosen.tls = std::move(tls);
+  chosen.on_accept = std::move(on_accept);
   chosen.for_servers = {raft_name, sessions_name, bootstrapper_name,
                         acl_copier_name};
   chosen.for_strangers = {auto_config_server_name};

@@ -21,7 +21,8 @@ inline constexpr auto all_clusters = "praetor";
 result<std::unique_ptr<io::carrier>>
 make_carrier(caf::actor_system& system, io::loop& on,
              const agent_config& config, const std::string& id,
-             std::shared_ptr<const io::link_tls> tls);
+             std::shared_ptr<const io::link_tls> tls,
+             std::function<void()> on_accept = {});
 
 struct peer_gate_state {
   peer_gate_state() = default;

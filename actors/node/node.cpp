@@ -118,6 +118,7 @@ void node::parts::spawn_state() {
   made.own_address =
       host_and_port(config.addresses.advertise, config.ports.server);
   made.measured = measured;
+  made.collected = collected;
   made.traces = traces;
   made.leader_wait = config.performance.rpc_hold_timeout;
   made.coordinates_wait = coordinate_period_of(config.dev_mode);
@@ -279,9 +280,7 @@ void node::parts::spawn_dns() {
   help.datacenters = gossip.datacenters;
   help.access = access.on(loops.size() - 1);
   help.tokens = access.tokens;
-  if (measured->is_sent() ||
-      config.telemetry.prometheus_retention_time > span{})
-    help.measured = measured;
+  help.measured = collected;
   dns.spawn(system, last, config, core.readers, std::move(help));
   for (int socket : udp_sockets)
     last.post([this, socket, &last] {
@@ -350,8 +349,11 @@ result<std::unique_ptr<node>> node::make(agent_config config,
   auto& core = *made->core_loop;
   if (auto ok = made->certificates.open(made->config); !ok)
     return ok.failure();
+  auto on_accept = [&metrics = made->collected, &core] {
+    metrics_recorder(metrics.get(), &core).count("rpc.accept_conn");
+  };
   auto carrier = make_carrier(made->system, core, made->config, made->id,
-                              made->certificates.links());
+                              made->certificates.links(), on_accept);
   if (!carrier)
     return carrier.failure();
   made->carrier = *std::move(carrier);
@@ -378,6 +380,9 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
       std::shared_ptr<const agent_config>(facts, &facts->config));
   record_last_seen(parts.config);
   parts.measured = spawn_metrics(parts.system, parts.live_config);
+  if (parts.measured->is_sent() ||
+      parts.config.telemetry.prometheus_retention_time > span{})
+    parts.collected = parts.measured;
   parts.spawn_trace_sender();
   parts.spawn_state();
   if (parts.config.server) {

@@ -82,6 +82,8 @@ public:
   std::shared_ptr<const agent_info> facts;
   std::shared_ptr<shared_cell<agent_config>> live_config;
   std::shared_ptr<metrics_registry> measured;
+  /// The same registry if Prometheus or a sink is configured, otherwise null.
+  std::shared_ptr<metrics_registry> collected;
   std::shared_ptr<trace_log> traces;  // null: none are made
   caf::strong_actor_ptr trace_sender; // lives as long as somebody knows it
 

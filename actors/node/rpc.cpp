@@ -11,6 +11,7 @@ void node::parts::spawn_client() {
   auto* on = core_loop.get();
   auto made = std::make_shared<server_client_parts>();
   core.readers = made->readers = std::make_shared<shared_state>();
+  core.readers->metrics = collected;
   made->time = on;
   made->carrier = carrier.get();
   made->leader_wait = config.performance.rpc_hold_timeout;

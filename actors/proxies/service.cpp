@@ -65,6 +65,7 @@ void proxy_service::start(caf::actor_system& system,
                                    proxy_feeds_parts{one.on, open_api}));
     made->agent = {datacenter_, address_, allows_by_default_};
     made->board = board_;
+    made->metrics = one.services->metrics();
     made->checks_tokens = checks_tokens_;
     parts_.push_back(std::move(made));
   }

@@ -173,6 +173,9 @@ void update_board(proxy_session_ptr self, proxy_stream& stream) {
           "the proxy rejected its new access rules: proxy={} resource={}",
           stream.client, name);
   }
+  now.is_anonymous = !state.parts->checks_tokens || stream.token.empty();
+  if (auto opened_at = std::exchange(stream.opened_at, std::nullopt))
+    state.parts->metrics.time_since("xds.server.streamStart", *opened_at);
   state.parts->board->set(&stream, std::move(now));
 }
 
@@ -254,6 +257,7 @@ void on_opened(proxy_session_ptr self, const grpc_connection::event& given) {
                                     "unknown method " + given.bytes);
   auto spoken = is_delta ? xds::dialect::delta : xds::dialect::world;
   auto& made = state.calls.try_emplace(given.call, spoken).first->second;
+  made.opened_at = state.parts->metrics.now();
   auto token = given.metadata.find("x-consul-token");
   if (token != given.metadata.end())
     made.token = token->second;

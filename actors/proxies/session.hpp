@@ -5,6 +5,7 @@
 // follow what concerns the client, and sends it what follows from the answers.
 
 #include "actors/messages/proxy_board.hpp"
+#include "actors/metrics/recorder.hpp"
 #include "actors/proxies/feeds.hpp"
 #include "actors/serving/http/http_session.hpp"
 #include "http/grpc_connection.hpp"
@@ -53,6 +54,7 @@ struct proxy_session_parts {
   http::xds::agent_facts agent;
   std::shared_ptr<proxy_board> board = std::make_shared<proxy_board>();
   bool checks_tokens = false; // ACLs are enabled
+  metrics_recorder metrics;
   std::shared_ptr<stranger_costs> strangers =
       std::make_shared<stranger_costs>();
 };
@@ -70,6 +72,7 @@ struct proxy_stream {
   std::string fault;      // of its settings
   std::string proof;      // of its configuration, see `configuration::proof`
   bool is_being_checked = false;
+  std::optional<instant> opened_at; // until its first configuration is ready
   std::size_t named_bytes = 0;  // of the resources that its requests have named
   std::set<std::string> closed; // listeners and routes, as last logged
   http::xds::inquiry known;

@@ -13,6 +13,7 @@ shard_done apply(kv_shard_ptr self, const shard_batch& batch) {
   shard_done done;
   done.outcomes.reserve(batch.items.size());
   for (auto& item : batch.items) {
+    scoped_timer timer(self->state.metrics, "fsm.kvs");
     done.outcomes.emplace_back(
         item.at,
         storage::apply_to_shard(self->state.table, item.change, item.operation,

@@ -269,7 +269,10 @@ void on_message(raft_peer_ptr self, Message& message) {
       state.transfer_term = message.in_term;
   if constexpr (std::is_same_v<Message, raft::timeout_now>)
     state.transfer_term = {message.in_term.value + 1};
-  state.core->step(std::move(message), now);
+  if (state.telemetry)
+    state.telemetry->step(*state.core, std::move(message), now);
+  else
+    state.core->step(std::move(message), now);
   // A flush would be the very next message.
   if (!state.flush_is_due && self->mailbox().empty())
     perform(self);

@@ -4,6 +4,7 @@
 #include "actors/messages/interfaces.hpp"
 #include "actors/metrics/traces.hpp"
 #include "actors/raft/snapshot_writer.hpp"
+#include "actors/raft/telemetry.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/transport/carrier.hpp"
 #include "protocol/raft/server_health.hpp"
@@ -83,7 +84,8 @@ struct raft_peer_parts {
   std::function<wall_ns()> wall;
   std::shared_ptr<metrics_registry> measured =
       std::make_shared<metrics_registry>();
-  std::shared_ptr<trace_log> traces; // null: none are made
+  std::unique_ptr<raft_telemetry> telemetry; // may be null
+  std::shared_ptr<trace_log> traces;         // null: none are made
 };
 
 /// A change of the members that is in the log, and who waits for its commit.

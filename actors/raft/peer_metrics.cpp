@@ -18,6 +18,8 @@ constexpr span write_age_max = std::chrono::hours(1);
 
 void measure_output(raft_peer_ptr self, const raft::output& out) {
   auto& state = self->state;
+  if (state.telemetry)
+    state.telemetry->on_output(out);
   auto& proposed = state.proposed;
   if (!state.core->is_leader()) {
     proposed.clear();
@@ -40,6 +42,8 @@ void measure_output(raft_peer_ptr self, const raft::output& out) {
 
 void measure_save_begin(raft_peer_ptr self, const save_request& what) {
   auto& state = self->state;
+  if (state.telemetry)
+    state.telemetry->on_save_begin(what.entries);
   state.save_began = state.time->now();
   if (!what.entries.empty())
     state.journal.begin_save(what.entries.back().index, state.save_began);
@@ -48,6 +52,8 @@ void measure_save_begin(raft_peer_ptr self, const save_request& what) {
 void measure_save(raft_peer_ptr self, const saved& done) {
   auto& state = self->state;
   auto now = state.time->now();
+  if (state.telemetry)
+    state.telemetry->on_saved(done.upto);
   state.journal.saved(done.upto, now);
   state.measured->time(state.core->is_leader()
                            ? "raft.leader.dispatchLog"
@@ -61,6 +67,8 @@ void measure_save(raft_peer_ptr self, const saved& done) {
 
 void measure_role(raft_peer_ptr self, raft::role now) {
   auto& state = self->state;
+  if (state.role == raft::role::follower && now == raft::role::pre_candidate)
+    metrics_of(state).count("raft.transition.heartbeat_timeout");
   if (std::exchange(state.role, now) == now || now == raft::role::pre_candidate)
     return;
   auto* name = now == raft::role::leader      ? "raft.state.leader"
@@ -111,6 +119,8 @@ void measure_applied(raft_peer_ptr self, log_index at) {
 void measure_cluster(raft_peer_ptr self) {
   auto& state = self->state;
   auto& core = *state.core;
+  if (state.telemetry)
+    state.telemetry->sample(core);
   auto& measured = *state.measured;
   measured.hold("raft.last_index", core.last_index().value);
   if (!core.is_leader()) {

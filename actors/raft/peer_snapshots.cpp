@@ -163,6 +163,7 @@ void snapshot_if_due(raft_peer_ptr self) {
       .then(
           [self, began = state.time->now()](const snapshot_done& done) {
             time_since(self->state, "raft.snapshot.takeSnapshot", began);
+            metrics_of(self->state).time_since("raft.snapshot.persist", began);
             on_snapshot(self, done);
           },
           // The log has everything still; the next try comes in its time.
@@ -226,6 +227,9 @@ void take_snapshot(raft_peer_ptr self, raft::output& out) {
       .then(
           [=, began = state.time->now()](const state_ptr& found) {
             time_since(self->state, "raft.rpc.installSnapshot", began);
+            if (self->state.telemetry)
+              self->state.telemetry->on_restore(self->state.time->now() -
+                                                began);
             log::info("agent.raft: installed the leader's snapshot: index={}",
                       mark.last.index.value);
             load(self, mark, found);

@@ -111,6 +111,7 @@ status read_state(const std::string& directory, storage::recovered_wal& wal,
   made.snapshots = std::make_shared<snapshot_files>();
   made.snapshots->disk = std::move(means.snapshots);
   made.snapshots->directory = directory;
+  auto began = std::chrono::steady_clock::now();
   auto state =
       storage::recover_state(*made.snapshots->disk, directory,
                              {wal.log.first_index(), wal.log.last_index()});
@@ -121,6 +122,8 @@ status read_state(const std::string& directory, storage::recovered_wal& wal,
                "snapshot and the log instead: {}",
                why);
   auto base = state->meta.index;
+  if (base.value > 0)
+    made.restore_time = std::chrono::steady_clock::now() - began;
   if (!state->meta.servers.empty()) {
     auto members = raft::decode_configuration(state->meta.servers);
     if (!members)

@@ -30,6 +30,7 @@ struct recovered_server {
   /// As of the newest snapshot; empty and of index 0 without one. To be
   /// published before anything is served.
   state_ptr state;
+  span restore_time{}; // for loading the snapshot; 0 without one
 };
 
 /// What recovery stands on. Both writers run on threads of their own, so each

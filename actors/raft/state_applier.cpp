@@ -8,6 +8,7 @@
 #include "actors/raft/state_applier.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/raft/fsm_metrics.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "storage/state/remember.hpp"
 
@@ -108,8 +109,11 @@ void apply_here(state_applier_ptr self, apply_job& current, log_index at,
   auto& state = self->state;
   auto keys_before = current.changes.keys.size();
   auto& command = logged.what;
+  auto began = state.metrics.now();
   auto outcome = storage::apply(state.state, at.value, command, current.changes,
                                 logged.when);
+  if (state.metrics)
+    measure_command(state.metrics, command, state.metrics.now() - began);
   bool shards_changed = current.changes.keys.size() > keys_before ||
                         current.changes.everything ||
                         std::holds_alternative<model::reap_tombstones>(command);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/messages/interfaces.hpp"
+#include "actors/metrics/recorder.hpp"
 #include "actors/runtime/loop.hpp"
 
 #include <deque>
@@ -29,6 +30,7 @@ struct state_applier_state {
   std::vector<kv_shard_actor> shards;
   std::shared_ptr<published_state> readers;
   std::vector<state_listener_actor> listeners;
+  metrics_recorder metrics;
 
   std::deque<job> jobs;
   std::vector<shard_batch> batches; // operations gathered for each shard

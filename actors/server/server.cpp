@@ -8,6 +8,23 @@
 namespace praetor::actors {
 namespace {
 
+void spawn_state_machine(server_parts& from, server& spawned) {
+  metrics_recorder metrics(from.collected.get(), from.time);
+  auto shard = [metrics](kv_shard_ptr self) {
+    self->state.metrics = metrics;
+    return kv_shard(self);
+  };
+  for (std::size_t i = 0; i < storage::kv_shards_default; ++i)
+    spawned.shards.push_back(io::spawn_main(*from.system, from.where, shard));
+  auto applier = [metrics, shards = spawned.shards,
+                  published = published_state_of(spawned.readers)](
+                     state_applier_ptr self) {
+    self->state.metrics = metrics;
+    return state_applier(self, shards, published);
+  };
+  spawned.keeper = io::spawn_main(*from.system, from.where, applier);
+}
+
 void spawn_writers(server_parts& from, server& made) {
   auto& system = *from.system;
   auto& found = from.recovered;
@@ -40,6 +57,11 @@ void spawn_raft(server_parts& from, server& made) {
   parts->own_name = from.own_name;
   parts->wall = from.wall;
   parts->measured = from.measured;
+  if (from.collected) {
+    parts->telemetry =
+        std::make_unique<raft_telemetry>(metrics_of(*parts), from.where);
+    parts->telemetry->on_restore(from.recovered.restore_time);
+  }
   parts->traces = from.traces;
   made.raft =
       io::spawn_main(*from.system, from.where, raft_peer, std::move(parts));
@@ -79,10 +101,8 @@ server spawn_server(server_parts parts) {
   auto recovered = std::make_shared<storage::state>(*parts.recovered.state);
   recovered->journal.set_bounds(parts.remembered);
   made.readers->state.publish(std::move(recovered));
-  for (std::size_t i = 0; i < storage::kv_shards_default; ++i)
-    made.shards.push_back(io::spawn_main(system, parts.where, kv_shard));
-  made.keeper = io::spawn_main(system, parts.where, state_applier, made.shards,
-                               published_state_of(made.readers));
+  made.readers->metrics = parts.collected;
+  spawn_state_machine(parts, made);
   spawn_writers(parts, made);
   if (parts.interpose)
     parts.interpose(made);

@@ -36,6 +36,7 @@ struct server_parts {
   std::string own_name;
   std::shared_ptr<metrics_registry> measured =
       std::make_shared<metrics_registry>();
+  std::shared_ptr<metrics_registry> collected; // see `shared_state::metrics`
   /// The journal of changes; without a clock there is none.
   storage::journal_bounds remembered;
   std::function<wall_ns()> wall;

@@ -16,7 +16,9 @@ void send_renewal(const open_request& to, const serving_parts& with,
   question->pretty = pretty;
   question->is_allowed = true;
   question->cache_key = "renew:" + id + (pretty ? "?p" : "?c");
-  auto done = [=, &with](const read_index_reply& found) {
+  auto done = [=, &with,
+               began = with.metrics().now()](const read_index_reply& found) {
+    with.metrics().time_since("session.renew", began);
     auto code = found.failure.code;
     if (code != errc::ok)
       return to.answer(http::error_reply(code == errc::not_found ? 404 : 500,

@@ -45,6 +45,7 @@ void answer_here(const open_request& to, const serving_parts& with,
 // A transaction that reads sees one state of all it asks for.
 void answer_here(const open_request& to, const serving_parts& with,
                  http::transaction_read&& asked) {
+  scoped_timer timer(with.metrics(), "txn.read");
   to.answer(render_transaction(with, asked));
 }
 
@@ -54,6 +55,8 @@ void answer_query(const open_request& to, const query_answer& made) {
 
 void answer_here(const open_request& to, const serving_parts& with,
                  http::query_action&& asked) {
+  scoped_timer timer(with.metrics(), asked.explain ? "prepared-query.explain"
+                                                   : "prepared-query.execute");
   if (asked.explain)
     return answer_query(to, explain_query(with, asked));
   auto found = run_query(with, asked);
@@ -76,7 +79,7 @@ bool exceeds_max_stale(const serving_parts& with,
 
 template <class Action>
 void read(const open_request& to, const serving_parts& with, Action&& asked) {
-  with.count_request("rpc.query");
+  with.count_request(request_counter::query);
   if (exceeds_max_stale(with, asked.options))
     asked.options.level = http::consistency::leader;
   // The usual read allocates nothing on its way.

@@ -3,6 +3,7 @@
 #include "http/routes/request_metric.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace praetor::actors {
 namespace {
@@ -12,6 +13,37 @@ bool is_timed_method(std::string_view method) {
   constexpr std::string_view known[] = {"GET",  "PUT",   "POST",   "DELETE",
                                         "HEAD", "PATCH", "OPTIONS"};
   return std::ranges::find(known, method) != std::end(known);
+}
+
+// Consul's names of the catalog endpoints, by the end of their route timers.
+constexpr std::pair<std::string_view, std::string_view> catalog_endpoints[] = {
+    {"connect._", "service_nodes"},
+    {"datacenters", "datacenters"},
+    {"deregister", "deregister"},
+    {"gateway-services._", "gateway_services"},
+    {"node-services._", "node_service_list"},
+    {"node._", "node_services"},
+    {"nodes", "nodes"},
+    {"register", "register"},
+    {"service._", "service_nodes"},
+    {"services", "services"},
+};
+
+void count_catalog_request(const metrics_recorder& metrics,
+                           std::string_view route_timer, int status) {
+  constexpr std::string_view catalog = ".v1.catalog.";
+  auto start = route_timer.find(catalog);
+  if (start == route_timer.npos)
+    return;
+  for (auto [route, name] : catalog_endpoints) {
+    if (route != route_timer.substr(start + catalog.size()))
+      continue;
+    metrics.count(fmt::format("client.api.catalog_{}", name));
+    if (status == 200)
+      metrics.count(fmt::format("client.api.success.catalog_{}", name));
+    else if (status == 403 || status == 429 || status >= 500)
+      metrics.count(fmt::format("client.rpc.error.catalog_{}", name));
+  }
 }
 
 } // namespace
@@ -51,6 +83,7 @@ void request_times::end_measuring(const serving_parts& with, int status) {
     return;
   auto now = with.time->now();
   with.measured->time(metric_, now - began_, now);
+  count_catalog_request(with.metrics(), metric_, status);
   metric_.clear();
 }
 

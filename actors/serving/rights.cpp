@@ -33,8 +33,9 @@ std::function<void()> measure_resolution(const serving_parts& with,
                                          const std::string& token,
                                          std::function<void()> resolved) {
   if (!with.access->is_known_here(token))
-    with.count_request(with.access->must_ask(token) ? "acl.token.cache_miss"
-                                                    : "acl.token.cache_hit");
+    with.count_request(with.access->must_ask(token)
+                           ? request_counter::token_miss
+                           : request_counter::token_hit);
   return [&with, began = with.time->now(), resolved = std::move(resolved)] {
     auto now = with.time->now();
     with.measured->time("acl.ResolveToken", now - began, now);
@@ -65,9 +66,12 @@ void when_fresh(const open_request& to, const serving_parts& with,
                                                              : read_mode::lease;
   bool is_stale = options.level == http::consistency::stale;
   leave(to, with, tracing::part::leader);
-  auto granted = [=, &with, is_cached = options.cached, limits = options.limits,
+  auto granted = [=, &with, began = with.metrics().now(),
+                  is_cached = options.cached, limits = options.limits,
                   act = std::move(act)](const read_index_reply& given) {
     come_back(to, with);
+    if (mode == read_mode::quorum)
+      with.metrics().time_since("rpc.consistentRead", began);
     // The leader may have been lost while it was asked.
     bool allows_stale =
         is_stale || (is_cached && mode == read_mode::lease &&

@@ -243,6 +243,8 @@ const char* metric_of(const model::command& command) {
   if (std::holds_alternative<query_put>(command) ||
       std::holds_alternative<query_remove>(command))
     return "prepared-query.apply";
+  if (std::holds_alternative<acl_change>(command))
+    return "acl.apply";
   return "operator.apply"; // the rarer ones together
 }
 

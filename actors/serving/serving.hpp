@@ -8,6 +8,7 @@
 #include "actors/base/clock.hpp"
 #include "actors/messages/acl_interfaces.hpp"
 #include "actors/messages/remote_interfaces.hpp"
+#include "actors/metrics/recorder.hpp"
 #include "actors/metrics/traces.hpp"
 #include "actors/serving/cache/response_cache.hpp"
 #include "actors/serving/prepared_queries.hpp"
@@ -52,10 +53,14 @@ struct serving_parts {
   bool measures_requests() const {
     return measured->is_sent() || node_context->prometheus;
   }
-  void count_request(std::string_view metric) const {
-    if (measures_requests())
-      measured->count(metric, time->now());
+  metrics_recorder metrics() const {
+    return {measures_requests() ? measured.get() : nullptr, time};
   }
+  void count_request(request_counter counter) const {
+    if (measures_requests())
+      measured->count(counter);
+  }
+  void count_request(std::string_view metric) const { metrics().count(metric); }
 };
 
 /// What an answer says of where it comes from.

@@ -96,6 +96,8 @@ void link_core::accept(int socket, std::string peer) {
     return;
   }
   ++accepted;
+  if (settings.on_accept)
+    settings.on_accept();
   auto one =
       std::make_shared<connection>(*this, priority::control, std::move(peer));
   connections.insert(one);

@@ -81,6 +81,8 @@ struct link_settings {
   /// For the jitter of retries.
   std::uint64_t seed = 1;
   link_limits limits;
+  /// If set, it is called on the link's loop for each accepted connection.
+  std::function<void()> on_accept;
 };
 
 /// Messages that were given up since the start. Any thread.

@@ -85,6 +85,7 @@ void core::meet(const alive& heard) {
   std::swap(ring_.back(), ring_[chance_.below(ring_.size())]);
   report(change::joined, kept);
   look_for_id_conflict(kept);
+  ++counters_.alive_claims;
   spread(heard.name, heard);
   PRAETOR_ASSERT(members_.size() == ring_.size() + 1);
 }
@@ -136,6 +137,7 @@ void core::settle_contests() {
 void core::renew(member& known, const alive& heard) {
   PRAETOR_ASSERT(known.name != name_);
   suspicions_.end(known.name);
+  ++counters_.alive_claims;
   bool updated = known.tags != heard.tags || known.at != heard.at;
   bool returned = !is_present(known);
   known.incarnation = heard.incarnation;
@@ -192,6 +194,7 @@ void core::on(const suspect& heard, const endpoint&) {
 }
 
 void core::begin_suspicion(const member& known, const suspect& heard) {
+  ++counters_.suspect_claims;
   suspicion_rules rules;
   auto wanted = settings_.suspicion_mult - 2;
   // Without the suspect and the accuser there are too few members to confirm,
@@ -255,6 +258,7 @@ void core::on(const dead& heard, const endpoint&) {
     return;
   known.incarnation = heard.incarnation;
   suspicions_.end(heard.name);
+  ++counters_.dead_claims;
   bool left = said_so || known.status == member_status::leaving;
   set_status(known, left ? member_status::left : member_status::failed);
   report(left ? change::left : change::failed, known);

@@ -105,7 +105,9 @@ public:
   /// wait longer.
   int health_score() const { return awareness_; }
   const counters& counted() const { return counters_; }
-  std::size_t queued_broadcasts() const { return rumours_.size() + event_rumours_.size(); }
+  std::size_t queued_broadcasts() const {
+    return rumours_.size() + event_rumours_.size();
+  }
   /// The last known coordinate of a member that we have probed.
   const coordinate* coordinate_of(const std::string& name) const;
   bool has_left() const { return farewell_ == farewell::done; }

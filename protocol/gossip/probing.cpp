@@ -96,6 +96,7 @@ void core::start_probe(const member& target) {
   PRAETOR_ASSERT(begun.direct_until < begun.until);
   probe_ = std::move(begun);
   ++counters_.probes;
+  counters_.probes_degraded += awareness_ > 0 ? 1 : 0;
   auto packet = new_packet() + encode(ping{probe_->number, target.name});
   // The suspect hears at once what it has to refute (Lifeguard's buddy system,
   // section 4.3).
@@ -124,8 +125,12 @@ void core::probe_indirectly() {
 }
 
 void core::end_probe(bool answered) {
-  if (answered)
+  PRAETOR_ASSERT(probe_);
+  if (answered) {
     be_aware(-1);
+    ++counters_.probes_answered;
+    counters_.last_round_trip = now_ - probe_->sent;
+  }
   probe_.reset();
 }
 

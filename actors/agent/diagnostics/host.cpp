@@ -16,22 +16,6 @@
 namespace praetor::actors {
 namespace {
 
-// Lines have the form "Name: value kB", or "Name: value" for counts.
-std::map<std::string, std::uint64_t> read_meminfo() {
-  std::map<std::string, std::uint64_t> fields;
-  std::ifstream file("/proc/meminfo");
-  for (std::string line; std::getline(file, line);) {
-    std::istringstream words(line);
-    std::string name;
-    std::uint64_t value = 0;
-    std::string unit;
-    if (words >> name >> value && !name.empty())
-      fields[name.substr(0, name.size() - 1)] =
-          words >> unit ? value * 1024 : value;
-  }
-  return fields;
-}
-
 std::vector<std::string> split_on_whitespace(const std::string& text) {
   std::istringstream words(text);
   return {std::istream_iterator<std::string>(words), {}};
@@ -146,9 +130,27 @@ const char* file_system_name(long magic) {
   }
 }
 
-http::host_disk read_root_disk() {
+} // namespace
+
+// Lines have the form "Name: value kB", or "Name: value" for counts.
+std::map<std::string, std::uint64_t> read_meminfo() {
+  std::map<std::string, std::uint64_t> fields;
+  std::ifstream file("/proc/meminfo");
+  for (std::string line; std::getline(file, line);) {
+    std::istringstream words(line);
+    std::string name;
+    std::uint64_t value = 0;
+    std::string unit;
+    if (words >> name >> value && !name.empty())
+      fields[name.substr(0, name.size() - 1)] =
+          words >> unit ? value * 1024 : value;
+  }
+  return fields;
+}
+
+http::host_disk read_disk_usage(const std::string& path) {
   struct statfs usage {};
-  statfs("/", &usage);
+  statfs(path.c_str(), &usage);
   auto block_bytes = static_cast<std::uint64_t>(usage.f_bsize);
   http::host_disk disk;
   disk.file_system = file_system_name(usage.f_type);
@@ -159,8 +161,6 @@ http::host_disk read_root_disk() {
   disk.free_inodes = usage.f_ffree;
   return disk;
 }
-
-} // namespace
 
 http::host_info read_host_info() {
   http::host_info host;
@@ -174,7 +174,7 @@ http::host_info read_host_info() {
   host.system.is_virtual_machine =
       !host.processors.empty() &&
       std::ranges::count(host.processors.front().flags, "hypervisor") > 0;
-  host.disk = read_root_disk();
+  host.disk = read_disk_usage("/");
   return host;
 }
 

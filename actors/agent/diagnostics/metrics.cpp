@@ -126,6 +126,7 @@ gauge_list collect_gauges(const agent_context& context,
       {"praetor.version", 1, {{"version", product_version}}},
       {"version", 1, {{"version", api_version}, {"pre_release", ""}}},
       {"xds.server.streams", context.proxies->streams()},
+      {"xds.server.streamsUnauthenticated", context.proxies->anonymous()},
       {"xds.server.streams_rejecting", context.proxies->rejecting()},
   };
   auto state = context.published->state.newest();
@@ -153,7 +154,7 @@ gauge_list collect_gauges(const agent_context& context,
 http::metrics_snapshot recent_metrics(const agent_context& context,
                                       gauge_list gauges) {
   auto timers = read_series(context, metric_kind::timer, false);
-  add_labeled_route_timers(timers);
+  add_labeled_route_timers(context.current_config()->telemetry, timers);
   return {prefix_and_filter(context, std::move(gauges)),
           prefix_and_filter(context,
                             read_series(context, metric_kind::counter, false)),

@@ -2,6 +2,7 @@
 
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/metrics/recorder.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/intermediate.hpp"
@@ -58,7 +59,20 @@ void schedule_replication(mesh_replicator_ptr self, replicated_data data) {
                                     data);
 }
 
+// A failed round has no index.
+void measure_replication(const agent_context& context, replicated_data data,
+                         std::optional<modify_index> index) {
+  if (data != replicated_data::config_entries)
+    return;
+  metrics_recorder metrics(context.published->metrics.get(), context.time);
+  if (is_raft_leader(context))
+    metrics.set_replication("config-entries", index);
+  else
+    metrics.drop_replication("config-entries");
+}
+
 void restart_replication(mesh_replicator_ptr self, replicated_data data) {
+  measure_replication(*self->state.context, data, std::nullopt);
   self->state.primary_indexes[data] = 0;
   schedule_replication(self, data);
 }
@@ -68,11 +82,13 @@ void apply_primary_data(mesh_replicator_ptr self, replicated_data data,
   auto& context = *self->state.context;
   auto snapshot = context.published->state.newest();
   for (auto& change : plan_replication(data, storage::mesh_of(*snapshot), json))
-    propose_mesh_change(self, context, change, [](auto& outcome) {
-      if (outcome.failure.code != errc::ok)
-        log::warn("agent.server.replication: failed to apply a change from the "
-                  "primary datacenter: {}",
-                  outcome.failure.text);
+    propose_mesh_change(self, context, change, [self, data](auto& outcome) {
+      if (outcome.failure.code == errc::ok)
+        return;
+      measure_replication(*self->state.context, data, std::nullopt);
+      log::warn("agent.server.replication: failed to apply a change from the "
+                "primary datacenter: {}",
+                outcome.failure.text);
     });
 }
 
@@ -94,6 +110,7 @@ void replicate(mesh_replicator_ptr self, replicated_data data) {
             // Unchanged data is compared too: a change that was rejected
             // earlier may succeed now that its dependencies have arrived.
             apply_primary_data(self, data, reply.body);
+            measure_replication(*self->state.context, data, reply.source.index);
             self->state.primary_indexes[data] = reply.source.index;
             if (reply.source.index != index)
               schedule_replication(self, data);

@@ -105,6 +105,7 @@ std::string packed_entry(const model::service_entry& entry) {
 remote_entries run_remote_query(const serving_parts& with,
                                 model::prepared_query query,
                                 const model::query_run& run) {
+  scoped_timer timer(with.metrics(), "prepared-query.execute_remote");
   // Nearness was meant where the query comes from.
   query.wanted.near.clear();
   auto newest = with.readers->newest();

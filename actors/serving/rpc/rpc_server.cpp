@@ -408,7 +408,7 @@ begin_call(rpc_server_ptr self, model::author requester,
                              " is reached"));
     return std::nullopt;
   }
-  state.with->count_request("rpc.request");
+  state.with->count_request(request_counter::rpc);
   auto number = state.next_number++;
   auto& opened = state.calls[number];
   opened.by = std::move(requester);

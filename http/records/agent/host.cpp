@@ -49,8 +49,7 @@ void write_memory(json_writer& json, const host_info& host) {
   };
   auto total = meminfo("MemTotal");
   auto cached = meminfo("Cached") + meminfo("SReclaimable");
-  auto used =
-      total - std::min(total, meminfo("MemFree") + meminfo("Buffers") + cached);
+  auto used = used_memory(host.memory);
   json.begin_object();
   json.field("total", total);
   json.field("available", meminfo("MemAvailable"));
@@ -138,6 +137,12 @@ void write_disk(json_writer& json, const host_disk& disk) {
 }
 
 } // namespace
+
+std::uint64_t used_memory(std::map<std::string, std::uint64_t> meminfo) {
+  auto unused = meminfo["MemFree"] + meminfo["Buffers"] + meminfo["Cached"] +
+                meminfo["SReclaimable"];
+  return meminfo["MemTotal"] - std::min(meminfo["MemTotal"], unused);
+}
 
 rendered_ptr render_host(const host_info& host, bool pretty) {
   std::string body;

@@ -57,6 +57,9 @@ struct host_info {
   wall_ns collected_at = 0;
 };
 
+/// The memory that is neither free nor a cache, from `host_info::memory`.
+std::uint64_t used_memory(std::map<std::string, std::uint64_t> meminfo);
+
 rendered_ptr render_host(const host_info& host, bool pretty);
 
 } // namespace praetor::http
