@@ -106,53 +106,68 @@ change_filter filter_of(const read_query& query) {
       out.snapshot = true;
     else if (name == "fresh")
       out.is_fresh = true;
+    else if (name == "hide-check-output")
+      out.hides_check_output = true;
+    else if (name == "before")
+      std::from_chars(value.data(), value.data() + value.size(), out.before);
     else if (name == "last")
       std::from_chars(value.data(), value.data() + value.size(), out.last);
   }
   return out;
 }
 
+bool is_output_only(const change& update) {
+  if (update.kind != change_kind::check || !update.before || !update.after)
+    return false;
+  auto expected = *update.old<check>();
+  expected.output = update.now<check>()->output;
+  expected.modified = update.now<check>()->modified;
+  return expected == *update.now<check>();
+}
+
+change_subjects subjects_of(const change& one) {
+  switch (one.kind) {
+  case change_kind::node:
+    return {&one.any<node>().name};
+  case change_kind::service:
+    return {&one.any<service>().node, &one.any<service>().name,
+            one.before ? &one.old<service>()->name : nullptr};
+  case change_kind::check:
+    return {&one.any<check>().node, &one.any<check>().service_name,
+            one.before ? &one.old<check>()->service_name : nullptr};
+  case change_kind::session:
+    return {&one.any<session>().node};
+  case change_kind::leader:
+  case change_kind::server:
+    return {&one.any<raft_server>().name};
+  default:
+    return {};
+  }
+}
+
 bool matches(const change_filter& by, const change& one) {
+  if (one.index >= by.before)
+    return false;
+  if (by.key)
+    return one.kind == change_kind::key && one.any<kv_entry>().key == *by.key;
   if (one.kind == change_kind::restore)
     return true; // whatever is followed has changed
-  auto has = [](auto& names, const std::string& wanted) {
-    return std::find(names.begin(), names.end(), wanted) != names.end();
-  };
   if (!by.kinds.empty() &&
       std::find(by.kinds.begin(), by.kinds.end(), one.kind) == by.kinds.end())
     return false;
-  if (by.prefixes.empty() && by.services.empty() && by.nodes.empty())
+  if (!by.has_names())
     return true;
-  switch (one.kind) {
-  case change_kind::key: {
+  if (one.kind == change_kind::key) {
     auto& key = one.any<kv_entry>().key;
     return std::any_of(by.prefixes.begin(), by.prefixes.end(),
                        [&](auto& prefix) { return key.starts_with(prefix); });
   }
-  case change_kind::node:
-    return has(by.nodes, fold(one.any<node>().name));
-  case change_kind::service: {
-    auto& found = one.any<service>();
-    auto* old = one.old<service>(); // an id may pass to another service
-    return has(by.services, fold(found.name)) ||
-           (old && has(by.services, fold(old->name))) ||
-           has(by.nodes, fold(found.node));
-  }
-  case change_kind::check: {
-    auto& found = one.any<check>();
-    auto* old = one.old<check>(); // an id may pass to another service
-    return has(by.services, fold(found.service_name)) ||
-           (old && has(by.services, fold(old->service_name))) ||
-           has(by.nodes, fold(found.node));
-  }
-  case change_kind::session:
-    return has(by.nodes, fold(one.any<session>().node));
-  case change_kind::leader:
-  case change_kind::server:
-    return has(by.nodes, fold(one.any<raft_server>().name));
-  default:
-    return false;
-  }
+  auto has = [](auto& names, const std::string* wanted) {
+    return wanted && std::ranges::find(names, fold(*wanted)) != names.end();
+  };
+  auto subjects = subjects_of(one);
+  return has(by.nodes, subjects.node) || has(by.services, subjects.service) ||
+         has(by.services, subjects.old_service);
 }
 
 std::string name_of(const change& one) {

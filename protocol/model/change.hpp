@@ -71,6 +71,14 @@ struct change_filter {
   std::size_t last = 0;
   /// The state is as new as the leader's: a later index is of another history.
   bool is_fresh = false;
+  modify_index before = UINT64_MAX; // only changes with a lower index
+  bool hides_check_output = false;  // applied by the journal, not by `matches`
+  /// Selects the changes of exactly this key, in place of all other selectors.
+  std::optional<std::string> key;
+
+  bool has_names() const {
+    return !prefixes.empty() || !services.empty() || !nodes.empty();
+  }
 };
 
 /// The most changes in one answer. A client asks again after it.
@@ -91,6 +99,17 @@ inline constexpr const char* truncated_header = "X-Consul-Results-Truncated";
 change_filter filter_of(const read_query& query);
 bool matches(const change_filter& by, const change& one);
 
+/// Whether this is an update of a check that changed nothing but its output.
+bool is_output_only(const change& update);
+
+/// The names by which a filter selects a change; null if it has no such name.
+struct change_subjects {
+  const std::string* node = nullptr;
+  const std::string* service = nullptr;
+  const std::string* old_service = nullptr; // an ID may pass to another service
+};
+change_subjects subjects_of(const change& one);
+
 struct change_answer {
   std::vector<change> changes; // oldest first
   /// Some changes that were asked for are no longer known. Those after this
@@ -100,6 +119,8 @@ struct change_answer {
   bool is_kept = true;       // false: this cluster remembers no changes
   bool is_snapshot = false;  // what there is, in no order of indexes
   bool is_truncated = false; // more changes match than a response may have
+  /// The descriptions of the authors' tokens, by accessor ID.
+  std::map<std::string, std::string> token_descriptions;
 };
 
 /// Makes a list of keys or instances the difference to an earlier answer.

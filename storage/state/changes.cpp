@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 
 namespace praetor::storage {
 namespace {
@@ -20,12 +21,10 @@ model::read_answer answer_of(modify_index index, change_answer found) {
   return out;
 }
 
-// The change as the reader sees it, if the filter selects that.
+// A matching change as the reader sees it, if the filter still selects that.
 std::optional<change> selected(const change& one,
                                const model::change_filter& by,
                                const journal_reader& reader) {
-  if (!matches(by, one))
-    return std::nullopt;
   auto visible = one;
   // A hidden version must not be the reason for a match.
   if (reader.who && (!hide_unreadable(*reader.who, visible, reader.rules) ||
@@ -79,6 +78,8 @@ private:
     made.index = one->modified;
     made.after = one;
     made.kind = kind;
+    if (!matches(by_, made))
+      return;
     if (auto visible = selected(made, by_, reader_))
       found_.push_back(*std::move(visible));
   }
@@ -95,17 +96,23 @@ void add_last_changes(const journal& from, const model::change_filter& by,
                       change_answer& out) {
   PRAETOR_ASSERT(by.last > 0);
   std::uint64_t bytes = 0;
-  auto first = from.position_after(since);
-  for (auto i = from.size(); i > first && out.changes.size() < by.last; --i) {
-    auto visible = selected(from.at(i - 1), by, reader);
+  from.each_newest_first(since, by, [&](const change& one) {
+    // A client that pages backwards continues before the oldest index it got.
+    bool may_end =
+        !out.changes.empty() &&
+        (by.before == UINT64_MAX || out.changes.back().index != one.index);
+    if (may_end && out.changes.size() >= by.last)
+      return false;
+    auto visible = selected(one, by, reader);
     if (!visible)
-      continue;
-    out.is_truncated = bytes >= model::answer_change_bytes_max;
+      return true;
+    out.is_truncated = may_end && bytes >= model::answer_change_bytes_max;
     if (out.is_truncated)
-      break;
+      return false;
     bytes += bytes_of(*visible);
     out.changes.push_back(*std::move(visible));
-  }
+    return true;
+  });
   std::ranges::reverse(out.changes);
 }
 
@@ -116,19 +123,44 @@ void add_next_changes(const journal& from, const model::change_filter& by,
   auto bytes_max = reader.is_stream ? model::round_change_bytes_max
                                     : model::answer_change_bytes_max;
   std::uint64_t bytes = 0;
-  for (auto i = from.position_after(since); i < from.size(); ++i) {
-    auto& one = from.at(i);
+  from.each_after(since, by, [&](const change& one) {
     bool is_full =
         out.changes.size() >= model::answer_changes_max || bytes >= bytes_max;
     // The changes of one index stay together.
     out.is_truncated = is_full && out.changes.back().index != one.index;
     if (out.is_truncated)
-      return;
+      return false;
     if (auto visible = selected(one, by, reader)) {
       bytes += bytes_of(*visible);
       out.changes.push_back(*std::move(visible));
     }
+    return true;
+  });
+}
+
+// The log has only the accessor ID of an author's token. The description is in
+// the state, or else in the change that deleted the token.
+void add_token_descriptions(const state& from, change_answer& out) {
+  std::set<std::string_view> deleted;
+  for (const auto& one : out.changes) {
+    if (!one.by || one.by->accessor.empty())
+      continue;
+    if (auto token = from.acl.token(one.by->accessor))
+      out.token_descriptions.try_emplace(token->accessor, token->description);
+    else
+      deleted.insert(one.by->accessor);
   }
+  if (deleted.empty())
+    return;
+  auto note_deletion = [&](const change& one) {
+    const auto* token = one.after ? nullptr : one.old<model::acl_token>();
+    if (token && deleted.erase(token->accessor) > 0)
+      out.token_descriptions.try_emplace(token->accessor, token->description);
+    return !deleted.empty();
+  };
+  from.journal.recent().each_after(out.changes.front().index - 1,
+                                   {.kinds = {change_kind::token}},
+                                   note_deletion);
 }
 
 model::read_answer changes(const state& from, const model::read_query& query,
@@ -151,17 +183,14 @@ model::read_answer changes(const state& from, const model::read_query& query,
                (by.is_fresh && since > newest_index(from));
   if (out.is_cut || !out.is_kept)
     return answer_of(newest, std::move(out));
-  if (by.last > 0) {
+  if (by.last > 0)
     add_last_changes(journal, by, since, reader, out);
-    return answer_of(newest, std::move(out));
-  }
-  add_next_changes(journal, by, since, reader, out);
-  auto reached = out.is_truncated ? out.changes.back().index : newest;
+  else
+    add_next_changes(journal, by, since, reader, out);
+  add_token_descriptions(from, out);
+  auto reached =
+      out.is_truncated && by.last == 0 ? out.changes.back().index : newest;
   return answer_of(reached, std::move(out));
-}
-
-bool is_of_key(const change& one, std::string_view key) {
-  return one.kind == change_kind::key && one.any<model::kv_entry>().key == key;
 }
 
 model::read_answer history(const state& from, const std::string& key) {
@@ -169,17 +198,19 @@ model::read_answer history(const state& from, const std::string& key) {
   change_answer out;
   out.is_kept = journal.is_kept();
   out.begins_after = journal.begins_after();
-  if (auto older = journal.older_versions(key))
-    out.changes = *older;
-  for (std::size_t i = 0; i < journal.size(); ++i)
-    if (is_of_key(journal.at(i), key))
-      out.changes.push_back(journal.at(i));
-  auto oldest = out.changes.end();
-  for (std::uint64_t bytes = 0;
-       oldest != out.changes.begin() && bytes < model::history_bytes_max;)
-    bytes += bytes_of(*--oldest);
-  out.is_truncated = oldest != out.changes.begin();
-  out.changes.erase(out.changes.begin(), oldest);
+  std::uint64_t bytes = 0;
+  auto add = [&](const change& version) {
+    out.is_truncated = bytes >= model::history_bytes_max;
+    if (!out.is_truncated)
+      out.changes.push_back(version);
+    bytes += bytes_of(version);
+    return !out.is_truncated;
+  };
+  journal.each_newest_first(0, {.key = key}, add);
+  auto older = journal.older().find(key);
+  std::for_each(older.rbegin(), older.rend(), add);
+  std::ranges::reverse(out.changes);
+  add_token_descriptions(from, out);
   return answer_of(index_of(from, {.kind = query_kind::kv_get, .name = key}),
                    std::move(out));
 }
@@ -192,18 +223,18 @@ key_at(const state& from, const std::string& key, modify_index at) {
   if (at < journal.begins_after()) {
     if (found && found->modified <= at)
       return found;
-    auto older = journal.older_versions(key);
-    if (!older || older->front().index > at)
+    auto older = journal.older().find(key);
+    if (older.empty() || older.front().index > at)
       return std::nullopt;
-    for (auto& one : *older)
+    for (auto& one : older)
       if (one.index <= at)
         found = std::static_pointer_cast<const model::kv_entry>(one.after);
     return found;
   }
-  for (auto i = journal.position_after(at); i < journal.size(); ++i)
-    if (is_of_key(journal.at(i), key))
-      return std::static_pointer_cast<const model::kv_entry>(
-          journal.at(i).before);
+  journal.each_after(at, {.key = key}, [&](const change& next) {
+    found = std::static_pointer_cast<const model::kv_entry>(next.before);
+    return false;
+  });
   return found;
 }
 
@@ -223,19 +254,17 @@ keys_at(const state& from, std::string_view prefix, modify_index at) {
   for (auto& one : all)
     then.emplace(one->key, one);
   // Undoes the changes since, newest first.
-  auto first = journal.position_after(at);
-  for (auto i = journal.size(); i > first; --i) {
-    auto& one = journal.at(i - 1);
+  model::change_filter below{.prefixes = {std::string(prefix)}};
+  journal.each_newest_first(at, below, [&](const change& one) {
     if (one.kind != change_kind::key)
-      continue;
+      return true;
     auto& key = one.any<model::kv_entry>().key;
-    if (!key.starts_with(prefix))
-      continue;
     if (one.before)
       then[key] = std::static_pointer_cast<const model::kv_entry>(one.before);
     else
       then.erase(key);
-  }
+    return true;
+  });
   model::kv_list out;
   for (auto& [key, one] : then)
     out.push_back(one);
@@ -309,11 +338,14 @@ modify_index newest_match(const state& from, const model::change_filter& by,
   PRAETOR_ASSERT(journal.is_kept());
   PRAETOR_ASSERT(since >= journal.begins_after());
   known = std::max(known, since);
-  for (auto i = journal.size(); i > 0 && journal.at(i - 1).index > known; --i)
-    if (journal.size() - i >= searched_changes_max ||
-        matches(by, journal.at(i - 1)))
-      return journal.at(i - 1).index;
-  return std::max<modify_index>(since, 1);
+  if (journal.recent().is_far_behind(known))
+    return journal.last_index();
+  auto newest = std::max<modify_index>(since, 1);
+  journal.each_newest_first(known, by, [&](const change& match) {
+    newest = match.index;
+    return false;
+  });
+  return newest;
 }
 
 } // namespace praetor::storage

@@ -23,10 +23,6 @@ model::read_answer evaluate_journal(const state& from,
                                     const model::read_query& query,
                                     const journal_reader& reader = {});
 
-/// The most changes that are looked through to tell whether a follower has
-/// news. Beyond them it is answered, perhaps with nothing but a newer index.
-inline constexpr std::size_t searched_changes_max = 16'384;
-
 /// The index of the newest change that the query is about. Changes up to
 /// `known` are not looked at again.
 modify_index journal_index(const state& from, const model::read_query& query,
@@ -36,6 +32,8 @@ modify_index journal_index(const state& from, const model::read_query& query,
 modify_index start_of(const state& from, const model::change_filter& by);
 
 /// The index of the newest change after `since` that matches, or else `since`.
+/// A subscriber that is far behind gets the newest index without a search, and
+/// so a response that may have nothing but that index.
 modify_index newest_match(const state& from, const model::change_filter& by,
                           modify_index since, modify_index known = 0);
 

@@ -75,19 +75,18 @@ model::read_answer changed_keys(const state& from,
                                 const model::read_query& query) {
   PRAETOR_ASSERT(query.kind == model::query_kind::kv_list);
   PRAETOR_ASSERT(has_delta(from, query));
-  auto& journal = from.journal;
-  std::map<std::string_view, const model::change*> last;
-  for (auto i = journal.position_after(*query.delta_after); i < journal.size();
-       ++i)
-    if (auto& one = journal.at(i); one.kind == model::change_kind::key)
-      if (auto& key = one.any<model::kv_entry>().key;
-          key.starts_with(query.name))
-        last[key] = &one;
+  std::map<std::string, model::change> last;
+  auto note = [&](const model::change& change) {
+    if (change.kind == model::change_kind::key)
+      last[change.any<model::kv_entry>().key] = change;
+    return true;
+  };
+  from.journal.each_after(*query.delta_after, {.prefixes = {query.name}}, note);
   model::kv_list entries;
   auto limits = std::make_shared<model::time_limits>();
   auto delta = std::make_shared<model::list_delta>();
   for (auto& [key, one] : last) {
-    delta->touched.push_back(*one);
+    delta->touched.push_back(std::move(one));
     auto& shard = from.shards[shard_of(key, from.shards.size())];
     auto entry = shard.get(key);
     if (!entry)
@@ -114,11 +113,15 @@ void keep_changed_instances(const state& from, const model::read_query& query,
                             model::read_answer& answer) {
   PRAETOR_ASSERT(query.kind == model::query_kind::health_service);
   PRAETOR_ASSERT(has_delta(from, query));
-  auto& journal = from.journal;
   touched_instances touched(from.catalog, query.name);
-  for (auto i = journal.position_after(*query.delta_after); i < journal.size();
-       ++i)
-    touched.look_at(journal.at(i));
+  using model::change_kind;
+  from.journal.each_after(
+      *query.delta_after,
+      {.kinds = {change_kind::node, change_kind::service, change_kind::check}},
+      [&](const model::change& change) {
+        touched.look_at(change);
+        return true;
+      });
   std::erase_if(std::get<model::entry_list>(answer.records),
                 [&](auto& one) { return !touched.has(*one.service); });
   answer.delta = std::make_shared<const model::list_delta>(touched.delta());

@@ -1,10 +1,7 @@
 #include "storage/state/journal_codec.hpp"
 
-#include "protocol/model/acl/acl_archive.hpp"
 #include "protocol/model/change_types.hpp"
-#include "protocol/model/mesh/mesh_change.hpp"
-#include "protocol/model/query_fields.hpp"
-#include "protocol/model/record_fields.hpp"
+#include "storage/state/history/change_records.hpp"
 #include "storage/state/mesh_table.hpp"
 
 #include <algorithm>
@@ -24,47 +21,6 @@ enum class place : std::uint8_t {
   earlier, // the number of the one that came before
   here,
 };
-
-template <class T>
-concept has_own_codec = std::is_same_v<T, model::config_entry> ||
-    std::is_same_v<T, model::intention>;
-
-std::string own_bytes(const model::config_entry& x) {
-  return model::encode_entry(x);
-}
-std::string own_bytes(const model::intention& x) {
-  return model::encode_intention(x);
-}
-
-template <class Record>
-void write_fields(archive::writer& out, const Record& x) {
-  if constexpr (has_own_codec<Record>)
-    out.text(own_bytes(x));
-  else
-    fields(out, x);
-}
-
-std::shared_ptr<const void> read_fields(archive::reader& in, change_kind kind) {
-  return model::with_type(kind, [&](auto type) -> std::shared_ptr<const void> {
-    using record = typename decltype(type)::type;
-    if constexpr (has_own_codec<record>) {
-      std::string bytes;
-      in.text(bytes);
-      auto read = [&] {
-        if constexpr (std::is_same_v<record, model::intention>)
-          return model::decode_intention(bytes);
-        else
-          return model::decode_entry(bytes);
-      }();
-      in.bad = in.bad || !read;
-      return read ? std::make_shared<const record>(*std::move(read)) : nullptr;
-    } else {
-      auto made = std::make_shared<record>();
-      fields(in, *made);
-      return made;
-    }
-  });
-}
 
 // The names under which a state has a record.
 struct record_names {
@@ -143,46 +99,67 @@ std::shared_ptr<const void> find(const state& in, change_kind kind,
   return nullptr;
 }
 
+modify_index modify_index_of(change_kind kind, const void* record) {
+  return model::with_type(kind, [&](auto type) -> modify_index {
+    auto* typed = static_cast<const typename decltype(type)::type*>(record);
+    if constexpr (requires { typed->modified; })
+      return typed->modified;
+    return 0;
+  });
+}
+
+bool is_same_record(change_kind kind, const void* left, const void* right) {
+  auto encoded = [&](const void* record) {
+    return archive::written(
+        [&](auto& out) { encode_record(out, kind, record); });
+  };
+  return left == right ||
+         (modify_index_of(kind, left) == modify_index_of(kind, right) &&
+          encoded(left) == encoded(right));
+}
+
 error corrupt_journal(const std::string& why) {
   return fail(errc::corrupt, "state: invalid change history: " + why);
 }
 
 } // namespace
 
-journal_encoder::journal_encoder(const journal& what) {
-  what.each_older_from("", [&](auto&, auto& versions) {
-    for (auto& one : *versions)
-      older_.push_back(&one);
-    return true;
-  });
-  std::ranges::stable_sort(older_, {}, &model::change::index);
-  records_ = address_numbers(2 * (older_.size() + what.size()));
+journal_encoder::journal_encoder(const journal& what)
+    : older_key_(what.older().first_key_from("")),
+      outputs_(what.outputs().find_after(0, {})) {
+  std::ranges::reverse(outputs_);
 }
 
 void journal_encoder::write_record(archive::writer& out, change_kind kind,
-                                   const std::shared_ptr<const void>& record,
-                                   const state& from) {
+                                   const void* record, const state& from,
+                                   bool may_recur) {
   auto say = [&](place where) { out.out.u8(static_cast<std::uint8_t>(where)); };
   if (!record)
     return say(place::nowhere);
-  if (auto known = records_.find_or_add(record.get())) {
-    say(place::earlier);
-    return out.number(*known);
-  }
   auto names = model::with_type(kind, [&](auto type) {
     using type_of_record = typename decltype(type)::type;
-    return names_of(*static_cast<const type_of_record*>(record.get()));
+    return names_of(*static_cast<const type_of_record*>(record));
   });
-  if (find(from, kind, names) == record) {
+  if (auto current = may_recur ? find(from, kind, names) : nullptr;
+      current && is_same_record(kind, current.get(), record)) {
+    ++record_count_;
     say(place::state);
     out.out.bytes(names.first);
     return out.out.bytes(names.second);
   }
+  encoded_.clear();
+  archive::append(encoded_, [&](auto& to) { encode_record(to, kind, record); });
+  record_identity identity{modify_index_of(kind, record),
+                           std::hash<std::string>()(encoded_), kind};
+  if (may_recur) {
+    replaceable_.emplace_hint(replaceable_.end(), identity, record_count_);
+  } else if (auto known = replaceable_.extract(identity)) {
+    say(place::earlier);
+    return out.number(known.mapped());
+  }
+  ++record_count_;
   say(place::here);
-  model::with_type(kind, [&](auto type) {
-    using type_of_record = typename decltype(type)::type;
-    write_fields(out, *static_cast<const type_of_record*>(record.get()));
-  });
+  out.out.raw(encoded_);
 }
 
 void journal_encoder::write(archive::writer& out, const model::change& one,
@@ -199,18 +176,50 @@ void journal_encoder::write(archive::writer& out, const model::change& one,
     auto [known, is_new] = authors_.try_emplace(*one.by, authors_.size() + 1);
     out.number(known->second);
     if (is_new)
-      for (auto* text : {&one.by->accessor, &one.by->node, &one.by->address})
-        out.text(*text);
+      encode_author(out, *one.by);
   }
   if (one.kind != change_kind::restore) {
-    write_record(out, one.kind, one.before, from);
-    write_record(out, one.kind, one.after, from);
+    write_record(out, one.kind, one.before.get(), from, false);
+    // Of a key's older versions, only the last occurs anywhere else.
+    write_record(out, one.kind, one.after.get(), from,
+                 !is_older || older_.size() == 1);
   }
 }
 
 bool journal_encoder::has_next(const state& from) const {
   return from.journal.is_kept() &&
-         (!has_begun_ || at_ < older_.size() + from.journal.size());
+         (!has_begun_ || older_key_ || position_ < from.journal.size() ||
+          !outputs_.empty());
+}
+
+void journal_encoder::write_older(archive::writer& out, const state& from) {
+  auto& versions = from.journal.older();
+  if (older_.empty()) {
+    older_ = versions.find(*older_key_);
+    std::ranges::reverse(older_);
+  }
+  PRAETOR_ASSERT(!older_.empty());
+  write(out, older_.back(), from, true);
+  older_.pop_back();
+  if (older_.empty())
+    older_key_ = versions.first_key_from(*older_key_ + '\0');
+}
+
+void journal_encoder::write_recent(archive::writer& out, const state& from) {
+  if (recent_.empty() && position_ < from.journal.size()) {
+    recent_ = from.journal.recent().read_from(position_);
+    std::ranges::reverse(recent_);
+  }
+  if (!outputs_.empty() &&
+      (recent_.empty() ||
+       outputs_.back()->index < recent_.back().change.index)) {
+    write(out, *outputs_.back(), from, false);
+    return outputs_.pop_back();
+  }
+  PRAETOR_ASSERT(!recent_.empty());
+  write(out, recent_.back().change, from, false);
+  recent_.pop_back();
+  ++position_;
 }
 
 void journal_encoder::write_next(archive::writer& out, const state& from) {
@@ -221,10 +230,10 @@ void journal_encoder::write_next(archive::writer& out, const state& from) {
     out.number(what.begins_after());
     return fields(out, what.roster());
   }
-  auto at = at_++;
-  bool is_older = at < older_.size();
-  write(out, is_older ? *older_[at] : what.at(at - older_.size()), from,
-        is_older);
+  if (older_key_)
+    write_older(out, from);
+  else
+    write_recent(out, from);
 }
 
 status journal_decoder::take(state& into, std::string_view body) {
@@ -252,12 +261,8 @@ status journal_decoder::take(state& into, std::string_view body) {
   in.wide(one.at);
   std::uint64_t by = 0;
   in.number(by);
-  if (by == authors_.size() + 1) {
-    model::author next;
-    for (auto* text : {&next.accessor, &next.node, &next.address})
-      in.text(*text);
-    authors_.push_back(std::make_shared<const model::author>(std::move(next)));
-  }
+  if (by == authors_.size() + 1)
+    authors_.push_back(decode_author(in));
   if (in.failed() || by > authors_.size())
     return corrupt_journal("failed to decode a change");
   one.by = by > 0 ? authors_[by - 1] : nullptr;
@@ -274,35 +279,40 @@ std::shared_ptr<const void> journal_decoder::take_record(const state& from,
   if (where == place::earlier) {
     std::uint64_t number = 0;
     in.number(number);
-    bool fits = number < records_.size() && kinds_[number] == kind;
+    bool fits = number < records_.size() && records_[number].kind == kind;
     in.bad = in.bad || !fits;
-    return fits ? records_[number] : nullptr;
+    if (!fits)
+      return nullptr;
+    last_number_ = number;
+    if (auto position = records_[number].replaced_at)
+      return from.journal.recent().read_from(*position).front().change.before;
+    return records_[number].record;
   }
   std::shared_ptr<const void> found;
   if (where == place::here) {
-    found = read_fields(in, kind);
+    found = decode_record(in, kind);
   } else {
     found = find(from, kind, {in.in.view(), in.in.view()});
   }
   in.bad = in.bad || !found;
-  records_.push_back(found);
-  kinds_.push_back(kind);
-  PRAETOR_ASSERT(records_.size() == kinds_.size());
+  last_number_ = records_.size();
+  records_.push_back({found, {}, kind});
   return found;
 }
 
 status journal_decoder::take_records(state& into, archive::reader& in,
                                      model::change one, bool is_older) {
   auto& journal = into.journal;
+  numbered_record* replaced = nullptr;
   if (one.kind != change_kind::restore) {
     one.before = take_record(into, in, one.kind);
+    replaced = one.before ? &records_[last_number_] : nullptr;
     one.after = take_record(into, in, one.kind);
   }
   bool has_record = one.before || one.after || one.kind == change_kind::restore;
   if (in.failed() || !in.in.at_end() || !has_record)
     return corrupt_journal("failed to decode a change");
-  auto last = journal.size() > 0 ? journal.at(journal.size() - 1).index
-                                 : journal.begins_after();
+  auto last = journal.last_index();
   bool fits = is_older ? journal.size() == 0 && one.kind == change_kind::key &&
                              one.index <= journal.begins_after()
                        : one.index >= last && one.index <= newest_index(into);
@@ -310,10 +320,13 @@ status journal_decoder::take_records(state& into, archive::reader& in,
     return corrupt_journal("the change at index " + std::to_string(one.index) +
                            " is out of order after index " +
                            std::to_string(last));
+  auto position = static_cast<std::uint32_t>(journal.size());
   if (is_older)
-    journal.restore_older(std::move(one));
+    journal.restore_older(one);
   else
     journal.append(std::move(one));
+  if (replaced && journal.size() > position)
+    *replaced = {nullptr, position, replaced->kind};
   return {};
 }
 

@@ -4,8 +4,9 @@
 // an earlier change has, too, is written once and shared again after reading.
 
 #include "protocol/model/archive.hpp"
-#include "storage/state/address_numbers.hpp"
 #include "storage/state/store.hpp"
+
+#include <deque>
 
 namespace praetor::storage {
 
@@ -22,14 +23,26 @@ private:
   void write(model::archive::writer& out, const model::change& one,
              const state& from, bool is_older);
   void write_record(model::archive::writer& out, model::change_kind kind,
-                    const std::shared_ptr<const void>& record,
-                    const state& from);
+                    const void* record, const state& from, bool may_recur);
+  void write_older(model::archive::writer& out, const state& from);
+  void write_recent(model::archive::writer& out, const state& from);
 
   bool has_begun_ = false;
-  std::vector<const model::change*> older_; // by index
-  std::size_t at_ = 0;                      // in `older_`, then in the journal
-  // The numbers of what was written.
-  address_numbers records_{0};
+  std::optional<std::string> older_key_; // the key in progress, or the next
+  std::size_t position_ = 0;             // of the next recent change
+  // What remains to be written, with the next change last.
+  std::vector<model::change> older_;
+  std::vector<sized_change> recent_;
+  std::vector<const model::change*> outputs_;
+
+  // Decompressed records have new addresses, so they are recognized by their
+  // kind, their modify index and a hash of their encoding.
+  using record_identity =
+      std::tuple<modify_index, std::size_t, model::change_kind>;
+  /// The numbers of the written records that a later change may replace.
+  std::map<record_identity, std::uint64_t> replaceable_;
+  std::uint64_t record_count_ = 0;
+  std::string encoded_; // of the record in progress
   std::map<model::author, std::uint64_t> authors_;
 };
 
@@ -46,8 +59,16 @@ private:
   status take_records(state& into, model::archive::reader& in,
                       model::change one, bool is_older);
 
-  std::vector<std::shared_ptr<const void>> records_;
-  std::vector<model::change_kind> kinds_; // of these
+  // Holding every decoded record would take the memory that compression saves.
+  // A record is released once a change has replaced it, and is read from the
+  // journal if the stream refers to it again.
+  struct numbered_record {
+    std::shared_ptr<const void> record;
+    std::optional<std::uint32_t> replaced_at; // a position in `recent()`
+    model::change_kind kind = model::change_kind::key;
+  };
+  std::deque<numbered_record> records_;
+  std::size_t last_number_ = 0; // of the record that was read last
   std::vector<model::author_ptr> authors_;
 };
 

@@ -43,13 +43,17 @@ bool has_many_names(const state& from, const model::read_query& query) {
 }
 
 bool has_many_changes(const journal& in, modify_index after) {
+  if (in.recent().is_far_behind(after))
+    return true;
+  std::size_t count = 0;
   std::size_t bytes = 0;
-  for (auto i = in.size(); i > 0 && in.at(i - 1).index > after; --i) {
-    bytes += bytes_of(in.at(i - 1));
-    if (in.size() - i >= quick_records_max || bytes > quick_bytes_max)
-      return true;
-  }
-  return false;
+  bool is_quick = true;
+  in.each_newest_first(after, {}, [&](const model::change& change) {
+    bytes += bytes_of(change);
+    is_quick = ++count <= quick_records_max && bytes <= quick_bytes_max;
+    return is_quick;
+  });
+  return !is_quick;
 }
 
 } // namespace

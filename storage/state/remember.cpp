@@ -39,9 +39,7 @@ bool is_remembered(state& on, modify_index at, const model::stamp& when) {
 }
 
 wall_ns time_of(const journal& in, const model::stamp& when) {
-  if (when)
-    return when.at;
-  return in.size() == 0 ? 1 : in.at(in.size() - 1).at;
+  return when ? when.at : in.last_time();
 }
 
 void note_keys(model::change_set& changes, modify_index at,
@@ -57,11 +55,11 @@ memory::memory(state& on, modify_index at, const model::command& command,
                const model::stamp& when)
     : at_(at), when_(when) {
   is_active_ = is_remembered(on, at, when);
+  bounds_ = on.journal.bounds();
+  restored_ = on.restored;
   if (!is_active_)
     return;
   when_.at = time_of(on.journal, when);
-  bounds_ = on.journal.bounds();
-  restored_ = on.restored;
   if (std::holds_alternative<model::journal_note>(command))
     roster_ = on.journal.roster();
   compares_ = !changes_keys_only(command);
@@ -142,11 +140,14 @@ void memory::compare_roster(const model::roster& before,
   note(change_kind::leader, before.leader, now.leader);
 }
 
-// What a restore has replaced is of another history.
+// What a restore has replaced is of another history. Only the versions of keys
+// that came with the restored state remain.
 void memory::begin_anew(state& on) {
   PRAETOR_ASSERT(on.restored > restored_);
   on.journal.set_bounds(bounds_);
-  on.journal.begin(on.restored - 1);
+  if (!is_active_)
+    return on.journal.end();
+  on.journal.begin(on.restored - 1, on.journal.older());
   on.journal.append({on.restored, when_.at, when_.by, nullptr, nullptr,
                      model::change_kind::restore});
 }
@@ -154,10 +155,10 @@ void memory::begin_anew(state& on) {
 void memory::note(state& on, model::change_set& changes) {
   // Without a journal there is no time to note them with.
   note_keys(changes, at_, is_active_ ? when_ : model::stamp(), found_);
-  if (!is_active_)
-    return;
   if (on.restored != restored_)
     return begin_anew(on);
+  if (!is_active_)
+    return;
   if (!on.journal.is_kept())
     return; // the command has ended it
   if (roster_)

@@ -121,7 +121,8 @@ TEST_SUITE("journal limits") {
     std::vector<std::weak_ptr<const void>> versions;
     for (int i = 0; i < 300; ++i) {
       put("image", value_bytes);
-      versions.push_back(on.journal.at(on.journal.size() - 1).after);
+      versions.push_back(
+          on.journal.recent().oldest(on.journal.size() - 1).change.after);
       REQUIRE(on.journal.bytes() <= room);
       auto alive = std::ranges::count_if(
           versions, [](auto& version) { return !version.expired(); });

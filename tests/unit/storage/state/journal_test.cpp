@@ -1,5 +1,6 @@
 #include "storage/state/changes.hpp"
 #include "storage/state/codec.hpp"
+#include "storage/state/history/change_records.hpp"
 #include "tests/support/seed.hpp"
 #include "tests/support/state_world.hpp"
 
@@ -59,7 +60,129 @@ state decoded(const std::string& bytes) {
   return *std::move(made);
 }
 
+std::vector<model::change> all_changes(const state& from,
+                                       const model::change_filter& filter = {},
+                                       modify_index after = 0) {
+  std::vector<model::change> changes;
+  from.journal.each_after(after, filter, [&](const model::change& change) {
+    changes.push_back(change);
+    return true;
+  });
+  return changes;
+}
+
+// Everything that the changes contain.
+std::string contents(const std::vector<model::change>& changes) {
+  return model::archive::written([&](model::archive::writer& out) {
+    for (const auto& change : changes) {
+      out.number(change.index);
+      out.wide(change.at);
+      storage::encode_author(out, *change.by);
+      for (const auto* record : {change.before.get(), change.after.get()}) {
+        out.flag(record != nullptr);
+        if (record != nullptr)
+          storage::encode_record(out, change.kind, record);
+      }
+    }
+  });
+}
+
+model::catalog_register check_with(std::string id, std::string output) {
+  return {.node = {.name = "n", .address = "10.0.0.1"},
+          .checks = {
+              {.node = "n", .id = std::move(id), .output = std::move(output)}}};
+}
+
 TEST_SUITE("journal") {
+  TEST_CASE("compressed changes read as they were recorded") {
+    prng random(tests::seed() + 7304);
+    state on;
+    std::vector<model::change> recorded;
+    for (modify_index at = 1; on.journal.size() < 7000; ++at) {
+      auto value = std::string(random.below(1300), at % 3 == 0 ? '\xf0' : 'x');
+      auto key =
+          "dir" + std::to_string(at / 300) + "/" + std::to_string(at % 7);
+      run(on,
+          at % 2 == 0 && at < 3000 ? test::random_command(random, on, at)
+                                   : put(key, value),
+          at);
+      std::ranges::copy(all_changes(on, {}, at - 1), back_inserter(recorded));
+    }
+    CHECK(on.journal.memory() < on.journal.bytes());
+    auto snapshot = encoded(on);
+    auto reloaded = decoded(snapshot);
+    CHECK((encoded(reloaded) == snapshot));
+    std::vector<model::change_filter> filters = {
+        {},
+        {.kinds = {change_kind::session}},
+        {.prefixes = {"dir5/", "dir7/3"}},
+        {.prefixes = {"dir6"}},
+        {.before = 1500},
+        {.key = "dir5/2"}};
+    auto service =
+        std::ranges::find(recorded, change_kind::service, &model::change::kind)
+            ->any<model::service>();
+    filters.push_back({.services = {model::fold(service.name)}});
+    filters.push_back({.nodes = {model::fold(service.node)}});
+    for (const auto& filter : filters) {
+      auto since = random.below(1500);
+      auto expected = recorded;
+      std::erase_if(expected, [&](const auto& change) {
+        return change.index <= since || !matches(filter, change);
+      });
+      CHECK((contents(all_changes(reloaded, filter, since)) ==
+             contents(expected)));
+      std::vector<model::change> backwards;
+      on.journal.each_newest_first(since, filter, [&](const auto& change) {
+        backwards.push_back(change);
+        return true;
+      });
+      std::ranges::reverse(backwards);
+      CHECK((contents(backwards) == contents(expected)));
+    }
+    for (std::size_t i = 0; i < recorded.size(); i += 97)
+      CHECK(on.journal.index_before(recorded[i].at + 1) == recorded[i].index);
+    // Dropping passes through all blocks.
+    on.journal.set_bounds({.bytes = 2 << 20});
+    for (int i = 0; i < 100; ++i)
+      run(on, put("more", std::to_string(i)), on.applied + 1);
+    on.journal.check_invariants();
+    CHECK(on.journal.bytes() <= 2 << 20);
+  }
+
+  TEST_CASE("large values stay within 64 MiB of memory") {
+    state on;
+    for (modify_index at = 1; at < 400; ++at) {
+      run(on, put(std::to_string(at % 9), std::string(300'000 + at, 'x')), at);
+      REQUIRE(on.journal.memory() <= 64 << 20);
+    }
+    CHECK(on.journal.memory() > 48 << 20);
+  }
+
+  TEST_CASE("check output evicts neither changes nor another check's output") {
+    state on;
+    on.journal.set_bounds({.bytes = 200'000});
+    run(on, check_with("quiet", "first"), 1);
+    run(on, check_with("quiet", "second"), 2);
+    auto reloaded = on;
+    for (modify_index at = 3; at <= 500; ++at) {
+      for (auto* server : {&on, &reloaded})
+        run(*server, check_with("noisy", std::string(at, 'x')), at);
+      if (at % 83 == 0) {
+        reloaded = decoded(encoded(reloaded));
+        reloaded.journal.set_bounds(on.journal.bounds());
+      }
+    }
+    CHECK((encoded(reloaded) == encoded(on)));
+    CHECK(told(on, {{"hide-check-output", "1"}}) ==
+          std::vector<std::string>{"node n 1", "check n/quiet 1",
+                                   "check n/noisy 3"});
+    auto all = told(on, {{"since", "1"}});
+    CHECK(all.front() == "check n/quiet 2");
+    CHECK(all.back() == "check n/noisy 500");
+    CHECK(all.size() < 10);
+  }
+
   TEST_CASE("it has every change of every record once, in order") {
     prng random(tests::seed() + 7301);
     state on;
@@ -68,8 +191,7 @@ TEST_SUITE("journal") {
     on.journal.check_invariants();
     // Following the changes from the start gives what there is now.
     std::set<const void*> known;
-    for (std::size_t i = 0; i < on.journal.size(); ++i) {
-      auto& one = on.journal.at(i);
+    for (auto& one : all_changes(on)) {
       CHECK((one.kind == change_kind::autopilot || !one.before ||
              known.erase(one.before.get()) == 1));
       if (one.after && one.kind != change_kind::autopilot)
@@ -163,7 +285,7 @@ TEST_SUITE("journal") {
     CHECK(told(again, {{"since", std::to_string(on.journal.begins_after())}}) ==
           told(on, {{"since", std::to_string(on.journal.begins_after())}}));
     CHECK(encoded(again) == bytes);
-    auto& last = again.journal.at(again.journal.size() - 1);
+    auto last = all_changes(again).back();
     REQUIRE(last.kind == change_kind::key);
     auto& key = last.any<model::kv_entry>().key;
     CHECK(again.shards[storage::shard_of(key, 4)].get(key).get() ==
@@ -203,7 +325,8 @@ TEST_SUITE("journal") {
       run(on, put("key", std::to_string(at)), at);
       REQUIRE(on.journal.bytes() <= room);
       REQUIRE((at < 100 || on.journal.bytes() >= room / 3));
-      REQUIRE(on.journal.at(0).index == on.journal.begins_after() + 1);
+      REQUIRE(on.journal.recent().oldest(0).change.index ==
+              on.journal.begins_after() + 1);
     }
     on.journal.check_invariants();
     CHECK(told(decoded(encoded(on))) == told(on));
@@ -231,10 +354,10 @@ TEST_SUITE("journal") {
     auto done = run(on, model::restore_part{"id", 0, true, bytes}, 2);
     REQUIRE(done.failure.code == errc::ok);
     REQUIRE(on.journal.size() == 1);
-    CHECK(on.journal.at(0).kind == change_kind::restore);
-    CHECK(on.journal.at(0).index == on.restored);
+    CHECK(on.journal.recent().oldest(0).change.kind == change_kind::restore);
+    CHECK(on.journal.recent().oldest(0).change.index == on.restored);
     run(on, put("old", "2"), 3);
-    auto& last = on.journal.at(1);
+    auto last = all_changes(on).at(1);
     CHECK(last.old<model::kv_entry>()->value == "1");
     CHECK(last.index == on.restored + 1);
     on.journal.check_invariants();

@@ -75,7 +75,7 @@ TEST_CASE_FIXTURE(world, "the end of a key is a change like any removal") {
   end(10 * second);
   CHECK(changes.keys == std::vector<std::string>{"a"});
   CHECK(answer("a").index > before);
-  auto& last = now.journal.at(now.journal.size() - 1);
+  auto last = now.journal.recent().read_from(now.journal.size() - 1)[0].change;
   CHECK(last.index == now.applied);
   CHECK(last.old<model::kv_entry>()->value == "v");
   CHECK(last.after == nullptr);

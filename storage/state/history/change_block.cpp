@@ -1,0 +1,203 @@
+#include "storage/state/history/change_block.hpp"
+
+#include "storage/state/address_numbers.hpp"
+#include "storage/state/history/change_records.hpp"
+#include "storage/state/store.hpp"
+
+#include <zlib.h>
+
+namespace praetor::storage {
+namespace {
+
+enum class block_item : std::uint8_t {
+  none,
+  repeated, // followed by the number of an earlier item of the block
+  encoded,
+  large, // the next of the block's large records
+};
+
+// Encrypted or compressed values do not shrink, and zlib is slowest on them.
+// Half of their bytes are outside ASCII.
+bool looks_binary(std::string_view value) {
+  constexpr std::size_t sample_bytes = 32;
+  auto sample = value.substr(value.size() / 2, sample_bytes);
+  auto outside_ascii = std::ranges::count_if(
+      sample, [](unsigned char byte) { return byte > INT8_MAX; });
+  return static_cast<std::size_t>(outside_ascii) > sample.size() / 4;
+}
+
+} // namespace
+
+class change_block::encoder {
+public:
+  encoder(change_block& block, model::archive::writer& out)
+      : block_(block), out_(out) {}
+
+  void add(const sized_change& item) {
+    const auto& change = item.change;
+    PRAETOR_ASSERT(change.index >= index_);
+    auto time = static_cast<std::uint64_t>(change.at);
+    out_.wide(static_cast<std::int64_t>(time - std::exchange(time_, time)));
+    out_.number(change.index - std::exchange(index_, change.index));
+    out_.small(change.kind, model::change_kind_last);
+    out_.number(item.cost);
+    if (!add_reference(change.by.get())) {
+      add_tag(block_item::encoded);
+      encode_author(out_, *change.by);
+    }
+    if (change.before && is_large_record(change.kind, change.before.get()))
+      block_.large_bytes_ += item.cost;
+    add_record(change.kind, change.before);
+    add_record(change.kind, change.after);
+  }
+
+private:
+  void add_tag(block_item tag) { out_.small(tag, block_item::large); }
+
+  // False if the item is new, so that the caller has to add it.
+  bool add_reference(const void* item) {
+    if (item == nullptr) {
+      add_tag(block_item::none);
+      return true;
+    }
+    auto number = numbers_.find_or_add(item);
+    if (number) {
+      add_tag(block_item::repeated);
+      out_.number(*number);
+    }
+    return number.has_value();
+  }
+
+  void add_record(model::change_kind kind, const record_ptr& record) {
+    if (add_reference(record.get()))
+      return;
+    if (is_large_record(kind, record.get())) {
+      add_tag(block_item::large);
+      block_.large_records_.push_back(record);
+      return;
+    }
+    add_tag(block_item::encoded);
+    if (kind == model::change_kind::key)
+      add_entry(*static_cast<const model::kv_entry*>(record.get()));
+    else
+      encode_record(out_, kind, record.get());
+  }
+
+  void add_entry(const model::kv_entry& entry) {
+    out_.text(entry.key);
+    bool is_binary = looks_binary(entry.value);
+    out_.flag(is_binary);
+    if (is_binary)
+      byte_writer(block_.binary_values_).bytes(entry.value);
+    else
+      out_.text(entry.value);
+    encode_key_metadata(out_, entry, index_);
+  }
+
+  change_block& block_;
+  model::archive::writer& out_;
+  // Each change has an author and two records.
+  address_numbers numbers_{3 * change_log::block_size};
+  modify_index index_ = 0;
+  std::uint64_t time_ = 0; // unsigned, so that any difference is defined
+};
+
+class change_block::decoder {
+public:
+  decoder(const change_block& block, std::string_view bytes)
+      : in_{byte_reader(bytes)}, binary_values_(block.binary_values_),
+        large_records_(block.large_records_) {}
+
+  sized_change next() {
+    sized_change item;
+    auto& change = item.change;
+    time_ += static_cast<std::uint64_t>(in_.in.svarint());
+    index_ += in_.in.varint();
+    change.at = static_cast<wall_ns>(time_);
+    change.index = index_;
+    in_.small(change.kind, model::change_kind_last);
+    in_.number(item.cost);
+    change.by = std::static_pointer_cast<const model::author>(
+        read_item([&] { return decode_author(in_); }));
+    for (auto* record : {&change.before, &change.after})
+      *record = read_item([&] { return read_record(change.kind); });
+    PRAETOR_ASSERT(!in_.failed() && !binary_values_.failed());
+    return item;
+  }
+
+private:
+  template <class Decode>
+  record_ptr read_item(Decode decode) {
+    auto tag = block_item::none;
+    in_.small(tag, block_item::large);
+    if (tag == block_item::none)
+      return nullptr;
+    if (tag == block_item::encoded)
+      return items_.emplace_back(decode());
+    if (tag == block_item::large) {
+      PRAETOR_ASSERT(next_large_ < large_records_.size());
+      return items_.emplace_back(large_records_[next_large_++]);
+    }
+    auto number = in_.in.varint();
+    PRAETOR_ASSERT(number < items_.size());
+    return items_[number];
+  }
+
+  record_ptr read_record(model::change_kind kind) {
+    if (kind != model::change_kind::key)
+      return decode_record(in_, kind);
+    auto entry = std::make_shared<model::kv_entry>();
+    in_.text(entry->key);
+    entry->value = (in_.in.boolean() ? binary_values_ : in_.in).bytes();
+    decode_key_metadata(in_, *entry, index_);
+    return entry;
+  }
+
+  model::archive::reader in_;
+  byte_reader binary_values_;
+  std::span<const record_ptr> large_records_;
+  std::size_t next_large_ = 0;
+  std::vector<record_ptr> items_;
+  modify_index index_ = 0;
+  std::uint64_t time_ = 0;
+};
+
+change_block::change_block(const append_log<sized_change>& changes)
+    : first_index_(changes.at(0).change.index),
+      last_index_(changes.at(change_log::block_size - 1).change.index),
+      first_time_(changes.at(0).change.at) {
+  auto bytes = model::archive::written([&](model::archive::writer& out) {
+    encoder block_encoder(*this, out);
+    for (std::size_t i = 0; i < change_log::block_size; ++i) {
+      block_encoder.add(changes.at(i));
+      summary_.add(changes.at(i).change);
+    }
+  });
+  uncompressed_size_ = bytes.size();
+  compressed_ = compress_state(bytes);
+  compressed_.shrink_to_fit();
+  binary_values_.shrink_to_fit();
+}
+
+std::vector<sized_change> change_block::decompress() const {
+  std::string bytes(uncompressed_size_, '\0');
+  uLongf size = bytes.size();
+  auto code = uncompress(reinterpret_cast<Bytef*>(bytes.data()), &size,
+                         reinterpret_cast<const Bytef*>(compressed_.data()),
+                         compressed_.size());
+  PRAETOR_ASSERT(code == Z_OK && size == bytes.size());
+  decoder block_decoder(*this, bytes);
+  std::vector<sized_change> changes;
+  changes.reserve(change_log::block_size);
+  while (changes.size() < change_log::block_size)
+    changes.push_back(block_decoder.next());
+  PRAETOR_ASSERT(changes.back().change.index == last_index_);
+  return changes;
+}
+
+std::uint64_t change_block::memory() const {
+  return sizeof(*this) + compressed_.size() + binary_values_.size() +
+         large_records_.capacity() * sizeof(record_ptr) + large_bytes_;
+}
+
+} // namespace praetor::storage
