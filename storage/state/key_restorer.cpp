@@ -27,6 +27,16 @@ model::outcome try_out(const state& now, const model::keys_restore& what) {
   return out;
 }
 
+bool has_changed_after(const journal& history, const model::keys_restore& what,
+                       modify_index index) {
+  model::change_filter filter{.prefixes = {what.name}};
+  if (!what.is_tree)
+    filter.key = what.name;
+  return !history.recent().each_after(index, filter, [](const auto& change) {
+    return change.kind != model::change_kind::key;
+  });
+}
+
 } // namespace
 
 std::string key_restorer::subject() const {
@@ -105,6 +115,14 @@ std::variant<std::string, model::outcome> key_restorer::next(const state& now) {
     return *std::move(denied);
   }
   auto tried = try_out(now, differing);
+  // A name that matches nothing, then or since, is probably mistyped. Only a
+  // token that may write the name learns that.
+  if (then_.empty() && differing.gone.empty() &&
+      is_allowed(now, all_keys(asked_.what, then_)) &&
+      !has_changed_after(now.journal, asked_.what, asked_.at))
+    return refusal(
+        fail(errc::bad_input, subject() + " did not exist at index " +
+                                  std::to_string(asked_.at) + " or later"));
   if (asked_.is_dry_run || tried.results.empty())
     return tried;
   auto bytes = command_for(now, differing);
