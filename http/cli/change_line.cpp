@@ -122,6 +122,8 @@ std::string change_author(const json::value& change) {
   std::string out;
   if (auto token = text_of(by, "AccessorID"); !token.empty())
     out = "token " + token;
+  if (auto description = text_of(by, "Description"); !description.empty())
+    out = '"' + description + "\" (" + out + ")";
   if (auto address = text_of(by, "Address"); !address.empty())
     out += (out.empty() ? "" : ", ") + address;
   if (auto node = text_of(by, "Node"); !node.empty())

@@ -4,7 +4,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
 #include "http/options.hpp"
-#include "protocol/base/duration.hpp"
+#include "protocol/base/day_duration.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/model/change.hpp"
 
@@ -39,18 +39,20 @@ result<std::string> since_of(const std::string& text) {
     return std::string(long_ago);
   if (parse_uint(text) || parse_rfc3339(text))
     return text;
-  if (auto back = parse_duration(text); back && *back >= span{})
-    return format_rfc3339(now_ns() - back->count());
-  return fail(errc::bad_input,
-              "Invalid -since \"" + text +
-                  "\": it must be a duration such as 15m, an index, or a time "
-                  "such as 2026-01-31T15:04:05Z");
+  if (auto back = parse_duration_with_days(text); back && *back >= span{})
+    return format_rfc3339(std::max<wall_ns>(now_ns() - back->count(), 1));
+  return fail(
+      errc::bad_input,
+      "Invalid -since \"" + text +
+          "\": it must be a duration such as 15m or 1d, an index, or a time "
+          "such as 2026-01-31T15:04:05Z");
 }
 
 struct change_options {
   std::optional<std::string> since;
   std::string format = "pretty";
   bool follow = false;
+  bool check_output = false;
   std::vector<std::string> kinds;
   std::vector<std::string> services;
   std::vector<std::string> nodes;
@@ -58,12 +60,15 @@ struct change_options {
   void declare(flag_set& to) {
     to.text("since", since,
             "Start after this Raft index, RFC 3339 time or duration before "
-            "now. 0 starts at the oldest retained change. Defaults to 15m.");
+            "now, such as 2h or 1d. 0 starts at the oldest retained change. "
+            "Defaults to 15m.");
     to.text("format", format,
             "Output format: pretty or json. json prints one object per line, "
             "with the record before and after the change. Defaults to pretty.");
     to.boolean("follow", follow,
                "Keep running and print new changes as they happen.");
+    to.boolean("check-output", check_output,
+               "Also show updates that changed only the output of a check.");
     to.texts("kind", kinds,
              "Show only changes of this kind, such as key, service, check, "
              "node, session or token.");
@@ -134,6 +139,8 @@ private:
     auto what = api_.read("/v1/changes");
     what.stop = &stop_requested();
     what.query.emplace_back("since", since_);
+    what.query.emplace_back("check-output",
+                            options_.check_output ? "true" : "false");
     if (waits)
       what.query.emplace_back("wait", longest_wait);
     add(what, "kind", options_.kinds);

@@ -5,7 +5,7 @@
 #include "http/routes/reads.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
-#include "protocol/base/duration.hpp"
+#include "protocol/base/day_duration.hpp"
 #include "protocol/model/change.hpp"
 
 namespace praetor::http::routes {
@@ -30,12 +30,13 @@ rendered_ptr read_since(const call& c, const std::string& text,
   if (text == oldest_known_time)
     return nullptr;
   auto time = parse_rfc3339(text);
-  if (auto ago = parse_duration(text); ago && *ago > span{})
+  if (auto ago = parse_duration_with_days(text); ago && *ago > span{})
     time = c.node.wall_time() - ago->count();
   if (!time)
-    return bad_selector("since", text,
-                        "must be an index, a time such as "
-                        "2026-01-31T15:04:05Z, or a duration such as 15m");
+    return bad_selector(
+        "since", text,
+        "must be an index, a time such as "
+        "2026-01-31T15:04:05Z, or a duration such as 15m or 1d");
   to.query.options.push_back(
       {"since-time", std::to_string(std::max<wall_ns>(*time, 1))});
   return nullptr;
@@ -52,6 +53,11 @@ rendered_ptr read_selector(const call& c, const std::string& name,
       return bad_selector(name, value,
                           "must be an integer from 1 to " +
                               std::to_string(model::answer_changes_max));
+    to.query.options.push_back({name, value});
+  }
+  if (name == "before") {
+    if (!parse_uint(value))
+      return bad_selector(name, value, "must be an index");
     to.query.options.push_back({name, value});
   }
   if (name == "snapshot") {
@@ -101,6 +107,25 @@ rendered_ptr follow(const call& c, read_action& to) {
   return nullptr;
 }
 
+// Subscribers keep copies of checks, so they get output-only updates by
+// default.
+rendered_ptr read_check_output(const call& c, bool is_stream, read_action& to) {
+  constexpr const char* name = "check-output";
+  auto since = parse_uint(c.from.query_value("since"));
+  std::optional is_shown = is_stream || c.from.has_query("wait") ||
+                           c.from.has_query("index") || (since && *since > 0);
+  std::string value(c.from.query_value(name));
+  if (c.from.has_query(name))
+    is_shown = value.empty() ? std::optional(true) : parse_bool(value);
+  if (!is_shown)
+    return bad_selector(name, value, "must be true or false");
+  if (!*is_shown) {
+    to.query.options.push_back({"hide-check-output", "1"});
+    to.cache_key += "&hide-check-output";
+  }
+  return nullptr;
+}
+
 } // namespace
 
 request next_round(request asked, modify_index since) {
@@ -127,6 +152,8 @@ action changes(const call& c) {
     if (auto refused = read_selector(c, name, value, *out))
       return reply(refused);
   bool follows = wants_events(c.from);
+  if (auto refused = read_check_output(c, follows, *out))
+    return reply(refused);
   if (follows)
     if (auto refused = follow(c, *out))
       return reply(refused);

@@ -14,7 +14,7 @@ using namespace praetor::http;
 std::string line_of(const model::change& one) {
   std::string text;
   json_writer json(text);
-  write(json, one);
+  write(json, one, {});
   auto value = cli::parse_json(text);
   REQUIRE(value);
   return cli::change_line(*value);
