@@ -59,6 +59,8 @@ struct agent_state {
   timer_id next_sync{};
   /// Records whose sync was denied by ACLs since the last anti-entropy run.
   std::set<std::string> blocked;
+  std::size_t syncs_in_progress = 0;
+  bool has_blocked_tag = false; // see `gossip::sync_blocked_tag`
 
   std::map<std::string, health_checker_actor> checkers; // by check ID
   std::shared_ptr<const checker_means> means; // shared by all checkers

@@ -4,6 +4,7 @@
 #include "actors/agent/agent.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "protocol/gossip/member_incidents.hpp"
 #include "storage/state/agent_catalog.hpp"
 
 namespace praetor::actors {
@@ -28,6 +29,20 @@ void note_blocked(agent_state& state, const model::command& command,
   log::warn("agent: Sync blocked by ACLs: {}; check the token of the "
             "registration, and the agent token (praetor acl set-agent-token)",
             what);
+}
+
+// An anti-entropy run retries all blocked records. The tag stays until it has
+// ended, so that each run does not cause two broadcasts.
+void update_blocked_tag(agent_ptr self) {
+  auto& state = self->state;
+  bool is_blocked = !state.blocked.empty();
+  if (is_blocked == state.has_blocked_tag ||
+      (!is_blocked && state.syncs_in_progress > 0))
+    return;
+  state.has_blocked_tag = is_blocked;
+  request(self, state.context->lan, at::update::value,
+          gossip::tag_map{{gossip::sync_blocked_tag, is_blocked ? "1" : ""}})
+      .then([](const error&) {}, [](caf::error&) {}); // the node is stopping
 }
 
 // `done` learns whether the servers have denied the command.
@@ -94,10 +109,12 @@ void repair(agent_ptr self) {
   auto& state = self->state;
   auto& context = *state.context;
   auto newest = context.published->state.newest();
+  state.blocked.clear();
   state.core.on_catalog(
       storage::repairs_of(state.local, state.node, newest->catalog),
       context.time->now());
   carry_out(self);
+  update_blocked_tag(self);
 }
 
 struct pending_sync {
@@ -110,6 +127,28 @@ struct pending_sync {
 void finish(agent_ptr self, const pending_sync& sync) {
   self->state.core.on_outcome(sync.number);
   carry_out(self);
+  --self->state.syncs_in_progress;
+  update_blocked_tag(self);
+}
+
+// A server that has just started or that lags may not know a valid token yet.
+// Calls `decide` once its ACLs are current, or else leaves the record to the
+// next anti-entropy run.
+void with_current_acls(agent_ptr self,
+                       const std::shared_ptr<const pending_sync>& sync,
+                       const std::function<void()>& decide) {
+  auto on_read_index = [=](const read_index_reply& reply) {
+    auto& context = *self->state.context;
+    auto newest = context.published->state.newest();
+    bool is_initialized = !context.access->rules().first_records ||
+                          newest->acl.policy(model::management_policy_id);
+    if (reply.failure.code == errc::ok && is_initialized)
+      decide();
+    else
+      finish(self, *sync);
+  };
+  request(self, self->state.context->cluster, at::read::value, read_mode::lease)
+      .then(on_read_index, [=](caf::error&) { finish(self, *sync); });
 }
 
 void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
@@ -122,6 +161,8 @@ void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
       return send_with(self, sync, self->state.context->agent_token());
     if (is_denied)
       note_blocked(self->state, sync->command, sync->text);
+    else
+      self->state.blocked.erase(sync->text);
     finish(self, *sync);
   };
   auto send_now = [=] {
@@ -131,11 +172,17 @@ void send_with(agent_ptr self, const std::shared_ptr<const pending_sync>& sync,
   auto& context = *self->state.context;
   if (!context.access)
     return send_now();
+  auto decide = [=] {
+    if (is_blocked(self->state, sync->command, token))
+      return done(true);
+    send_now();
+  };
   ask_rights(self, {context.access, context.cluster, context.datacenters},
              token, [=] {
-               if (is_blocked(self->state, sync->command, token))
-                 return done(true);
-               send_now();
+               if (self->state.context->config().server &&
+                   is_blocked(self->state, sync->command, token))
+                 return with_current_acls(self, sync, decide);
+               decide();
              });
 }
 
@@ -146,6 +193,7 @@ void propose(agent_ptr self, const agent::proposal& what) {
       what.number,
       std::visit([](auto& one) { return model::command(one); }, what.command),
       what.text, what.by});
+  ++self->state.syncs_in_progress;
   // The leader takes out a node that leaves, which this would bring back.
   if (self->state.context->published->shutdown.is_leaving() &&
       std::holds_alternative<model::catalog_register>(sync->command))
@@ -156,12 +204,13 @@ void propose(agent_ptr self, const agent::proposal& what) {
 void compare(agent_ptr self) {
   auto done = [self](const error& why) {
     if (why.code == errc::ok)
-      repair(self);
-    else
-      log::warn("agent.anti_entropy: failed to read the catalog: {}", why.text);
+      return repair(self);
+    log::warn("agent.anti_entropy: failed to read the catalog: {}", why.text);
+    if (why.code == errc::denied)
+      self->state.blocked = {"node info"};
+    update_blocked_tag(self);
   };
   auto& state = self->state;
-  state.blocked.clear();
   if (state.context->published->gossip.enforces_agent_tokens())
     state.core.expect_access_control();
   request(self, state.context->cluster, at::sync::value, state.local.node)

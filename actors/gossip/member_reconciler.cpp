@@ -374,19 +374,10 @@ void tell_own(member_reconciler_ptr self) {
       {disk_tag, state.readers->disk.is_nearly_full() ? "nearly full" : ""},
       {gossip::agent_tokens_tag, to_text(state.agent_tokens)}};
   gossip::add_feature_tags(now, state.upgrades);
-  auto own = state.members.find(state.node_name);
-  if (own == state.members.end() || state.told == now)
+  if (!state.members.contains(state.node_name) || state.told == now)
     return;
-  auto tags = gossip::unpack_tags(own->second.tags);
-  if (!tags)
-    return;
-  for (auto& [name, value] : now) {
-    tags->erase(name);
-    if (!value.empty())
-      tags->emplace(name, value);
-  }
-  state.told = std::move(now);
-  request(self, state.prober, at::update::value, *std::move(tags))
+  state.told = now;
+  request(self, state.prober, at::update::value, std::move(now))
       .then([](const error&) {},
             [](caf::error&) {
               // The node is ending.

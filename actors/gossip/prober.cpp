@@ -474,9 +474,10 @@ gossip_prober(gossip_prober_ptr self,
                                                 self->state.time->now()));
       },
       [=](at::read) { return members(self->state); },
-      [=](at::update, const gossip::tag_map& tags) {
-        return answer_after(
-            self, self->state.core->set_tags(tags, self->state.time->now()));
+      [=](at::update, const gossip::tag_map& changes) {
+        auto& core = *self->state.core;
+        auto tags = gossip::merge_tags(core.self().tags, changes);
+        return answer_after(self, core.set_tags(tags, self->state.time->now()));
       },
       [=](at::fire, const gossip_event& what) {
         return answer_after(

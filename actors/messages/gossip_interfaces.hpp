@@ -124,7 +124,7 @@ using gossip_prober_actor = caf::typed_actor<
     caf::replies_to<at::remove, gossip_force_leave>::with<error>,
     /// All members, as of now.
     caf::replies_to<at::read>::with<gossip_members_ptr>,
-    /// Replaces the tags of this node.
+    /// Sets these tags of this node. An empty value removes the tag.
     caf::replies_to<at::update, gossip::tag_map>::with<error>,
     caf::replies_to<at::fire, gossip_event>::with<error>,
     /// Asks every member, this one included, to change its key ring.

@@ -290,6 +290,16 @@ bool are_tags(std::string_view bytes) {
   return !in.failed();
 }
 
+tag_map merge_tags(std::string_view packed, const tag_map& changes) {
+  auto tags = unpack_tags(packed).value_or(tag_map());
+  for (const auto& [name, value] : changes) {
+    tags.erase(name);
+    if (!value.empty())
+      tags.emplace(name, value);
+  }
+  return tags;
+}
+
 std::optional<tag_map> unpack_tags(std::string_view bytes) {
   if (!are_tags(bytes))
     return std::nullopt;

@@ -36,6 +36,8 @@ std::string pack_tags(const tag_map& tags);
 bool are_tags(std::string_view bytes);
 /// Decodes tags; nothing if the bytes are not valid.
 std::optional<tag_map> unpack_tags(std::string_view bytes);
+/// Decodes tags and applies changes, in which an empty value removes a tag.
+tag_map merge_tags(std::string_view packed, const tag_map& changes);
 /// The value of one tag; empty if there is none.
 std::string tag_of(std::string_view packed, std::string_view key);
 

@@ -26,6 +26,11 @@ constexpr std::uint64_t reached = 98;
 // The names that one line lists.
 constexpr std::size_t names_max = 5;
 
+constexpr const char* blocked_sync_advice =
+    "Search the agent's log for \"blocked by ACLs\". Register each "
+    "service with a token that has service:write, and give the agent a "
+    "token with node:write: praetor acl set-agent-token agent TOKEN";
+
 using findings = std::vector<finding>;
 
 std::uint64_t percent_of(const usage& x) {
@@ -141,13 +146,11 @@ void judge_agent(const agent_facts& one, findings& out) {
       "The TLS certificate of " + one.name, one.certificate_seconds,
       "Replace the certificate in cert_file, then run: praetor reload", out);
   if (one.blocked_records > 0)
-    out.push_back(
-        {severity::warning, "acl",
-         "ACLs block " + counted(one.blocked_records, "registration") + " on " +
-             one.name + " from syncing to the catalog.",
-         "Search the agent's log for \"blocked by ACLs\". Register each "
-         "service with a token that has service:write, and give the agent a "
-         "token with node:write: praetor acl set-agent-token agent TOKEN"});
+    out.push_back({severity::warning, "acl",
+                   "ACLs block " +
+                       counted(one.blocked_records, "registration") + " on " +
+                       one.name + " from syncing to the catalog.",
+                   blocked_sync_advice});
 }
 
 // The clock in the middle is right: most servers are near it.
@@ -209,6 +212,55 @@ void judge_members(const cluster_facts& facts, findings& out) {
                          counted(count, "time") + " within an hour.",
                      "Check that host for packet loss, CPU saturation or agent "
                      "restarts."});
+}
+
+// Autopilot removes a failed server, which then looks like one that has left.
+void judge_lost_servers(const cluster_facts& facts, findings& out) {
+  std::set<std::string> lost;
+  for (auto& agent : facts.agents)
+    lost.insert(agent.lost_servers.begin(), agent.lost_servers.end());
+  std::uint64_t expected = 3;
+  for (auto& member : facts.members) {
+    lost.erase(member.name);
+    expected = std::max(expected, member.bootstrap_expect);
+  }
+  if (lost.empty())
+    return;
+  bool are_replaced =
+      facts.voters.size() >= expected && facts.voters.size() % 2 == 1;
+  out.push_back({are_replaced ? severity::note : severity::warning, "servers",
+                 "Servers that failed and were removed from the cluster: " +
+                     listed({lost.begin(), lost.end()}) + ".",
+                 "Restart or replace them. To forget one that will not return, "
+                 "run: praetor force-leave -prune NODE"});
+}
+
+void judge_node_names(const std::vector<agent_facts>& agents, findings& out) {
+  std::map<std::string, std::set<std::string>> conflicts;
+  for (auto& agent : agents)
+    for (auto& [name, addresses] : agent.name_conflicts)
+      conflicts[name].insert(addresses.begin(), addresses.end());
+  for (auto& [name, addresses] : conflicts)
+    out.push_back({severity::error, "node-names",
+                   "Node name conflict: " + name +
+                       " is used by the agents at " +
+                       listed({addresses.begin(), addresses.end()}) + ".",
+                   "Give each agent a unique node_name and restart it. If one "
+                   "has replaced the other, run: praetor force-leave NODE"});
+}
+
+// `judge_agent` reports the agents whose metrics are known.
+void judge_blocked_members(const cluster_facts& facts, findings& out) {
+  std::vector<std::string> blocked;
+  for (auto& member : facts.members)
+    if (member.is_sync_blocked && !member.has_failed &&
+        std::ranges::count(facts.agents, member.name, &agent_facts::name) == 0)
+      blocked.push_back(member.name);
+  if (!blocked.empty())
+    out.push_back({severity::warning, "acl",
+                   "ACLs block registrations on " + listed(blocked) +
+                       " from syncing to the catalog.",
+                   blocked_sync_advice});
 }
 
 void judge_agent_tokens(const std::vector<member_facts>& members,
@@ -322,6 +374,9 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
     judge_agent(one, out);
   judge_clocks(facts.agents, out);
   judge_members(facts, out);
+  judge_lost_servers(facts, out);
+  judge_node_names(facts.agents, out);
+  judge_blocked_members(facts, out);
   judge_agent_tokens(facts.members, out);
   judge_dns(facts.dns, out);
   judge_releases(facts, out);

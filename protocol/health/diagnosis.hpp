@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,9 @@ struct agent_facts {
   std::uint64_t blocked_records = 0; // that ACLs keep out of the catalogue
   /// How often each member failed within the last hour, as this server saw it.
   std::map<std::string, std::uint64_t> failures;
+  std::set<std::string> lost_servers; // removed after they failed
+  /// The addresses of the agents that use the same node name, by that name.
+  std::map<std::string, std::set<std::string>> name_conflicts;
 };
 
 struct member_facts {
@@ -45,6 +49,8 @@ struct member_facts {
   bool has_acls = false;
   bool sends_no_tokens = false; // its release sends none with its own requests
   bool trusts_agents = false;   // a server that accepts such requests
+  bool is_sync_blocked = false; // by ACLs
+  std::uint64_t bootstrap_expect = 0;
 };
 
 struct voter_facts {

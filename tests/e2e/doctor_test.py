@@ -7,6 +7,7 @@ import json
 import resource
 
 from cluster import Cluster
+from journal_tokens import ROOT, Token, serving
 from node import check, contains, equal, main, Node, run, test, until
 
 RULES = {"acl": {"enabled": True, "default_policy": "deny",
@@ -85,6 +86,72 @@ def access(binary, home):
           f"{said}")
     # Its agent has no token, so its record stays out of the catalogue.
     until_found(node, "warning acl: ACLs block ", "-token=root")
+
+
+def until_resolved(node, text, *args):
+    until(f"the doctor no longer says {text!r}",
+          lambda: text not in str(findings(node, *args)[1]))
+
+
+@test("a crashed server is named after autopilot has removed it", extended=True)
+def removed_server(binary, home):
+    cluster = Cluster(binary, home)
+    leader = cluster.leader()
+    crashed = cluster.others(leader)[0]
+    name = f"s{cluster.nodes.index(crashed)}"
+    crashed.kill()
+    until_found(leader, "warning servers: Servers that failed and were "
+                        f"removed from the cluster: {name}.")
+    leader.cli("force-leave", "-prune", name).ok()
+    until_resolved(leader, "were removed")
+
+
+@test("a client's blocked sync and a name conflict are named until resolved")
+def client_incidents(binary, home):
+    server = serving(Node(binary, "-server", "-bootstrap", "-node=one",
+                          config=RULES, data_dir=home / "server"))
+
+    def client(directory):
+        node = Node(binary, f"-retry-join={server.address}",
+                    data_dir=home / directory, config={
+                        "node_name": "web", "acl": {"enabled": True},
+                        "node_meta": {"rack": "1"}})
+        node.launch()
+        return node
+
+    first = client("first")
+    blocked = "warning acl: ACLs block registrations on web "
+    until_found(server, blocked, "-token=root")
+    first.put("/v1/agent/token/agent", {"Token": "root"}, headers=ROOT)
+    until_resolved(server, blocked, "-token=root")
+
+    second = client("second")
+    addresses = sorted(f"{node.address}:8301" for node in (first, second))
+    until_found(server, "error node-names: Node name conflict: web is used by "
+                f"the agents at {', '.join(addresses)}.", "-token=root")
+    second.kill()
+    second.flags = [*second.flags, "-node=web2"]
+    second.launch()
+    until_resolved(server, "node-names", "-token=root")
+
+
+@test("a starting server does not mistake its missing ACLs for a denial")
+def starting_server(binary, home):
+    config = {"acl": {**RULES["acl"],
+                      "tokens": {"master": "root", "agent": "root"}},
+              "service": {"name": "web", "token": "root"}}
+    cluster = Cluster(binary, home, config=config)
+    leader = cluster.leader()
+    until("all servers have synced", lambda: leader.http(
+        "GET", "/v1/catalog/service/web", headers=ROOT).text.count(
+            "ServiceID") == 3)
+    token = Token(leader, 'service "db" { policy = "write" }')
+    leader.define("db", {"service": {
+        "name": "db", "token": token.header["X-Consul-Token"]}})
+    leader.restart()
+    leader.until_log("Synced service: service=db")
+    for node in cluster.nodes:
+        check("Sync blocked" not in node.log(), node.log())
 
 
 main()

@@ -56,13 +56,28 @@ void get_host(diagnostics_ptr, const authorized<http::agent::host>& call,
 
 // -- metrics ------------------------------------------------------------------
 
+void add_incident_gauges(const diagnostics_state& state, gauge_list& gauges) {
+  for (const auto& name : state.incidents.lost_servers())
+    gauges.push_back({"serf.member.lost", 1, {{"member", name}}});
+  auto now = state.context->time->now();
+  for (const auto& conflict : state.incidents.name_conflicts(now))
+    gauges.push_back({"serf.member.name_conflict",
+                      1,
+                      {{"member", conflict.name},
+                       {"address", to_text(conflict.ours)},
+                       {"claimant", to_text(conflict.theirs)}}});
+  std::ranges::stable_sort(gauges, {}, &gauge_list::value_type::name);
+}
+
 void with_gauges(diagnostics_ptr self,
                  const std::function<void(gauge_list)>& done,
                  const on_failure& failed) {
   auto on_members = [=](const gossip_members_ptr& lan) {
     auto on_summary = [=](const local_summary& local) {
-      done(collect_gauges(*self->state.context, local, *lan,
-                          self->state.member_failures));
+      auto gauges = collect_gauges(*self->state.context, local, *lan,
+                                   self->state.member_failures);
+      add_incident_gauges(self->state, gauges);
+      done(std::move(gauges));
     };
     request(self, self->state.sources.agent, at::summary::value)
         .then(on_summary, failed);
@@ -138,6 +153,7 @@ constexpr span flap_window = std::chrono::minutes(1);
 void count_gossip_event(diagnostics_state& state, const pool_event& event) {
   auto& metrics = *state.context->metrics;
   auto now = state.context->time->now();
+  state.incidents.on_event(event.what, now);
   if (auto* change = std::get_if<gossip::member_change>(&event.what)) {
     metrics.count(member_change_metric(change->what), now);
     if (change->what == gossip::change::failed)

@@ -7,6 +7,7 @@
 #include "actors/agent/context.hpp"
 #include "actors/agent/events/user_events.hpp"
 #include "actors/agent/membership/coordinate_sender.hpp"
+#include "protocol/gossip/member_incidents.hpp"
 #include "protocol/gossip/recent_failures.hpp"
 
 namespace praetor::actors {
@@ -39,6 +40,7 @@ struct diagnostics_state {
   diagnostics_sources sources;
   prng rng{1};
   gossip::recent_failures member_failures;
+  gossip::member_incidents incidents;
 };
 
 using diagnostics_ptr = io::pinned_ptr<diagnostics_actor, diagnostics_state>;

@@ -6,9 +6,11 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/operator/features.hpp"
 #include "http/cli/text.hpp"
+#include "http/options.hpp"
 #include "http/records/snapshot_archive.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/gossip/agent_tokens.hpp"
+#include "protocol/gossip/member_incidents.hpp"
 #include "protocol/health/diagnosis.hpp"
 
 #include <boost/json.hpp>
@@ -69,6 +71,13 @@ public:
             number_of(one, "Value");
     return found;
   }
+  std::vector<json::value> labels_of(const std::string& name) const {
+    std::vector<json::value> labels;
+    for (const auto& gauge : all_)
+      if (text_of(gauge, "Name").ends_with("." + name))
+        labels.push_back(member_of(gauge, "Labels"));
+    return labels;
+  }
 
 private:
   std::vector<json::value> all_;
@@ -89,6 +98,11 @@ void add_metrics(const json::value& metrics, agent_facts& to) {
     to.certificate_seconds = static_cast<std::int64_t>(*left);
   to.blocked_records = all.of("acl.blocked_records");
   to.failures = all.by_member("serf.member.failures");
+  for (const auto& labels : all.labels_of("serf.member.lost"))
+    to.lost_servers.insert(text_of(labels, "member"));
+  for (const auto& labels : all.labels_of("serf.member.name_conflict"))
+    to.name_conflicts[text_of(labels, "member")].insert(
+        {text_of(labels, "address"), text_of(labels, "claimant")});
 }
 
 // -- facts --------------------------------------------------------------------
@@ -124,14 +138,17 @@ health::member_facts member_facts_from(const json::value& told) {
   using gossip::token_mode;
   auto status = number_of(told, "Status");
   bool is_server = text_of(tags, "role") == "consul";
+  auto expect = parse_uint(text_of(tags, "expect"));
   auto mode = gossip::token_mode_of(text_of(tags, gossip::agent_tokens_tag));
   return {text_of(told, "Name"),
           is_server,
           status == failed_status,
           text_of(tags, "acls") == "1",
           mode == token_mode::unsupported,
-          is_server && (mode == token_mode::unsupported ||
-                        mode == token_mode::optional)};
+          is_server &&
+              (mode == token_mode::unsupported || mode == token_mode::optional),
+          !text_of(tags, gossip::sync_blocked_tag).empty(),
+          expect ? *expect : 0};
 }
 
 health::backup_facts backups_from(const json::value& told) {

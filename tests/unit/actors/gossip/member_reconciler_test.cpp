@@ -361,8 +361,7 @@ TEST_CASE_FIXTURE(keeper_fixture, "a server says that its disk is nearly full, "
   raft.readers->disk.set_space({1, 100}, true);
   world.pass(autopilot_interval);
   CHECK(said["disk"] == "nearly full");
-  CHECK(said["role"] == "consul");
-  me.tags = gossip::pack_tags(said);
+  me.tags = gossip::pack_tags(gossip::merge_tags(me.tags, said));
   news(change::updated, me);
   auto disk_of_me = [this] {
     auto meta = catalog().service("me", "consul")->meta;
@@ -371,8 +370,8 @@ TEST_CASE_FIXTURE(keeper_fixture, "a server says that its disk is nearly full, "
   CHECK(disk_of_me() == "nearly full");
   raft.readers->disk.set_space({50, 100}, false);
   world.pass(autopilot_interval);
-  CHECK(!said.contains("disk"));
-  me.tags = gossip::pack_tags(said);
+  CHECK(said.at("disk").empty());
+  me.tags = gossip::pack_tags(gossip::merge_tags(me.tags, said));
   news(change::updated, me);
   CHECK(disk_of_me() == "");
 }
