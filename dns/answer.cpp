@@ -53,6 +53,10 @@ catalogue_view::ingress(std::string_view) const {
   return nullptr;
 }
 
+std::string catalogue_view::virtual_ip(std::string_view) const {
+  return {};
+}
+
 bool catalogue_view::has_datacenter(std::string_view) const {
   return false;
 }

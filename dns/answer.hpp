@@ -73,6 +73,8 @@ public:
   /// The ingress gateways of the service.
   virtual std::shared_ptr<const service_entries>
   ingress(std::string_view name) const;
+  /// The virtual IP of the service; empty if it has none.
+  virtual std::string virtual_ip(std::string_view name) const;
   /// `ip` is as format_address() writes it.
   virtual std::vector<std::shared_ptr<const model::node>>
   nodes_at(std::string_view ip) const = 0;

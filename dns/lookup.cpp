@@ -45,6 +45,9 @@ void responder::look_up(const asked& what, const pursuit& asking, part& out) {
   case asked::kind::address:
     look_up_address(what, asking, out);
     return;
+  case asked::kind::virtual_ip:
+    look_up_virtual_ip(what, asking, out);
+    return;
   case asked::kind::unknown:
   case asked::kind::outside:
   case asked::kind::reverse:
@@ -180,7 +183,22 @@ void responder::look_up_prepared(const asked& what, const pursuit& asking,
     unknown_name(out);
 }
 
-// A question of another type gets the address in the additional section.
+// The virtual IPs of another datacenter would select the wrong service here.
+void responder::look_up_virtual_ip(const asked& what, const pursuit& asking,
+                                   part& out) {
+  if (!what.port_name.empty() ||
+      (!what.datacenter.empty() &&
+       !equal_ignoring_case(what.datacenter, rules_.datacenter)))
+    return unknown_name(out);
+  auto* view = catalogue_of({}, out);
+  if (!view)
+    return;
+  if (auto address = parse_address(view->virtual_ip(what.name)))
+    add_single_address(*address, asking, out);
+  else
+    unknown_name(out);
+}
+
 void responder::look_up_address(const asked& what, const pursuit& asking,
                                 part& out) {
   auto size = what.name.size() / 2;
@@ -199,6 +217,12 @@ void responder::look_up_address(const asked& what, const pursuit& asking,
     }
     address.bytes[i] = static_cast<std::uint8_t>(high << 4 | low);
   }
+  add_single_address(address, asking, out);
+}
+
+// A question of another type gets the address in the additional section.
+void responder::add_single_address(const ip_address& address,
+                                   const pursuit& asking, part& out) {
   auto found =
       address_record(asking.owner, address, ttl_seconds(rules_.node_ttl));
   bool is_answer = asking.type == found.type || asking.type == type::any;

@@ -68,6 +68,8 @@ asked::kind kind_of(std::string_view label) {
     return asked::kind::connect;
   if (label == "ingress")
     return asked::kind::ingress;
+  if (label == "virtual")
+    return asked::kind::virtual_ip;
   if (label == "node")
     return asked::kind::node;
   if (label == "query")
@@ -135,7 +137,8 @@ asked parse_parts(asked::kind what, const label_list& labels, std::size_t count,
   out.what = what;
   if (what == asked::kind::service)
     fill_service(out, labels, count);
-  else if (what == asked::kind::connect || what == asked::kind::ingress)
+  else if (what == asked::kind::connect || what == asked::kind::ingress ||
+           what == asked::kind::virtual_ip)
     out.name = labels.text(count - 1, count);
   else if (what == asked::kind::prepared && count > 1 &&
            labels.label(0).starts_with('_') &&

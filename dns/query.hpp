@@ -18,15 +18,16 @@ struct zones {
 
 struct asked {
   enum class kind : std::uint8_t {
-    outside,  // in none of our zones
-    reverse,  // under arpa
-    unknown,  // in a zone, but of none of the forms below
-    service,  // [TAG.]NAME.service
-    connect,  // NAME.connect: proxies of the service
-    ingress,  // NAME.ingress: gateways of the service
-    node,     // NAME.node
-    prepared, // NAME.query
-    address,  // HEX.addr
+    outside,    // in none of our zones
+    reverse,    // under arpa
+    unknown,    // in a zone, but of none of the forms below
+    service,    // [TAG.]NAME.service
+    connect,    // NAME.connect: proxies of the service
+    ingress,    // NAME.ingress: gateways of the service
+    node,       // NAME.node
+    prepared,   // NAME.query
+    address,    // HEX.addr
+    virtual_ip, // NAME.virtual
   };
 
   kind what = kind::outside;

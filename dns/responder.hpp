@@ -69,6 +69,9 @@ private:
   void look_up_service(const asked& what, const pursuit& asking, part& out);
   void look_up_node(const asked& what, const pursuit& asking, part& out);
   void look_up_prepared(const asked& what, const pursuit& asking, part& out);
+  void look_up_virtual_ip(const asked& what, const pursuit& asking, part& out);
+  void add_single_address(const ip_address& address, const pursuit& asking,
+                          part& out);
   void look_up_address(const asked& what, const pursuit& asking, part& out);
   void add_node(const model::node& node, const pursuit& asking,
                 const origin& from, std::vector<record>& out);

@@ -120,6 +120,7 @@ enum class write_reply : std::uint8_t {
   session, // {"ID": ...}, also of a query
   nothing,
   object, // {}
+  virtual_ips,
 };
 
 /// How to respond to a write. It is separate from the command, which can be

@@ -35,6 +35,11 @@ entries_ptr permitted_view::ingress(std::string_view name) const {
   return seen(all_.ingress(name));
 }
 
+std::string permitted_view::virtual_ip(std::string_view name) const {
+  return may(model::resource::service, name) ? all_.virtual_ip(name)
+                                             : std::string();
+}
+
 std::vector<std::shared_ptr<const model::node>>
 permitted_view::nodes_at(std::string_view ip) const {
   auto found = all_.nodes_at(ip);

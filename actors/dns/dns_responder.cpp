@@ -10,6 +10,7 @@
 #include "dns/recursion.hpp"
 #include "http/pattern.hpp"
 #include "protocol/base/duration.hpp"
+#include "storage/state/mesh_table.hpp"
 #include "storage/state/query_run.hpp"
 
 #include <algorithm>
@@ -70,6 +71,11 @@ dns_view::connect(std::string_view name) const {
 std::shared_ptr<const dns::service_entries>
 dns_view::ingress(std::string_view name) const {
   return entries_of(*state_, model::query_kind::ingress_service, name);
+}
+
+std::string dns_view::virtual_ip(std::string_view name) const {
+  auto record = storage::mesh_of(*state_).virtual_ips.find(name);
+  return record ? record->automatic : std::string();
 }
 
 std::vector<std::shared_ptr<const model::node>>

@@ -67,6 +67,7 @@ public:
   connect(std::string_view name) const override;
   std::shared_ptr<const dns::service_entries>
   ingress(std::string_view name) const override;
+  std::string virtual_ip(std::string_view name) const override;
   std::vector<std::shared_ptr<const model::node>>
   nodes_at(std::string_view ip) const override;
   std::vector<std::string> services_at(std::string_view ip) const override;

@@ -11,7 +11,9 @@
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
+#include "protocol/model/mesh/permissive_tls.hpp"
 #include "storage/state/acl_checks.hpp"
+#include "storage/state/mesh_table.hpp"
 #include "storage/state/tree_reads.hpp"
 
 namespace praetor::actors {
@@ -64,6 +66,28 @@ status adapt_mesh_write(model::command& command, const gossip_status& known) {
   if (!mesh || known.allows(gossip::feature_id::current_api))
     return {};
   return adapt_to_older_servers(*mesh);
+}
+
+// The config entry that the command writes, if it has permissive mutual TLS.
+std::optional<model::config_entry>
+permissive_entry(const model::command& command) {
+  auto* mesh = std::get_if<model::mesh_command>(&command);
+  if (!mesh)
+    return {};
+  auto change = model::decode_change(mesh->change);
+  auto* put = change ? std::get_if<model::config_put>(&*change) : nullptr;
+  if (!put || !is_permissive(put->entry))
+    return {};
+  return std::move(put->entry);
+}
+
+status check_permissive_write(const model::command& command,
+                              const serving_parts& with) {
+  auto entry = permissive_entry(command);
+  if (!entry)
+    return {};
+  auto newest = with.readers->newest();
+  return check_permissive_tls(*entry, storage::mesh_of(*newest));
 }
 
 // Rules for logins by Kubernetes name what the first release does not know.
@@ -242,6 +266,8 @@ void send_write(const open_request& to, const serving_parts& with,
   if (ok)
     ok = adapt_mesh_write(asked.command, with.readers->source().gossip);
   if (ok)
+    ok = check_permissive_write(asked.command, with);
+  if (ok)
     ok = prepare_acl_write(to, with, asked.command);
   if (!ok) {
     model::outcome refused;
@@ -278,9 +304,12 @@ void send_write(const open_request& to, const serving_parts& with,
 
 void execute(const open_request& to, const serving_parts& with,
              http::write_action&& asked) {
-  if (!with.access)
+  if (!with.access && !permissive_entry(asked.command))
     return send_write(to, with, std::move(asked));
   auto kept = std::make_shared<http::write_action>(std::move(asked));
+  if (!with.access) // a follower may not have the current `mesh` entry yet
+    return when_fresh(to, with, {},
+                      [=, &with] { send_write(to, with, std::move(*kept)); });
   with_rights(to, with, kept->token, [=, &with](const model::rights& who) {
     auto newest = with.readers->newest();
     if (auto no = storage::refused(*newest, *who, kept->command))

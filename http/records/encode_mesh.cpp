@@ -311,6 +311,8 @@ void write(json_writer& json, const model::compiled_chain& chain) {
   write_map(json, chain.nodes);
   json.key("Targets");
   write_map(json, chain.targets);
+  fields.field("AutoVirtualIPs", chain.automatic_virtual_ips, blank::left_out);
+  fields.field("ManualVirtualIPs", chain.manual_virtual_ips, blank::left_out);
   json.end_object();
 }
 

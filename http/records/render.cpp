@@ -7,6 +7,7 @@
 #include "http/records/encode_federation.hpp"
 #include "http/records/encode_operator.hpp"
 #include "http/records/instance_health.hpp"
+#include "http/records/virtual_ips.hpp"
 #include "http/records/wan_addresses.hpp"
 #include "http/replies.hpp"
 
@@ -368,6 +369,8 @@ rendered_ptr render(const write_response_spec& spec,
     json.begin_object();
     json.field("ID", spec.session_id);
     json.end_object();
+  } else if (spec.reply == write_reply::virtual_ips) {
+    write_manual_virtual_ips(json, outcome);
   } else if (spec.reply == write_reply::object) {
     json.raw("{}");
   } else {

@@ -5,6 +5,7 @@
 #include "http/records/encode_mesh.hpp"
 #include "http/records/permissions.hpp"
 #include "http/records/render.hpp"
+#include "http/records/virtual_ips.hpp"
 #include "http/replies.hpp"
 
 namespace praetor::http {
@@ -131,6 +132,9 @@ struct mesh_writer {
     for (auto& one : found.services)
       write_exports(json, one);
     json.end_array();
+  }
+  void operator()(const model::intention_upstream_list& upstreams) const {
+    write_intention_upstreams(json, upstreams);
   }
   void operator()(const model::mesh_authority_ptr& authority) const {
     if (asked.form == read_form::settings)

@@ -152,6 +152,13 @@ action config_apply(const call& c);
 action config_entry(const call& c);
 action exported_services(const call& c);
 
+// internal_table.cpp
+std::span<const route> internal_routes();
+
+// virtual_ips.cpp
+action internal_intention_upstreams(const call& c);
+action internal_service_virtual_ip(const call& c);
+
 // operator.cpp
 action operator_raft_configuration(const call& c);
 action operator_raft_peer(const call& c);

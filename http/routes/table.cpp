@@ -1,5 +1,5 @@
 // All routes, as they serve and as /v1/openapi.json describes them. Sorted by
-// pattern; a test checks it.
+// pattern.
 
 #include "http/routes/acl_row.hpp"
 #include "http/routes/routes.hpp"
@@ -296,48 +296,6 @@ constexpr route route_table[] = {
      {{"GET", "List the checks in a state", "array:HealthCheck",
        "+read,+select"}},
      "state"},
-    acl_row("/v1/internal/acl/authorize", acl_authorize, "POST",
-            "Check whether the token has specific permissions", "array"),
-    acl_row("/v1/internal/acl/rules", acl_own_rules, "GET",
-            "Read the merged ACL rules of the token", "text"),
-    {"/v1/internal/connect/sign-intermediate",
-     connect_sign_intermediate,
-     {{"PUT", "Sign the intermediate CA certificate of a secondary datacenter",
-       "text", "dc", "bytes"}}},
-    {"/v1/internal/federation-state/",
-     internal_federation_state,
-     {{"GET", "Read a federation state", "object", "+read", "", "404"}},
-     "datacenter"},
-    {"/v1/internal/federation-states",
-     internal_federation_states,
-     {{"GET", "List federation states", "array", "+read"}}},
-    {"/v1/internal/federation-states/mesh-gateways",
-     internal_mesh_gateways,
-     {{"GET", "List mesh gateways by datacenter", "object", "+read"}}},
-    {"/v1/internal/order/",
-     internal_order,
-     {{"PUT", "Fetch a node operation or report its result (used by agents)",
-       "text", "status", "bytes", "404"}},
-     "id"},
-    {"/v1/internal/ui/catalog-overview",
-     internal_ui_overview,
-     {{"GET", "Count nodes, services and checks", "object", "+read"}}},
-    {"/v1/internal/ui/gateway-services-nodes/",
-     internal_ui_gateway_services,
-     {{"GET", "List the services of a gateway for the web UI", "array",
-       "+read"}},
-     "gateway"},
-    {"/v1/internal/ui/node/",
-     internal_ui_node,
-     {{"GET", "Read a node for the web UI", "object?", "+read"}},
-     "node"},
-    {"/v1/internal/ui/nodes",
-     internal_ui_nodes,
-     {{"GET", "List nodes for the web UI", "array", "+read,filter"}}},
-    {"/v1/internal/ui/services",
-     internal_ui_services,
-     {{"GET", "List services for the web UI", "array",
-       "+read,filter,instance-health"}}},
     {"/v1/kv-restore/",
      kv_restore,
      {{"PUT", "Restore a key or a prefix to an earlier index", "object",
@@ -490,8 +448,10 @@ constexpr route route_table[] = {
 std::span<const route> all_routes() {
   static const auto all = [] {
     std::vector<route> out;
-    std::ranges::merge(route_table, acl_routes(), std::back_inserter(out), {},
-                       &route::pattern, &route::pattern);
+    for (auto part :
+         {std::span<const route>(route_table), acl_routes(), internal_routes()})
+      out.insert(out.end(), part.begin(), part.end());
+    std::ranges::sort(out, {}, &route::pattern);
     return out;
   }();
   return all;

@@ -14,8 +14,6 @@ struct unsupported_route {
 
 constexpr auto unsupported_routes = std::to_array<unsupported_route>({
     {"/api/", "the v2 resource API is not implemented; use /v1/config"},
-    {"/v1/internal/service-virtual-ip",
-     "virtual IPs require transparent proxy, which is not implemented"},
     {"/v1/internal/ui/exported-services",
      "it serves Consul's web UI; use /v1/exported-services"},
     {"/v1/internal/ui/gateway-intentions/",

@@ -29,7 +29,12 @@ std::vector<std::string> topics_of_others(const read_query& query) {
       return {topic::all_config};
     return {topic::config(fold(query.name))};
   case query_kind::discovery_chain:
-    return {topic::all_config, topic::authority};
+    return {topic::all_config, topic::authority,
+            topic::all_virtual_ips + fold(query.name)};
+  case query_kind::intention_upstreams:
+    return {topic::all_config, topic::intentions, topic::all_virtual_ips};
+  case query_kind::autopilot:
+    return {topic::autopilot};
   case query_kind::mesh_authority:
     return {topic::authority};
   case query_kind::exported_services:
@@ -92,8 +97,6 @@ std::vector<std::string> topics_of(const read_query& query) {
     if (!query.option("default").empty()) // the topology of the mesh
       return {topic::all_services, topic::intentions, topic::all_config};
     return {topic::all_nodes, topic::all_services, topic::all_checks};
-  case query_kind::autopilot:
-    return {topic::autopilot};
   case query_kind::gateway_services:
   case query_kind::ingress_service:
     return {topic::gateways};
@@ -115,6 +118,8 @@ std::vector<std::string> topics_of(const read_query& query) {
   case query_kind::changes:
   case query_kind::key_history:
   case query_kind::keys_at:
+  case query_kind::intention_upstreams:
+  case query_kind::autopilot:
     return topics_of_others(query);
   }
   PRAETOR_ASSERT(!"every kind of query has its topics");

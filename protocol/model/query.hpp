@@ -64,8 +64,10 @@ enum class query_kind : std::uint8_t {
   changes,     // `options`: as change_filter has them
   key_history, // the versions of a key that are still known
   keys_at,     // `options`: "at", an index, and "recurse"
+  // The services that the named one may call; `options`: "default".
+  intention_upstreams,
 };
-inline constexpr auto query_kind_last = query_kind::keys_at;
+inline constexpr auto query_kind_last = query_kind::intention_upstreams;
 
 struct read_query {
   query_kind kind = query_kind::kv_get;
@@ -168,6 +170,8 @@ inline constexpr const char* gateways = "gateways:"; // and their links
 inline constexpr const char* intentions = "intentions:";
 inline constexpr const char* authority = "authority:";
 inline constexpr const char* changes = "changes:"; // of any kind
+/// Followed by a folded service name, it is the topic of that service.
+inline constexpr const char* all_virtual_ips = "vip:";
 /// "kind" or "kind/name".
 inline std::string config(std::string_view folded) {
   return all_config + std::string(folded);

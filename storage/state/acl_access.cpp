@@ -223,6 +223,10 @@ public:
     return require(who_, resource::operators, access::write);
   }
   status operator()(const model::roots_remove&) const { return all(); }
+  status operator()(const model::virtual_ips_enable&) const { return all(); }
+  status operator()(const model::manual_virtual_ips_set&) const {
+    return require(who_, resource::mesh, access::write);
+  }
 
   // These concern the whole state, secrets included.
   status operator()(const model::restore_part&) const { return all(); }

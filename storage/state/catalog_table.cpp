@@ -450,6 +450,19 @@ status catalog_table::apply(modify_index at,
   return {};
 }
 
+void catalog_table::touch(modify_index at,
+                          const std::vector<service_ptr>& instances,
+                          model::change_set& changes) {
+  PRAETOR_ASSERT(at >= indexes_.services);
+  transition step{*this, at, changes, nullptr};
+  for (auto& instance : instances) {
+    indexes_.services = at;
+    step.tell(model::topic::all_services);
+    step.tell_node(fold(instance->node));
+    step.touch_instance(*instance);
+  }
+}
+
 std::optional<model::session>
 catalog_table::apply(modify_index at, const model::session_destroy& command,
                      model::change_set& changes) {

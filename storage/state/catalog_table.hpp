@@ -100,6 +100,10 @@ public:
   std::optional<model::session> apply(modify_index at,
                                       const model::session_destroy& command,
                                       model::change_set& changes);
+  /// Advances the indexes of queries that return these instances, after a
+  /// change of the data that reads add to them.
+  void touch(modify_index at, const std::vector<service_ptr>& instances,
+             model::change_set& changes);
   /// Unknown nodes are skipped.
   void apply(modify_index at, const model::coordinate_update& command,
              model::change_set& changes);

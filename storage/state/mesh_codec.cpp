@@ -14,6 +14,8 @@ enum class mesh_part : char {
   entries = '1',
   intentions = '2',
   authority = '3',
+  virtual_ip_counters = '4',
+  virtual_ips = '5',
 };
 
 std::string prefixed(mesh_part of, std::string_view text) {
@@ -67,6 +69,10 @@ status restore_part_of(mesh_table& into, std::string_view bytes,
     return restore_one(into, model::decode_intention(body));
   case mesh_part::authority:
     return restore_one(into, model::decode_authority(body), newest);
+  case mesh_part::virtual_ip_counters:
+    return into.virtual_ips.restore_counters(body, newest);
+  case mesh_part::virtual_ips:
+    return into.virtual_ips.restore_record(body);
   }
   return corrupt_mesh("unknown record kind");
 }
@@ -105,6 +111,16 @@ void each_mesh_record_from(const state& of, std::string_view from,
   if (begins(mesh_part::authority) && rest(mesh_part::authority).empty() &&
       mesh.authority())
     give(mesh_part::authority, "", model::encode_authority(*mesh.authority()));
+  auto& addresses = mesh.virtual_ips;
+  if (begins(mesh_part::virtual_ip_counters) &&
+      rest(mesh_part::virtual_ip_counters).empty() && addresses.is_enabled())
+    give(mesh_part::virtual_ip_counters, "", addresses.encode_counters());
+  if (begins(mesh_part::virtual_ips))
+    addresses.records().each_from(
+        rest(mesh_part::virtual_ips), [&](auto& key, auto& record) {
+          return give(mesh_part::virtual_ips, key,
+                      virtual_ip_table::encode_record(*record));
+        });
 }
 
 status restore_mesh_record(state& into, std::string_view bytes) {

@@ -1,6 +1,7 @@
 #include "storage/state/mesh_reads.hpp"
 
 #include "protocol/base/duration.hpp"
+#include "storage/state/virtual_ips/reads.hpp"
 
 #include <algorithm>
 #include <set>
@@ -77,6 +78,22 @@ std::map<std::string, modify_index> usual_services(const state& from) {
   return found;
 }
 
+bool has_destination(const model::config_entry_ptr& defaults) {
+  return defaults &&
+         std::get<model::service_defaults>(defaults->body).destination;
+}
+
+// A terminating gateway's wildcard also includes external destinations.
+std::map<std::string, modify_index> wildcard_services(const state& from,
+                                                      entry_kind gateway_kind) {
+  auto services = usual_services(from);
+  if (gateway_kind == entry_kind::terminating_gateway)
+    for (auto& defaults : mesh_of(from).list(entry_kind::service_defaults))
+      if (has_destination(defaults))
+        services.try_emplace(defaults->name, defaults->created);
+  return services;
+}
+
 // A wildcard in a listener includes only services with its protocol.
 bool fits(const state& from, const model::gateway_link& link) {
   return link.protocol.empty() || !link.from_wildcard ||
@@ -100,7 +117,7 @@ model::gateway_link_list links_of(const state& from,
   for (auto& one : all) {
     if (one.service != model::any_service)
       continue;
-    for (auto& [service, since] : usual_services(from)) {
+    for (auto& [service, since] : wildcard_services(from, kind_of(gateway))) {
       if (named.contains({model::fold(service), one.link.port}))
         continue;
       auto link = one.link;
@@ -140,7 +157,7 @@ model::gateway_link_list find_links(const state& from,
 }
 
 // Whether the service is linked to the gateway. A wildcard links only services
-// that are registered.
+// that are registered, and external destinations.
 bool is_behind(const state& from, const model::config_entry& gateway,
                const std::string& service) {
   auto all = named_links(gateway);
@@ -150,6 +167,10 @@ bool is_behind(const state& from, const model::config_entry& gateway,
       return true;
     any = any || one.service == model::any_service;
   }
+  if (any && kind_of(gateway) == entry_kind::terminating_gateway &&
+      has_destination(
+          mesh_of(from).find(entry_kind::service_defaults, service)))
+    return true;
   auto instances = any ? from.catalog.instances(service)
                        : std::vector<catalog_table::service_ptr>();
   return std::any_of(instances.begin(), instances.end(), [](auto& one) {
@@ -267,6 +288,10 @@ result<model::compiled_chain> find_chain(const state& from,
   auto defaults = mesh.find(model::entry_kind::service_defaults, query.name);
   if (chain && defaults)
     chain->service_meta = defaults->meta;
+  if (auto addresses = mesh.virtual_ips.find(query.name); chain && addresses) {
+    chain->automatic_virtual_ips = {addresses->automatic};
+    chain->manual_virtual_ips = addresses->manual;
+  }
   return chain;
 }
 
@@ -284,6 +309,7 @@ modify_index links_index(const state& from, bool any) {
 
 bool is_of_mesh(query_kind kind) {
   return kind == query_kind::gateway_services ||
+         kind == query_kind::intention_upstreams ||
          (kind >= query_kind::config_entry &&
           kind <= query_kind::exported_services &&
           kind != query_kind::ingress_service);
@@ -319,6 +345,10 @@ model::mesh_answer_ptr mesh_records(const state& from,
   case query_kind::exported_services:
     made->what = find_exports(from);
     break;
+  case query_kind::intention_upstreams:
+    made->what = intention_upstreams(mesh, query.name,
+                                     query.option("default") == "allow");
+    break;
   default:
     made->what = find_links(from, query);
   }
@@ -333,9 +363,16 @@ modify_index mesh_index(const state& from, const read_query& query) {
   case query_kind::config_entry:
   case query_kind::config_entries:
     return mesh.entries_changed();
-  case query_kind::discovery_chain:
-    return std::max(mesh.entries_changed(),
-                    mesh.authority() ? mesh.authority()->created : 0);
+  case query_kind::discovery_chain: {
+    auto addresses = mesh.virtual_ips.find(query.name);
+    return std::max(
+        {mesh.entries_changed(),
+         mesh.authority() ? mesh.authority()->created : 0,
+         addresses ? addresses->modified : mesh.virtual_ips.changed()});
+  }
+  case query_kind::intention_upstreams:
+    return std::max({mesh.entries_changed(), mesh.intentions_changed(),
+                     mesh.virtual_ips.changed()});
   case query_kind::intention:
   case query_kind::intentions:
   case query_kind::intention_match:

@@ -291,6 +291,15 @@ struct mesh_table::step {
     return true;
   }
 
+  result<bool> operator()(const model::virtual_ips_enable&) const {
+    on.virtual_ips.enable(at, changes);
+    return true;
+  }
+
+  result<bool> operator()(const model::manual_virtual_ips_set& command) const {
+    return on.virtual_ips.set_manual(at, command, changes);
+  }
+
   void set_roots(std::shared_ptr<model::mesh_authority> next,
                  bool changed) const {
     PRAETOR_ASSERT(next && next->created <= at);

@@ -9,6 +9,7 @@
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/query.hpp"
 #include "storage/state/radix_tree.hpp"
+#include "storage/state/virtual_ips/table.hpp"
 
 namespace praetor::storage {
 
@@ -76,6 +77,8 @@ public:
   status replace(const model::mesh_authority_ptr& record, modify_index newest);
 
   void check_invariants() const;
+
+  virtual_ip_table virtual_ips;
 
 private:
   struct step; // one change being applied

@@ -110,6 +110,10 @@ bool takes_long(const state& from, const model::read_query& query) {
   case query_kind::intention_match:
     return has_many(
         [&](auto visit) { mesh_of(from).each_intention_from("", visit); });
+  case query_kind::intention_upstreams:
+    return mesh_of(from).virtual_ips.records().size() +
+               mesh_of(from).intention_records().size() >
+           quick_records_max;
   case query_kind::acl_list:
     return from.acl.size() > quick_records_max;
   default:

@@ -5,6 +5,7 @@
 #include "storage/state/mesh_reads.hpp"
 #include "storage/state/remember.hpp"
 #include "storage/state/transaction.hpp"
+#include "storage/state/virtual_ips/assignment.hpp"
 
 #include <algorithm>
 
@@ -171,6 +172,8 @@ public:
     out_.accepted = *done;
     if (changed.empty())
       return;
+    if (auto* manual = std::get_if<model::manual_virtual_ips_set>(&*change))
+      report_previous_owners(*manual);
     on_.mesh = std::move(next);
     for (auto& topic : changed.topics)
       changes_.topics.push_back(std::move(topic));
@@ -180,6 +183,16 @@ public:
 
 private:
   void refuse(const error& why) { out_.failure = why; }
+
+  void report_previous_owners(const model::manual_virtual_ips_set& command) {
+    std::set<std::string> names;
+    for (auto& address : command.addresses)
+      if (auto owner = mesh_of(on_).virtual_ips.owner_of(address))
+        names.insert(owner->service);
+    for (auto& name : names)
+      if (!model::equal_folded(name, command.service))
+        out_.results.emplace_back(model::service{.name = name});
+  }
 
   void limit(const session_id& id, span ttl, wall_ns asked_at) {
     on_.session_limits.set(id, {ttl, asked_at + ttl.count(), at_});
@@ -250,9 +263,11 @@ model::outcome apply(state& on, modify_index at, const model::command& command,
   PRAETOR_ASSERT(at > on.applied);
   auto told = changes.topics.size();
   memory remembers(on, at + on.ahead, command, when);
+  virtual_ip_assigner virtual_ips(on);
   applier step(on, at + on.ahead, changes);
   std::visit(step, command);
   on.applied = at;
+  virtual_ips.update(on, at + on.ahead, changes);
   remembers.note(on, changes);
   tell_gateways(on, told, changes);
   return step.take();

@@ -6,6 +6,7 @@
 #include "http/records/decode_mesh.hpp"
 #include "http/records/entries/service_intentions.hpp"
 #include "storage/state/mesh_reads.hpp"
+#include "storage/state/virtual_ips/assignment.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -101,6 +102,20 @@ void propose_mesh_change(
                                 "the agent's RPC client has stopped; the "
                                 "write may or may not have been applied"));
       });
+}
+
+void enable_virtual_ips(caf::scheduled_actor* self,
+                        const agent_context& context) {
+  auto snapshot = context.published->state.newest();
+  // Earlier releases can still read the data of a cluster that has no mesh. A
+  // development agent has no data directory, so it need not wait.
+  bool is_due =
+      context.config().dev_mode || (context.published->raft.is_leader() &&
+                                    storage::needs_virtual_ips(*snapshot));
+  if (is_due && !storage::mesh_of(*snapshot).virtual_ips.is_enabled())
+    // The next poll retries after a failure, such as a closed feature gate.
+    propose_mesh_change(self, context, model::virtual_ips_enable{},
+                        [](auto&) {});
 }
 
 void bootstrap_mesh(caf::scheduled_actor* self, const agent_context& context) {

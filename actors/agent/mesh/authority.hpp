@@ -28,6 +28,10 @@ void propose_mesh_change(
     const model::mesh_change& change,
     const std::function<void(const model::outcome&)>& done);
 
+/// On the leader, enables virtual IPs once all servers support them.
+void enable_virtual_ips(caf::scheduled_actor* self,
+                        const agent_context& context);
+
 /// On a server, proposes the configuration entries of
 /// `config_entries.bootstrap`, unless they exist already.
 void bootstrap_mesh(caf::scheduled_actor* self, const agent_context& context);

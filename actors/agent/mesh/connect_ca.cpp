@@ -181,10 +181,15 @@ bool manages_ca(const agent_context& context) {
   return context.config().server && context.config().connect.enabled;
 }
 
+void maintain_mesh(connect_ca_ptr self) {
+  enable_virtual_ips(self, *self->state.context);
+  self->state.manager.maintain();
+}
+
 void maintain_ca_periodically(connect_ca_ptr self) {
   auto& state = self->state;
   if (state.has_leader)
-    state.manager.maintain();
+    maintain_mesh(self);
   state.context->time->remind(self, mesh_poll_interval, at::renew::value);
 }
 
@@ -231,7 +236,7 @@ connect_ca_actor::behavior_type connect_ca(connect_ca_ptr self,
       [=](at::lead, bool has_leader) {
         self->state.has_leader = has_leader;
         if (has_leader && manages_ca(*self->state.context))
-          self->state.manager.maintain();
+          maintain_mesh(self);
         if (has_leader)
           bootstrap_mesh(self, *self->state.context);
       },

@@ -7,6 +7,7 @@
 #include "protocol/model/filter/filter_answer.hpp"
 #include "storage/state/changes.hpp"
 #include "storage/state/mesh_table.hpp"
+#include "storage/state/virtual_ips/reads.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -100,6 +101,7 @@ http::rendered_ptr encode_read(const http::read_action& asked,
                   asked.options.token != model::anonymous_secret &&
                   std::visit(counter{}, found.records) < all;
   }
+  storage::add_virtual_addresses(found.records, storage::mesh_of(state));
   if (merges_central_config(asked.query))
     add_defaults(found.records, storage::mesh_of(state));
   auto wanted =

@@ -225,8 +225,7 @@ status may_ask(const authorizer& who, const read_query& query,
   case query_kind::autopilot:
     return require(who, resource::operators, access::read);
   case query_kind::service_dump:
-    // Federation states have an option, "for operators". Without it,
-    // `permitted` filters the answer.
+    // Only operators' queries have options. `permitted` filters the others.
     return query.options.empty()
                ? status()
                : require(who, resource::operators, access::read);
@@ -240,6 +239,7 @@ status may_ask(const authorizer& who, const read_query& query,
   case query_kind::discovery_chain:
   case query_kind::mesh_authority:
   case query_kind::exported_services:
+  case query_kind::intention_upstreams:
     return may_ask_mesh(who, query);
   case query_kind::coordinate_node:
     return require(who, resource::node, query.name, access::read);

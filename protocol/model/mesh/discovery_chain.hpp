@@ -112,6 +112,8 @@ struct compiled_chain {
   std::map<std::string, chain_node> nodes;
   std::map<std::string, chain_target> targets;
   string_map service_meta = {}; // of the service-defaults entry
+  std::vector<std::string> automatic_virtual_ips = {};
+  std::vector<std::string> manual_virtual_ips = {};
   friend bool operator==(const compiled_chain&,
                          const compiled_chain&) = default;
 };

@@ -34,10 +34,20 @@ using gateway_link_list = std::vector<gateway_link>;
 /// The intentions that match each name of the query.
 using intention_matches = std::map<std::string, intention_list>;
 
+/// A service that intentions allow a transparent proxy to call.
+struct intention_upstream {
+  std::string name;
+  std::vector<std::string> virtual_ips;
+  std::string protocol = {};
+  bool is_dialed_directly = false; // according to config entries
+  std::optional<external_destination> destination = {};
+};
+using intention_upstream_list = std::vector<intention_upstream>;
+
 struct mesh_answer {
   std::variant<config_entry_list, gateway_link_list, intention_list,
                intention_matches, result<compiled_chain>, mesh_authority_ptr,
-               exported_services>
+               exported_services, intention_upstream_list>
       what;
   /// The status of the API gateways and routes in a list of config entries.
   std::map<config_entry_ptr, condition_list> conditions = {};

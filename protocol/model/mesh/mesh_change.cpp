@@ -36,6 +36,8 @@ static_assert(has_stored_tag<4, authority_set>);
 static_assert(has_stored_tag<5, roots_remove>);
 static_assert(has_stored_tag<6, intentions_set>);
 static_assert(has_stored_tag<7, config_remove_if>);
+static_assert(has_stored_tag<8, virtual_ips_enable>);
+static_assert(has_stored_tag<9, manual_virtual_ips_set>);
 
 template <class Archive, is_a<config_entry> T>
 void fields(Archive& a, T& x) {
@@ -172,6 +174,16 @@ void fields(Archive& a, T& x) {
   a.number(index);
 }
 
+template <class Archive, is_a<virtual_ips_enable> T>
+void fields(Archive&, T&) {}
+
+template <class Archive, is_a<manual_virtual_ips_set> T>
+void fields(Archive& a, T& x) {
+  auto& [service, addresses] = x;
+  a.text(service);
+  a.list(addresses, as_text);
+}
+
 // Reads the alternative at the position `kind`.
 template <class... Ts>
 void change_fields(reader& r, std::variant<Ts...>& x, std::uint8_t kind) {
@@ -213,7 +225,8 @@ std::string encode_change(const mesh_change& what) {
                                      : static_cast<std::uint8_t>(what.index()));
     std::visit([&](auto& one) { fields(w, one); }, what);
   });
-  PRAETOR_ASSERT(bytes.size() > 1);
+  PRAETOR_ASSERT(bytes.size() > 1 ||
+                 std::holds_alternative<virtual_ips_enable>(what));
   return bytes;
 }
 
@@ -244,6 +257,11 @@ bool needs_current_api(const mesh_change& change) {
 }
 
 status adapt_to_older_servers(mesh_change& change) {
+  if (std::holds_alternative<virtual_ips_enable>(change) ||
+      std::holds_alternative<manual_virtual_ips_set>(change))
+    return fail(errc::unavailable,
+                "virtual IPs require the current-api feature (see 'praetor "
+                "operator features'): upgrade all servers first");
   auto* put = std::get_if<config_put>(&change);
   if (needs_current_api(change))
     return fail(errc::unavailable,

@@ -8,6 +8,7 @@
 #include "protocol/model/mesh/config_entry.hpp"
 #include "protocol/model/mesh/intention.hpp"
 #include "protocol/model/mesh/mesh_authority.hpp"
+#include "protocol/model/mesh/virtual_ip.hpp"
 
 #include <variant>
 
@@ -84,7 +85,8 @@ struct roots_remove {
 
 using any_mesh_change =
     std::variant<config_put, config_remove, intention_put, intention_remove,
-                 authority_set, roots_remove, intentions_set, config_remove_if>;
+                 authority_set, roots_remove, intentions_set, config_remove_if,
+                 virtual_ips_enable, manual_virtual_ips_set>;
 struct mesh_change : any_mesh_change {
   using any_mesh_change::any_mesh_change;
   PRAETOR_OUTLINED_COPIES(mesh_change);

@@ -114,6 +114,11 @@ struct by_mesh_rights {
                         : !may_see(who, *one);
     });
   }
+  void operator()(intention_upstream_list& list) const {
+    std::erase_if(list, [&](auto& upstream) {
+      return !may_read_name(who, resource::service, upstream.name);
+    });
+  }
   // `may_ask_mesh` has checked the right to see all of these.
   void operator()(intention_matches&) const {}
   void operator()(result<compiled_chain>&) const {}
@@ -151,6 +156,7 @@ status may_ask_mesh(const authorizer& who, const read_query& query) {
     [[fallthrough]];
   case query_kind::gateway_services:
   case query_kind::discovery_chain:
+  case query_kind::intention_upstreams:
     return require(who, resource::service, query.name, access::read);
   case query_kind::mesh_authority:
     // They may contain a private key.

@@ -1,0 +1,27 @@
+// The routes below /v1/internal/ for transparent proxies.
+
+#include "http/records/virtual_ips.hpp"
+#include "http/routes/default_intention.hpp"
+#include "http/routes/mesh_writes.hpp"
+#include "http/routes/reads.hpp"
+
+namespace praetor::http::routes {
+
+action internal_intention_upstreams(const call& c) {
+  return with_default_intention(
+      c, read(c, model::query_kind::intention_upstreams,
+              {.missing = "Missing service name", .tells_consistency = false}));
+}
+
+action internal_service_virtual_ip(const call& c) {
+  auto request = read_manual_virtual_ips(c.from.body);
+  if (!request)
+    return decode_failed(request.failure());
+  if (request->datacenter.empty())
+    request->datacenter = c.from.query_value("dc");
+  if (auto other = other_datacenter(request->datacenter, c.node))
+    return *other;
+  return mesh_write(c, std::move(request->command), write_reply::virtual_ips);
+}
+
+} // namespace praetor::http::routes
