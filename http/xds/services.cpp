@@ -1,9 +1,9 @@
 // The configuration of a gRPC client that has no proxy.
 
 #include "http/xds/configure.hpp"
-#include "http/xds/envoy/cluster.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/route.hpp"
+#include "http/xds/grpc_clusters.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/routes.hpp"
 
@@ -58,14 +58,10 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
       std::vector<const instances*> places = {&all.instances_of(first)};
       for (auto& id : end->failover)
         places.push_back(&all.instances_of(by->destinations.at(id)));
-      add(kind::cluster, first.name,
-          message()
-              .string(envoy::cluster::name, first.name)
-              .varint(envoy::cluster::type, envoy::discovery_type::eds)
-              .embed(envoy::cluster::eds_cluster_config,
-                     message().embed(envoy::eds_cluster_config::eds_config,
-                                     same_stream())));
-      add(kind::endpoints, first.name, load_assignment(first.name, places));
+      add_grpc_cluster(
+          out.resources, first.name, places,
+          settings{&all.entry("service-resolver", first.service)}.part(
+              "LoadBalancer"));
     }
   }
   return out;

@@ -1,0 +1,17 @@
+#pragma once
+
+// The clusters of a proxyless gRPC client. gRPC is stricter than Envoy: it
+// rejects all endpoints of a cluster if one has a host name or occurs twice.
+
+#include "http/xds/mesh.hpp"
+#include "http/xds/requests.hpp"
+
+namespace praetor::http::xds {
+
+/// `targets` are in failover order, and `balancer` is the resolver's
+/// `LoadBalancer`.
+void add_grpc_cluster(resource_set& resources, const std::string& name,
+                      const std::vector<const instances*>& targets,
+                      const settings& balancer);
+
+} // namespace praetor::http::xds
