@@ -1,6 +1,7 @@
 #include "actors/proxies/session.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "http/xds/endpoint_update.hpp"
 
 #include <algorithm>
 
@@ -203,6 +204,7 @@ void on_checked(proxy_session_ptr self, std::int32_t call, proxy_stream& stream,
 // Only a proxy that is registered here, with a token that may speak for its
 // service, gets anything.
 void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
+  one.sources.clear();
   xds::mesh all(one.known, self->state.parts->agent);
   auto made = one.is_proxy
                   ? configure_proxy(all, one.client)
@@ -225,9 +227,25 @@ void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
       !one.fault.empty())
     log::error("agent.envoy: Failed to apply a setting: proxy={} error=\"{}\"",
                one.client, one.fault);
-  one.told.offer(
-      std::make_shared<const xds::resource_set>(std::move(made->resources)));
+  one.sources = std::move(made->sources);
+  one.offered =
+      std::make_shared<const xds::resource_set>(std::move(made->resources));
+  one.told.offer(one.offered);
   send_news(self, call, one);
+}
+
+void apply_news(proxy_session_ptr self, proxy_stream& stream,
+                const feed_news& news) {
+  auto updated =
+      stream.offered && stream.known.affects_only_endpoints(news.question)
+          ? with_updated_endpoints(*stream.offered, stream.sources,
+                                   news.question, *news.answer)
+          : nullptr;
+  if (!updated)
+    return plan(self, news.call, stream);
+  stream.offered = std::move(updated);
+  stream.told.offer(stream.offered);
+  send_news(self, news.call, stream);
 }
 
 void on_feed(proxy_session_ptr self, const feed_news& news) {
@@ -236,9 +254,8 @@ void on_feed(proxy_session_ptr self, const feed_news& news) {
     return;
   if (news.is_check) {
     on_checked(self, news.call, found->second, *news.answer);
-  } else {
-    found->second.known.learn(news.question, news.answer);
-    plan(self, news.call, found->second);
+  } else if (found->second.known.learn(news.question, news.answer)) {
+    apply_news(self, found->second, news);
   }
   charge_stranger(self); // it can only have become less
   flush(self);

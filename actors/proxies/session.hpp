@@ -77,6 +77,8 @@ struct proxy_stream {
   std::set<std::string> closed; // listeners and routes, as last logged
   http::xds::inquiry known;
   http::xds::conversation told;
+  std::shared_ptr<const http::xds::resource_set> offered;
+  http::xds::endpoint_sources sources; // empty while `offered` is outdated
 };
 
 struct proxy_session_state {

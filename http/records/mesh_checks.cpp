@@ -10,6 +10,7 @@
 #include "http/xds/gateway/route_checks.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
+#include "http/xds/transparent/transparent.hpp"
 
 #include <re2/re2.h>
 
@@ -170,8 +171,8 @@ status check_access_logs(const settings& logs) {
 
 // What a registration, `service-defaults` and `proxy-defaults` have in common.
 status check_proxy_settings(const settings& proxy) {
-  if (proxy.text("MutualTLSMode", "strict") != "strict")
-    return bad_input("MutualTLSMode: only \"strict\" is supported");
+  if (auto ok = xds::check_transparent_settings(proxy); !ok)
+    return ok;
   if (!is_unset(proxy.value("RateLimits")))
     return bad_input("RateLimits: not supported");
   auto upstreams = proxy.part("UpstreamConfig");

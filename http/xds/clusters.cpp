@@ -233,10 +233,16 @@ void add_clusters(plan& to, const upstream& of, const std::string& protocol) {
     }
     made.tls =
         mutual_tls_client(to.safeguards.outgoing, ways.front().sni, uris);
-    if (auto given = to.hatch(of.how, "envoy_cluster_json", "Cluster"))
+    if (auto given = to.hatch(of.how, "envoy_cluster_json", "Cluster")) {
       add_given_cluster(to, made, *std::move(given));
-    else
-      add_cluster(to, made);
+      continue;
+    }
+    add_cluster(to, made);
+    if (!of.found && end->failover.empty() &&
+        first.datacenter == to.mesh.agent.datacenter &&
+        are_plain_endpoints(ways.front().places))
+      to.out.sources[made.name] = {to.mesh.mark_endpoints_only(first),
+                                   first.only_passing};
   }
 }
 

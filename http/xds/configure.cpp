@@ -13,6 +13,8 @@ void plan::add(kind what, const std::string& name, const message& made,
                std::string_view guard) {
   out.resources[static_cast<std::size_t>(what)][name] =
       make_resource(made, guard);
+  if (what == kind::cluster) // it may replace that of another upstream
+    out.sources.erase(name);
 }
 
 void plan::complain(const std::string& why) {
@@ -72,16 +74,13 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
   made.out.proof = identity_question(service);
   add_roots(made, *trust);
   add_certificate(made, own_certificate, *own);
-  if (made.own.text("Mode") == "transparent")
-    made.complain(
-        "Mode: transparent is not supported; list the upstreams explicitly");
   for (auto* key : {"EnvoyExtensions", "RateLimits"})
     if (!made.own.value(key).is_null())
       made.complain(std::string(key) + ": not supported");
-  if (made.own.text("MutualTLSMode") == "permissive")
-    made.complain("MutualTLSMode: permissive is not supported");
   planner(made);
   made.complain(all.ignored_setting);
+  if (!made.own.value("EnvoyExtensions").is_null()) // they may edit endpoints
+    made.out.sources.clear();
   return std::move(made.out);
 }
 

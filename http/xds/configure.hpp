@@ -13,6 +13,13 @@ inline constexpr std::size_t called_services_max = 1000;
 /// Of those, so many are looked up until its token has proven to permit one.
 inline constexpr std::size_t unproven_services_max = 16;
 
+/// The health query whose result is exactly the endpoints of a cluster.
+struct endpoint_source {
+  std::string query;
+  bool only_passing = false;
+};
+using endpoint_sources = std::map<std::string, endpoint_source>; // by cluster
+
 struct configuration {
   resource_set resources;
   /// The first setting that could not be used, and why; a security setting
@@ -22,6 +29,8 @@ struct configuration {
   /// A question that the API answers as long as the client's token permits
   /// this configuration; empty if it has nothing that needs a permission.
   std::string proof;
+  /// The clusters that endpoint_update.hpp can update.
+  endpoint_sources sources = {};
 };
 
 /// For a sidecar or a gateway, by the id of its registration.

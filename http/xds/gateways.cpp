@@ -9,6 +9,7 @@
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/gateway/public_listener.hpp"
 #include "http/xds/routes.hpp"
+#include "http/xds/transparent/transparent.hpp"
 
 namespace praetor::http::xds {
 
@@ -102,6 +103,19 @@ message remote_keepalive(const plan& to) {
                       keepalive));
 }
 
+// The endpoints of a linked service by cluster name, which is also the SNI.
+std::map<std::string, instances> terminated_clusters(plan& to,
+                                                     const std::string& service,
+                                                     const settings& resolver) {
+  std::map<std::string, instances> clusters;
+  for (auto& subset : destinations_of(to, service, resolver))
+    clusters[subset.name] = to.mesh.instances_of(subset);
+  for (auto& [name, address, port] : external_addresses(
+           to.mesh, service, to.mesh.entry("service-defaults", service)))
+    clusters[name] = {{address, port}};
+  return clusters;
+}
+
 // The filter chains for one service outside the mesh.
 message terminate(plan& to, const boost::json::value& link) {
   auto service = service_of(link);
@@ -137,9 +151,8 @@ message terminate(plan& to, const boost::json::value& link) {
   if (auto time = resolver.milliseconds("RequestTimeout"))
     action.duration_ms(envoy::route_action::timeout, time);
   message chains;
-  for (auto& one : destinations_of(to, service, resolver)) {
-    auto made =
-        gateway_cluster(to, one.name, to.mesh.instances_of(one), resolver);
+  for (auto& [name, endpoints] : terminated_clusters(to, service, resolver)) {
+    auto made = gateway_cluster(to, name, endpoints, resolver);
     made.protocol = how.text("protocol");
     made.extra_fields = remote_keepalive(to);
     if (auto timeout = how.number("local_connect_timeout_ms").value_or(0);
@@ -150,9 +163,8 @@ message terminate(plan& to, const boost::json::value& link) {
       made.tls = outside_tls_client({&link});
     add_cluster(to, made);
     chains.merge(for_server_name(
-        one.sni,
-        guard_service(to, {one.name, one.name, certificate, *permissions, how,
-                           safeguards.requests, action})));
+        name, guard_service(to, {name, name, certificate, *permissions, how,
+                                 safeguards.requests, action})));
   }
   return chains;
 }

@@ -33,7 +33,8 @@ follower::step follower::take(int status, const std::string& index,
       seen_ = "index=" + index;
     else
       out.pause = look_interval;
-    if (waits() && question_.starts_with("/v1/connect/intentions/match"))
+    if (waits() && (question_.starts_with("/v1/connect/intentions/match") ||
+                    question_.starts_with("/v1/internal/intention-upstreams/")))
       seen_ += denies_by_default ? "&seen-default=deny" : "&seen-default=allow";
   }
   if (!newest_ || newest_->status() != status || newest_->body() != body ||
@@ -43,16 +44,34 @@ follower::step follower::take(int status, const std::string& index,
   return out;
 }
 
-void inquiry::learn(const std::string& question, answer_ptr now) {
+bool inquiry::learn(const std::string& question, answer_ptr now) {
+  // With few pending answers, an early plan starts dependent queries sooner.
+  constexpr int pending_max = 16;
+  auto found = all_.find(question);
+  if (found == all_.end())
+    return false;
+  bool is_first = !std::exchange(found->second.known, std::move(now));
+  auto is_pending = [](auto& item) { return !item.second.known; };
+  return !is_first || std::ranges::count_if(all_, is_pending) <= pending_max;
+}
+
+void inquiry::mark_endpoints_only(const std::string& question) {
   if (auto found = all_.find(question); found != all_.end())
-    found->second.known = std::move(now);
+    --found->second.other_uses;
+}
+
+bool inquiry::affects_only_endpoints(const std::string& question) const {
+  auto found = all_.find(question);
+  return found != all_.end() && found->second.other_uses == 0;
 }
 
 const answer& inquiry::ask(const std::string& question, need how) {
   thread_local const answer none(0, {});
   auto [found, is_new] = all_.try_emplace(question);
   auto& known = found->second.known;
-  found->second.is_asked = true;
+  if (!std::exchange(found->second.is_asked, true))
+    found->second.other_uses = 0;
+  ++found->second.other_uses;
   if (is_new)
     round_.begun.push_back(question);
   int status = known ? known->status() : 0;

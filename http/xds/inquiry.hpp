@@ -100,11 +100,17 @@ public:
     answer_ptr denial;       // a 403 for any question
   };
 
-  /// Ignores a question that nobody asks any more.
-  void learn(const std::string& question, answer_ptr now);
+  /// Ignores a question that nobody asks any more. Returns whether to plan now:
+  /// with many upstreams, a plan for each first answer would take quadratic
+  /// time.
+  bool learn(const std::string& question, answer_ptr now);
 
   /// For planners. Until there is an answer, it has status 0.
   const answer& ask(const std::string& question, need how = need::optional);
+  /// Notes that one `ask` of this round served only to list endpoints.
+  void mark_endpoints_only(const std::string& question);
+  /// Whether that is true of each `ask` in the last round.
+  bool affects_only_endpoints(const std::string& question) const;
   /// Ends a round of planning.
   outcome conclude();
 
@@ -114,6 +120,7 @@ private:
   struct entry {
     answer_ptr known;
     bool is_asked = false; // in this round
+    int other_uses = 0;    // asks without `mark_endpoints_only`
   };
 
   std::map<std::string, entry> all_;

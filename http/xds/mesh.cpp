@@ -2,6 +2,7 @@
 
 #include "http/uri.hpp"
 #include "http/xds/read_json.hpp"
+#include "protocol/base/ip_address.hpp"
 #include "protocol/model/mesh/entries/common.hpp"
 #include "protocol/model/query.hpp"
 
@@ -28,6 +29,14 @@ std::string identity_question(const std::string& service) {
 
 std::string chain_question(const std::string& service) {
   return "/v1/discovery-chain/" + encode_path(service);
+}
+
+bool are_plain_endpoints(const instances& endpoints) {
+  return std::ranges::all_of(endpoints, [](auto& endpoint) {
+    return !endpoint.is_gateway && !endpoint.is_dialed_directly &&
+           endpoint.virtual_address.empty() &&
+           parse_ip_address(endpoint.address);
+  });
 }
 
 bool way::is_up() const {
@@ -139,6 +148,12 @@ const instances& mesh::proxies_of(const destination& where) {
   return health("/v1/health/connect/", where);
 }
 
+std::string mesh::mark_endpoints_only(const destination& where) {
+  auto query = health_question("/v1/health/connect/", where);
+  known_.mark_endpoints_only(query);
+  return query;
+}
+
 const instances& mesh::instances_of(const destination& where) {
   return health("/v1/health/service/", where);
 }
@@ -157,6 +172,13 @@ std::string mesh::sni_of(const std::string& datacenter) {
 std::string mesh::sni_of(const std::string& datacenter,
                          const std::string& service) {
   return service + ".default." + sni_of(datacenter);
+}
+
+std::string mesh::uri_of(const std::string& datacenter,
+                         const std::string& service) {
+  auto* roots = trust();
+  return "spiffe://" + (roots ? roots->trust_domain : "") + "/ns/default/dc/" +
+         datacenter + "/svc/" + encode_path(service);
 }
 
 upstream mesh::upstream_of(const boost::json::value& given,
@@ -187,7 +209,6 @@ upstream mesh::upstream_of(const boost::json::value& given,
 
 std::vector<way> mesh::ways_of(const upstream& from, const resolver& to,
                                const settings& own) {
-  auto* all = trust();
   auto ids = to.failover;
   ids.insert(ids.begin(), to.target);
   std::vector<way> out;
@@ -195,8 +216,7 @@ std::vector<way> mesh::ways_of(const upstream& from, const resolver& to,
     auto& where = from.chain->destinations.at(id);
     auto& one = out.emplace_back();
     one.sni = from.found ? sni_of(where.datacenter, where.service) : where.sni;
-    one.uri = "spiffe://" + (all ? all->trust_domain : "") + "/ns/default/dc/" +
-              where.datacenter + "/svc/" + encode_path(where.service);
+    one.uri = uri_of(where.datacenter, where.service);
     one.places = from.found ? *from.found : proxies_of(where);
     if (where.datacenter == agent.datacenter)
       continue;

@@ -23,6 +23,9 @@ struct agent_facts {
 
 using instances = std::vector<instance>;
 
+/// Whether the instances affect nothing but the endpoints of their cluster.
+bool are_plain_endpoints(const instances& endpoints);
+
 /// A service that a proxy calls.
 struct upstream {
   std::string name; // of its listener and its routes
@@ -78,6 +81,9 @@ public:
   const instances& proxies_of(const destination& where);
   const instances& instances_of(const destination& where);
   const instances& gateways_of(const std::string& datacenter);
+  /// Notes that one call of `proxies_of` has returned plain endpoints, and that
+  /// any others would have led to the same plan. Returns the query.
+  std::string mark_endpoints_only(const destination& where);
 
   /// `given` is an element of `Upstreams`; `own` are the proxy's settings.
   upstream upstream_of(const boost::json::value& given, const settings& own);
@@ -88,6 +94,8 @@ public:
   /// The name in TLS of a datacenter, and of a service there.
   std::string sni_of(const std::string& datacenter);
   std::string sni_of(const std::string& datacenter, const std::string& service);
+  /// The SPIFFE ID in a service's certificate.
+  std::string uri_of(const std::string& datacenter, const std::string& service);
 
   agent_facts agent;
   /// A stored setting that had to be ignored, and why; empty if there is none.

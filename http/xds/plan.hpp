@@ -39,6 +39,9 @@ struct plan {
 };
 
 void plan_sidecar(plan& to);
+/// Adds a sidecar's clusters and routes for the upstream, and returns the
+/// filter chain that leads to them.
+protobuf::message add_upstream(plan& to, const upstream& target);
 void plan_api_gateway(plan& to);
 void plan_ingress_gateway(plan& to);
 void plan_terminating_gateway(plan& to);

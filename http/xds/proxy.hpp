@@ -79,7 +79,9 @@ struct instance {
   /// Its checks have not run since its agent started. It was most likely up
   /// before, so it serves where no healthy one is left.
   bool is_unproven = false;
-  bool is_gateway = false; // it tells services apart by the name in TLS
+  bool is_gateway = false;         // it tells services apart by the name in TLS
+  bool is_dialed_directly = false; // according to its registration
+  std::string virtual_address = {}; // its tagged address "virtual"
   friend auto operator<=>(const instance&, const instance&) = default;
 };
 

@@ -53,6 +53,11 @@ instance read_instance(const json::value& entry, bool only_passing,
       or_else(text_of(service, "Address"), text_of(node, "Address").c_str());
   out.port = port_of(service, "Port");
   out.is_gateway = text_of(service, "Kind").ends_with("-gateway");
+  out.is_dialed_directly =
+      truth_of(member_of(member_of(service, "Proxy"), "TransparentProxy"),
+               "DialedDirectly");
+  out.virtual_address = text_of(
+      member_of(member_of(service, "TaggedAddresses"), "virtual"), "Address");
   if (from_afar) {
     auto& wan = member_of(member_of(service, "TaggedAddresses"), "wan");
     auto of_node = text_of(member_of(node, "TaggedAddresses"), "wan");

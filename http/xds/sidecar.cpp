@@ -10,6 +10,7 @@
 #include "http/xds/plan.hpp"
 #include "http/xds/routes.hpp"
 #include "http/xds/sidecar/custom_listener.hpp"
+#include "http/xds/transparent/transparent.hpp"
 
 namespace praetor::http::xds {
 
@@ -55,12 +56,13 @@ void add_inbound(plan& to, const std::vector<permission>& intentions) {
     return add_custom_listener(to, *given, service);
   auto chain = guard_service(to, service);
   auto port = own.port("bind_port");
-  add_listener(
-      to, public_name, public_address(to),
-      port != 0 ? port : settings{&to.registration}.port("Port"),
-      direction::inbound,
-      with_balance(message().embed(envoy::listener::filter_chains, chain), own,
-                   "balance_inbound_connections"));
+  if (port == 0)
+    port = settings{&to.registration}.port("Port");
+  auto fields = message().embed(envoy::listener::filter_chains, chain);
+  if (&permissions != &deny_everybody)
+    fields.merge(permissive_listener_fields(to, local_cluster, port));
+  add_listener(to, public_name, public_address(to), port, direction::inbound,
+               with_balance(fields, own, "balance_inbound_connections"));
 }
 
 message range_of(const std::string& address, unsigned bits) {
@@ -126,28 +128,12 @@ void add_exposed_paths(plan& to) {
 }
 
 void add_outbound(plan& to, const upstream& one) {
-  auto& chain = *one.chain;
-  auto* only = std::get_if<resolver>(&chain.nodes.at(chain.start));
-  // Routers and splitters need requests, whatever the upstream says.
-  auto protocol = one.how.text("protocol", chain.protocol);
-  if (!only && !has_requests(protocol))
-    protocol = chain.protocol;
-  add_clusters(to, one, protocol);
+  auto filters = add_upstream(to, one);
   if (auto given = to.hatch(one.how, "envoy_listener_json", "Listener")) {
     auto name = settings{&given->given}.text("name", one.name);
     return to.add(kind::listener, name,
                   given->made.string(envoy::listener::name, name));
   }
-  auto statistics = "upstream." + one.name;
-  auto filters =
-      only && !has_requests(protocol)
-          ? forward_connections(to, chain.destinations.at(only->target).name,
-                                statistics)
-          : forward_requests(
-                to, one.name,
-                virtual_host(one.name, {"*"},
-                             upstream_routes(to.mesh, chain, protocol)),
-                statistics);
   auto socket = socket_path(one.how.text("LocalBindSocketPath"));
   auto port = one.how.port("LocalBindPort");
   auto mode = read_socket_mode(one.how);
@@ -165,6 +151,25 @@ void add_outbound(plan& to, const upstream& one) {
 
 } // namespace
 
+message add_upstream(plan& to, const upstream& target) {
+  auto& chain = *target.chain;
+  auto* only = std::get_if<resolver>(&chain.nodes.at(chain.start));
+  // Routers and splitters need requests, whatever the upstream says.
+  auto protocol = target.how.text("protocol", chain.protocol);
+  if (!only && !has_requests(protocol))
+    protocol = chain.protocol;
+  add_clusters(to, target, protocol);
+  auto statistics = "upstream." + target.name;
+  return only && !has_requests(protocol)
+             ? forward_connections(to, chain.destinations.at(only->target).name,
+                                   statistics)
+             : forward_requests(
+                   to, target.name,
+                   virtual_host(target.name, {"*"},
+                                upstream_routes(to.mesh, chain, protocol)),
+                   statistics);
+}
+
 void plan_sidecar(plan& to) {
   if (auto* rules = to.mesh.permissions_of(to.service, mesh::need::vital))
     add_inbound(to, *rules);
@@ -172,6 +177,9 @@ void plan_sidecar(plan& to) {
   add_exposed_paths(to);
   if (auto& fault = to.safeguards.outbound_fault; !fault.empty())
     return to.fail_closed(fault, "all upstreams are disabled");
+  // Declared upstreams come last, so that their settings of a cluster prevail.
+  if (is_transparent(to))
+    add_outbound_listener(to);
   auto& proxy = member_of(to.registration, "Proxy");
   for (auto& given : elements_of(member_of(proxy, "Upstreams")))
     if (auto one = to.mesh.upstream_of(given, to.own); one.chain)
