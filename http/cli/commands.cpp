@@ -180,6 +180,11 @@ const command command_table[] = {
      "Runs the built-in TCP proxy, which secures a service's connections with "
      "mutual TLS and enforces intentions. It does not require Envoy.",
      connection::servers, connect_proxy},
+    {"connect redirect-traffic", "Redirect traffic to a transparent proxy",
+     "[options]",
+     "Adds iptables rules that send all incoming and outgoing TCP connections "
+     "of a network namespace through its sidecar. Requires iptables and root.",
+     connection::spaces, connect_redirect_traffic},
     {"debug", "Capture a debug archive from an agent", "[options]",
      "Captures an agent's configuration, metrics, logs and profiles in an "
      "archive. The archive may contain secrets: review it before sharing it.",

@@ -115,6 +115,7 @@ int connect_envoy(call&);
 int connect_explain(call&);
 int connect_expose(call&);
 int connect_proxy(call&);
+int connect_redirect_traffic(call&);
 int intention_check(call&);
 int intention_create(call&);
 int intention_delete(call&);

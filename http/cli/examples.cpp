@@ -64,6 +64,7 @@ constexpr std::string_view example_lines[] = {
     "connect explain web db",
     "connect envoy -gateway=ingress -register -address=10.0.0.5:8443",
     "connect proxy -service=web -upstream=db:5432",
+    "connect redirect-traffic -proxy-id=web-sidecar-proxy -proxy-uid=1234",
     "connect expose -ingress-gateway=ingress -service=web -port=8080",
     "connect ca get-config",
     "connect ca set-config -config-file=ca.json",

@@ -23,8 +23,6 @@ constexpr unsupported_usage unsupported_usages[] = {
      "an agent configures only the proxies that are registered with it"},
     {"connect envoy pipe-bootstrap", "",
      "it is internal to Consul; connect envoy writes the pipe itself"},
-    {"connect redirect-traffic", "",
-     "transparent proxy is not implemented; declare each upstream explicitly"},
     {"debug", "since",
      "it runs hcdiag, which is not included; use -duration, or the changes "
      "command for past writes"},
@@ -48,8 +46,6 @@ constexpr unsupported_usage unsupported_usages[] = {
      "ca-file ca-path client-cert client-key datacenter http-addr stale "
      "tls-server-name token token-file",
      "this command does not use the agent's HTTP API"},
-    {"troubleshoot proxy", "upstream-ip",
-     "transparent proxy is not implemented; use -upstream-envoy-id"},
 };
 
 } // namespace

@@ -93,7 +93,8 @@ public:
     auto [first, last] = listeners.equal_range(upstream_id_);
     report(first != last, "listener",
            "Check that the proxy's registration declares the upstream and that "
-           "its port is free; 'troubleshoot upstreams' lists the IDs");
+           "its port is free, or that an intention allows a transparent proxy "
+           "to call it; 'troubleshoot upstreams' lists the IDs");
     for (; first != last; ++first)
       for (const auto& filter :
            values_at_path(first->second, "filter_chains.filters.typed_config"))
@@ -164,6 +165,15 @@ upstream_listeners(const json::value& config_dump) {
     if (text_of(listener, "traffic_direction") != "OUTBOUND")
       continue;
     auto name = text_of(listener, "name"); // ID:ADDRESS:PORT
+    if (name.starts_with("outbound_listener:")) {
+      for (const auto& chain : values_at_path(listener, "filter_chains"))
+        for (const auto& range :
+             values_at_path(chain, "filter_chain_match.prefix_ranges"))
+          if (auto ip = text_of(range, "address_prefix");
+              !listeners.contains(ip) && !member_of(chain, "filters").is_null())
+            listeners.emplace(ip, json::object{{"filter_chains", chain}});
+      continue;
+    }
     auto start = name.starts_with(query_prefix) ? query_prefix.size() : 0;
     listeners.emplace(name.substr(0, name.find(':', start)),
                       std::move(listener));

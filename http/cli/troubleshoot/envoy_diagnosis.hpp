@@ -25,7 +25,8 @@ struct envoy_finding {
   std::string remedy = {}; // empty: the check passed
 };
 
-/// Returns the active outbound listeners by the ID of their upstream.
+/// Returns the active outbound listeners by the ID of their upstream. That of a
+/// transparent proxy is split into one listener for each IP address.
 std::multimap<std::string, boost::json::value>
 upstream_listeners(const boost::json::value& config_dump);
 

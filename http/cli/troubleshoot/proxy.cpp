@@ -3,6 +3,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
 #include "http/cli/troubleshoot/envoy_diagnosis.hpp"
+#include "protocol/base/ip_address.hpp"
 
 #include <boost/json.hpp>
 
@@ -57,11 +58,18 @@ int troubleshoot_upstreams(call& c) {
   json::value config_dump;
   if (auto ok = admin.read("/config_dump", config_dump); !ok)
     return c.refuse(ok.failure().text);
-  auto listeners = upstream_listeners(config_dump);
-  c.say("==> Upstreams (explicit upstreams only) (" +
-        std::to_string(listeners.size()) + ")");
-  for (const auto& [id, listener] : listeners)
-    c.say(printable(id));
+  std::vector<std::string> ids;
+  std::vector<std::string> ips;
+  for (const auto& [id, listener] : upstream_listeners(config_dump))
+    (parse_ip_address(id) ? ips : ids).push_back(id);
+  auto list = [&](const std::string& title, const auto& items) {
+    c.say("==> " + title + " (" + std::to_string(items.size()) + ")");
+    for (const auto& item : items)
+      c.say(printable(item));
+  };
+  list("Upstreams (explicit upstreams only)", ids);
+  if (!ips.empty())
+    list("Upstream IPs (transparent proxy only)", ips);
   return 0;
 }
 
@@ -69,12 +77,14 @@ int troubleshoot_proxy(call& c) {
   envoy_admin_client admin(c.flags);
   std::string upstream_id;
   c.flags.text("upstream-envoy-id", upstream_id,
-               "ID of the upstream, as listed by troubleshoot upstreams. "
-               "Required.");
+               "ID of the upstream, as listed by troubleshoot upstreams.");
+  c.flags.text(
+      "upstream-ip", upstream_id,
+      "IP address of a transparent proxy's upstream, instead of an ID.");
   if (auto code = c.parse())
     return *code;
   if (upstream_id.empty())
-    return c.misuse("-upstream-envoy-id is required");
+    return c.misuse("-upstream-ip or -upstream-envoy-id is required");
   if (!c.arguments().empty())
     return c.misuse(c.excess(0));
   envoy_admin_state envoy;
