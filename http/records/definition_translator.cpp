@@ -18,6 +18,7 @@ const bj::value& unwrap_block(const bj::value& value) {
   return list && list->size() == 1 && list->front().is_object() ? list->front()
                                                                 : value;
 }
+const bj::value& unwrap_block(bj::value&&) = delete;
 
 bj::value unwrap_free_form(const bj::value& value) {
   const auto& unwrapped = unwrap_block(value);

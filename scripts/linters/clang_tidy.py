@@ -63,8 +63,11 @@ def write_batch(files: list[Path], batch: Path) -> list[tuple[Path, int]]:
     """Returns the file and line number that each line of the batch is from."""
     lines, origins = [], []
     for path in files:
-        own = ([f'#include "{path}"'] if path.suffix == ".hpp"
-               else path.read_text().split("\n"))
+        text = (f'#include "{path}"' if path.suffix == ".hpp"
+                else path.read_text())
+        # Every fuzz target defines this function.
+        own = text.replace("LLVMFuzzerTestOneInput",
+                           f"run_{path.stem}").split("\n")
         lines += own
         origins += [(path, number + 1) for number in range(len(own))]
     batch.parent.mkdir(parents=True, exist_ok=True)

@@ -102,11 +102,14 @@ LINTERS: list[tuple[str, str, Linter]] = [
     ("shellcheck", "shell", with_options("--format=gcc")),
     ("eslint", "javascript", with_options(
         "--max-warnings=0", "--config", INSTALL_DIR / "eslint.config.mjs")),
-    ("clang-tidy-19", "c++", clang_tidy.lint),
+    ("clang-tidy", "c++", clang_tidy.lint),
 ]
 
 
 def find_tool(name: str) -> str | None:
+    if name == "clang-tidy":
+        # Version 22 skips system headers, which makes it three times as fast.
+        return find_tool("clang-tidy-22") or find_tool("clang-tidy-19")
     return shutil.which(name, path=os.pathsep.join([
         str(INSTALL_DIR / "venv/bin"), str(INSTALL_DIR / "node_modules/.bin"),
         os.environ.get("PATH", "")]))
