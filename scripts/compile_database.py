@@ -13,14 +13,15 @@ from collections.abc import Iterator
 from typing import Any
 
 INCLUDE = re.compile(r'^#include *["<](.*)[">]$', re.MULTILINE)
-# Clang-based tools reject GCC's options for optimization.
+# Clang-based tools reject GCC's precompiled headers and optimization options.
+PRECOMPILED_HEADER = re.compile(r"-fpch-preprocess -include \S+")
 PORTABLE_FLAG = re.compile(
     r"-I|-isystem|-std=|-D|-W(all|extra|no-unused|no-missing-field)"
     r"|-pthread$|-fno-exceptions$")
 
 
 def portable_flags(command: str) -> list[str]:
-    words = shlex.split(command)
+    words = shlex.split(PRECOMPILED_HEADER.sub("", command))
     flags = []
     for previous, word in zip(["", *words], words, strict=False):
         if previous in ("-include", "-idirafter"):

@@ -15,6 +15,7 @@ namespace praetor::tests {
 namespace {
 
 std::uint64_t chosen_seed = 1;
+bool has_short_sweeps = false;
 
 // False unless the whole text is one number.
 bool choose_seed(std::string_view text) {
@@ -23,13 +24,14 @@ bool choose_seed(std::string_view text) {
   return problem == std::errc{} && stop == end;
 }
 
-// Reads --seed N and --seed=N; doctest ignores what it does not know.
+// Reads --seed and --short-sweeps; doctest ignores what it does not know.
 bool read_seed(int argc, char** argv) {
   if (auto* text = std::getenv("PRAETOR_SEED"); text && !choose_seed(text))
     return false;
   constexpr std::string_view flag = "--seed";
   for (int i = 1; i < argc; ++i) {
     std::string_view argument = argv[i];
+    has_short_sweeps |= argument == "--short-sweeps";
     if (argument == flag && (++i >= argc || !choose_seed(argv[i])))
       return false;
     if (argument.starts_with("--seed=") &&
@@ -43,6 +45,12 @@ bool read_seed(int argc, char** argv) {
 
 std::uint64_t seed() {
   return chosen_seed;
+}
+
+std::uint64_t sweep_size(std::uint64_t full) {
+  if (chosen_seed != 1)
+    return 1;
+  return has_short_sweeps ? (full + 9) / 10 : full;
 }
 
 } // namespace praetor::tests

@@ -107,6 +107,7 @@ foreach unit : units
     unit_exe = executable(unit[0], unit_sources, cpp_args: test_args,
       include_directories: root_include, link_with: test_libs,
       link_whole: own_core,
+      cpp_pch: unit[0] == 'unit_actors' ? 'unit/actors/pch/actors.h' : [],
       link_args: has_mutants ? ['-Wl,--allow-multiple-definition'] : [],
       dependencies: with_actors ? all_deps : lower_deps,
       build_by_default: false,
@@ -117,13 +118,25 @@ foreach unit : units
       test(unit[0], unit_exe, env: actors_environment,
         suite: ['sim', 'extended'], is_parallel: false, priority: -2,
         timeout: 2400)
+      continue
+    endif
+    core_programs += unit_exe
+    if not is_sim
+      test(unit[0], unit_exe, suite: 'unit', timeout: 2400,
+        env: with_actors ? actors_environment : lower_environment)
+    elif is_instrumented
+      # One process for all files would finish long after the other tests.
+      foreach file : unit_sources
+        test('sim_' + fs.stem(file), unit_exe,
+          args: '--source-file=*/' + fs.name(file), env: actors_environment,
+          suite: ['unit', 'sim'], priority: 1, timeout: 2400)
+      endforeach
     else
-      core_programs += unit_exe
-      test(unit[0], unit_exe,
-        env: with_actors ? actors_environment : lower_environment,
-        suite: is_sim ? ['unit', 'sim'] : 'unit',
-        # The longest begins first, or it would end alone on one core.
-        priority: is_sim ? 1 : 0, timeout: 2400)
+      test(unit[0], unit_exe, args: '--short-sweeps', suite: ['unit', 'sim'],
+        priority: 1, timeout: 2400)
+      test('sim_full_sweeps', unit_exe, args: '--source-file=*_hunt_test.cpp',
+        suite: ['sim', 'extended'], is_parallel: false, priority: -2,
+        timeout: 2400)
     endif
   endif
 endforeach

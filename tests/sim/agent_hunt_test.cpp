@@ -582,7 +582,7 @@ constexpr std::uint64_t seeds_by_default = 2000;
 
 TEST_CASE("no storm parts an agent and its catalogue for long") {
   auto first = tests::seed();
-  auto seeds = first == 1 ? seeds_by_default : 1;
+  auto seeds = tests::sweep_size(seeds_by_default);
   for (auto seed = first; seed < first + seeds; ++seed) {
     CAPTURE(seed);
     REQUIRE(agent_trial(seed).run() == "");

@@ -44,7 +44,7 @@ TEST_CASE("no storm breaks a promise of whole servers" *
           doctest::skip(is_slow)) {
   auto chosen = short_runs();
   chosen.first_seed = tests::seed();
-  chosen.seeds = chosen.first_seed == 1 ? seeds() : 1;
+  chosen.seeds = tests::sweep_size(seeds());
   auto failed = hunt(chosen, [](auto& one) {
     CHECK_MESSAGE(!one.is_undecided, "no verdict on seed ", one.seed);
   });
@@ -59,7 +59,7 @@ TEST_CASE("no storm parts the catalogue from the agents" *
   auto chosen = short_runs();
   chosen.each.faults = find_profile("members");
   chosen.first_seed = tests::seed();
-  chosen.seeds = chosen.first_seed == 1 ? seeds() / member_seeds_share : 1;
+  chosen.seeds = tests::sweep_size(seeds() / member_seeds_share);
   auto failed = hunt(chosen, [](auto&) {});
   if (failed)
     FAIL("praetor sim --profile members --seconds 5 --seed ", failed->seed,
@@ -71,7 +71,7 @@ TEST_CASE("no live node loses a session early, and all servers vote again" *
   auto chosen = short_runs();
   chosen.each.faults = find_profile("sessions");
   chosen.first_seed = tests::seed();
-  chosen.seeds = chosen.first_seed == 1 ? seeds() / session_seeds_share : 1;
+  chosen.seeds = tests::sweep_size(seeds() / session_seeds_share);
   auto failed = hunt(chosen, [](auto&) {});
   if (failed)
     FAIL("praetor sim --profile sessions --seconds 5 --seed ", failed->seed,

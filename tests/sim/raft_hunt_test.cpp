@@ -21,7 +21,7 @@ constexpr std::uint64_t seeds_by_default = 500;
 
 TEST_CASE("no storm breaks a promise of Raft") {
   auto first = tests::seed();
-  auto seeds = first == 1 ? seeds_by_default : 1;
+  auto seeds = tests::sweep_size(seeds_by_default);
   for (auto seed = first; seed < first + seeds; ++seed) {
     CAPTURE(seed);
     REQUIRE(!tests::breaks_raft(seed, false));
@@ -30,7 +30,7 @@ TEST_CASE("no storm breaks a promise of Raft") {
 
 TEST_CASE("no lost disk breaks a promise of Raft") {
   auto first = tests::seed();
-  auto seeds = first == 1 ? seeds_by_default : 1;
+  auto seeds = tests::sweep_size(seeds_by_default);
   for (auto seed = first; seed < first + seeds; ++seed) {
     CAPTURE(seed);
     REQUIRE(!tests::breaks_replacement(seed, false));
@@ -43,7 +43,7 @@ TEST_CASE("the formal model allows each step that the cores take") {
     return;
   }
   auto first = tests::seed();
-  auto seeds = first == 1 ? seeds_by_default / 10 : 1;
+  auto seeds = tests::sweep_size(seeds_by_default / 10);
   std::set<tests::model_step> taken;
   for (auto seed = first; seed < first + seeds; ++seed) {
     CAPTURE(seed);

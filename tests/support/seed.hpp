@@ -11,4 +11,8 @@ namespace praetor::tests {
 /// it through `prng`, with a different constant added in each test.
 std::uint64_t seed();
 
+/// How many seeds a sweep runs: `full`, a tenth of that with --short-sweeps, or
+/// one if a seed is being replayed.
+std::uint64_t sweep_size(std::uint64_t full);
+
 } // namespace praetor::tests
