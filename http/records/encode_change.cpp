@@ -159,7 +159,8 @@ const char* action_of(const model::change& one) {
 
 } // namespace
 
-void write(json_writer& json, const model::change& one) {
+void write(json_writer& json, const model::change& one,
+           const model::change_answer& found) {
   json.begin_object();
   json.field("Index", one.index);
   json.key("Time");
@@ -175,6 +176,9 @@ void write(json_writer& json, const model::change& one) {
   if (one.by) {
     json.begin_object();
     json.field("AccessorID", one.by->accessor);
+    if (auto token = found.token_descriptions.find(one.by->accessor);
+        token != found.token_descriptions.end() && !token->second.empty())
+      json.field("Description", token->second);
     json.field("Node", one.by->node);
     json.field("Address", one.by->address);
     json.end_object();
@@ -215,7 +219,7 @@ std::string events_of(const model::change_answer& found, modify_index index) {
     auto& one = found.changes[i];
     out += "event: change\ndata: ";
     json_writer json(out, false);
-    write(json, one);
+    write(json, one, found);
     // Whoever comes back with an id goes on behind all changes of that index.
     bool is_last = i + 1 == found.changes.size() ||
                    found.changes[i + 1].index != one.index;

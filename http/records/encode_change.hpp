@@ -9,7 +9,8 @@ namespace praetor::http {
 
 /// One change, with both versions of its record. Secrets are left out, and long
 /// output of checks is cut.
-void write(json_writer& json, const model::change& one);
+void write(json_writer& json, const model::change& one,
+           const model::change_answer& found);
 
 /// The names of what a difference lacks, for the member `Removed`.
 void write_removed(json_writer& json, const model::read_answer& answer);

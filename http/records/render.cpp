@@ -133,7 +133,8 @@ struct record_writer {
     PRAETOR_ASSERT(!"rendered elsewhere");
   }
   void operator()(const model::change_answer_ptr& found) {
-    write_list(json, found->changes, [&](auto& one) { write(json, one); });
+    write_list(json, found->changes,
+               [&](auto& one) { write(json, one, *found); });
   }
   void operator()(const model::session_list& sessions) {
     write_list(json, sessions, [&](auto& one) {
