@@ -2,6 +2,7 @@
 """What needs no package manager: the tree for other systems, and the container
 image."""
 
+import contextlib
 import json
 import subprocess
 import tarfile
@@ -30,10 +31,10 @@ def unpacked(binary, home):
     contains(node.cli("members").ok().out, node.address)
 
 
-@test("the image runs an agent, and has the notices of its libraries")
-def image(binary, home):
+def unpack_image(kind, binary, home):
+    """Returns the root directory and the configuration of an image."""
     need("systemd-nspawn")
-    with tarfile.open(pack("image", binary)) as archive:
+    with tarfile.open(pack(kind, binary)) as archive:
         archive.extractall(home)
     manifest, = json.loads((home / "manifest.json").read_text())
     settings = json.loads((home / manifest["Config"]).read_text())
@@ -45,20 +46,51 @@ def image(binary, home):
           [f"sha256:{unpacked_layer.out.split()[0]}"], "the layer's checksum")
     contains((root / "usr/share/doc/praetor/NOTICES").read_text(), "glibc")
     check_manual(root / "usr")
-    command = settings["config"]["Entrypoint"] + settings["config"]["Cmd"]
+    return root, settings["config"]
+
+
+@contextlib.contextmanager
+def running(root, config, local_config, command):
     container = subprocess.Popen(
         ["systemd-nspawn", "--quiet", "--private-network", "--register=no",
          "--keep-unit", f"--directory={root}",
-         *(f"--setenv={one}" for one in settings["config"]["Env"]),
-         '--setenv=CONSUL_LOCAL_CONFIG={"datacenter": "east"}', *command],
+         *(f"--setenv={one}" for one in config["Env"]),
+         f"--setenv=CONSUL_LOCAL_CONFIG={json.dumps(local_config)}", *command],
         stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
         stderr=subprocess.DEVNULL)
     try:
-        until("a member", lambda: "east" in enter(
-            container, "/bin/consul", "members").out)
+        yield container
     finally:
         container.terminate()
         container.wait()
+
+
+@test("the image runs an agent, and has the notices of its libraries")
+def image(binary, home):
+    root, config = unpack_image("image", binary, home)
+    check(not (root / "bin/sh").exists(), "the default image has a shell")
+    with running(root, config, {"datacenter": "east"},
+                 config["Entrypoint"] + config["Cmd"]) as container:
+        until("a member", lambda: "east" in enter(
+            container, "/bin/consul", "members").out)
+
+
+@test("the image with a shell runs a server and script checks without root")
+def image_with_shell(binary, home):
+    root, config = unpack_image("image-shell", binary, home)
+    contains((root / "usr/share/doc/praetor/NOTICES").read_text(), "busybox")
+    script = "id | curl -sT - http://127.0.0.1:8500/v1/kv/user"
+    settings = {"server": True, "bootstrap": True, "bind_addr": "127.0.0.1",
+                "enable_local_script_checks": True,
+                "check": {"name": "user", "interval": "1s",
+                          "args": ["/usr/bin/env", "sh", "-c", script]}}
+    # The --user flag of systemd-nspawn needs getent, which the image lacks.
+    command = ["/bin/start-stop-daemon", "-S", "-c", "praetor", "-x",
+               *config["Entrypoint"], "agent"]
+    with running(root, config, settings, command) as container:
+        until("the check's result", lambda: "uid=100(praetor) gid=1000" in
+              enter(container, "/bin/praetor", "kv", "get", "user").out)
+    equal((root / "consul/data/node-id").stat().st_uid, 100, "the data's owner")
 
 
 if __name__ == "__main__":

@@ -32,15 +32,15 @@ def newer(package):
     return made
 
 
-def documented_commands():
-    """The commands of the first example in the installation guide."""
+def documented_commands(example=0):
+    """The commands of an example in the installation guide."""
     page = Page(SOURCES / "docs" / "install.md")
-    return page.commands(page.blocks[0])
+    return page.commands(page.blocks[example])
 
 
-def install(machine):
+def install(machine, commands=None):
     machine.run("echo 'APT::Get::Assume-Yes yes;' >/etc/apt/apt.conf.d/yes")
-    for command in documented_commands()[1:]:
+    for command in commands or documented_commands()[1:]:
         got = machine.run(command.text).ok()
         if command.expected:
             equal(got.out.splitlines(), command.expected, command.text)
@@ -76,6 +76,40 @@ def life(binary):
               .out, "", "what a purge leaves")
         equal(machine.run("systemctl --failed --plain --no-legend").out, "",
               "failed units")
+
+
+@test("a server joins on its first start, and a purge preserves its backups")
+def first_start(binary):
+    with Machine(system(binary)) as machine:
+        machine.run("""echo 'data_dir = "/var/lib/praetor"
+            server = true
+            bootstrap_expect = 2
+            bind_addr = "127.0.0.1"
+            retry_join = ["127.0.0.2"]
+            retry_interval = "1s"
+            snapshot { path = "/var/backups/praetor" }' >my-cluster.hcl""").ok()
+        commands = documented_commands(1)
+        install(machine, commands[:2])
+        equal(machine.run("ls -A /var/lib/praetor").ok().out, "", "the data")
+        machine.run("systemd-run praetor agent -server -bootstrap-expect=2 "
+                    "-node=peer -bind=127.0.0.2 -client=127.0.0.2 "
+                    "-data-dir=/root/peer").ok()
+        install(machine, commands[2:])
+        until("both servers vote", lambda: machine.run(
+            "praetor operator raft list-peers").out.count("true") == 2)
+
+        def has_backup():
+            # Only the leader saves backups.
+            machine.run("curl -s 127.0.0.1:8500/v1/status/leader | grep -F .2: "
+                        "&& praetor operator raft transfer-leader")
+            return machine.run("ls /var/backups/praetor/*.snap").code == 0
+
+        until("a backup", has_backup)
+        machine.run("cp -a /var/backups/praetor /var/lib/praetor/backups").ok()
+        contains(machine.run("apt purge praetor").ok().out, "not deleted")
+        machine.run("ls /var/backups/praetor/*.snap "
+                    "/var/lib/praetor/backups/*.snap").ok()
+        equal(machine.run("ls -A /var/lib/praetor").out, "backups\n")
 
 
 @test("a machine with global DNS servers keeps them, and is told")
