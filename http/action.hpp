@@ -415,6 +415,7 @@ struct snapshot_action {
   /// Restores these parts alone: "kv/app/".
   std::vector<std::string> only = {};
   bool pretty = false;
+  bool is_dry_run = false;
 };
 
 /// Stream the log lines of at least this level until the client goes.

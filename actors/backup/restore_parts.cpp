@@ -81,14 +81,19 @@ void go_on(snapshot_archiver_ptr self, const part_job_ptr& job) {
 
 void report_part(http::json_writer& json, const std::string& name,
                  const storage::restore_plan& plan) {
-  log::info("agent.snapshot: restoring {}: written={} removed={} unchanged={}",
-            name, plan.written, plan.removed, plan.unchanged);
   json.begin_object();
   json.field("Part", name);
   json.field("Written", plan.written);
   json.field("Removed", plan.removed);
   json.field("Unchanged", plan.unchanged);
   json.end_object();
+}
+
+// A prefix or service that matches nothing on either side is probably mistyped.
+bool is_unknown_part(const storage::state_part& part,
+                     const storage::restore_plan& plan) {
+  return !part.name.empty() &&
+         plan.written + plan.removed + plan.unchanged == 0;
 }
 
 // The commands of all parts, or the answer that refuses the request.
@@ -108,6 +113,11 @@ http::rendered_ptr plan_parts(const part_request& asked, part_job& job) {
   for (std::size_t i = 0; i < parts.size(); ++i) {
     auto plan = storage::plan_restore(archive->state, *asked.now, parts[i],
                                       {asked.secret, asked.time});
+    if (is_unknown_part(parts[i], plan))
+      return http::error_reply(
+          400, "failed to restore \"" + asked.only[i] +
+                   "\": it matches no restorable record in the snapshot or in "
+                   "the cluster; nothing was changed");
     if (plan.is_of_later_release && asked.has_older_servers)
       return http::error_reply(500,
                                "\"" + asked.only[i] +
@@ -122,10 +132,16 @@ http::rendered_ptr plan_parts(const part_request& asked, part_job& job) {
           mesh && !asked.allows_current_api)
         if (auto ok = adapt_to_older_servers(*mesh); !ok)
           return http::error_reply(503, ok.failure().text);
-    for (auto& one : plan.commands)
-      job.waiting.push_back(
-          {std::make_shared<const std::string>(model::encode(one))});
     report_part(json, asked.only[i], plan);
+    if (asked.is_dry_run)
+      continue;
+    log::info(
+        "agent.snapshot: restoring {}: written={} removed={} unchanged={}",
+        asked.only[i], plan.written, plan.removed, plan.unchanged);
+    for (auto& command : plan.commands)
+      job.waiting.push_back({std::make_shared<const std::string>(
+          asked.when ? model::encode(asked.when, command)
+                     : model::encode(command))});
   }
   json.end_array();
   return nullptr;

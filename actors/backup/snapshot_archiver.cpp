@@ -42,6 +42,7 @@ struct restoring {
   std::string bytes;    // compressed
   std::string left_out; // reported to the client
   std::uint64_t next = 0;
+  model::stamp when;
   caf::typed_response_promise<http::rendered_ptr> promise;
 };
 using restoring_ptr = std::shared_ptr<restoring>;
@@ -80,8 +81,9 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
   part.bytes = job->bytes.substr(from, storage::restore_part_bytes_max);
   part.last = from + part.bytes.size() == job->bytes.size();
   bool last = part.last;
-  proposal one{
-      std::make_shared<const std::string>(model::encode(std::move(part)))};
+  model::command command(std::move(part));
+  proposal one{std::make_shared<const std::string>(
+      job->when ? model::encode(job->when, command) : model::encode(command))};
   request(self, self->state.parts.cluster, at::propose::value, std::move(one))
       .then(
           [=](const model::outcome& done) {
@@ -98,18 +100,21 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
 }
 
 caf::typed_response_promise<http::rendered_ptr>
-restore(snapshot_archiver_ptr self, const proposal& given) {
+restore(snapshot_archiver_ptr self, const full_restore_request& given) {
   auto promise = self->make_response_promise<http::rendered_ptr>();
-  auto stream = open_archive(*given.data);
+  auto stream = open_archive(*given.archive);
   if (!stream) {
     promise.deliver(http::error_reply(500, stream.failure().text));
     return promise;
   }
+  if (!given.when)
+    drop_key_history(*stream);
   stream->state = storage::state(); // takes memory, and was only a check
   auto job = std::make_shared<restoring>();
   job->id = self->state.parts.make_id();
   job->bytes = storage::compress_state(stream->stream);
   job->left_out = std::move(stream->left_out);
+  job->when = given.when;
   job->promise = promise;
   if (job->bytes.size() > storage::restore_bytes_max)
     promise.deliver(
@@ -131,7 +136,9 @@ snapshot_archiver(snapshot_archiver_ptr self,
   self->state.parts = *parts;
   return {
       [=](at::save, const archive_request& asked) { return save(self, asked); },
-      [=](at::install, const proposal& given) { return restore(self, given); },
+      [=](at::install, const full_restore_request& given) {
+        return restore(self, given);
+      },
       [=](at::install, const part_request& asked) {
         return restore_parts(self, asked);
       },

@@ -13,7 +13,16 @@ constexpr const char* producer = "praetor";
 std::string encode(storage::state what) {
   // A restore that is under way does not belong in an archive.
   what.restoring = {};
-  what.journal = {}; // whoever restores the archive has another history
+  // A restore starts a new change history, but existing keys retain their
+  // versions. Deleted keys are left out, so that churn does not enlarge
+  // backups.
+  auto versions = what.journal.last_versions([&](const std::string& key) {
+    return what.shards[storage::shard_of(key, what.shards.size())].get(key) !=
+           nullptr;
+  });
+  what.journal = {};
+  if (versions.bytes() > 0)
+    what.journal.begin(storage::newest_index(what), std::move(versions));
   storage::state_encoder encoder(std::move(what));
   std::string out;
   for (auto chunk = encoder.next(); !chunk.empty(); chunk = encoder.next())
@@ -85,6 +94,13 @@ result<opened_archive> open_archive(std::string_view bytes) {
                         *std::move(made),
                         std::move(archive->state),
                         {}};
+}
+
+void drop_key_history(opened_archive& archive) {
+  if (!archive.state.journal.is_kept())
+    return;
+  archive.state.journal.end();
+  archive.stream = encode(archive.state);
 }
 
 } // namespace praetor::actors

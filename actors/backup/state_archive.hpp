@@ -36,4 +36,8 @@ struct opened_archive {
 /// Decodes the whole archive, one of Consul's included.
 result<opened_archive> open_archive(std::string_view bytes);
 
+/// For a cluster that records no history, whose servers may be unable to read
+/// it.
+void drop_key_history(opened_archive& archive);
+
 } // namespace praetor::actors

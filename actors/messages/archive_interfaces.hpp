@@ -21,6 +21,12 @@ struct archive_request {
   bool for_consul = false;
 };
 
+/// An archive that is to replace the whole state. Local.
+struct full_restore_request {
+  std::shared_ptr<const std::string> archive;
+  model::stamp when; // none: the cluster records no history
+};
+
 /// Parts of an archive that are to be restored. Local.
 struct part_request {
   std::shared_ptr<const std::string> archive;
@@ -31,6 +37,8 @@ struct part_request {
   bool has_older_servers = false;
   bool allows_current_api = true;
   bool pretty = false;
+  bool is_dry_run = false;
+  model::stamp when;
 };
 
 /// Keys that are restored from the journal. Local.
@@ -48,7 +56,8 @@ using snapshot_archiver_actor = caf::typed_actor<
     caf::replies_to<at::save, archive_request>::with<http::rendered_ptr>,
     /// Replaces the whole state by that of an archive, through the log. Answers
     /// once that is done, or why it failed. Local.
-    caf::replies_to<at::install, proposal>::with<http::rendered_ptr>,
+    caf::replies_to<at::install,
+                    full_restore_request>::with<http::rendered_ptr>,
     /// Makes parts of the state what they are in an archive. Local.
     caf::replies_to<at::install, part_request>::with<http::rendered_ptr>,
     /// Makes keys what they were at an earlier index. Local.
@@ -57,5 +66,6 @@ using snapshot_archiver_actor = caf::typed_actor<
 } // namespace praetor::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::archive_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::full_restore_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::part_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::keys_request)

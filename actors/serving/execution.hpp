@@ -53,6 +53,10 @@ void execute_for_secondary(const open_request& call, const serving_parts& with,
 model::author author_of(const open_request& to, const serving_parts& with,
                         const std::string& token);
 
+/// The time and the author of a write; none if the cluster records no history.
+model::stamp stamp_of(const open_request& to, const serving_parts& with,
+                      const std::string& secret);
+
 /// Hands the request to the agent of this node.
 void ask_agent(const open_request& to, const serving_parts& with,
                http::agent_action&& asked);

@@ -107,10 +107,10 @@ void send_archive(const open_request& to, const serving_parts& with,
 }
 
 void install_archive(const open_request& to, const serving_parts& with,
-                     std::string body) {
+                     full_restore_request restore) {
   auto done = [to](const http::rendered_ptr& what) { to.answer(what); };
   request(to.actor(), with.snapshot_archiver, at::install::value,
-          proposal{std::make_shared<const std::string>(std::move(body))})
+          std::move(restore))
       .then(if_awaited<http::rendered_ptr>(to, done), answer_failure(to));
 }
 
@@ -121,6 +121,8 @@ void install_parts(const open_request& to, const serving_parts& with,
   what.archive = std::move(archive);
   what.only = std::move(asked.only);
   what.now = with.readers->newest().shared();
+  what.is_dry_run = asked.is_dry_run;
+  what.when = stamp_of(to, with, asked.options.token);
   what.secret = std::move(asked.options.token);
   what.time = wall_now();
   what.pretty = asked.pretty;
@@ -191,7 +193,8 @@ void execute(const open_request& to, const serving_parts& with,
             install_parts(to, with, http::snapshot_action(asked), archive);
           });
         if (asked.use == http::snapshot_use::restore)
-          return install_archive(to, with, std::move(*archive));
+          return install_archive(
+              to, with, {archive, stamp_of(to, with, asked.options.token)});
         bool for_consul = asked.use == http::snapshot_use::save_for_consul;
         when_fresh(to, with, asked.options, [=, &with] {
           send_archive(to, with, asked.options, for_consul);

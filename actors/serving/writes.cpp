@@ -207,15 +207,6 @@ struct acl_service {
   }
 };
 
-// The time and the client, for the journal; none if nobody could read it.
-model::stamp stamp_of(const open_request& to, const serving_parts& with,
-                      const std::string& secret) {
-  if (!with.wall || with.readers->source().gossip.has_older_servers())
-    return {};
-  return {with.wall(),
-          std::make_shared<const model::author>(author_of(to, with, secret))};
-}
-
 std::shared_ptr<const std::string> encode_for(const open_request& to,
                                               const serving_parts& with,
                                               const http::write_action& asked) {
@@ -246,6 +237,14 @@ void propose(const open_request& to, const serving_parts& with,
 }
 
 } // namespace
+
+model::stamp stamp_of(const open_request& to, const serving_parts& with,
+                      const std::string& secret) {
+  if (!with.wall || with.readers->source().gossip.has_older_servers())
+    return {};
+  return {with.wall(),
+          std::make_shared<const model::author>(author_of(to, with, secret))};
+}
 
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who) {

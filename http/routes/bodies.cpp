@@ -81,6 +81,7 @@ constexpr body_rule body_rules[] = {
     {"/v1/operator/keyring", of_json, sender::of_resource, resource::keyring},
     {"/v1/snapshot", of_archive, sender::of_resource, resource::acl},
     {"/v1/snapshot/part", of_archive, sender::of_resource, resource::acl},
+    {"/v1/snapshot/plan", of_archive, sender::of_resource, resource::acl},
     {"/v1/txn", of_transaction},
 };
 

@@ -3,8 +3,9 @@
 #include "http/routes/reads.hpp"
 
 namespace praetor::http::routes {
+namespace {
 
-action snapshot(const call& c) {
+action parse_snapshot_request(const call& c) {
   bool restores = c.from.verb == method::put;
   auto options = parse_options(c.from, c.node);
   if (auto* refused = std::get_if<rendered_ptr>(&options))
@@ -24,11 +25,26 @@ action snapshot(const call& c) {
   return snapshot_action{use, parsed.read, {}, parsed.pretty};
 }
 
+} // namespace
+
+action snapshot(const call& c) {
+  // Ignoring these would replace the whole state.
+  if (c.from.verb == method::put &&
+      (c.from.has_query("only") || c.from.has_query("dry-run")))
+    return refuse(400, "?only and ?dry-run do not apply to a full restore: use "
+                       "/v1/snapshot/part or /v1/snapshot/plan");
+  return parse_snapshot_request(c);
+}
+
+// A dry run has its own path, because an older server would ignore a parameter
+// and perform the restore.
 action snapshot_part(const call& c) {
-  auto settled = snapshot(c);
+  auto settled = parse_snapshot_request(c);
   auto* asked = std::get_if<snapshot_action>(&settled);
   if (asked == nullptr)
     return settled;
+  asked->is_dry_run =
+      c.from.path != "/v1/snapshot/part" || c.from.has_query("dry-run");
   for (auto& [key, value] : c.from.query)
     if (key == "only")
       asked->only.push_back(value);

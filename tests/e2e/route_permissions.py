@@ -373,6 +373,7 @@ rows(("PUT /v1/snapshot", "acl:write", "$snapshot"),
      witness="/v1/kv/$name", destructive=True)
 rows(("PUT /v1/snapshot/part?only=kv/$name", "acl:write", "$snapshot"),
      witness="/v1/kv/$name")
+rows(("PUT /v1/snapshot/plan?only=kv/$name", "acl:write", "$snapshot"))
 INSTANCE = "node=$node&service-id=$service"
 rows((f"PUT /v1/operator/node/maintenance?{INSTANCE}&enable=true",
       "service:write"),

@@ -62,16 +62,17 @@ result<std::string> extended_file_name(const client::client& api,
 }
 
 /// What a restore of parts has changed, as the agent tells it.
-std::string restored_parts(const std::string& told) {
+std::string restored_parts(const std::string& told, bool is_dry_run) {
   auto parts = parse_json(told);
   std::string text;
   if (parts)
     for (auto& one : items_of(*parts))
-      text += "Restored " + text_of(one, "Part") + ": " +
+      text += (is_dry_run ? "Would restore " : "Restored ") +
+              text_of(one, "Part") + ": " +
               std::to_string(number_of(one, "Written")) + " written, " +
               std::to_string(number_of(one, "Removed")) + " removed, " +
               std::to_string(number_of(one, "Unchanged")) + " unchanged\n";
-  return text;
+  return is_dry_run ? text + "Dry run: nothing was changed.\n" : text;
 }
 
 // An archive for the other program, or from it, may have kinds of records that
@@ -131,16 +132,24 @@ int snapshot_restore(call& c) {
   c.flags.texts("only", only,
                 "Restore only this part of the state: kv/PREFIX, service/NAME, "
                 "queries, config, intentions or acl.");
+  bool is_dry_run = false;
+  c.flags.boolean(
+      "dry-run", is_dry_run,
+      "With -only, print what would change without changing anything.");
   if (auto code = parse_file_name(c))
     return *code;
+  if (is_dry_run && only.empty())
+    return c.refuse("-dry-run requires -only. To see what a full restore would "
+                    "write, run: praetor snapshot inspect FILE");
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
   auto bytes = client::read_file(c.arguments()[0]);
   if (!bytes)
     return c.refuse("Error opening snapshot file: " + bytes.failure().text);
-  auto ask =
-      api->write("PUT", only.empty() ? "/v1/snapshot" : "/v1/snapshot/part");
+  auto ask = api->write("PUT", only.empty() ? "/v1/snapshot"
+                               : is_dry_run ? "/v1/snapshot/plan"
+                                            : "/v1/snapshot/part");
   for (auto& part : only)
     ask.query.emplace_back("only", part);
   ask.body = std::move(*bytes);
@@ -148,7 +157,7 @@ int snapshot_restore(call& c) {
   if (!done)
     return c.refuse("Error restoring snapshot: " + done.failure().text);
   if (!only.empty()) {
-    c.to.out << restored_parts(done->body) << std::flush;
+    c.to.out << restored_parts(done->body, is_dry_run) << std::flush;
     return 0;
   }
   tell_left_out(c, *done, "praetor");

@@ -47,7 +47,8 @@ struct snapshot_archiver_fixture {
                 ->body;
   }
   http::rendered_ptr restore(std::string bytes) {
-    return ask(proposal{std::make_shared<const std::string>(std::move(bytes))});
+    return ask(full_restore_request{
+        std::make_shared<const std::string>(std::move(bytes))});
   }
   std::string value(const std::string& key) {
     auto found =
