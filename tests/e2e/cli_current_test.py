@@ -18,12 +18,12 @@ def words_of(result):
 def unsupported(binary):
     node = Node(binary).start()
     for line in ("peering list", "resource read -h", "services export -name=a",
-                 "operator utilization", "connect redirect-traffic",
+                 "operator utilization",
                  "connect envoy pipe-bootstrap", "connect envoy -node-name=a",
                  "debug -since 1h",
                  "debug -capture=ports", "members -partition=a",
-                 "intention list -namespace a", "snapshot agent -aws-s3-bucket",
-                 "troubleshoot proxy -upstream-ip=127.0.0.1"):
+                 "intention list -namespace a",
+                 "snapshot agent -aws-s3-bucket"):
         result = node.cli(*line.split())
         equal((result.code, result.out), (1, ""), line)
         contains(result.err, " is not supported: ", line)
