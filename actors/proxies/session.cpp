@@ -1,6 +1,7 @@
 #include "actors/proxies/session.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/version.hpp"
 #include "http/xds/endpoint_update.hpp"
 
 #include <algorithm>
@@ -206,6 +207,8 @@ void on_checked(proxy_session_ptr self, std::int32_t call, proxy_stream& stream,
 void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
   one.sources.clear();
   xds::mesh all(one.known, self->state.parts->agent);
+  all.agent.api_version = api_version;
+  all.agent.envoy_version = one.envoy_version;
   auto made = one.is_proxy
                   ? configure_proxy(all, one.client)
                   : configure_client(all, one.told.names(xds::kind::listener));
@@ -299,6 +302,7 @@ status begin(proxy_stream& from, const xds::request& said) {
                      std::to_string(proxy_id_bytes_max) + " bytes");
   from.has_begun = true;
   from.client = said.node;
+  from.envoy_version = said.envoy_version;
   log::debug("agent.envoy: Proxy is connected: proxy={}", from.client);
   return {};
 }

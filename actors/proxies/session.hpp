@@ -66,7 +66,8 @@ struct proxy_stream {
 
   http::xds::dialect spoken;
   std::string token;
-  std::string client;     // what it calls itself
+  std::string client; // what it calls itself
+  std::string envoy_version;
   bool has_begun = false; // its first request has come
   bool is_proxy = true;   // or a program that calls services itself
   std::string fault;      // of its settings

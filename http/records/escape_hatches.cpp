@@ -17,6 +17,8 @@ bool is_escape_hatch_key(std::string_view key) {
 }
 
 bool sets_escape_hatch(const boost::json::value& value) {
+  if (value == "builtin/lua")
+    return true;
   if (auto* list = value.if_array())
     return std::ranges::any_of(*list, sets_escape_hatch);
   auto* object = value.if_object();
@@ -30,7 +32,8 @@ bool sets_escape_hatch(const boost::json::value& value) {
 } // namespace
 
 bool has_escape_hatch(const model::service_proxy& proxy) {
-  for (auto* text : {&proxy.config_json, &proxy.upstreams_json})
+  for (auto* text :
+       {&proxy.config_json, &proxy.upstreams_json, &proxy.later_json})
     if (auto value = parse_json(*text); value && sets_escape_hatch(*value))
       return true;
   return false;

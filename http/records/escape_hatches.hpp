@@ -7,7 +7,8 @@
 
 namespace praetor::http {
 
-/// Whether the proxy or one of its upstreams sets one, in any spelling.
+/// Whether the proxy or one of its upstreams sets one, in any spelling. The Lua
+/// extension counts as one.
 bool has_escape_hatch(const model::service_proxy& proxy);
 
 } // namespace praetor::http

@@ -8,6 +8,9 @@
 #include "http/xds/format_string.hpp"
 #include "http/xds/gateway/listener_tls.hpp"
 #include "http/xds/gateway/route_checks.hpp"
+#include "http/xds/jwt/provider.hpp"
+#include "http/xds/jwt/requirement.hpp"
+#include "http/xds/rate_limits.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
 #include "http/xds/transparent/transparent.hpp"
@@ -117,10 +120,6 @@ status check_match(const value& http, pattern_checker& patterns) {
        each_of(member_of(http, "QueryParam"), "QueryParam", check_field)});
 }
 
-error jwt_unsupported() {
-  return bad_input("JWT: not supported, because proxies do not verify JWTs");
-}
-
 // -- TLS ----------------------------------------------------------------------
 
 status check_tls(const settings& tls) {
@@ -173,8 +172,8 @@ status check_access_logs(const settings& logs) {
 status check_proxy_settings(const settings& proxy) {
   if (auto ok = xds::check_transparent_settings(proxy); !ok)
     return ok;
-  if (!is_unset(proxy.value("RateLimits")))
-    return bad_input("RateLimits: not supported");
+  if (auto limits = xds::read_instance_limits(proxy, {}); !limits)
+    return limits.failure();
   auto upstreams = proxy.part("UpstreamConfig");
   return first_failure(
       {xds::check_extensions(proxy), xds::check_public_listener(proxy),
@@ -255,6 +254,10 @@ status check_fields(model::entry_kind kind, const value& entry) {
   case model::entry_kind::service_defaults:
   case model::entry_kind::proxy_defaults:
     return check_proxy_settings({&entry, &member_of(entry, "Config")});
+  case model::entry_kind::jwt_provider: {
+    auto provider = xds::jwt::read_provider({}, entry);
+    return provider ? status() : status(provider.failure());
+  }
   case model::entry_kind::mesh:
     return check_mesh({&entry});
   case model::entry_kind::api_gateway:
@@ -304,14 +307,17 @@ status check_written_intentions(std::span<const model::intention> sources) {
   using mesh_checks::within;
   mesh_checks::pattern_checker patterns;
   auto check_permission = [&](const boost::json::value& permission) -> status {
-    if (xds::names_jwt_provider(member_of(permission, "JWT")))
-      return mesh_checks::jwt_unsupported();
+    if (auto ok = xds::jwt::check_requirement(member_of(permission, "JWT"));
+        !ok)
+      return ok;
     return within("HTTP", mesh_checks::check_match(
                               member_of(permission, "HTTP"), patterns));
   };
   for (std::size_t i = 0; i < sources.size(); ++i) {
-    if (requires_jwt(sources[i].token_json))
-      return mesh_checks::jwt_unsupported();
+    if (auto ok = xds::jwt::check_requirement(
+            mesh_checks::parsed_or_null(sources[i].token_json));
+        !ok)
+      return ok;
     auto permissions = mesh_checks::parsed_or_null(sources[i].permissions_json);
     if (auto ok =
             mesh_checks::each_of(permissions, "Permissions", check_permission);

@@ -3,6 +3,7 @@
 #include "http/json/field_writer.hpp"
 #include "http/json/lenient_read.hpp"
 #include "http/records/entries/rules.hpp"
+#include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 
@@ -119,6 +120,20 @@ bool requires_jwt(const std::string& requirement_json) {
     return false;
   auto requirement = parse_json(requirement_json);
   return !requirement || xds::names_jwt_provider(*requirement);
+}
+
+std::vector<std::string> jwt_providers_of(const model::intention& intention) {
+  std::vector<std::string> names;
+  auto add = [&](const boost::json::value& requirement) {
+    for (auto& provider : xds::elements_of(member_of(requirement, "Providers")))
+      names.push_back(xds::text_of(provider, "Name"));
+  };
+  if (auto requirement = parse_json(intention.token_json))
+    add(*requirement);
+  if (auto permissions = parse_json(intention.permissions_json))
+    for (auto& permission : xds::elements_of(*permissions))
+      add(member_of(permission, "JWT"));
+  return names;
 }
 
 bool take_requirement(json_field& f, std::string& kept) {

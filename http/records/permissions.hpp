@@ -6,6 +6,7 @@
 
 #include "http/json/read.hpp"
 #include "http/records/entries/permission_fields.hpp"
+#include "protocol/model/mesh/intention.hpp"
 
 #include <string>
 
@@ -26,8 +27,11 @@ bool take_permissions(json_field& f, std::string& kept, std::string& fault);
 /// The same for the field "JWT" of the whole entry, an object.
 bool take_requirement(json_field& f, std::string& kept);
 
-/// Whether such an object names a provider. No proxy verifies tokens, so the
-/// intention allows nothing.
+/// Whether such an object names a provider. Only single HTTP requests can
+/// satisfy it, so the intention allows no connection as a whole.
 bool requires_jwt(const std::string& requirement_json);
+
+/// The providers that the intention and its permissions name.
+std::vector<std::string> jwt_providers_of(const model::intention& intention);
 
 } // namespace praetor::http

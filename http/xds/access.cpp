@@ -3,6 +3,7 @@
 #include "http/uri.hpp"
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/rbac.hpp"
+#include "http/xds/jwt/requirement.hpp"
 #include "http/xds/parts.hpp"
 
 #include <set>
@@ -90,6 +91,35 @@ std::vector<message> exceptions(const permission& from, bool usual,
   return out;
 }
 
+// Matches a request that has one of the tokens, or any if there are none.
+message bearer_of(const std::vector<accepted_jwt>& tokens) {
+  std::vector<message> alternatives;
+  for (auto& token : tokens)
+    alternatives.push_back(all_of(jwt::conditions_of(token)));
+  return tokens.empty() ? whatever() : any_of(alternatives);
+}
+
+// The requests that an intention with JWT requirements allows. The first rule
+// whose HTTP criteria match decides, and denies if its token is missing.
+message allowed_with_tokens(const permission& intention, bool default_allows) {
+  std::vector<message> allowed;
+  std::vector<message> earlier = {
+      none_of({whatever()})}; // Envoy rejects an empty set
+  for (auto& rule : intention.rules) {
+    auto criteria = request_like(rule.what);
+    if (rule.is_allowed)
+      allowed.push_back(
+          all_of({criteria, bearer_of(rule.tokens), none_of(earlier)}));
+    if (!rule.is_allowed || !rule.tokens.empty())
+      earlier.push_back(criteria);
+  }
+  if (intention.rules.empty() ? intention.is_allowed : default_allows)
+    allowed.push_back(none_of(earlier));
+  return allowed.empty()
+             ? none_of({whatever()})
+             : all_of({bearer_of(intention.tokens), any_of(allowed)});
+}
+
 } // namespace
 
 // What holds for everybody whom no intention names is the rule, and Envoy is
@@ -107,17 +137,21 @@ message access_rules(const access& given) {
     if (seen.insert(one.source).second)
       exact.push_back(&one);
   }
-  if (for_all && for_all->rules.empty())
+  if (for_all && !for_all->depends_on_request())
     usual = for_all->is_allowed;
   message rules;
   rules.varint(envoy::rbac::action,
                usual ? envoy::rbac_action::deny : envoy::rbac_action::allow);
   auto add = [&](const permission& one, const message& who) {
     std::vector<message> what;
-    if (!one.rules.empty() && given.sees_requests)
+    if (one.requires_jwt && given.sees_requests) {
+      auto allowed = allowed_with_tokens(one, given.allows_by_default);
+      what = {usual ? none_of({allowed}) : allowed};
+    } else if (!one.rules.empty() && given.sees_requests) {
       what = exceptions(one, usual, given.allows_by_default);
-    else if ((one.rules.empty() && one.is_allowed) != usual)
+    } else if ((!one.depends_on_request() && one.is_allowed) != usual) {
       what = {whatever()};
+    }
     if (what.empty())
       return;
     message policy;
@@ -131,7 +165,7 @@ message access_rules(const access& given) {
     named.push_back(client_named(given.trust_domain, one->source));
     add(*one, named.back());
   }
-  if (for_all && !for_all->rules.empty())
+  if (for_all && for_all->depends_on_request())
     add(*for_all, named.empty() ? whatever() : none_of(named));
   return rules;
 }

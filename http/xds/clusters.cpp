@@ -13,19 +13,6 @@ using protobuf::message;
 
 namespace {
 
-void choose_protocol(message& cluster, std::string_view protocol) {
-  if (!is_http2(protocol))
-    return;
-  auto http2 = message().embed(
-      envoy::upstream_http_options::explicit_http_config,
-      message().embed(envoy::explicit_http_config::http2_protocol_options,
-                      message()));
-  std::string name = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
-  cluster.map_entry(
-      envoy::cluster::typed_extension_protocol_options, name,
-      protobuf::pack_any("type.googleapis.com/" + name, http2.bytes()));
-}
-
 // Earlier releases stored values beyond the limits that Envoy accepts.
 void wrap_if_set(message& to, int field, const settings& from, const char* key,
                  std::uint64_t min = 1, std::uint64_t max = UINT32_MAX) {
@@ -133,6 +120,19 @@ void add_given_cluster(plan& to, const cluster& wanted, escape_hatch given) {
 }
 
 } // namespace
+
+void choose_protocol(message& cluster, std::string_view protocol) {
+  if (!is_http2(protocol))
+    return;
+  auto http2 = message().embed(
+      envoy::upstream_http_options::explicit_http_config,
+      message().embed(envoy::explicit_http_config::http2_protocol_options,
+                      message()));
+  std::string name = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
+  cluster.map_entry(
+      envoy::cluster::typed_extension_protocol_options, name,
+      protobuf::pack_any("type.googleapis.com/" + name, http2.bytes()));
+}
 
 void add_cluster(plan& to, const cluster& wanted) {
   auto places = load_assignment(wanted.name, wanted.places);

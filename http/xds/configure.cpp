@@ -1,5 +1,6 @@
 #include "http/xds/configure.hpp"
 
+#include "http/xds/extensions/apply.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/plan.hpp"
 
@@ -74,10 +75,9 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
   made.out.proof = identity_question(service);
   add_roots(made, *trust);
   add_certificate(made, own_certificate, *own);
-  for (auto* key : {"EnvoyExtensions", "RateLimits"})
-    if (!made.own.value(key).is_null())
-      made.complain(std::string(key) + ": not supported");
+
   planner(made);
+  extensions::apply_all(made);
   made.complain(all.ignored_setting);
   if (!made.own.value("EnvoyExtensions").is_null()) // they may edit endpoints
     made.out.sources.clear();

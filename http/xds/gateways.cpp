@@ -9,6 +9,7 @@
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/gateway/public_listener.hpp"
 #include "http/xds/routes.hpp"
+#include "http/xds/stats.hpp"
 #include "http/xds/transparent/transparent.hpp"
 
 namespace praetor::http::xds {
@@ -137,6 +138,7 @@ message terminate(plan& to, const boost::json::value& link) {
           ? settings()
           : settings{&header_limit});
   auto safeguards = to.mesh.safeguards_of(how);
+  forbid_extensions(safeguards, {&to.mesh.entry("service-defaults", service)});
   if (auto ok = check_linked_service({&link}); !ok)
     safeguards.inbound_fault = ok.failure().text;
   permissions =
@@ -164,7 +166,9 @@ message terminate(plan& to, const boost::json::value& link) {
     add_cluster(to, made);
     chains.merge(for_server_name(
         name, guard_service(to, {name, name, certificate, *permissions, how,
-                                 safeguards.requests, action})));
+                                 safeguards.requests, action,
+                                 upstream_stat_prefix(
+                                     service, to.mesh.agent.datacenter)})));
   }
   return chains;
 }
@@ -222,7 +226,7 @@ void plan_mesh_gateway(plan& to) {
           .embed(envoy::filter_chain::filters,
                  filter("envoy.filters.network.sni_cluster",
                         "filters.network.sni_cluster.v3.SniCluster", message()))
-          .merge(forward_connections(to, "", "mesh_gateway_local"));
+          .merge(forward_connections(to, "", "mesh_gateway_local.default"));
   auto chains = for_server_name("*." + to.mesh.sni_of(here), by_name);
   std::set<std::string> others; // the API sorts them by a distance that changes
   for (auto& one : elements_of(to.mesh.json("/v1/catalog/datacenters")))
@@ -235,7 +239,7 @@ void plan_mesh_gateway(plan& to) {
     add_cluster(to, wanted);
     chains.merge(for_server_name(
         "*." + name,
-        forward_connections(to, name, "mesh_gateway_remote." + there)));
+        forward_connections(to, name, "mesh_gateway_remote.default." + there)));
   }
   listen_by_names(to, chains);
 }

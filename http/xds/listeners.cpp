@@ -7,8 +7,11 @@
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/from_json.hpp"
+#include "http/xds/jwt/requirement.hpp"
 #include "http/xds/plan.hpp"
+#include "http/xds/rate_limits.hpp"
 #include "http/xds/routes.hpp"
+#include "http/xds/stats.hpp"
 
 namespace praetor::http::xds {
 
@@ -177,7 +180,12 @@ message guard_requests(plan& to, const guarded_service& wanted) {
                    .embed(envoy::route::direct_response,
                           message().varint(
                               envoy::direct_response_action::status, 403)));
-  host.merge(one_route({}, action));
+  auto limits = read_instance_limits(wanted.how, action);
+  if (!limits) {
+    to.complain(limits.failure().text);
+    limits = instance_limits();
+  }
+  host.merge(limits->host).merge(one_route({}, action));
   host.map_entry(
       envoy::virtual_host::typed_per_filter_config, access_filter,
       protobuf::pack_any(type_name("filters.http.rbac.v3.RBACPerRoute"),
@@ -187,11 +195,14 @@ message guard_requests(plan& to, const guarded_service& wanted) {
   to.listener_guard += wanted.name + normalization.bytes();
   message manager;
   manager
-      .string(envoy::http_connection_manager::stat_prefix, wanted.name)
+      .string(envoy::http_connection_manager::stat_prefix, wanted.stat_prefix)
+      .merge(grpc_filters(wanted.how.text("protocol")))
+      .merge(jwt::add_verification(to, wanted.permissions))
       // Nobody is permitted anything but by the routes.
       .embed(envoy::http_connection_manager::http_filters,
              filter(access_filter, "filters.http.rbac.v3.RBAC",
                     message().embed(envoy::http_rbac_filter::rules, message())))
+      .merge(limits->manager)
       .merge(normalization);
   return request_chain(to, wanted.name, virtual_host(wanted.name, {"*"}, host),
                        manager, rules.bytes(), wanted.how);
@@ -218,11 +229,6 @@ enforceable(plan& to, const std::string& service,
     to.fail_closed(fault, "all clients of " + service + " are denied");
     return deny_everybody;
   }
-  for (auto& intention : permissions)
-    if (intention.requires_jwt)
-      to.fail_closed("JWT: not supported",
-                     "requests for which the intention " + intention.source +
-                         " => " + service + " requires a JWT are denied");
   return permissions;
 }
 
@@ -264,11 +270,12 @@ message forward_connections(plan& to, const std::string& cluster,
 }
 
 message forward_requests(plan& to, const std::string& name,
-                         const message& hosts, const std::string& statistics) {
+                         const message& hosts, const std::string& statistics,
+                         std::string_view protocol) {
   return request_chain(
       to, name, hosts,
-      message().string(envoy::http_connection_manager::stat_prefix,
-                       statistics));
+      grpc_filters(protocol).string(envoy::http_connection_manager::stat_prefix,
+                                    statistics));
 }
 
 message forward_external_requests(plan& to, const std::string& name,
@@ -285,6 +292,10 @@ message forward_external_requests(plan& to, const std::string& name,
 
 message guard_connections(plan& to,
                           const std::vector<permission>& permissions) {
+  for (auto& intention : permissions)
+    if (intention.requires_jwt)
+      to.fail_closed("JWT: requires an HTTP protocol",
+                     "connections from " + intention.source + " are denied");
   auto rules = rules_of(to, permissions, false);
   to.listener_guard += rules.bytes();
   return message().embed(
@@ -297,6 +308,9 @@ message guard_connections(plan& to,
 }
 
 message guard_service(plan& to, const guarded_service& wanted) {
+  if (!has_requests(wanted.how.text("protocol")) &&
+      has_instance_limits(wanted.how))
+    to.complain("RateLimits: requires an HTTP protocol");
   message chain;
   if (auto most = wanted.how.number("max_inbound_connections").value_or(0))
     chain.embed(
@@ -310,7 +324,7 @@ message guard_service(plan& to, const guarded_service& wanted) {
     chain.merge(guard_requests(to, wanted));
   else
     chain.merge(guard_connections(to, wanted.permissions))
-        .merge(forward_connections(to, wanted.cluster, wanted.name));
+        .merge(forward_connections(to, wanted.cluster, wanted.stat_prefix));
   return chain.embed(envoy::filter_chain::transport_socket,
                      mutual_tls_server(to, wanted.certificate));
 }

@@ -19,6 +19,9 @@ struct agent_facts {
   std::string datacenter;
   std::string address;
   bool allows_by_default = true; // where no intention matches
+  // For the version constraints of extensions; empty if unknown.
+  std::string api_version = {};
+  std::string envoy_version = {};
 };
 
 using instances = std::vector<instance>;

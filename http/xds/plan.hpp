@@ -51,6 +51,11 @@ void plan_mesh_gateway(plan& to);
 
 inline constexpr const char* own_certificate = "leaf";
 
+/// A TransportSocket; `context` is "UpstreamTlsContext" or its counterpart.
+protobuf::message tls_socket(const char* context, const protobuf::message& how);
+/// A SubjectAltNameMatcher.
+protobuf::message subject_named(unsigned kind, const std::string& name);
+
 void add_roots(plan& to, const authority& trust);
 void add_certificate(plan& to, const std::string& name, const identity& own);
 /// Takes clients with a certificate of the mesh.
@@ -78,6 +83,8 @@ struct cluster {
   std::optional<protobuf::message> tls = {};
   protobuf::message extra_fields = {};
 };
+/// Makes the cluster use HTTP/2 if the protocol needs it.
+void choose_protocol(protobuf::message& cluster, std::string_view protocol);
 void add_cluster(plan& to, const cluster& wanted);
 /// Leads to the proxy's own service.
 void add_local_cluster(plan& to, const std::string& name,
@@ -102,7 +109,8 @@ protobuf::message forward_connections(plan& to, const std::string& cluster,
 /// `hosts` has the virtual hosts, as the fields of a route configuration.
 protobuf::message forward_requests(plan& to, const std::string& name,
                                    const protobuf::message& hosts,
-                                   const std::string& statistics);
+                                   const std::string& statistics,
+                                   std::string_view protocol = {});
 /// For an API gateway, whose routes decide what is exposed: requests are
 /// normalized first. `listener` may limit the size of their headers.
 protobuf::message forward_external_requests(plan& to, const std::string& name,
@@ -119,13 +127,14 @@ enforceable(plan& to, const std::string& service,
             const std::string& fault);
 
 struct guarded_service {
-  std::string name; // of its routes and statistics
+  std::string name; // of its routes
   std::string cluster;
   std::string certificate;
   const std::vector<permission>& permissions;
   const settings& how;
   const request_rules& requests;
   protobuf::message action = {}; // more of the route's
+  std::string stat_prefix = name;
 };
 /// Whether "//" in a path becomes "/" before intentions decide.
 bool merges_slashes(const guarded_service& wanted);

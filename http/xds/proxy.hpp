@@ -51,9 +51,16 @@ struct request_pattern {
   std::vector<std::string> methods; // one of these
 };
 
+/// A valid JWT of the provider that has these claims, each a path and a value.
+struct accepted_jwt {
+  std::string provider;
+  std::vector<std::pair<std::vector<std::string>, std::string>> claims;
+};
+
 struct request_rule {
   request_pattern what;
   bool is_allowed = false;
+  std::vector<accepted_jwt> tokens = {}; // if any, a request needs one of them
 };
 
 /// An intention for the proxy's service; in a list, the first that matches a
@@ -64,8 +71,10 @@ struct permission {
   /// If there are some, the first that matches a request decides, and where
   /// none does, the default for the mesh.
   std::vector<request_rule> rules;
-  /// It requires a JWT, so what it allows the holders is denied.
-  bool requires_jwt = false;
+  std::vector<accepted_jwt> tokens = {}; // if any, a request needs one of them
+  bool requires_jwt = false;             // it or one of its rules has `tokens`
+
+  bool depends_on_request() const { return requires_jwt || !rules.empty(); }
 };
 
 /// The intentions of a service whose safeguards cannot be enforced.
@@ -126,8 +135,9 @@ using chain_node =
 /// Where connections and requests to an upstream go.
 struct chain {
   std::string service;
-  std::string protocol; // "tcp", "http", "http2" or "grpc"
-  std::string start;    // the name of a node
+  std::string datacenter; // empty for a prepared query
+  std::string protocol;   // "tcp", "http", "http2" or "grpc"
+  std::string start;      // the name of a node
   std::map<std::string, chain_node> nodes;
   std::map<std::string, destination> destinations; // by id
 };

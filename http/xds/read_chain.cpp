@@ -2,9 +2,9 @@
 // chains.
 
 #include "http/xds/format_string.hpp"
+#include "http/xds/jwt/requirement.hpp"
 #include "http/xds/proxy.hpp"
 #include "http/xds/read_json.hpp"
-#include "http/xds/safeguards.hpp"
 
 #include <re2/re2.h>
 
@@ -49,23 +49,17 @@ request_pattern read_request_pattern(const json::value& http) {
           read_texts(member_of(http, "Methods"))};
 }
 
-// Nobody checks the tokens that an intention may ask for. What it allows their
-// holders is therefore allowed to nobody.
 permission read_permission(const json::value& given) {
-  auto wants_token = [](const json::value& of) {
-    return names_jwt_provider(member_of(of, "JWT"));
-  };
   permission out;
   out.source = text_of(given, "SourceName");
-  out.requires_jwt = wants_token(given);
-  if (out.requires_jwt)
-    return out;
+  out.tokens = jwt::read_requirement(member_of(given, "JWT"));
+  out.requires_jwt = !out.tokens.empty();
   out.is_allowed = text_of(given, "Action") == "allow";
   for (auto& one : elements_of(member_of(given, "Permissions"))) {
-    out.rules.push_back(
-        {read_request_pattern(member_of(one, "HTTP")),
-         text_of(one, "Action") == "allow" && !wants_token(one)});
-    out.requires_jwt = out.requires_jwt || wants_token(one);
+    out.rules.push_back({read_request_pattern(member_of(one, "HTTP")),
+                         text_of(one, "Action") == "allow",
+                         jwt::read_requirement(member_of(one, "JWT"))});
+    out.requires_jwt = out.requires_jwt || !out.rules.back().tokens.empty();
   }
   return out;
 }
@@ -177,6 +171,7 @@ result<chain> read_chain(std::string_view body) {
   auto& whole = member_of(*given, "Chain");
   chain out;
   out.service = text_of(whole, "ServiceName");
+  out.datacenter = text_of(whole, "Datacenter");
   out.protocol = text_of(whole, "Protocol");
   out.start = text_of(whole, "StartNode");
   if (auto& all = member_of(whole, "Targets"); all.is_object())

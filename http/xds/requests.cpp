@@ -2,6 +2,8 @@
 
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/discovery.hpp"
+#include "http/xds/envoy/extensions.hpp"
+#include "http/xds/message_edit.hpp"
 #include "protocol/base/blake2b.hpp"
 
 #include <algorithm>
@@ -44,6 +46,16 @@ constexpr numbers of_delta = {
     .refusal = envoy::delta_discovery_request::error_detail,
 };
 
+std::string read_build_version(std::string_view build) {
+  auto version = payload_of(build, envoy::build_version::version);
+  auto segment = [&](int number) {
+    return std::to_string(varint_of(version, number));
+  };
+  return segment(envoy::semantic_version::major_number) + "." +
+         segment(envoy::semantic_version::minor_number) + "." +
+         segment(envoy::semantic_version::patch);
+}
+
 status read_node(std::string_view bytes, request& out) {
   protobuf::reader in(bytes);
   while (auto one = in.next()) {
@@ -51,6 +63,8 @@ status read_node(std::string_view bytes, request& out) {
       out.node = one->payload;
     else if (one->is_length_delimited() && one->number == envoy::node::cluster)
       out.cluster = one->payload;
+    else if (one->number == envoy::node::user_agent_build_version)
+      out.envoy_version = read_build_version(one->payload);
   }
   return in.failed()
              ? status(fail(errc::corrupt, "node: malformed protobuf message"))
@@ -138,16 +152,6 @@ std::string write_delta(const response& given) {
   return out.bytes();
 }
 
-std::string short_digest(std::string_view bytes) {
-  constexpr const char* digits = "0123456789abcdef";
-  std::string digest;
-  for (unsigned char byte : blake2b_256(bytes).substr(0, 8)) {
-    digest += digits[byte >> 4];
-    digest += digits[byte & 15];
-  }
-  return digest;
-}
-
 } // namespace
 
 std::string_view type_of(kind what) {
@@ -166,6 +170,16 @@ result<request> read_request(dialect spoken, std::string_view bytes) {
   return out;
 }
 
+std::string short_digest(std::string_view bytes) {
+  constexpr const char* digits = "0123456789abcdef";
+  std::string digest;
+  for (unsigned char byte : blake2b_256(bytes).substr(0, 8)) {
+    digest += digits[byte >> 4];
+    digest += digits[byte & 15];
+  }
+  return digest;
+}
+
 resource make_resource(const message& what, std::string_view guard) {
   auto version = short_digest(what.bytes());
   if (!guard.empty())
@@ -176,6 +190,17 @@ resource make_resource(const message& what, std::string_view guard) {
 std::string_view guard_of(std::string_view version) {
   auto dot = version.find('.');
   return dot == version.npos ? std::string_view() : version.substr(dot + 1);
+}
+
+resource revise_resource(const resource& old, const message& content,
+                         std::string_view more_guard) {
+  std::string guard(guard_of(old.version));
+  if (!more_guard.empty())
+    return make_resource(content, guard.append(more_guard));
+  auto revised = make_resource(content);
+  if (!guard.empty())
+    revised.version += "." + guard;
+  return revised;
 }
 
 std::string write_response(dialect spoken, const response& given) {

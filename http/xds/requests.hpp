@@ -40,6 +40,7 @@ struct request {
   std::set<std::string> names;        // all it wants, or what it wants more
   std::set<std::string> dropped;      // delta: what it wants no longer
   std::map<std::string, std::string> known; // delta: versions it has already
+  std::string envoy_version; // such as "1.40.0"; in the first request
 };
 
 /// `errc::corrupt` for bytes that are none, `errc::too_large` beyond the limit.
@@ -54,6 +55,9 @@ struct resource {
 using resources = std::map<std::string, resource>; // by name
 using resource_set = std::array<resources, kinds>;
 
+/// A hash in hexadecimal digits.
+std::string short_digest(std::string_view bytes);
+
 /// Makes a resource of the message; equal bytes have equal versions, also after
 /// a restart. `guard` has the bytes of a listener or a route that decide who
 /// may pass. Their digest is part of the version, so it is known of a resource
@@ -62,6 +66,9 @@ resource make_resource(const protobuf::message& what,
                        std::string_view guard = {});
 /// That digest; empty for a resource without a guard.
 std::string_view guard_of(std::string_view version);
+/// Replaces a resource's message. `more_guard` adds to its guard.
+resource revise_resource(const resource& old, const protobuf::message& content,
+                         std::string_view more_guard = {});
 
 struct response {
   kind what{};

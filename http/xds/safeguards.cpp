@@ -1,5 +1,6 @@
 #include "http/xds/safeguards.hpp"
 
+#include "http/xds/extensions/extension.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
@@ -74,6 +75,17 @@ std::string cipher_name(std::string name) {
   return name;
 }
 
+bool is_mandatory(const settings& extension) {
+  return extension.flag("Required") ||
+         extension.text("Name") == "builtin/ext-authz";
+}
+
+bool is_outbound(const settings& extension) {
+  auto arguments = extension.part("Arguments");
+  return arguments.text("ListenerType", arguments.text("Listener")) ==
+         "outbound";
+}
+
 // Keeps the first fault.
 template <class Rules>
 void take_rules(result<Rules> read, const char* path, Rules& rules,
@@ -133,19 +145,26 @@ result<request_rules> read_request_rules(const settings& http) {
 }
 
 status check_extensions(const settings& proxy, bool outbound_only) {
-  // The lists of a registration and of the defaults add up.
-  for (auto* list : proxy.values("EnvoyExtensions"))
-    for (auto& item : elements_of(*list)) {
-      settings extension{&item};
-      auto name = extension.text("Name");
-      if (outbound_only &&
-          extension.part("Arguments").text("ListenerType") != "outbound")
-        continue;
-      if (extension.flag("Required") || name == "builtin/ext-authz")
-        return bad_input("EnvoyExtensions: \"" + name +
-                         "\" is not supported, and traffic must not bypass it");
-    }
+  for (auto* item : extensions::listed_extensions(proxy))
+    if (is_mandatory({item}) && (!outbound_only || is_outbound({item})))
+      if (auto parsed = extensions::read_extension(*item); !parsed)
+        return named("EnvoyExtensions: \"" + text_of(*item, "Name") + "\"",
+                     parsed.failure());
   return {};
+}
+
+void forbid_extensions(safeguards& all, const settings& service) {
+  for (auto* item : extensions::listed_extensions(service)) {
+    settings extension{item};
+    if (!is_mandatory(extension) ||
+        extension.part("Arguments").text("ProxyType") == "api-gateway")
+      continue;
+    all.inbound_fault =
+        "EnvoyExtensions: \"" + extension.text("Name") +
+        "\" needs an Envoy sidecar, and traffic must not bypass it";
+    if (is_outbound(extension))
+      all.outbound_fault = all.inbound_fault;
+  }
 }
 
 status check_public_listener(const settings& proxy) {

@@ -49,10 +49,12 @@ result<tls_rules> read_tls_rules(const settings& tls);
 /// `http` is the field HTTP of the `mesh` entry.
 result<request_rules> read_request_rules(const settings& http);
 
-/// Fails if an extension is listed that traffic must not bypass: a required
-/// one, or an external authorizer. With `outbound_only`, only extensions of
-/// outbound listeners count.
+/// Fails if an extension is invalid or unsupported, and traffic must not bypass
+/// it: it is required, or an external authorizer. With `outbound_only`, only
+/// extensions of outbound listeners count.
 status check_extensions(const settings& proxy, bool outbound_only = false);
+/// For a proxy that runs no extensions: sets the faults for valid ones too.
+void forbid_extensions(safeguards& all, const settings& service);
 /// Fails if the user's public listener, which may have filters that restrict
 /// access, cannot be sent to Envoy.
 status check_public_listener(const settings& proxy);

@@ -24,7 +24,7 @@ Listener name=1:text address=2:Address filter_chains=3:FilterChain
   enable_mptcp=30:whole ignore_global_conn_limit=31:whole
   additional_addresses=33:AdditionalAddress
   max_connections_to_accept_per_socket_event=34:boxed
-  bypass_overload_manager=35:whole
+  bypass_overload_manager=35:whole tcp_keepalive=37:TcpKeepalive
 Address socket_address=1:SocketAddress pipe=2:Pipe
 SocketAddress protocol=1:Protocol address=2:text port_value=3:whole
   named_port=4:text resolver_name=5:text ipv4_compat=6:whole
@@ -99,7 +99,12 @@ Cluster name=1:text type=2:DiscoveryType eds_cluster_config=3:EdsClusterConfig
   maglev_lb_config=52:MaglevLbConfig wait_for_warm_on_init=54:boxed
   typed_dns_resolver_config=55:TypedExtensionConfig
   round_robin_lb_config=56:RoundRobinLbConfig
-  lrs_report_endpoint_metrics=57:text
+  lrs_report_endpoint_metrics=57:text dns_jitter=58:duration
+  dns_failure_refresh_rate=44:RefreshRate
+  upstream_http_protocol_options=46:UpstreamHttpProtocolOptions
+RefreshRate base_interval=1:duration max_interval=2:duration
+UpstreamHttpProtocolOptions auto_sni=1:whole auto_san_validation=2:whole
+  override_auto_sni_header=3:text
 DiscoveryType STATIC=0 STRICT_DNS=1 LOGICAL_DNS=2 EDS=3 ORIGINAL_DST=4
 EdsClusterConfig eds_config=1:ConfigSource service_name=2:text
 ConfigSource ads=3:AggregatedConfigSource initial_fetch_timeout=4:duration
@@ -236,6 +241,7 @@ DropOverload category=1:text drop_percentage=2:FractionalPercent
 FractionalPercent numerator=1:whole denominator=2:DenominatorType
 DenominatorType HUNDRED=0 TEN_THOUSAND=1 MILLION=2
 LeastRequestLbConfig choice_count=1:boxed active_request_bias=2:RuntimeDouble
+  slow_start_config=3:SlowStartConfig
 RuntimeDouble default_value=1:real runtime_key=2:text
 CustomClusterType name=1:text typed_config=2:any
 ClusterFilter name=1:text typed_config=2:any
@@ -247,7 +253,16 @@ TrackClusterStats timeout_budgets=1:whole request_response_sizes=2:whole
   per_endpoint_stats=3:whole
 PreconnectPolicy
 MaglevLbConfig table_size=1:boxed
-RoundRobinLbConfig
+RoundRobinLbConfig slow_start_config=1:SlowStartConfig
+SlowStartConfig slow_start_window=1:duration aggression=2:RuntimeDouble
+  min_weight_percent=3:Percent
+RouteConfiguration internal_only_headers=3:text
+  response_headers_to_remove=5:text validate_clusters=7:boxed
+  request_headers_to_remove=8:text most_specific_header_mutations_wins=10:whole
+  max_direct_response_body_size_bytes=11:boxed
+  ignore_port_in_host_matching=14:whole
+  ignore_path_parameters_in_path_matching=15:whole
+Duration seconds=1:whole nanos=2:whole
 Tracing client_sampling=3:Percent random_sampling=4:Percent
   overall_sampling=5:Percent verbose=6:whole max_path_tag_length=7:boxed
   custom_tags=8:CustomTag provider=9:Http spawn_upstream_span=10:boxed

@@ -20,20 +20,6 @@ message secret_named(const std::string& name) {
       .embed(envoy::sds_secret_config::sds_config, same_stream());
 }
 
-message tls_socket(const char* context, const message& how) {
-  return message()
-      .string(envoy::transport_socket::name, "envoy.transport_sockets.tls")
-      .any(envoy::transport_socket::typed_config,
-           type_name("transport_sockets.tls.v3." + std::string(context)), how);
-}
-
-message subject_named(unsigned kind, const std::string& name) {
-  return message()
-      .varint(envoy::subject_alt_name_matcher::san_type, kind)
-      .embed(envoy::subject_alt_name_matcher::matcher,
-             message().string(envoy::string_matcher::exact, name));
-}
-
 // A CommonTlsContext with its TlsParameters.
 message context_with(const tls_rules& rules) {
   if (rules == tls_rules{})
@@ -52,6 +38,20 @@ message context_with(const tls_rules& rules) {
 }
 
 } // namespace
+
+message subject_named(unsigned kind, const std::string& name) {
+  return message()
+      .varint(envoy::subject_alt_name_matcher::san_type, kind)
+      .embed(envoy::subject_alt_name_matcher::matcher,
+             message().string(envoy::string_matcher::exact, name));
+}
+
+message tls_socket(const char* context, const message& how) {
+  return message()
+      .string(envoy::transport_socket::name, "envoy.transport_sockets.tls")
+      .any(envoy::transport_socket::typed_config,
+           type_name("transport_sockets.tls.v3." + std::string(context)), how);
+}
 
 void add_roots(plan& to, const authority& trust) {
   auto roots = message().embed(

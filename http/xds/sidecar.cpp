@@ -8,8 +8,10 @@
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/plan.hpp"
+#include "http/xds/rate_limits.hpp"
 #include "http/xds/routes.hpp"
 #include "http/xds/sidecar/custom_listener.hpp"
+#include "http/xds/stats.hpp"
 #include "http/xds/transparent/transparent.hpp"
 
 namespace praetor::http::xds {
@@ -52,8 +54,12 @@ void add_inbound(plan& to, const std::vector<permission>& intentions) {
                       own.text("protocol"));
   guarded_service service{public_name, local_cluster, own_certificate,
                           permissions, own,           to.safeguards.requests};
-  if (auto given = to.hatch(own, "envoy_public_listener_json", "Listener"))
+  if (auto given = to.hatch(own, "envoy_public_listener_json", "Listener")) {
+    if (has_instance_limits(own))
+      to.complain(
+          "RateLimits: cannot be combined with envoy_public_listener_json");
     return add_custom_listener(to, *given, service);
+  }
   auto chain = guard_service(to, service);
   auto port = own.port("bind_port");
   if (port == 0)
@@ -159,7 +165,9 @@ message add_upstream(plan& to, const upstream& target) {
   if (!only && !has_requests(protocol))
     protocol = chain.protocol;
   add_clusters(to, target, protocol);
-  auto statistics = "upstream." + target.name;
+  auto statistics = target.found
+                        ? "upstream." + target.name
+                        : upstream_stat_prefix(chain.service, chain.datacenter);
   return only && !has_requests(protocol)
              ? forward_connections(to, chain.destinations.at(only->target).name,
                                    statistics)
@@ -167,7 +175,7 @@ message add_upstream(plan& to, const upstream& target) {
                    to, target.name,
                    virtual_host(target.name, {"*"},
                                 upstream_routes(to.mesh, chain, protocol)),
-                   statistics);
+                   statistics, protocol);
 }
 
 void plan_sidecar(plan& to) {
@@ -177,6 +185,12 @@ void plan_sidecar(plan& to) {
   add_exposed_paths(to);
   if (auto& fault = to.safeguards.outbound_fault; !fault.empty())
     return to.fail_closed(fault, "all upstreams are disabled");
+  if (auto socket = telemetry_socket(to.own, text_of(to.registration, "ID"));
+      !socket.empty()) {
+    auto listed = telemetry_upstream(socket);
+    if (auto collector = to.mesh.upstream_of(listed, to.own); collector.chain)
+      add_outbound(to, collector);
+  }
   // Declared upstreams come last, so that their settings of a cluster prevail.
   if (is_transparent(to))
     add_outbound_listener(to);

@@ -67,7 +67,7 @@ bool tunnel_plan::admits(std::string_view uri) const {
     return false;
   for (auto& one : permissions)
     if (one.source == "*" || encode_path(one.source) == client->service)
-      return one.is_allowed && one.rules.empty();
+      return one.is_allowed && !one.depends_on_request();
   return allows_by_default;
 }
 
@@ -87,6 +87,7 @@ result<tunnel_plan> plan_tunnels(mesh& all,
   auto* permissions = all.permissions_of(service, mesh::need::vital);
   auto own = all.settings_of(service, {&member_of(proxy, "Config"), &proxy});
   auto safeguards = all.safeguards_of(own);
+  forbid_extensions(safeguards, own);
   if (!trust || !identity || !permissions)
     return waits;
   // Its token need not allow asking the agent where it is.

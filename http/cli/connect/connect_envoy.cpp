@@ -4,6 +4,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/connect/envoy_options.hpp"
 #include "http/cli/text.hpp"
+#include "http/xds/stats.hpp"
 #include "http/xds/versions.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -16,6 +17,7 @@
 #include <cstring>
 #include <fcntl.h>
 #include <spawn.h>
+#include <sstream>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -49,7 +51,7 @@ result<std::string> read_ca_flags(const std::string& file,
 // Asks the agent for the port. Proxies are served at the addresses for clients,
 // so the one that the command uses will do.
 result<std::string> find_agent(const client::client& api,
-                               bool knows_authority) {
+                               const std::string& proxy, bool knows_authority) {
   std::uint64_t plain = usual_port, secure = 0;
   auto got = api.call(api.write("GET", "/v1/agent/self"));
   if (!got)
@@ -61,6 +63,15 @@ result<std::string> find_agent(const client::client& api,
     };
     plain = port("Plaintext");
     secure = port("TLS");
+  } else {
+    auto request = api.write("GET", "/v1/agent/service/");
+    request.id = proxy;
+    got = api.call(request);
+    std::istringstream ports(got ? got->headers[xds::xds_ports_header] : "");
+    if (int first = 0, second = 0; ports >> first >> second) {
+      plain = std::max(first, 0);
+      secure = std::max(second, 0);
+    }
   }
   if (plain == 0 && secure == 0)
     return fail(errc::unavailable,
@@ -82,8 +93,9 @@ status add_agent(const client::client& api, const envoy_options& how,
   bool has_grpc_ca = !trusted->empty();
   if (!has_grpc_ca)
     trusted = api.how().authorities;
-  auto address = how.grpc_address.empty() ? find_agent(api, !trusted->empty())
-                                          : how.grpc_address;
+  auto address = how.grpc_address.empty()
+                     ? find_agent(api, how.id, !trusted->empty())
+                     : how.grpc_address;
   auto place = address ? parse_place(*address) : address.failure();
   if (!place)
     return place.failure();
@@ -176,6 +188,10 @@ result<json::value> bootstrap_of(call& c, const client::client& api,
     from.admin_log = how.admin_log;
   from.token = api.how().token;
   from.config = how.without_config ? json::object() : config_of(api, *service);
+  from.datacenter = text_of(*service, "Datacenter");
+  from.omits_deprecated_tags = how.omits_deprecated_tags;
+  if (text_of(*service, "Kind") == "connect-proxy")
+    from.telemetry_socket = xds::telemetry_socket({&from.config}, how.id);
   if (auto ok = add_listener_options(c, how, *service, from); !ok)
     return ok.failure();
   log_bootstrap_step(c, how,

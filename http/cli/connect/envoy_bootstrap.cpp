@@ -1,11 +1,14 @@
 #include "http/cli/connect/envoy_bootstrap.hpp"
 
+#include "http/cli/connect/envoy_stats_tags.hpp"
 #include "http/cli/connect/sidecars.hpp"
 #include "http/cli/text.hpp"
+#include "protocol/base/duration.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
 
+#include <algorithm>
 #include <charconv>
 #include <memory>
 #include <netdb.h>
@@ -17,6 +20,7 @@ namespace {
 constexpr const char* agent_cluster = "local_agent";
 constexpr const char* admin_cluster = "self_admin";
 constexpr const char* prometheus_cluster = "prometheus_backend";
+constexpr const char* collector_cluster = "consul_telemetry_collector_loopback";
 constexpr const char* type_prefix = "type.googleapis.com/envoy.";
 
 std::string type_of(const char* name) {
@@ -60,6 +64,14 @@ json::value tls_socket(const char* context_type, const char* protocol,
             {"common_tls_context", common}}}};
 }
 
+json::value with_http2(json::object out, const json::value& http2) {
+  out["typed_extension_protocol_options"] = {
+      {"envoy.extensions.upstreams.http.v3.HttpProtocolOptions",
+       {{"@type", type_of("extensions.upstreams.http.v3.HttpProtocolOptions")},
+        {"explicit_http_config", {{"http2_protocol_options", http2}}}}}};
+  return out;
+}
+
 // An agent that is gone without a word is noticed, and another try begins.
 json::value agent(const envoy_bootstrap& from) {
   json::value http2 = {
@@ -69,11 +81,7 @@ json::value agent(const envoy_bootstrap& from) {
     out["transport_socket"] =
         tls_socket("UpstreamTlsContext", "h2", from.authorities,
                    from.certificate_file, from.key_file);
-  out["typed_extension_protocol_options"] = {
-      {"envoy.extensions.upstreams.http.v3.HttpProtocolOptions",
-       {{"@type", type_of("extensions.upstreams.http.v3.HttpProtocolOptions")},
-        {"explicit_http_config", {{"http2_protocol_options", http2}}}}}};
-  return out;
+  return with_http2(out, http2);
 }
 
 json::value dynamic_resources(const std::string& token) {
@@ -191,8 +199,15 @@ status add_statistics(const envoy_bootstrap& from, json::array& clusters,
       return named(exposed.config_key, made.failure());
     listeners.push_back(*std::move(made));
   }
-  if (!listeners.empty())
+  auto is_admin = [](auto& listed) {
+    return text_of(listed, "name") == admin_cluster;
+  };
+  if (!listeners.empty() && std::ranges::none_of(clusters, is_admin))
     clusters.push_back(cluster(admin_cluster, from.admin));
+  if (!from.telemetry_socket.empty())
+    clusters.push_back(
+        with_http2(cluster(collector_cluster, {{}, 0, from.telemetry_socket}),
+                   json::object()));
   return {};
 }
 
@@ -202,9 +217,9 @@ status add_sink(const json::value& config, const char* key, const char* type,
   auto url = text_of(config, key);
   if (url.starts_with('$'))
     url = environment_text(url.c_str() + 1);
-  constexpr std::string_view own_host = "${HOST_IP}";
-  if (auto at = url.find(own_host); at != url.npos)
-    url.replace(at, own_host.size(), environment_text("HOST_IP"));
+  for (std::string_view own_host : {"${HOST_IP}", "$HOST_IP"})
+    if (auto at = url.find(own_host); at != url.npos)
+      url.replace(at, own_host.size(), environment_text("HOST_IP"));
   if (url.empty())
     return {};
   auto place = parse_place(url);
@@ -216,21 +231,34 @@ status add_sink(const json::value& config, const char* key, const char* type,
   return {};
 }
 
-json::value statistics_tags(const envoy_bootstrap& from) {
-  json::array tags;
-  auto add = [&](const std::string& name, const std::string& value) {
-    tags.push_back({{"tag_name", name}, {"fixed_value", value}});
-  };
-  add("local_cluster", from.service);
-  add("consul.source.service", from.service);
-  for (auto& one : items_of(member_of(from.config, "envoy_stats_tags")))
-    if (one.is_string()) {
-      std::string text(one.get_string());
-      auto equals = text.find('=');
-      add(text.substr(0, equals),
-          equals == text.npos ? "1" : text.substr(equals + 1));
-    }
-  return {{"stats_tags", tags}, {"use_all_default_tags", true}};
+json::value collector_sink() {
+  json::object config;
+  config["@type"] = type_of("config.metrics.v3.MetricsServiceConfig");
+  config["emit_tags_as_labels"] = true;
+  config["grpc_service"]
+      .emplace_object()["envoy_grpc"]
+      .emplace_object()["cluster_name"] = collector_cluster;
+  return {{"name", "envoy.stat_sinks.metrics_service"},
+          {"typed_config", config}};
+}
+
+// Envoy takes durations only in seconds.
+status add_flush_interval(const json::value& config, json::object& to) {
+  constexpr const char* key = "envoy_stats_flush_interval";
+  auto text = text_of(config, key);
+  if (text.empty())
+    return {};
+  auto time = parse_duration(text);
+  if (!time || *time < std::chrono::milliseconds(1) ||
+      *time >= std::chrono::minutes(5))
+    return bad_input(std::string(key) +
+                     ": must be at least 1ms and less than 5m");
+  bool is_seconds = text.find_first_not_of("0123456789.") == text.find('s');
+  to["stats_flush_interval"] =
+      is_seconds
+          ? text
+          : std::to_string(std::chrono::duration<double>(*time).count()) + "s";
+  return {};
 }
 
 // Where Envoy sends statistics and traces.
@@ -244,11 +272,15 @@ status add_telemetry(const envoy_bootstrap& from, json::object& to) {
   if (auto ok = add_given(from.config, "envoy_extra_stats_sinks_json", sinks);
       !ok)
     return ok;
+  if (!from.telemetry_socket.empty()) {
+    if (sinks.empty())
+      to["stats_flush_interval"] = "60s";
+    sinks.push_back(collector_sink());
+  }
   to["stats_sinks"] = sinks;
-  to["stats_config"] = statistics_tags(from);
-  if (auto time = text_of(from.config, "envoy_stats_flush_interval");
-      !time.empty())
-    to["stats_flush_interval"] = time;
+  to["stats_config"] = stats_config_of(from);
+  if (auto ok = add_flush_interval(from.config, to); !ok)
+    return ok;
   for (auto [key, name] : {std::pair("envoy_stats_config_json", "stats_config"),
                            std::pair("envoy_tracing_json", "tracing")}) {
     json::array given;
@@ -267,6 +299,9 @@ result<json::value> fill_template(std::string text,
       {".ProxyCluster", from.service},
       {".ProxySourceService", from.service},
       {".ProxyID", from.proxy},
+      {".Datacenter", from.datacenter},
+      {".Namespace", "default"},
+      {".Partition", "default"},
       {".AgentAddress", from.agent.address},
       {".AgentPort", std::to_string(from.agent.port)},
       {".AgentSocket", from.agent.path},
@@ -359,13 +394,15 @@ result<json::value> make_bootstrap(const envoy_bootstrap& from) {
   }
   json::array clusters = {agent(from)};
   json::array listeners;
-  if (auto ok = add_statistics(from, clusters, listeners); !ok)
-    return ok.failure();
-  for (auto [key, to] :
-       {std::pair("envoy_extra_static_clusters_json", &clusters),
-        std::pair("envoy_extra_static_listeners_json", &listeners)})
-    if (auto ok = add_given(from.config, key, *to); !ok)
-      return ok.failure();
+  auto added =
+      add_given(from.config, "envoy_extra_static_clusters_json", clusters);
+  if (added)
+    added = add_statistics(from, clusters, listeners);
+  if (added)
+    added =
+        add_given(from.config, "envoy_extra_static_listeners_json", listeners);
+  if (!added)
+    return added.failure();
   json::object out;
   json::value log = {
       {"name", "envoy.access_loggers.file"},

@@ -41,6 +41,9 @@ struct envoy_bootstrap {
   std::string key_file;
   boost::json::value config; // of the proxy, as it is registered
   prometheus_listener prometheus;
+  std::string datacenter;
+  std::string telemetry_socket; // empty: no telemetry collector
+  bool omits_deprecated_tags = false;
 };
 
 /// For Envoy's API version 3. Of the proxy's configuration, what concerns

@@ -105,8 +105,7 @@ void envoy_options::declare(flag_set& flags) {
                 "Log the steps of generating the bootstrap configuration to "
                 "standard error.");
   flags.boolean("omit-deprecated-tags", omits_deprecated_tags,
-                "Omit the metric tags that Consul 1.9 deprecated. They are "
-                "always omitted.");
+                "Omit the metric tags that Consul 1.9 deprecated.");
   declare_listener_flags(*this, flags);
 }
 
@@ -121,9 +120,6 @@ const char* envoy_options::problem() const {
     return "'-expose-servers' can only be used for mesh gateways";
   if (exposes_servers && !registers)
     return "'-expose-servers' requires '-register'";
-  if (!omits_deprecated_tags)
-    return "'-omit-deprecated-tags=false' is not supported: the deprecated "
-           "tags are never generated";
   if (gateway == "api" && !this->gateway.deregister_after.empty())
     return "'-deregister-after-critical' cannot be used for API gateways, "
            "which have no health check";

@@ -35,7 +35,7 @@ struct envoy_options {
   bool is_mesh_gateway = false;
   bool exposes_servers = false;
   bool logs_steps = false;
-  bool omits_deprecated_tags = true;
+  bool omits_deprecated_tags = false;
 
   void declare(flag_set& flags);
   /// The error about flags that exclude or require each other, or null.

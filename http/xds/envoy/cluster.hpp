@@ -28,6 +28,7 @@ namespace discovery_type {
 inline constexpr unsigned strict_dns = 1;
 inline constexpr unsigned logical_dns = 2;
 inline constexpr unsigned eds = 3;
+inline constexpr unsigned static_ = 0;
 } // namespace discovery_type
 
 /// Enum envoy.config.cluster.v3.Cluster.LbPolicy

@@ -46,6 +46,8 @@ inline constexpr unsigned v3 = 2;
 namespace data_source {
 inline constexpr int filename = 1;
 inline constexpr int inline_string = 3;
+inline constexpr int environment_variable = 4;
+inline constexpr int inline_bytes = 2;
 } // namespace data_source
 
 /// Enum envoy.config.core.v3.HealthStatus
@@ -94,6 +96,7 @@ inline constexpr int headers_with_underscores_action = 5;
 namespace node {
 inline constexpr int id = 1;
 inline constexpr int cluster = 2;
+inline constexpr int user_agent_build_version = 8;
 } // namespace node
 
 /// envoy.type.matcher.v3.StringMatcher

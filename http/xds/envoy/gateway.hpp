@@ -26,11 +26,14 @@ inline constexpr unsigned grpc = 2;
 /// envoy.config.core.v3.GrpcService
 namespace grpc_service {
 inline constexpr int envoy_grpc = 1;
+inline constexpr int initial_metadata = 5;
+inline constexpr int timeout = 3;
 } // namespace grpc_service
 
 /// envoy.config.core.v3.GrpcService.EnvoyGrpc
 namespace envoy_grpc {
 inline constexpr int cluster_name = 1;
+inline constexpr int authority = 2;
 } // namespace envoy_grpc
 
 /// envoy.config.cluster.v3.Cluster

@@ -32,6 +32,7 @@ inline constexpr int any = 3;
 inline constexpr int header = 4;
 inline constexpr int not_rule = 8;
 inline constexpr int url_path = 10;
+inline constexpr int sourced_metadata = 14;
 } // namespace permission
 
 /// envoy.config.rbac.v3.Permission.Set

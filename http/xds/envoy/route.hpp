@@ -33,6 +33,7 @@ inline constexpr int request_headers_to_add = 9;
 inline constexpr int response_headers_to_add = 10;
 inline constexpr int response_headers_to_remove = 11;
 inline constexpr int request_headers_to_remove = 12;
+inline constexpr int typed_per_filter_config = 13;
 } // namespace route
 
 /// envoy.config.route.v3.RouteMatch

@@ -101,13 +101,13 @@ result<host_map> hosts_of(plan& to, const gateway_port& port, bool is_http) {
   return hosts;
 }
 
-message tcp_filters(plan& to, const host_map& hosts, const std::string& name) {
+message tcp_filters(plan& to, const host_map& hosts) {
   auto services =
       elements_of(member_of(*hosts.begin()->second.rules.front(), "Services"));
   const auto* target = services.empty()
                            ? nullptr
                            : to.mesh.chain_of(text_of(services[0], "Name"));
-  return target != nullptr ? forward_to_chain(to, *target, name) : message();
+  return target != nullptr ? forward_to_chain(to, *target) : message();
 }
 
 message http_filters(plan& to, const gateway_port& port, const host_map& hosts,
@@ -132,7 +132,7 @@ status serve_hosts(plan& to, const gateway_port& port, const host_map& hosts,
   std::optional<message> tls_filters;
   auto filters_for = [&](const host_map& served, const std::string& label) {
     return is_http ? http_filters(to, port, served, label)
-                   : tcp_filters(to, hosts, label);
+                   : tcp_filters(to, hosts);
   };
   for (const auto& [domain, host] : hosts) {
     if (host.certificate.name.empty())

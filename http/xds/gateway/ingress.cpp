@@ -79,7 +79,7 @@ void add_ingress_listener(plan& to, const boost::json::value& gateway,
       continue;
     add_clusters(to, target, target.chain->protocol);
     if (!has_requests(protocol)) {
-      listener.serve({"*"}, forward_to_chain(to, *target.chain, name),
+      listener.serve({"*"}, forward_to_chain(to, *target.chain),
                      default_certificates(*tls));
       continue;
     }
@@ -95,11 +95,13 @@ void add_ingress_listener(plan& to, const boost::json::value& gateway,
     if (certificate.name.empty())
       shared_hosts.merge(host);
     else
-      listener.serve(hosts, forward_requests(to, own_name, host, own_name),
+      listener.serve(hosts,
+                     forward_requests(to, own_name, host, own_name, protocol),
                      {certificate});
   }
   if (!shared_hosts.bytes().empty())
-    listener.serve({"*"}, forward_requests(to, name, shared_hosts, name),
+    listener.serve({"*"},
+                   forward_requests(to, name, shared_hosts, name, protocol),
                    default_certificates(*tls));
   listener.add_to(to);
 }

@@ -4,6 +4,7 @@
 #include "http/xds/envoy/gateway.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/tls.hpp"
+#include "http/xds/stats.hpp"
 
 namespace praetor::http::xds {
 
@@ -72,13 +73,13 @@ std::vector<secret_source> default_certificates(const listener_tls& tls) {
   return {tls.sds.name.empty() ? secret_source{own_certificate} : tls.sds};
 }
 
-message forward_to_chain(plan& to, const chain& target,
-                         const std::string& statistics) {
+message forward_to_chain(plan& to, const chain& target) {
   const auto* only = std::get_if<resolver>(&target.nodes.at(target.start));
   if (only == nullptr)
     return {}; // Envoy closes the connections of a chain without filters
-  return forward_connections(to, target.destinations.at(only->target).name,
-                             statistics);
+  return forward_connections(
+      to, target.destinations.at(only->target).name,
+      upstream_stat_prefix(target.service, target.datacenter));
 }
 
 message sni_inspection() {

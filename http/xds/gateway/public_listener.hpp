@@ -22,8 +22,7 @@ bool is_entrance_closed(plan& to);
 std::vector<secret_source> default_certificates(const listener_tls& tls);
 
 /// The filters that forward connections to a TCP service.
-protobuf::message forward_to_chain(plan& to, const chain& target,
-                                   const std::string& statistics);
+protobuf::message forward_to_chain(plan& to, const chain& target);
 
 class public_listener {
 public:

@@ -7,6 +7,7 @@
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/envoy/transparent.hpp"
 #include "http/xds/routes.hpp"
+#include "http/xds/stats.hpp"
 #include "http/xds/transparent/transparent.hpp"
 #include "protocol/base/ip_address.hpp"
 #include "protocol/model/mesh/virtual_ip.hpp"
@@ -188,9 +189,8 @@ void outbound_listener_builder::add_instances(const upstream& source,
   }
   auto sni = plan_.mesh.sni_of(where.datacenter, where.service);
   auto name = "passthrough~" + sni;
-  auto direct = forward_connections(plan_, name,
-                                    "upstream." + where.service +
-                                        ".default.default." + where.datacenter);
+  auto direct = forward_connections(
+      plan_, name, upstream_stat_prefix(where.service, where.datacenter));
   bool needs_cluster = false;
   for (const auto& proxy : proxies) {
     if (proxy.is_gateway)
