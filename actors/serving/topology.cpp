@@ -72,10 +72,12 @@ http::rendered_ptr render_topology(const http::read_action& asked,
     json.field("Destination", call.destination);
     json.field("Datacenter", call.datacenter);
     json.field("Proxies", count);
-    json.field("Decision", !rule ? asked.query.option("default")
-                           : http::requires_jwt(rule->token_json) ? "deny"
-                           : rule->action.empty()                 ? "by-request"
-                                                  : rule->action);
+    json.field("Decision",
+               !rule ? asked.query.option("default")
+               : rule->action == "allow" && http::requires_jwt(rule->token_json)
+                   ? "by-request"
+               : rule->action.empty() ? "by-request"
+                                      : rule->action);
     json.field("Intention",
                rule ? rule->source.name + " => " + rule->destination.name : "");
     json.end_object();

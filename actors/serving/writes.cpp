@@ -2,6 +2,7 @@
 
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/serving/jwt_references.hpp"
 #include "http/pattern.hpp"
 #include "http/records/render_acl.hpp"
 #include "protocol/base/duration.hpp"
