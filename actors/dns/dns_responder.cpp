@@ -3,6 +3,7 @@
 #include "actors/acl/ask_rights.hpp"
 #include "actors/dns/dns_permitted.hpp"
 #include "actors/dns/dns_views.hpp"
+#include "actors/metrics/metrics.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/prepared_queries.hpp"
 #include "dns/address.hpp"
@@ -383,6 +384,13 @@ bool is_too_old(const dns_responder_state& state, const held_state& now) {
   return !source.raft.lease_covers(time, now->applied);
 }
 
+void count_if_stale(const dns_helpers& help, const raft_status& raft) {
+  constexpr span threshold = std::chrono::seconds(5); // as Consul
+  if (help.measured && help.time && !raft.is_leader() &&
+      help.time->now() - raft.last_contact() > threshold)
+    help.measured->count("dns.stale_queries", help.time->now());
+}
+
 void reply_to(dns_responder_ptr self, const dns_question& question,
               bool is_fresh);
 
@@ -423,6 +431,7 @@ void reply_to(dns_responder_ptr self, const dns_question& question,
       return ask_server(self, state.help.servers, question);
     if (state.help.cluster && state.memory->source().is_lagging_follower())
       return ask_server(self, state.help.cluster, question);
+    count_if_stale(state.help, state.memory->source().raft);
   }
   if (is_reply)
     return question.from->send(std::move(found.bytes));

@@ -6,6 +6,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/member_tags.hpp"
+#include "actors/metrics/recorder.hpp"
 #include "actors/runtime/caf/ask.hpp"
 
 #include <algorithm>
@@ -121,6 +122,7 @@ bool has_live_namesake(const member_reconciler_state& state,
 
 void reconcile(member_reconciler_ptr self, const std::string& name) {
   auto& state = self->state;
+  scoped_timer timer(metrics_of(state), "leader.reconcileMember");
   auto found = state.members.find(name);
   if (found == state.members.end())
     return;
@@ -137,6 +139,7 @@ void reconcile(member_reconciler_ptr self, const std::string& name) {
 
 void reconcile_all(member_reconciler_ptr self) {
   auto& state = self->state;
+  scoped_timer timer(metrics_of(state), "leader.reconcile");
   state.reconcile_due = state.time->now() + reconcile_interval;
   std::size_t count = 0;
   for (auto& [name, one] : state.members) {

@@ -10,7 +10,6 @@
 #include "protocol/gossip/memberlist.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 namespace praetor::actors {
 namespace {
@@ -129,12 +128,18 @@ void perform(gossip_prober_ptr self) {
     for (auto& one : out.packets)
       state.port->send(one.to, state.seal.seal(std::move(one.bytes)));
     for (auto& one : out.exchanges) {
+      state.metrics.count("memberlist.tcp.connect");
+      state.metrics.count("memberlist.tcp.sent", one.bytes.size());
       one.bytes = state.seal.seal(std::move(one.bytes));
       state.port->exchange(std::move(one));
     }
     for (auto& one : out.events)
       on_event(self, one);
   }
+  measure_pool(state.metrics, state.core->counted(), state.reported);
+  if (state.pool == lan_pool)
+    state.metrics.set_gauge("memberlist.queue.broadcasts",
+                            state.core->queued_broadcasts());
   arm(self);
 }
 
@@ -170,6 +175,7 @@ void on_datagram(gossip_prober_ptr self, const gossip_datagram& came) {
   auto plain = state.seal.open(came.bytes);
   if (!plain)
     return refuse(state, came.from, "a packet");
+  state.metrics.count("memberlist.udp.received", plain->size());
   state.core->handle(*plain, came.from, state.time->now());
   perform(self);
 }
@@ -280,6 +286,7 @@ change_keys(gossip_prober_ptr self, const gossip::key_request& wanted) {
 
 void on_call(gossip_prober_ptr self, const gossip_call& came) {
   auto& state = self->state;
+  state.metrics.count("memberlist.tcp.accept");
   if (gossip::is_memberlist_stream(came.bytes)) {
     came.reply->send({});
     return log_rejection(state, "rejected a connection from " + came.from.host +
@@ -299,6 +306,7 @@ void on_call(gossip_prober_ptr self, const gossip_call& came) {
     return came.reply->send(state.seal.seal(std::move(answer)));
   }
   auto answer = state.core->serve(*plain, came.from, state.time->now());
+  state.metrics.count("memberlist.tcp.sent", answer.size());
   came.reply->send(state.seal.seal(std::move(answer)));
   perform(self);
 }
@@ -422,35 +430,6 @@ void subscribe(gossip_prober_ptr self, const gossip_listener_actor& who) {
 }
 
 } // namespace
-
-result<gossip::endpoint> parse_endpoint(const std::string& text,
-                                        std::uint16_t default_port) {
-  auto host = text;
-  std::string port;
-  auto colon = text.rfind(':');
-  auto bracket = text.rfind(']');
-  bool is_bracketed = !text.empty() && text.front() == '[';
-  bool has_port = is_bracketed
-                      ? colon != std::string::npos && bracket + 1 == colon
-                      : colon != std::string::npos && text.find(':') == colon;
-  if (has_port) {
-    host = text.substr(0, colon);
-    port = text.substr(colon + 1);
-  }
-  if (is_bracketed && host.back() == ']')
-    host = host.substr(1, host.size() - 2);
-  if (host.empty() || host.size() > gossip::host_bytes_max)
-    return fail(errc::bad_input,
-                "\"" + text + "\" does not contain a valid host");
-  if (!has_port)
-    return gossip::endpoint{host, default_port};
-  std::uint16_t number = 0;
-  auto [end, failed] =
-      std::from_chars(port.data(), port.data() + port.size(), number);
-  if (failed != std::errc() || end != port.data() + port.size() || number == 0)
-    return fail(errc::bad_input, "\"" + port + "\" is not a valid port");
-  return gossip::endpoint{host, number};
-}
 
 gossip_prober_actor::behavior_type
 gossip_prober(gossip_prober_ptr self,

@@ -69,9 +69,18 @@ void add_incident_gauges(const diagnostics_state& state, gauge_list& gauges) {
   std::ranges::stable_sort(gauges, {}, &gauge_list::value_type::name);
 }
 
+void sample_metrics(diagnostics_state& state) {
+  auto& context = *state.context;
+  auto now = context.time->now();
+  context.metrics->collect_request_counts(now);
+  if (context.config().telemetry.enable_host_metrics)
+    state.host.update(*context.metrics, context.config().data_dir, now);
+}
+
 void with_gauges(diagnostics_ptr self,
                  const std::function<void(gauge_list)>& done,
                  const on_failure& failed) {
+  sample_metrics(self->state);
   auto on_members = [=](const gossip_members_ptr& lan) {
     auto on_summary = [=](const local_summary& local) {
       auto gauges = collect_gauges(*self->state.context, local, *lan,
@@ -100,12 +109,13 @@ void get_metrics(diagnostics_ptr self,
       [=](gauge_list gauges) {
         auto& context = *self->state.context;
         if (call.request.prometheus)
-          respond(http::render_prometheus(
+          return respond(http::render_prometheus(
               cumulative_metrics(context, std::move(gauges)),
               process_values()));
-        else
-          respond(
-              json_metrics_response(context, std::move(gauges), call.pretty));
+        auto summary = std::make_shared<http::rendered>(
+            *json_metrics_response(context, std::move(gauges), call.pretty));
+        summary->is_periodic = call.request.is_stream;
+        respond(summary);
       },
       respond_with_error(self, respond));
 }
@@ -127,6 +137,16 @@ void push_gauges(diagnostics_ptr self) {
         context.time->remind(self, gauges_interval, at::tick::value);
       },
       [](caf::error&) {}); // the agent has exited
+}
+
+void on_metrics_tick(diagnostics_ptr self) {
+  auto& context = *self->state.context;
+  if (context.metrics->is_sent())
+    return push_gauges(self);
+  if (!context.published->metrics)
+    return;
+  sample_metrics(self->state);
+  context.time->remind(self, gauges_interval, at::tick::value);
 }
 
 const char* member_change_metric(gossip::change change) {
@@ -231,8 +251,7 @@ diagnostics_actor::behavior_type diagnostics(diagnostics_ptr self,
   state.rng = prng(seed);
   self->send(state.context->lan, at::subscribe::value,
              caf::actor_cast<gossip_listener_actor>(self));
-  if (state.context->metrics->is_sent())
-    push_gauges(self);
+  on_metrics_tick(self);
   return {
       api_handler(self, get_self),
       api_handler(self, get_host),
@@ -243,7 +262,7 @@ diagnostics_actor::behavior_type diagnostics(diagnostics_ptr self,
       [=](at::report, const pool_event& event) {
         count_gossip_event(self->state, event);
       },
-      [=](at::tick) { push_gauges(self); },
+      [=](at::tick) { on_metrics_tick(self); },
   };
 }
 

@@ -5,6 +5,7 @@
 
 #include "actors/agent/authorized.hpp"
 #include "actors/agent/context.hpp"
+#include "actors/agent/diagnostics/host_gauges.hpp"
 #include "actors/agent/events/user_events.hpp"
 #include "actors/agent/membership/coordinate_sender.hpp"
 #include "protocol/gossip/member_incidents.hpp"
@@ -29,7 +30,7 @@ using diagnostics_actor =
                      serves<http::agent::list_watchers>,
                      /// From the LAN prober, for the `serf.*` metrics.
                      caf::reacts_to<at::report, pool_event>,
-                     /// Timer: push the gauges.
+                     /// Timer: sample metrics, and push the gauges.
                      caf::reacts_to<at::tick>>;
 
 struct diagnostics_state {
@@ -40,6 +41,7 @@ struct diagnostics_state {
   diagnostics_sources sources;
   prng rng{1};
   gossip::recent_failures member_failures;
+  host_gauges host;
   gossip::member_incidents incidents;
 };
 
