@@ -100,10 +100,9 @@ status sign(certificate_signer_ptr self, const certificate_request& asked,
   auto settings = http::read_authority_settings(authority->config_json);
   if (!settings)
     return settings.failure();
-  if (!state.limit.take(state.time->now()))
-    return fail(errc::unavailable,
-                "the rate limit of " + std::to_string(signatures_per_second) +
-                    " certificate requests per second is exceeded");
+  if (auto ok = state.limit.take(authority->config_json, state.time->now());
+      !ok)
+    return ok;
   state.provider.run<http::agent_certificate>(
       self, http::ca::uses_vault(*authority),
       [authority, asked, ttl = settings->leaf_ttl,

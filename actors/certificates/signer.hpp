@@ -2,10 +2,10 @@
 
 #include "actors/acl/ask_rights.hpp"
 #include "actors/certificates/ca_runner.hpp"
+#include "actors/certificates/signing_limit.hpp"
 #include "actors/config/tls_files.hpp"
 #include "actors/messages/certificate_interfaces.hpp"
 #include "actors/runtime/loop.hpp"
-#include "protocol/base/token_bucket.hpp"
 #include "protocol/model/mesh/mesh_authority.hpp"
 
 namespace praetor::actors {
@@ -39,7 +39,7 @@ struct certificate_signer_state : certificate_signer_parts {
 
   ca_runner provider;
   model::mesh_authority_ptr seen;
-  token_bucket limit{signatures_per_second, signatures_per_second};
+  signing_limit limit{signatures_per_second};
 };
 
 using certificate_signer_ptr =

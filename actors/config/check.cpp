@@ -7,6 +7,7 @@
 #include "actors/config/draft.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/config/runnable.hpp"
+#include "http/ca/config_keys.hpp"
 #include "http/ca/providers.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/json/base64.hpp"
@@ -302,6 +303,19 @@ void drop_bad_names(agent_config& config) {
   });
 }
 
+void warn_of_unused_values(agent_config& config) {
+  for (auto& warning : http::ca::config_warnings(config.connect.ca_config_json))
+    config.warnings.push_back(std::move(warning));
+  auto& autopilot = config.autopilot;
+  for (auto& [key, tag] :
+       {std::pair("redundancy_zone_tag", autopilot.redundancy_zone_tag),
+        std::pair("upgrade_version_tag", autopilot.upgrade_version_tag)})
+    if (!tag.empty())
+      config.warnings.push_back(
+          std::string("autopilot.") + key +
+          " has no effect: it is a Consul Enterprise setting");
+}
+
 status check_security(config_draft& draft) {
   auto& config = draft.config;
   if (auto why = model::metadata_fault(config.node_meta); !why.empty())
@@ -313,6 +327,7 @@ status check_security(config_draft& draft) {
   if (auto done = check_authority(config); !done)
     return done;
   drop_bad_names(config);
+  warn_of_unused_values(config);
   if (config.server && config.tls.auto_encrypt_tls)
     return bad_input("auto_encrypt.tls can only be used on a client.");
   if (!config.server && config.tls.auto_encrypt_allow_tls)

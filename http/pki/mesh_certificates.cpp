@@ -217,10 +217,7 @@ read_authority_settings(const std::string& config_json) {
   return made;
 }
 
-std::string complete_authority_config(const std::string& config_json) {
-  boost::json::object all = {{"IntermediateCertTTL", "8760h"},
-                             {"LeafCertTTL", "72h"},
-                             {"RotationPeriod", "2160h"}};
+std::string_view authority_config_key(std::string_view key) {
   constexpr std::string_view names[] = {
       "LeafCertTTL",
       "IntermediateCertTTL",
@@ -247,15 +244,22 @@ std::string complete_authority_config(const std::string& config_json) {
       "TLSSkipVerify",
       "AuthMethod",
   };
+  for (auto name : names)
+    if (is_weak_name(key, name))
+      return name;
+  return {};
+}
+
+std::string complete_authority_config(const std::string& config_json) {
+  boost::json::object all = {{"IntermediateCertTTL", "8760h"},
+                             {"LeafCertTTL", "72h"},
+                             {"RotationPeriod", "2160h"}};
   auto given = parse_json(config_json.empty() ? "{}" : config_json);
   auto* object = given ? given->if_object() : nullptr;
   if (object)
     for (auto& [key, value] : *object) {
-      std::string_view name = key;
-      for (auto one : names)
-        if (is_weak_name(key, one))
-          name = one;
-      all.insert_or_assign(name, value);
+      auto name = authority_config_key(key);
+      all.insert_or_assign(name.empty() ? std::string_view(key) : name, value);
     }
   return canonical_json(all);
 }

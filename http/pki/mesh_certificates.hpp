@@ -31,6 +31,8 @@ struct authority_settings {
 /// Reads the configuration that clients have set. Error texts are Consul's.
 result<authority_settings>
 read_authority_settings(const std::string& config_json);
+/// The API's spelling of a key of the CA configuration; empty if it is unknown.
+std::string_view authority_config_key(std::string_view key);
 /// Completes an agent's `connect.ca_config` by the defaults, with the names as
 /// clients see them.
 std::string complete_authority_config(const std::string& config_json);

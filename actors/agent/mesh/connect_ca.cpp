@@ -3,6 +3,7 @@
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/node_settings.hpp"
+#include "http/ca/config_keys.hpp"
 #include "http/records/agent/connect.hpp"
 #include "http/records/permissions.hpp"
 #include "protocol/base/blake2b.hpp"
@@ -44,8 +45,9 @@ leaf_lookup look_up_leaf(connect_ca_ptr self, const leaf_call& call) {
   auto& state = self->state;
   auto& context = *state.context;
   auto snapshot = context.published->state.newest();
-  auto lookup = state.leaves.get(call.request.service, *snapshot,
-                                 context.config(), context.wall_ms());
+  auto lookup =
+      state.leaves.get(call.request.service, *snapshot, context.config(),
+                       context.wall_ms(), context.time->now());
   for (auto& order : state.leaves.take_orders())
     sign_leaf_in_vault(self, order);
   return lookup;
@@ -171,6 +173,8 @@ http::rendered_ptr ca_error_response(const error& failure) {
 void configure_ca(connect_ca_ptr self,
                   const authorized<http::agent::set_authority>& call,
                   const reply_callback& respond) {
+  for (auto& warning : http::ca::config_warnings(call.request.config_json))
+    log::warn("connect: {}", warning);
   self->state.manager.configure(call.request, [respond](const status& outcome) {
     respond(outcome ? http::empty_reply(200)
                     : ca_error_response(outcome.failure()));

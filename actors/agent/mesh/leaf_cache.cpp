@@ -47,7 +47,7 @@ std::vector<std::string> ingress_dns_names(const std::string& service,
 result<leaf_cache::lookup> leaf_cache::get(const std::string& service,
                                            const storage::state& state,
                                            const agent_config& config,
-                                           std::uint64_t now_ms) {
+                                           std::uint64_t now_ms, instant now) {
   auto& ca = storage::mesh_of(state).authority();
   auto* root = ca ? ca->active() : nullptr;
   if (!root)
@@ -70,7 +70,13 @@ result<leaf_cache::lookup> leaf_cache::get(const std::string& service,
   if (!can_sign)
     return fail(errc::unavailable, http::no_intermediate_text);
   if (http::ca::uses_vault(*ca))
-    return order_from_vault({ca, service, std::move(dns_names)}, now_ms);
+    return order_from_vault({ca, service, std::move(dns_names)}, now_ms, now);
+  if (auto ok = limit_.take(ca->config_json, now); !ok) {
+    if (cached != entries_.end() &&
+        std::cmp_less(now_ms / 1000, cached->second.leaf.valid_before))
+      return lookup{&cached->second, true};
+    return ok.failure();
+  }
   auto settings = http::read_authority_settings(ca->config_json);
   if (!settings)
     return settings.failure();
@@ -99,15 +105,18 @@ leaf_cache::entry& leaf_cache::store(const order& ordered,
   return renewed;
 }
 
-result<leaf_cache::lookup> leaf_cache::order_from_vault(order ordered,
-                                                        std::uint64_t now_ms) {
+result<leaf_cache::lookup>
+leaf_cache::order_from_vault(order ordered, std::uint64_t now_ms, instant now) {
   auto cached = entries_.find(ordered.service);
   auto failed = failures_.find(ordered.service);
   bool has_failed = failed != failures_.end();
   if ((!has_failed || now_ms >= failed->second.retry_at_ms) &&
       pending_.size() < pending_leaves_max &&
-      pending_.insert(ordered.service).second)
+      !pending_.contains(ordered.service) &&
+      limit_.take(ordered.ca->config_json, now)) {
+    pending_.insert(ordered.service);
     orders_.push_back(std::move(ordered));
+  }
   if (cached != entries_.end() &&
       std::cmp_less(now_ms / 1000, cached->second.leaf.valid_before))
     return lookup{&cached->second, true, !has_failed};

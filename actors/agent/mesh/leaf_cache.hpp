@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/certificates/signing_limit.hpp"
 #include "actors/config/config.hpp"
 #include "http/pki/mesh_certificates.hpp"
 #include "storage/state/store.hpp"
@@ -38,7 +39,8 @@ public:
   /// renewal is due, or if the root or the DNS names have changed. Fails with
   /// `errc::unavailable` while the CA cannot sign yet.
   result<lookup> get(const std::string& service, const storage::state& state,
-                     const agent_config& config, std::uint64_t now_ms);
+                     const agent_config& config, std::uint64_t now_ms,
+                     instant now);
 
   /// The certificates that `get` needs from Vault. The caller passes each
   /// outcome to `complete`. Meanwhile, `get` returns the old one until it
@@ -55,8 +57,10 @@ private:
 
   entry& store(const order& ordered, http::issued_leaf leaf,
                const storage::state& state);
-  result<lookup> order_from_vault(order ordered, std::uint64_t now_ms);
+  result<lookup> order_from_vault(order ordered, std::uint64_t now_ms,
+                                  instant now);
 
+  signing_limit limit_{0};
   std::vector<order> orders_;
   std::set<std::string> pending_;           // the services of incomplete orders
   std::map<std::string, attempt> failures_; // by service name

@@ -1,5 +1,6 @@
 // connect ca get-config, connect ca set-config and connect expose.
 
+#include "http/ca/config_keys.hpp"
 #include "http/cli/commands.hpp"
 #include "http/cli/connect/intention.hpp"
 #include "http/cli/records.hpp"
@@ -195,6 +196,8 @@ int connect_ca_set(call& c) {
     return c.refuse("Error parsing config file: " + config.failure().text);
   if (skips_cross_signing || truth_of(*parsed, "ForceWithoutCrossSigning"))
     (*config)["ForceWithoutCrossSigning"] = true;
+  for (const auto& warning : ca::config_warnings(compact((*config)["Config"])))
+    c.refuse("Warning: " + warning);
   auto ask = api->write("PUT", authority_path);
   ask.body = compact(*config) + "\n";
   auto done = api->call_ok(ask);
