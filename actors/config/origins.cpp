@@ -1,7 +1,7 @@
 #include "actors/config/origins.hpp"
 
 #include "actors/config/settings.hpp"
-#include "http/text_layout.hpp"
+#include "http/cloud/discover.hpp"
 #include "protocol/hcl/hcl_lexer.hpp"
 
 #include <algorithm>
@@ -123,10 +123,16 @@ void setting_origins::note(const config_draft& draft,
   }
 }
 
-std::string setting_origins::explain(config_draft& finished) const {
+std::vector<explained_setting>
+setting_origins::explain(config_draft& finished) const {
+  auto& join = finished.config.join;
+  for (auto* addresses : {&join.retry_join, &join.retry_join_wan,
+                          &join.start_join, &join.start_join_wan,
+                          &finished.config.tls.auto_config.server_addresses})
+    *addresses = http::cloud::without_credentials(*addresses);
   finished.leave_on_terminate = finished.config.leave_on_terminate;
   finished.skip_leave_on_interrupt = finished.config.skip_leave_on_interrupt;
-  std::map<std::string_view, http::row> lines; // by key
+  std::map<std::string_view, explained_setting> lines; // by key
   std::set<std::string_view> told;
   for (auto* one : all_settings()) {
     if (!one->has_effect || !told.insert(place_of(*one)).second)
@@ -138,18 +144,16 @@ std::string setting_origins::explain(config_draft& finished) const {
     auto value = named.value == nullptr ? "{...}" : named.value(finished);
     if (value.empty() && set == origins_.end())
       continue; // neither set nor of any effect
-    // A cloud auto-join entry can contain credentials.
-    bool is_secret = named.is_secret || value.find("provider=") != value.npos;
-    if (is_secret && !value.empty())
+    if (named.is_secret && !value.empty())
       value = "(hidden)";
-    lines[named.key] = {std::string(named.key), "= " + value,
+    lines[named.key] = {std::string(named.key), value,
                         set == origins_.end() ? preset_of(named, finished)
                                               : set->second.places};
   }
-  std::vector<http::row> rows;
+  std::vector<explained_setting> rows;
   for (auto& [key, line] : lines)
     rows.push_back(std::move(line));
-  return http::tabbed(rows, 2);
+  return rows;
 }
 
 } // namespace praetor::actors

@@ -11,6 +11,12 @@
 
 namespace praetor::actors {
 
+struct explained_setting {
+  std::string key;
+  std::string value;
+  std::string source;
+};
+
 class setting_origins {
 public:
   /// Notes which settings the text that was just read into the draft names.
@@ -19,9 +25,8 @@ public:
   /// The same for flags, and for variables that stand for flags.
   void note(const config_draft& draft, const agent_flags& flags);
 
-  /// A line for each setting in force: key, value and origin. Secrets are
-  /// hidden.
-  std::string explain(config_draft& finished) const;
+  /// Each setting in force, sorted by key. Secrets are hidden.
+  std::vector<explained_setting> explain(config_draft& finished) const;
 
 private:
   /// Of one value, which several keys may name.

@@ -5,6 +5,8 @@
 #include "actors/config/files.hpp"
 #include "actors/config/origins.hpp"
 #include "actors/config/reference.hpp"
+#include "http/json/format.hpp"
+#include "http/text_layout.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -43,6 +45,23 @@ status judge(const agent_config& config) {
   return check_runnable(config);
 }
 
+std::string settings_table(const std::vector<explained_setting>& settings) {
+  std::vector<http::row> rows;
+  for (auto& [key, value, source] : settings)
+    rows.push_back({key, "= " + value, source});
+  return http::tabbed(rows, 2);
+}
+
+std::string validation_json(const std::vector<explained_setting>& settings,
+                            const std::vector<std::string>& warnings) {
+  boost::json::object report{{"Valid", true}};
+  report["Warnings"] = boost::json::array(warnings.begin(), warnings.end());
+  auto& list = report["Settings"].emplace_array();
+  for (auto& [key, value, source] : settings)
+    list.push_back({{"Key", key}, {"Value", value}, {"Source", source}});
+  return http::indented(report, "    ");
+}
+
 } // namespace
 
 int validate_config(const http::cli::validation& what,
@@ -62,17 +81,23 @@ int validate_config(const http::cli::validation& what,
   auto draft = build_draft(*flags, &origins);
   if (auto ok = draft ? judge(draft->config) : draft.failure(); !ok)
     return refuse("Config validation failed: " + ok.failure().text);
+  std::vector<explained_setting> settings;
   if (what.explain)
-    to.out << origins.explain(*draft);
-  if (what.quiet)
-    return 0;
-  for (auto& warning : draft->config.warnings)
-    to.err << warning << "\n";
+    settings = origins.explain(*draft);
+  auto& warnings = draft->config.warnings;
   // As in Consul, a file may be valid where its certificates are not.
   if (auto here = check_host(draft->config); !here)
-    to.err << "Warning: an agent would fail to start with this configuration "
-              "on this host: "
-           << here.failure().text << "\n";
+    warnings.push_back("Warning: an agent would fail to start with this "
+                       "configuration on this host: " +
+                       here.failure().text);
+  if (what.as_json)
+    to.out << validation_json(settings, warnings) << "\n";
+  else if (what.explain)
+    to.out << settings_table(settings);
+  if (what.quiet || what.as_json)
+    return 0;
+  for (auto& warning : warnings)
+    to.err << warning << "\n";
   to.out << "Configuration is valid!\n";
   return 0;
 }

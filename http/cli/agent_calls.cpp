@@ -30,14 +30,18 @@ int show_maintenance(call& c, client::client& api) {
     return c.refuse("Error getting checks: " + checks.failure().text);
   if (!checks->is_object())
     return 0;
-  for (const auto& member : checks->get_object()) {
-    const auto& check = member.value();
+  json::array records;
+  for (const auto& [id, check] : checks->get_object())
+    if (id == "_node_maintenance" || id.starts_with("_service_maintenance:"))
+      records.push_back(check);
+  c.report(records);
+  for (const auto& check : records) {
     auto id = text_of(check, "CheckID");
     auto name = [&](const char* of) { return printable(text_of(check, of)); };
     if (id == "_node_maintenance")
       c.say("Node:\n  Name:   " + name("Node") +
             "\n  Reason: " + name("Notes") + "\n");
-    else if (id.rfind("_service_maintenance:", 0) == 0)
+    else
       c.say("Service:\n  ID:     " + name("ServiceID") +
             "\n  Reason: " + name("Notes") + "\n");
   }
@@ -74,6 +78,7 @@ int set_maintenance(call& c, client::client& api, const maintenance& m) {
     return c.refuse("Error " +
                     std::string(m.enable ? "enabling" : "disabling") + " " +
                     subject + " maintenance: " + done.failure().text);
+  c.report({{"Maintenance", m.enable}, {"ServiceID", m.service}});
   std::string state = m.enable ? "enabled" : "disabled";
   if (m.service.empty())
     return c.say("Node maintenance is now " + state);
@@ -136,8 +141,9 @@ std::string pool_text(const json::value& pool, const char* which) {
 }
 
 int list_keys(call& c, client::client& api, const keyring_options& options) {
-  c.say(options.list ? "==> Gathering installed encryption keys..."
-                     : "==> Gathering installed primary encryption keys...");
+  if (!c.wants_json())
+    c.say(options.list ? "==> Gathering installed encryption keys..."
+                       : "==> Gathering installed primary encryption keys...");
   auto ask = plain("GET", "/v1/operator/keyring");
   if (options.local_only)
     ask.query.emplace_back("local-only", "true");
@@ -147,6 +153,7 @@ int list_keys(call& c, client::client& api, const keyring_options& options) {
   auto pools = fetch(api, ask);
   if (!pools)
     return c.refuse("error: " + pools.failure().text);
+  c.report(*pools);
   for (const auto& pool : items_of(*pools))
     c.say("\n" + pool_text(pool, options.list ? "Keys" : "PrimaryKeys"));
   return 0;
@@ -156,7 +163,9 @@ int change_keys(call& c, client::client& api, const keyring_options& options) {
   const char* method = !options.install.empty() ? "POST"
                        : !options.use.empty()   ? "PUT"
                                                 : "DELETE";
-  c.say(!options.install.empty() ? "==> Installing new gossip encryption key..."
+  if (!c.wants_json())
+    c.say(
+        !options.install.empty() ? "==> Installing new gossip encryption key..."
         : !options.use.empty() ? "==> Changing primary gossip encryption key..."
                                : "==> Removing gossip encryption key...");
   auto ask = plain(method, "/v1/operator/keyring");
@@ -224,6 +233,7 @@ int event(call& c) {
   auto fired = fetch(*api, ask);
   if (!fired)
     return c.refuse("Error firing event: " + fired.failure().text);
+  c.report(*fired);
   return c.say("Event ID: " + text_of(*fired, "ID"));
 }
 

@@ -1,6 +1,7 @@
 #include "http/cli/call.hpp"
 
 #include "http/cli/examples.hpp"
+#include "http/cli/output_format.hpp"
 #include "http/cli/text.hpp"
 #include "http/cli/unsupported.hpp"
 #include "http/json/text_file.hpp"
@@ -49,6 +50,9 @@ call::call(const command& what, std::vector<std::string> words, bool help,
     : to(to_streams), self(product), config(tools), node(of_node), what_(what),
       words_(std::move(words)), help_(help) {
   declare_connection();
+  if (has_json_format(what_.path))
+    flags.text("format", format_,
+               "Output format: pretty or json. Defaults to pretty.");
   reject_unsupported_flags(what_, flags);
 }
 
@@ -129,9 +133,11 @@ std::optional<int> call::parse() {
     return 0;
   }
   auto parsed = flags.parse(words_);
-  if (parsed)
-    return std::nullopt;
-  return misuse(parsed.failure().text);
+  if (!parsed)
+    return misuse(parsed.failure().text);
+  if (format_ != "pretty" && !wants_json())
+    return refuse("Unknown format: " + format_);
+  return std::nullopt;
 }
 
 client::client* call::connect(const char* problem) {
@@ -154,8 +160,16 @@ int call::refuse(const std::string& text) {
 }
 
 int call::say(const std::string& text) {
-  to.out << text << '\n' << std::flush;
+  if (!has_reported_)
+    to.out << text << '\n' << std::flush;
   return 0;
+}
+
+void call::report(const boost::json::value& result) {
+  if (!wants_json())
+    return;
+  say(indented(result, "    "));
+  has_reported_ = true;
 }
 
 int call::misuse(const std::string& text) {
@@ -168,16 +182,6 @@ std::string call::excess(std::size_t arguments_max) const {
     return {};
   return "Too many arguments (expected " + std::to_string(arguments_max) +
          ", got " + std::to_string(arguments().size()) + ")";
-}
-
-opened_api begin_in_format(call& c, std::string& format) {
-  c.flags.text("format", format,
-               "Output format: pretty or json. Defaults to pretty.");
-  return c.begin([&] {
-    if (format != "pretty" && format != "json")
-      return "Unknown format: " + format;
-    return c.excess(0);
-  });
 }
 
 result<std::string> argument_data(const std::string& argument,

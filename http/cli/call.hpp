@@ -89,6 +89,10 @@ public:
   int refuse(const std::string& text);
   /// Prints a line on standard output; returns exit code 0.
   int say(const std::string& text);
+  bool wants_json() const { return format_ == "json"; }
+  /// With -format=json, prints the command's result and silences `say`, so that
+  /// the command continues to the same exit code. Otherwise does nothing.
+  void report(const boost::json::value& result);
   /// As refuse, followed by a line that points to -h.
   int misuse(const std::string& text);
   /// "Too many arguments (expected N, got M)", or nothing if there are not.
@@ -117,12 +121,10 @@ private:
   const command& what_;
   std::vector<std::string> words_;
   bool help_;
+  std::string format_ = "pretty";
+  bool has_reported_ = false;
   std::optional<client::client> client_;
 };
-
-/// `call::begin` of a command without arguments whose flag -format is "pretty"
-/// or "json".
-opened_api begin_in_format(call& c, std::string& format);
 
 /// The argument, or for "-" all of standard input, or for "@NAME" the bytes
 /// of the file. The error names the source.

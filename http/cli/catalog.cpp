@@ -34,23 +34,36 @@ std::string listed(const json::value& object) {
   return out;
 }
 
+/// The nodes of service instances, once each, as /v1/catalog/nodes lists them.
+json::array nodes_of_instances(const json::value& instances) {
+  json::array nodes;
+  std::set<std::string> seen;
+  for (const auto& instance : items_of(instances)) {
+    if (!seen.insert(text_of(instance, "Node")).second)
+      continue;
+    json::object node;
+    for (auto* field :
+         {"ID", "Node", "Address", "Datacenter", "TaggedAddresses"})
+      node[field] = member_of(instance, field);
+    node["Meta"] = member_of(instance, "NodeMeta");
+    nodes.push_back(std::move(node));
+  }
+  return nodes;
+}
+
 std::string node_table(const json::value& nodes, bool in_detail) {
   std::vector<row> rows{{"Node", "ID", "Address", "DC"}};
   if (in_detail)
     rows[0].insert(rows[0].end(), {"TaggedAddresses", "Meta"});
-  std::set<row> seen; // a service may run several times on one node
   for (const auto& node : items_of(nodes)) {
     auto id = text_of(node, "ID");
-    // /v1/catalog/service/ has the node's metadata under another name.
-    bool of_service = !member_of(node, "ServiceName").is_null();
     row r{text_of(node, "Node"), in_detail ? id : id.substr(0, 8),
           text_of(node, "Address"), text_of(node, "Datacenter")};
     if (in_detail) {
       r.push_back(listed(member_of(node, "TaggedAddresses")));
-      r.push_back(listed(member_of(node, of_service ? "NodeMeta" : "Meta")));
+      r.push_back(listed(member_of(node, "Meta")));
     }
-    if (seen.insert(r).second)
-      rows.push_back(std::move(r));
+    rows.push_back(std::move(r));
   }
   return columns(rows);
 }
@@ -84,6 +97,7 @@ int catalog_datacenters(call& c) {
   auto got = fetch(*api, ask);
   if (!got)
     return c.refuse("Error listing datacenters: " + got.failure().text);
+  c.report(*got);
   for (const auto& name : items_of(*got))
     if (name.is_string())
       c.say(printable(name.get_string()));
@@ -118,6 +132,9 @@ int catalog_nodes(call& c) {
   auto got = fetch(*api, ask);
   if (!got)
     return c.refuse("Error listing nodes: " + got.failure().text);
+  if (!service.empty())
+    *got = nodes_of_instances(*got);
+  c.report(*got);
   if (items_of(*got).empty()) {
     c.refuse("No nodes match the given query - try expanding your search.");
     return 0;
@@ -146,6 +163,7 @@ int catalog_services(call& c) {
                                   : "Error listing services for node: ") +
                     got.failure().text);
   auto services = tags_by_name(*got, !node.empty());
+  c.report(json::value_from(services));
   if (services.empty()) {
     c.refuse("No services match the given query - try expanding your search.");
     return 0;

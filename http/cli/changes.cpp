@@ -50,7 +50,6 @@ result<std::string> since_of(const std::string& text) {
 
 struct change_options {
   std::optional<std::string> since;
-  std::string format = "pretty";
   bool follow = false;
   bool check_output = false;
   std::vector<std::string> kinds;
@@ -62,9 +61,6 @@ struct change_options {
             "Start after this Raft index, RFC 3339 time or duration before "
             "now, such as 2h or 1d. 0 starts at the oldest retained change. "
             "Defaults to 15m.");
-    to.text("format", format,
-            "Output format: pretty or json. json prints one object per line, "
-            "with the record before and after the change. Defaults to pretty.");
     to.boolean("follow", follow,
                "Keep running and print new changes as they happen.");
     to.boolean("check-output", check_output,
@@ -194,7 +190,7 @@ private:
     }
     auto all = items_of(*changes);
     for (const auto& one : all)
-      c_.say(options_.format == "json" ? compact(one) : change_line(one));
+      c_.say(c_.wants_json() ? compact(one) : change_line(one));
     // A server that is behind may tell an older index.
     auto next = parse_uint(got.headers["x-consul-index"]);
     auto seen = parse_uint(since_);
@@ -219,8 +215,6 @@ int changes(call& c) {
   options.declare(c.flags);
   std::string since;
   auto api = c.begin([&]() -> std::string {
-    if (options.format != "pretty" && options.format != "json")
-      return "Unknown format: " + options.format;
     auto from = since_of(options.since.value_or("15m"));
     if (!from)
       return from.failure().text;

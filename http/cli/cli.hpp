@@ -43,6 +43,7 @@ struct validation {
   bool quiet = false;
   bool explain = false; // where each setting in force comes from
   std::string format;   // "json" or "hcl"; empty: by the files' names
+  bool as_json = false; // of the output
 };
 
 /// What the configuration loader does for commands: it is in actors/, which

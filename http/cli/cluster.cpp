@@ -91,6 +91,7 @@ int info(call& c) {
   if (!stats.is_object())
     return c.refuse("Agent response did not contain 'Stats' key: " +
                     compact(*self));
+  c.report(stats);
   for (const auto& [section, values] : sorted(stats)) {
     c.say(section + ":");
     for (const auto& [name, value] : sorted(values))
@@ -186,16 +187,18 @@ int reload(call& c) {
   if (auto& keys = done->headers["x-praetor-restart-required"]; !keys.empty())
     c.to.err << "Warning: these changed settings need a restart of the agent: "
              << keys << "\n";
+  if (auto& types = done->headers["x-praetor-overridden-tokens"];
+      !types.empty())
+    c.to.err << "Warning: persisted ACL tokens override these changed tokens: "
+             << types << ". Use '" << c.self.command
+             << " acl set-agent-token' to replace them.\n";
   return c.say("Configuration reload triggered");
 }
 
 int version(call& c) {
-  std::string format = "pretty";
-  c.flags.text("format", format,
-               "Output format: pretty or json. Defaults to pretty.");
   if (auto code = c.parse())
     return *code;
-  if (format == "pretty") {
+  if (!c.wants_json()) {
     c.say(c.self.name + " v" + c.self.version);
     // Provisioning scripts match this whole line to find the version.
     if (!c.self.consul_version.empty())
@@ -204,8 +207,6 @@ int version(call& c) {
                  "will automatically use protocol >2 when speaking to "
                  "compatible agents)\n");
   }
-  if (format != "json")
-    return c.refuse("Unknown format: " + format);
   auto [number, prerelease] = split_version(c.self.version);
   json::value about{{"Version", number},
                     {"Revision", ""},
@@ -234,6 +235,7 @@ int validate_files(call& c) {
   if (!c.config.validate)
     return c.refuse("This build cannot validate configuration files");
   asked.words = c.arguments();
+  asked.as_json = c.wants_json();
   return c.config.validate(asked, c.to);
 }
 

@@ -225,6 +225,7 @@ int config_list(call& c) {
   if (!entries)
     return c.refuse("Error listing config entries for kind " +
                     health::quote(which.kind) + ": " + entries.failure().text);
+  c.report(*entries);
   for (const auto& entry : items_of(*entries))
     c.say(printable(name_of(entry, which.kind)));
   return 0;

@@ -128,13 +128,20 @@ int members(call& c) {
   std::erase_if(*found, [&](const cluster_member& m) {
     return !(*pattern)->matches(m.status);
   });
-  if (found->empty())
-    return 2; // nobody to show is no error, and yet not a success
   std::sort(found->begin(), found->end(),
             [](const cluster_member& a, const cluster_member& b) {
               return std::pair(a.tag("segment"), a.name) <
                      std::pair(b.tag("segment"), b.name);
             });
+  json::array records;
+  for (const auto& member : *found)
+    records.push_back({{"Name", member.name},
+                       {"Address", member.address},
+                       {"Status", member.status},
+                       {"Tags", json::value_from(member.tags)}});
+  c.report(records);
+  if (found->empty())
+    return 2; // nobody to show is no error, and yet not a success
   std::vector<row> rows;
   if (in_detail)
     rows.push_back({"Node", "Address", "Status", "Tags"});

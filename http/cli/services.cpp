@@ -213,18 +213,11 @@ int services_deregister(call& c) {
 }
 
 int services_exported(call& c) {
-  std::string format = "pretty";
   std::string filter;
-  c.flags.text("format", format,
-               "Output format: pretty or json. Defaults to pretty.");
   c.flags.text("filter", filter,
                "Filter expression that services must match, such as '\"east\" "
                "in Consumers.Peers'.");
-  auto api = c.begin([&] {
-    return format == "pretty" || format == "json"
-               ? c.excess(0)
-               : "Invalid format, valid formats are {pretty|json}";
-  });
+  auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
   auto by = model::parse_filter(filter, model::record_kind::exported_service,
@@ -238,10 +231,10 @@ int services_exported(call& c) {
   for (const auto& one : items_of(*got))
     if (matches(*by, exported_record(one)))
       found.push_back(one);
+  c.report(found);
   if (found.empty())
     return c.say("No exported services found");
-  return c.say(format == "json" ? indented(found, "    ")
-                                : exports_table(found));
+  return c.say(exports_table(found));
 }
 
 } // namespace praetor::http::cli

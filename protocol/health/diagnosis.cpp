@@ -386,13 +386,14 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   judge_certificate("The root certificate of the Connect CA",
                     facts.mesh_root_seconds,
                     "Rotate it: praetor connect ca set-config", out);
-  for (auto& one : facts.unknown)
+  for (auto& read : facts.rate_limited)
     out.push_back(
-        {severity::warning, "access", "Failed to read " + one,
-         one.find("rate limit") != one.npos
-             ? "Retry, or raise limits.request_limits or limits.rpc_rate."
-             : "Use a token with operator = \"read\", agent_prefix \"\" "
-               "and node_prefix \"\" { policy = \"read\" }."});
+        {severity::warning, "access", "Failed to read " + read,
+         "Retry, or raise limits.request_limits or limits.rpc_rate."});
+  for (auto& one : facts.unknown)
+    out.push_back({severity::warning, "access", "Failed to read " + one,
+                   "Use a token with operator = \"read\", agent_prefix \"\" "
+                   "and node_prefix \"\" { policy = \"read\" }."});
   std::stable_sort(out.begin(), out.end(),
                    [](auto& a, auto& b) { return a.level < b.level; });
   for (auto& one : out)

@@ -91,6 +91,8 @@ struct cluster_facts {
   std::optional<std::int64_t> upgrade_seconds;
   /// What could not be asked, with the reason: "backups: Permission denied".
   std::vector<std::string> unknown;
+  /// The reads that failed with status 429, in the form of `unknown`.
+  std::vector<std::string> rate_limited;
 };
 
 // -- findings -----------------------------------------------------------------

@@ -33,8 +33,6 @@ std::string short_noun(const acl_kind& kind) {
 } // namespace
 
 void presentation::declare(flag_set& to, bool has_meta) {
-  to.text("format", format,
-          "Output format: pretty or json. Defaults to pretty.");
   if (has_meta)
     to.boolean("meta", with_meta,
                "Include metadata: the Raft indexes and the content hash.");
@@ -42,10 +40,7 @@ void presentation::declare(flag_set& to, bool has_meta) {
 
 int presentation::show(call& c, const json::value& record,
                        const std::string& text) const {
-  if (format == "json")
-    return c.say(indented(record, "    "));
-  if (format != "pretty")
-    return c.refuse("Unknown format: " + format);
+  c.report(record);
   return text.empty() ? 0 : c.say(text);
 }
 

@@ -14,9 +14,8 @@
 
 namespace praetor::http::cli {
 
-/// The flags -format and -meta.
+/// The flag -meta.
 struct presentation {
-  std::string format = "pretty";
   bool with_meta = false;
 
   void declare(flag_set& to, bool has_meta = true);

@@ -3,6 +3,7 @@
 #include "http/client/client.hpp"
 #include "http/json/hcl.hpp"
 #include "http/json/members.hpp"
+#include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/query.hpp"
 
 namespace praetor::http::cli {
@@ -94,6 +95,9 @@ result<json::array> template_links(const template_source& source,
   if (source.name.empty() && !variable.empty())
     return fail(errc::bad_input,
                 "Cannot use -var without the name of a templated policy");
+  if (const auto* known = model::find_policy_template(source.name);
+      known != nullptr && !known->has_variable() && !variable.empty())
+    return bad_input("Cannot use -var: " + source.name + " has no variables");
   json::array links;
   if (!source.file.empty()) {
     auto text = client::read_text(source.file);

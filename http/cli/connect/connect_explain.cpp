@@ -78,6 +78,15 @@ bool requires_token(const json::value& rule) {
   return xds::names_jwt_provider(member_of(rule, "JWT"));
 }
 
+void report_decision(call& c, bool is_allowed,
+                     const std::vector<json::value>& intentions,
+                     const std::string& policy, const std::string& fault = {}) {
+  c.report({{"Allowed", is_allowed},
+            {"Intentions", json::array(intentions.begin(), intentions.end())},
+            {"DefaultPolicy", policy},
+            {"UnenforceableSetting", fault}});
+}
+
 // `rules` are the intentions that match, the strongest first.
 int explain_call(call& c, const std::vector<json::value>& rules,
                  const std::string& policy, const std::string& acl_policy) {
@@ -97,6 +106,7 @@ int explain_call(call& c, const std::vector<json::value>& rules,
   for (auto& one : permissions)
     may = may || (text_of(one, "Action") == "allow" && !requires_token(one));
   may = may && !needs_token;
+  report_decision(c, may, rules, policy);
   c.say(!may ? source + " may not call " + target + "."
         : permissions.empty()
             ? source + " may call " + target + "."
@@ -147,6 +157,7 @@ int connect_explain(call& c) {
     return source != "*" && source != c.arguments()[0];
   });
   if (auto fault = closing_setting(*api, target); !fault.empty()) {
+    report_decision(c, false, rules, default_intention_policy(*got), fault);
     c.say(printable(c.arguments()[0] + " may not call " + target) + ".");
     c.say("Its proxies deny all clients, because a setting cannot be "
           "enforced: " +

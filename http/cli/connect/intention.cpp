@@ -267,6 +267,7 @@ int intention_get(call& c) {
   auto parsed = parse_json(got->body);
   if (!parsed)
     return c.refuse("Error reading the intention: " + parsed.failure().text);
+  c.report(*parsed);
   return c.say(table_of(laid_out(intention_layout, *parsed)));
 }
 
@@ -305,6 +306,7 @@ int intention_check(call& c) {
     return trouble;
   }
   bool is_allowed = member_of(*answer, "Allowed") == true;
+  c.report(*answer);
   c.say(is_allowed ? "Allowed" : "Denied");
   return is_allowed ? 0 : 1;
 }
@@ -316,6 +318,7 @@ int intention_list(call& c) {
   auto intentions = fetch(*api, api->read(path));
   if (!intentions)
     return c.refuse("Failed to list intentions: " + intentions.failure().text);
+  c.report(*intentions);
   std::vector<row> rows{
       {"ID", "Source", "Action", "Destination", "Precedence"}};
   for (const auto& intention : items_of(*intentions))
@@ -353,7 +356,9 @@ int intention_match(call& c) {
   auto answer = fetch(*api, ask);
   if (!answer)
     return c.refuse("Error matching the connection: " + answer.failure().text);
-  for (const auto& one : items_of(member_of(*answer, words[0])))
+  auto matches = items_of(member_of(*answer, words[0]));
+  c.report(json::array(matches.begin(), matches.end()));
+  for (const auto& one : matches)
     c.say(describe_intention(one));
   return 0;
 }

@@ -92,7 +92,8 @@ std::string key_diff(const std::string& names, const std::string* before,
 }
 
 std::string all_diffs(const version_name& from, const values& before,
-                      const version_name& to, const values& after) {
+                      const version_name& to, const values& after,
+                      json::array& records) {
   auto all = before;
   all.insert(after.begin(), after.end()); // the names of both
   std::string out;
@@ -106,6 +107,13 @@ std::string all_diffs(const version_name& from, const values& before,
     auto label = [&](const version_name& of, auto* value) {
       return value == nullptr ? "/dev/null" : of.shown(name);
     };
+    auto version = [&, &suffix = name](const version_name& of, auto* value) {
+      return value == nullptr ? json::value()
+                              : json::value{{"Key", of.key + suffix},
+                                            {"Value", encode_base64(*value)}};
+    };
+    records.push_back(
+        {{"Before", version(from, a)}, {"After", version(to, b)}});
     out += key_diff("--- " + label(from, a) + "\n+++ " + label(to, b) + "\n", a,
                     b);
   }
@@ -180,6 +188,7 @@ std::string restored_line(const json::value& change, bool is_dry_run) {
 
 int say_restored(call& c, const restore_options& options,
                  const json::value& done) {
+  c.report(done);
   auto changes = items_of(member_of(done, "Changes"));
   for (const auto& one : changes)
     c.say(restored_line(one, options.dry_run));
@@ -201,12 +210,7 @@ int say_restored(call& c, const restore_options& options,
 } // namespace
 
 int kv_history(call& c) {
-  std::string format = "pretty";
-  c.flags.text("format", format,
-               "Output format: pretty or json. Defaults to pretty.");
   auto api = c.begin([&]() -> std::string {
-    if (format != "pretty" && format != "json")
-      return "Unknown format: " + format;
     return c.arguments().empty() ? "Error! Missing KEY argument" : c.excess(1);
   });
   if (!api)
@@ -220,7 +224,7 @@ int kv_history(call& c) {
   for (const auto& one : items_of(*got))
     if (text_of(one, "Kind").empty())
       return c.refuse(no_answer + std::string(no_versions));
-  if (format == "json")
+  if (c.wants_json())
     return c.say(indented(*got, "    "));
   auto versions = items_of(*got);
   if (versions.empty())
@@ -263,8 +267,11 @@ int kv_diff(call& c) {
   if (before->empty() && after->empty())
     return trouble("Error! No key exists at: " + from.shown("") + ", " +
                    to.shown(""));
-  auto text = all_diffs(from, *before, to, *after);
-  c.to.out << text;
+  json::array records;
+  auto text = all_diffs(from, *before, to, *after, records);
+  c.report(records);
+  if (!c.wants_json())
+    c.to.out << text;
   return text.empty() ? is_equal : has_differences;
 }
 

@@ -73,6 +73,7 @@ int list_keys(call& c, client::client& api, const std::string& key,
   auto keys = fetch_keys(api, key, "keys", &separator);
   if (!keys)
     return c.refuse("Error querying Consul agent: " + keys.failure().text);
+  c.report(*keys);
   for (const auto& k : items_of(*keys))
     if (k.is_string())
       c.say(printable(k.get_string()));
@@ -84,6 +85,7 @@ int list_entries(call& c, client::client& api, const std::string& key,
   auto entries = fetch_keys(api, key, "recurse", nullptr);
   if (!entries)
     return c.refuse("Error querying Consul agent: " + entries.failure().text);
+  c.report(*entries);
   bool first = true;
   for (const auto& v : items_of(*entries)) {
     auto e = entry_of(v, base64);
@@ -103,6 +105,7 @@ int one_entry(call& c, client::client& api, const std::string& key,
   auto found = items_of(*entries);
   if (found.empty())
     return c.refuse("Error! No key exists at: " + key);
+  c.report(found.front());
   auto e = entry_of(found.front(), base64);
   return c.say(in_detail ? detailed(e) : e.value);
 }

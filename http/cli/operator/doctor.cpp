@@ -26,8 +26,7 @@ using health::cluster_facts;
 
 constexpr std::uint64_t failed_status = 4; // of a member, Serf's number
 
-result<json::value> fetch_path(const api_reader& api, const std::string& path) {
-  auto response = api(path);
+result<json::value> json_of_response(const result<client::response>& response) {
   if (!response)
     return response.failure();
   if (response->status != 200)
@@ -35,13 +34,20 @@ result<json::value> fetch_path(const api_reader& api, const std::string& path) {
   return parse_json(response->body);
 }
 
+result<json::value> fetch_path(const api_reader& api, const std::string& path) {
+  return json_of_response(api(path));
+}
+
 /// The JSON, or null after the reason was added to what is unknown.
 json::value read(const api_reader& api, const char* what,
                  const std::string& path, cluster_facts& facts) {
-  auto got = fetch_path(api, path);
+  auto response = api(path);
+  auto got = json_of_response(response);
   if (got)
     return *std::move(got);
-  facts.unknown.push_back(std::string(what) + ": " + got.failure().text);
+  auto& failures =
+      response && response->status == 429 ? facts.rate_limited : facts.unknown;
+  failures.push_back(std::string(what) + ": " + got.failure().text);
   return nullptr;
 }
 
@@ -288,8 +294,7 @@ result<std::string> doctor_report(const api_reader& api) {
 
 int doctor(call& c) {
   constexpr int has_errors = 2;
-  std::string format = "pretty";
-  auto api = begin_in_format(c, format);
+  auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
   auto gathered = gather([&](const std::string& path) {
@@ -303,7 +308,7 @@ int doctor(call& c) {
   }
   const auto& facts = *gathered;
   auto found = health::diagnose(facts);
-  if (format == "json")
+  if (c.wants_json())
     c.say(to_json(found));
   else if (found.empty())
     c.say("No problems found: " + std::to_string(facts.members.size()) +

@@ -57,8 +57,7 @@ std::vector<known_feature> features_of(const json::value& members,
 }
 
 int operator_features(call& c) {
-  std::string format = "pretty";
-  auto api = begin_in_format(c, format);
+  auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
   client::request ask;
@@ -80,7 +79,8 @@ int operator_features(call& c) {
          {"Without", json::value_from(use.without)},
          {"About", which.about}});
   }
-  return c.say(format == "json" ? indented(all, "    ") : columns(rows));
+  c.report(all);
+  return c.say(columns(rows));
 }
 
 } // namespace praetor::http::cli

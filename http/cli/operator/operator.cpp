@@ -206,9 +206,13 @@ int estimate(call& c, client::client& api, const row& names, bool wan) {
       return c.refuse("Could not find a coordinate for node \"" + name + "\"");
     found.push_back(**there);
   }
+  auto milliseconds = seconds_between(found[0], found[1]) * 1000;
+  c.report({{"From", names[0]},
+            {"To", names[1]},
+            {"Milliseconds", milliseconds},
+            {"WAN", wan}});
   char number[64];
-  std::snprintf(number, sizeof number, "%.3f",
-                seconds_between(found[0], found[1]) * 1000);
+  std::snprintf(number, sizeof number, "%.3f", milliseconds);
   return c.say("Estimated " + names[0] + " <-> " + names[1] +
                " rtt: " + number + " ms (using " + (wan ? "WAN" : "LAN") +
                " coordinates)");
@@ -225,6 +229,7 @@ int raft_list_peers(call& c) {
     return c.refuse("Error getting peers: Failed to retrieve raft "
                     "configuration: " +
                     got.failure().text);
+  c.report(member_of(*got, "Servers"));
   std::vector<row> rows{
       {"Node", "ID", "Address", "State", "Voter", "RaftProtocol"}};
   for (const auto& server : items_of(member_of(*got, "Servers"))) {
@@ -291,6 +296,7 @@ int autopilot_get_config(call& c) {
   if (!got)
     return c.refuse("Error querying Autopilot configuration: " +
                     got.failure().text);
+  c.report(*got);
   auto line = [&](const char* name, const std::string& value) {
     c.say(std::string(name) + " = " + value);
   };
@@ -310,19 +316,14 @@ int autopilot_get_config(call& c) {
 }
 
 int autopilot_state(call& c) {
-  std::string format = "pretty";
-  c.flags.text("format", format,
-               "Output format: pretty or json. Defaults to pretty.");
   auto api = c.begin();
   if (!api)
     return api.exit_code();
-  if (format != "pretty" && format != "json")
-    return c.refuse("Unknown format: " + format);
   auto got = fetch(*api, api->read("/v1/operator/autopilot/state"));
   if (!got)
     return c.refuse("Error querying Autopilot state: " + got.failure().text);
-  return c.say(format == "json" ? indented(*got, "    ")
-                                : lay_out_autopilot(*got));
+  c.report(*got);
+  return c.say(lay_out_autopilot(*got));
 }
 
 int autopilot_set_config(call& c) {
@@ -364,6 +365,10 @@ int autopilot_set_config(call& c) {
     return c.refuse(
         "Error querying Autopilot configuration: " +
         (got ? "the response is not a JSON object" : got.failure().text));
+  for (std::string tag : {"RedundancyZoneTag", "UpgradeVersionTag"})
+    if (!text_at(changes, tag).empty())
+      c.refuse("Warning: " + tag +
+               " has no effect: it is a Consul Enterprise feature");
   auto& config = got->get_object();
   for (const auto& member : changes)
     config[member.key()] = member.value();

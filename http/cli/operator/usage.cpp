@@ -124,6 +124,9 @@ int operator_usage_instances(call& c) {
   if (!usage)
     return c.refuse("Error fetching usage information: " +
                     usage.failure().text);
+  c.report(json::object(usage->begin(), usage->end()));
+  if (c.wants_json())
+    return 0;
   if (!only_mesh)
     print_billable_usage(c.to.out, *usage, all_datacenters);
   if (!only_billable)

@@ -110,12 +110,9 @@ json::object snapshot_metadata(const archive_facts& facts) {
 
 int snapshot_inspect(call& c) {
   constexpr std::uint64_t default_depth = 2;
-  std::string format = "pretty";
   bool kv_details = false;
   std::uint64_t kv_depth = default_depth;
   std::string kv_filter;
-  c.flags.text("format", format,
-               "Output format: pretty or json. Defaults to pretty.");
   c.flags.boolean("kvdetails", kv_details,
                   "Also print the size of the KV data by key prefix.");
   c.flags.number("kvdepth", kv_depth,
@@ -125,8 +122,6 @@ int snapshot_inspect(call& c) {
                "Break down only keys with this prefix. Implies -kvdetails.");
   if (auto code = parse_file_name(c))
     return *code;
-  if (format != "pretty" && format != "json")
-    return c.misuse("Unknown format: " + format);
   if (kv_depth == 0)
     return c.misuse("-kvdepth must be at least 1");
   kv_details = kv_details || kv_depth != default_depth || !kv_filter.empty();
@@ -145,7 +140,7 @@ int snapshot_inspect(call& c) {
   if (!ok)
     return c.refuse("Error extracting snapshot data: " + ok.failure().text);
   auto metadata = snapshot_metadata(archive->facts);
-  if (format == "json")
+  if (c.wants_json())
     return c.say(indented({{"Meta", metadata},
                            {"Stats", types.to_json()},
                            {"StatsKV", keys.to_json()},

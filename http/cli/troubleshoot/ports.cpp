@@ -5,6 +5,7 @@
 #include "http/cli/text.hpp"
 #include "protocol/health/wording.hpp"
 
+#include <cstdlib>
 #include <netdb.h>
 #include <ostream>
 #include <sys/socket.h>
@@ -59,12 +60,20 @@ int troubleshoot_ports(call& c) {
   auto ip = resolve_host(host);
   if (!ip)
     return c.refuse("Failed to resolve the host: " + printable(host));
-  for (const auto& port : ports)
-    c.to.out << "TCP: Port " << port << " on " << host << " is "
-             << (accepts_connections(*ip, port)
-                     ? "open.\n"
-                     : "closed, unreachable, or the connection timed out.\n")
-             << std::flush;
+  boost::json::array records;
+  for (const auto& port : ports) {
+    const bool is_open = accepts_connections(*ip, port);
+    records.push_back({{"Host", host},
+                       {"Port", std::strtol(port.c_str(), nullptr, 10)},
+                       {"Open", is_open}});
+    if (!c.wants_json())
+      c.to.out << "TCP: Port " << port << " on " << host << " is "
+               << (is_open
+                       ? "open.\n"
+                       : "closed, unreachable, or the connection timed out.\n")
+               << std::flush;
+  }
+  c.report(records);
   return 0;
 }
 

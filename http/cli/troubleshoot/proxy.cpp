@@ -62,6 +62,8 @@ int troubleshoot_upstreams(call& c) {
   std::vector<std::string> ips;
   for (const auto& [id, listener] : upstream_listeners(config_dump))
     (parse_ip_address(id) ? ips : ids).push_back(id);
+  c.report(
+      {{"EnvoyIDs", json::value_from(ids)}, {"IPs", json::value_from(ips)}});
   auto list = [&](const std::string& title, const auto& items) {
     c.say("==> " + title + " (" + std::to_string(items.size()) + ")");
     for (const auto& item : items)
@@ -96,10 +98,15 @@ int troubleshoot_proxy(call& c) {
       return c.refuse(ok.failure().text);
   std::chrono::nanoseconds now =
       std::chrono::system_clock::now().time_since_epoch();
+  auto findings = diagnose_upstream(envoy, upstream_id, now.count());
+  json::array records;
+  for (const auto& [message, remedy] : findings)
+    records.push_back(
+        {{"Passed", remedy.empty()}, {"Message", message}, {"Remedy", remedy}});
+  c.report(records);
   c.say("==> Validation");
   bool all_passed = true;
-  for (const auto& [message, remedy] :
-       diagnose_upstream(envoy, upstream_id, now.count())) {
+  for (const auto& [message, remedy] : findings) {
     c.say((remedy.empty() ? " \u2713 " : " ! ") + printable(message));
     if (!remedy.empty()) {
       c.say("   -> " + remedy);
