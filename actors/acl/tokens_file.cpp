@@ -112,7 +112,8 @@ status persist_token(const agent_config& config, std::string own_tokens::*slot,
 }
 
 own_tokens reload_tokens(own_tokens active, const agent_config& previous,
-                         const agent_config& current) {
+                         const agent_config& current,
+                         std::vector<std::string>& overridden) {
   auto before = configured_tokens(previous.acl);
   auto after = configured_tokens(current.acl);
   auto persisted = with_persisted_tokens({}, current);
@@ -124,6 +125,7 @@ own_tokens reload_tokens(own_tokens active, const agent_config& previous,
       log::warn("agent: a persisted ACL token overrides the changed setting; "
                 "use 'praetor acl set-agent-token' to replace it: type={}",
                 name);
+      overridden.emplace_back(name);
       continue;
     }
     active.*slot = after.*slot;

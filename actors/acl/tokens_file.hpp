@@ -18,7 +18,8 @@ status persist_token(const agent_config& config, std::string own_tokens::*slot,
 /// Replaces the tokens whose setting has changed, unless a persisted token
 /// overrides the setting. Other tokens that were set through the API remain.
 own_tokens reload_tokens(own_tokens active, const agent_config& previous,
-                         const agent_config& current);
+                         const agent_config& current,
+                         std::vector<std::string>& overridden);
 
 /// Reads the index that an operator has written into `acl-bootstrap-reset`, to
 /// get a first token once more; 0: none. The file goes when it is the right

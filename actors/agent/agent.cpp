@@ -9,6 +9,8 @@
 #include "http/records/proxies.hpp"
 #include "http/replies.hpp"
 
+#include <fmt/ranges.h>
+
 namespace praetor::actors {
 namespace {
 
@@ -218,15 +220,12 @@ struct call_handler {
   agent_reply operator()(const http::agent::list_services& asked) {
     return answer_now(self, http::render_local_services(
                                 state().local, state().node.datacenter,
-                                asked.filter, who, pretty));
+                                asked.filter, {who, token}, pretty));
   }
   agent_reply operator()(const http::agent::list_checks& asked) {
-    std::map<std::string, int> exposed_ports;
-    for (auto& [id, exposed] : state().exposed_checks)
-      exposed_ports[id] = exposed.path.listener_port;
     return answer_now(self,
-                      http::render_local_checks(state().local, exposed_ports,
-                                                asked.filter, who, pretty));
+                      http::render_local_checks(state().local, asked.filter,
+                                                {who, token}, pretty));
   }
 
   agent_reply operator()(const http::agent::get_service& asked) {
@@ -251,13 +250,16 @@ struct call_handler {
     auto needs_restart = state().context->on_reload();
     if (!needs_restart)
       return answer_now(self, error_reply(500, needs_restart.failure().text));
-    apply_reloaded_config(self); // the caller's next request needs the tokens
+    // Applied at once, because the caller's next request needs the tokens.
+    auto overridden_tokens = apply_reloaded_config(self);
     auto response = std::make_shared<http::rendered>(*http::empty_reply(200));
-    std::string keys;
-    for (auto& key : *needs_restart)
-      keys += (keys.empty() ? "" : ", ") + key;
-    if (!keys.empty())
-      response->headers.push_back({"X-Praetor-Restart-Required", keys});
+    auto report = [&](const char* header, const auto& names) {
+      if (!names.empty())
+        response->headers.push_back(
+            {header, fmt::to_string(fmt::join(names, ", "))});
+    };
+    report("X-Praetor-Restart-Required", *needs_restart);
+    report("X-Praetor-Overridden-Tokens", overridden_tokens);
     return answer_now(self, response);
   }
   agent_reply operator()(const http::agent::leave&) {

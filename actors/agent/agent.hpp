@@ -31,6 +31,7 @@ struct proxy_defaults {
   bool is_poll_scheduled = false;
   bool is_query_pending = false;
   modify_index fetched_index = 0;
+  modify_index merged_index = 0; // of the entries that the proxies reflect
   std::optional<model::config_entry_list> fetched_entries;
 };
 
@@ -152,7 +153,8 @@ agent_reply set_token(agent_ptr self, const http::agent::set_token& asked);
 agent::tokens tokens_of(const agent_context& context);
 
 /// Applies the tokens and bootstrap entries of a reloaded configuration, once.
-void apply_reloaded_config(agent_ptr self);
+/// Returns the types of the changed tokens that a persisted token overrides.
+std::vector<std::string> apply_reloaded_config(agent_ptr self);
 
 // -- defaults.cpp: central service configuration -----------------------------
 

@@ -96,8 +96,12 @@ void expose_checks(agent_ptr self) {
   for (auto& [id, one] : now)
     if (auto old = before.extract(id); old.empty() || old.mapped() != one)
       start_checker(self, id);
-  for (auto& [id, one] : before)
+  for (auto& [id, exposed] : now)
+    state.core.set_exposed_port(id, exposed.path.listener_port);
+  for (auto& [id, exposed] : before) {
+    state.core.set_exposed_port(id, 0);
     start_checker(self, id);
+  }
 }
 
 model::packed_definition as_probed(const agent_state& state,

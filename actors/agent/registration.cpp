@@ -19,16 +19,18 @@ status take_services(agent_ptr self, const local_definitions& wanted) {
 
 } // namespace
 
-void apply_reloaded_config(agent_ptr self) {
+std::vector<std::string> apply_reloaded_config(agent_ptr self) {
   auto& context = *self->state.context;
   auto current = context.current_config();
   auto previous = std::exchange(self->state.applied_config, current);
   if (previous == current)
-    return;
+    return {};
+  std::vector<std::string> overridden;
   context.tokens->set(
-      reload_tokens(*context.tokens->now(), *previous, *current));
+      reload_tokens(*context.tokens->now(), *previous, *current, overridden));
   self->state.core.set_tokens(tokens_of(context));
   bootstrap_mesh(self, context);
+  return overridden;
 }
 
 bool take_definitions(agent_ptr self, const local_definitions& wanted) {

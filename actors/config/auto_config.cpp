@@ -33,7 +33,11 @@ status check_auto_config_server(agent_config& config) {
         "auto_config.authorization.static.claim_assertions is empty, so every "
         "valid intro token is accepted for every node name");
   auto verifier = make_intro_verifier(authorization);
-  return verifier ? status() : verifier.failure();
+  if (!verifier)
+    return verifier.failure();
+  config.intro_verifier =
+      std::make_shared<const http::jwt_settings>(*std::move(verifier));
+  return {};
 }
 
 status expand_server_addresses(std::vector<std::string>& addresses) {

@@ -6,7 +6,6 @@
 #include "actors/certificates/keeper.hpp"
 #include "actors/certificates/signer.hpp"
 #include "actors/config/auto_config_data.hpp"
-#include "actors/config/intro_token.hpp"
 #include "actors/node/auto_config_server.hpp"
 #include "actors/node/parts.hpp"
 #include "http/pki/maker.hpp"
@@ -155,12 +154,9 @@ void node::parts::spawn_signer() {
 
 void node::parts::spawn_auto_config_server(
     const certificate_signer_parts& signing) {
-  auto& authorization = config.tls.auto_config.authorization;
-  if (!authorization.enabled)
+  if (!config.intro_verifier)
     return;
   auto* first = loops.front().get();
-  auto verifier = make_intro_verifier(authorization);
-  PRAETOR_ASSERT(verifier.has_value()); // checked with the configuration
   // A second signer, for agents that have an intro token and no ACL token.
   auto without_acls = std::make_shared<certificate_signer_parts>(signing);
   without_acls->rights.access = nullptr;
@@ -168,7 +164,7 @@ void node::parts::spawn_auto_config_server(
   auto setup = std::make_shared<auto_config_server_parts>();
   setup->config = config;
   setup->tls = [this] { return certificates.settings(); };
-  setup->verifier = *std::move(verifier);
+  setup->verifier = *config.intro_verifier;
   setup->caller = caf::actor_cast<api_caller_actor>(access.caller);
   setup->signer = io::spawn_main(system, first, certificate_signer,
                                  std::move(without_acls));

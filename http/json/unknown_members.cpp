@@ -34,7 +34,6 @@ constexpr auto unsupported_members = std::to_array<unsupported_member>({
     {"LocalServicePorts", lacks_mesh_ports},
     {"CentrallyConfigured",
      "Only config entries configure upstreams centrally"},
-    {"ExposedPort", "The agent assigns this port (see Proxy.Expose.Checks)"},
 });
 
 } // namespace

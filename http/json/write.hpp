@@ -149,9 +149,6 @@ void write_node_service(json_writer& json, const model::service& service);
 void write_agent_service(json_writer& json, const model::service& service,
                          std::string_view content_hash = {},
                          std::string_view datacenter = {});
-/// The form of /v1/agent/checks, with what only the agent knows of a check.
-void write_agent_check(json_writer& json, const model::check& check,
-                       span interval, span timeout, int exposed_port);
 /// The form of checks in /v1/agent/health, whose definition is always blank.
 void write_agent_health_check(json_writer& json, const model::check& check);
 /// The results of a transaction have null where there are no tags.

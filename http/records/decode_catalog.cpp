@@ -1,7 +1,9 @@
 #include "http/json/field_reader.hpp"
+#include "http/json/field_writer.hpp"
 #include "http/records/decode_parts.hpp"
 #include "http/records/later_records.hpp"
 #include "protocol/model/filter/filter_json.hpp"
+#include "protocol/model/later_json.hpp"
 #include "protocol/model/metadata.hpp"
 #include "protocol/model/record_fields.hpp"
 
@@ -10,14 +12,44 @@ namespace {
 
 namespace bj = boost::json;
 
-// The parts of a check's definition that only tell its type.
+// Parts of a check's definition for external monitors. As in Consul, no agent
+// runs a check that was registered in the catalog.
 struct probe_kinds {
   std::string alias_node;
   std::string alias_service;
   std::string docker;
   std::vector<std::string> args;
   span ttl{};
+  std::string shell;
+  int output_max_size = 0;
 };
+
+void store_probe_kinds(const probe_kinds& kinds, model::check_spec& spec) {
+  auto store = [&](std::string_view name, const auto& value) {
+    if (field_writer::is_blank(value))
+      return;
+    std::string text;
+    json_writer json(text);
+    field_writer{json}.value(value);
+    model::set_later_member(spec.later_json, name, text);
+  };
+  store("OutputMaxSize", std::max(kinds.output_max_size, 0));
+  store("ScriptArgs", kinds.args);
+  store("DockerContainerID", kinds.docker);
+  store("Shell", kinds.shell);
+  store("AliasNode", kinds.alias_node);
+  store("AliasService", kinds.alias_service);
+  store("TTL", model::counted_span{kinds.ttl});
+}
+
+bool read_check_timing(json_field& f, std::string_view name, span& duration) {
+  if (!f.is(name))
+    return false;
+  if (!f.empty(name))
+    if (auto ok = read_duration(f.value(), duration); !ok)
+      f.errors().end(std::string(name) + ": " + ok.failure().text);
+  return true;
+}
 
 const char* type_of(const model::check_spec& what, const probe_kinds& kinds) {
   bool repeated = what.interval > span{};
@@ -38,6 +70,8 @@ const char* type_of(const model::check_spec& what, const probe_kinds& kinds) {
     return "udp";
   if (has_target("H2PING"))
     return "h2ping";
+  if (has_target("OSService"))
+    return "os_service";
   if (!kinds.alias_node.empty() || !kinds.alias_service.empty())
     return "alias";
   if (!kinds.docker.empty() && repeated)
@@ -52,8 +86,8 @@ struct definition_durations {
   const bj::value* ttl = nullptr;
 };
 
-// By hand, because durations are read when all fields have been seen, and most
-// fields only tell the type. Under the catalogue's rules a number is
+// By hand, because durations are read when all fields have been seen.
+// Under the catalogue's rules a number is
 // nanoseconds too. Unknown fields are ignored here, though nowhere around.
 bool definition(json_field& f, parts::dialect spelling, model::check_spec& out,
                 probe_kinds& kinds) {
@@ -61,8 +95,6 @@ bool definition(json_field& f, parts::dialect spelling, model::check_spec& out,
                     decode_errors& errors) {
     definition_durations text;
     definition_durations other; // spelled so in transactions alone
-    std::string shell;
-    int output_max_size = 0;
     read_object(value, place, errors, unknown::ignored, [&](json_field& g) {
       if (g.is("SessionName") && !g.empty("SessionName"))
         errors.end("Invalid field: \"SessionName\" - praetor does not support "
@@ -79,10 +111,10 @@ bool definition(json_field& f, parts::dialect spelling, model::check_spec& out,
              g.later("DeregisterCriticalServiceAfterDuration",
                      other.deregister_after) ||
              g.later("TTL", text.ttl) ||
-             g.integer("OutputMaxSize", output_max_size) ||
+             g.integer("OutputMaxSize", kinds.output_max_size) ||
              g.strings("ScriptArgs", kinds.args) ||
              g.string("DockerContainerID", kinds.docker) ||
-             g.string("Shell", shell) ||
+             g.string("Shell", kinds.shell) ||
              g.string("AliasNode", kinds.alias_node) ||
              g.string("AliasService", kinds.alias_service) ||
              take_later(g, later_record::check, out.later_json);
@@ -101,6 +133,7 @@ bool definition(json_field& f, parts::dialect spelling, model::check_spec& out,
     duration(text.deregister_after, other.deregister_after,
              out.deregister_after);
     duration(text.ttl, nullptr, kinds.ttl);
+    store_probe_kinds(kinds, out);
   };
   return parts::opaque(f, "Definition", "structs.HealthCheckDefinition",
                        fields);
@@ -167,13 +200,22 @@ void parts::health_check(const bj::value& value, const json_place& place,
                          decode_errors& errors, dialect spelling,
                          model::check& out) {
   probe_kinds kinds;
+  span interval{};
+  span timeout{};
+  int exposed_port = 0;
   bool in_transaction = spelling == dialect::transaction;
   read_object(value, place, errors, unknown::refused, [&](json_field& f) {
     catalog_reader reader{{f}, spelling, nullptr, &kinds};
     describe(reader, out);
-    return reader.found || f.empty("Interval") || f.empty("Timeout") ||
+    return reader.found || read_check_timing(f, "Interval", interval) ||
+           read_check_timing(f, "Timeout", timeout) || f.empty("ExposedPort") ||
+           f.integer("ExposedPort", exposed_port) ||
            (in_transaction && default_namespace(f));
   });
+  if (exposed_port < 0 || exposed_port > UINT16_MAX)
+    errors.end("ExposedPort must be from 0 to 65535");
+  set_check_timing(out, interval, timeout);
+  set_exposed_port(out, exposed_port);
   if (out.status.empty())
     out.status = model::check_status::critical;
   // A transaction keeps the type that it was given, and finds none.

@@ -3,6 +3,8 @@
 
 #include "http/json/field_writer.hpp"
 #include "http/json/read.hpp"
+#include "protocol/model/filter/filter_json.hpp"
+#include "protocol/model/later_json.hpp"
 #include "protocol/model/record_fields.hpp"
 
 namespace praetor::http {
@@ -55,6 +57,27 @@ void agent_upstreams(json_writer& json, const std::string& upstreams) {
   json.end_array();
 }
 
+void write_check_members(json_writer& json,
+                         const model::json_member_list& members,
+                         bool of_check) {
+  for (auto& [name, value] : members)
+    if (model::is_check_level_member(name) == of_check) {
+      json.key_text(name);
+      // Stored text is not trusted to be valid JSON.
+      if (value.starts_with('"'))
+        json.string(model::json_scalar(value));
+      else if (auto parsed = parse_json(value))
+        write_value(json, *parsed);
+      else
+        json.null();
+    }
+}
+
+// Omits `later_json`, of which only a part belongs into the definition.
+struct check_spec_writer : field_writer {
+  void members(const std::string&) {}
+};
+
 // Writes what differs from place to place.
 struct catalog_writer : field_writer {
   bool has_null_tags = false; // where there are none
@@ -89,6 +112,19 @@ struct catalog_writer : field_writer {
   void field(const char (&name)[N], const model::service_proxy& proxy, blank) {
     json.key(name);
     write(proxy);
+  }
+  template <std::size_t N>
+  void field(const char (&name)[N], const model::check_spec& spec, blank) {
+    model::json_member_list later;
+    if (!spec.later_json.empty())
+      later = model::json_members(spec.later_json);
+    write_check_members(json, later, true);
+    json.key(name);
+    json.begin_object();
+    check_spec_writer fields{{json}};
+    describe(fields, spec);
+    write_check_members(json, later, false);
+    json.end_object();
   }
   template <std::size_t N, class T>
   void field(const char (&name)[N], const model::upstreams_text<T>& x, blank) {
@@ -269,17 +305,6 @@ void write_agent_service(json_writer& json, const model::service& service,
   if (!datacenter.empty())
     json.field("Datacenter", datacenter);
   fields.members(service.later_json);
-  json.end_object();
-}
-
-void write_agent_check(json_writer& json, const model::check& check,
-                       span interval, span timeout, int exposed_port) {
-  catalog_writer fields{{json}};
-  json.begin_object();
-  describe(fields, check);
-  fields.field("Interval", interval, blank::left_out);
-  fields.field("Timeout", timeout, blank::left_out);
-  fields.field("ExposedPort", exposed_port, blank::left_out);
   json.end_object();
 }
 

@@ -4,7 +4,9 @@
 #include "http/json/lenient_read.hpp"
 #include "http/json/members.hpp"
 #include "http/records/kept_later_fields.hpp"
+#include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/later_json.hpp"
 
 #include <set>
 
@@ -56,15 +58,38 @@ bool take(std::string_view name, const boost::json::value& value,
   std::string text;
   json_writer json(text);
   field_writer{json}.value(x);
-  if (text == "{}")
-    return true;
-  if (kept.empty()) {
-    kept = std::move(text);
-  } else {
-    kept.back() = ',';
-    kept.append(text, 1);
-  }
+  for (auto& [key, member] : model::json_members(text))
+    model::set_later_member(kept, key, member);
   return true;
+}
+
+// All that an agent stores in the definition of its own check.
+struct synced_check_fields {
+  span interval{};
+  span timeout{};
+  int exposed_port = 0;
+};
+void describe(lenient_reader& reader, synced_check_fields& fields) {
+  reader.field("Interval", fields.interval, model::blank::left_out);
+  reader.field("Timeout", fields.timeout, model::blank::left_out);
+  reader.field("ExposedPort", fields.exposed_port, model::blank::left_out);
+}
+
+template <class Fields>
+status check_encoded_fields(const std::string& record,
+                            const std::string& json) {
+  if (json.empty())
+    return {};
+  auto parsed = parse_json(json);
+  if (!parsed || !parsed->is_object())
+    return bad_input(record + ": the encoded fields are not a JSON object");
+  lenient_faults faults;
+  lenient_reader reader(parsed->get_object(), record, faults);
+  Fields fields;
+  describe(reader, fields);
+  reader.finish();
+  auto fault = faults.text();
+  return fault.empty() ? status() : bad_input(fault);
 }
 
 } // namespace
@@ -91,6 +116,22 @@ bool take_later(json_field& f, later_record of, std::string& kept) {
   if (!fault.empty())
     f.errors().end(std::move(fault));
   return true;
+}
+
+status check_later_fields(const model::catalog_register& command) {
+  auto ok =
+      check_encoded_fields<kept::later_node>("Node", command.node.later_json);
+  if (ok && command.service)
+    ok = check_encoded_fields<kept::later_service>("Service",
+                                                   command.service->later_json);
+  if (ok && command.service)
+    ok = check_encoded_fields<kept::later_proxy>(
+        "Proxy", command.service->proxy->later_json);
+  for (auto& check : command.checks)
+    if (ok)
+      ok = check_encoded_fields<synced_check_fields>(
+          "Check", check.definition->later_json);
+  return ok;
 }
 
 void settle_port(model::service& service) {

@@ -1,10 +1,10 @@
 #pragma once
 
-// Fields that later releases of Consul gave to nodes, services and checks, and
-// that nobody here acts on: they are kept for those who read them.
+// Decodes and validates the fields that Consul added to nodes, services and
+// checks after 1.8, which records store in `later_json`.
 
 #include "http/json/read.hpp"
-#include "protocol/model/records.hpp"
+#include "protocol/model/command.hpp"
 
 #include <string>
 
@@ -17,6 +17,10 @@ enum class later_record : unsigned char { node, service, proxy, check };
 bool take_later(std::string_view name, const boost::json::value& value,
                 later_record of, std::string& kept, std::string& fault);
 bool take_later(json_field& f, later_record of, std::string& kept);
+
+/// Checks the names and types in a command that another agent has encoded.
+/// Responses repeat these members, so an unknown one could override any field.
+status check_later_fields(const model::catalog_register& command);
 
 /// Of a service with several ports, the default one is what DNS answers.
 void settle_port(model::service& service);

@@ -118,6 +118,10 @@ action agent_doctor(const call& c) {
   return ask(c, agent::doctor{});
 }
 
+action agent_metrics_stream(const call& c) {
+  return ask(c, agent::metrics{.is_stream = c.from.verb == method::get});
+}
+
 action agent_host(const call& c) {
   return ask(c, agent::host{});
 }
@@ -177,6 +181,7 @@ action agent_service(const call& c) {
   agent::get_service request;
   request.id = c.rest;
   request.hash = c.from.query_value("hash");
+  request.as_registered = c.from.has_query("as-registered");
   request.wait = std::get<read_options>(waiting).wait;
   return ask(c, std::move(request));
 }

@@ -2,6 +2,7 @@
 
 #include "http/json/read.hpp"
 #include "http/records/encode_coordinate.hpp"
+#include "protocol/model/later_json.hpp"
 
 namespace praetor::http {
 namespace {
@@ -189,12 +190,11 @@ void write_schemas(json_writer& json) {
            R"("Removed":{"type":"array"},"Changed":{"type":"array"}},)"
            R"("required":["Complete","Removed","Changed"]})");
   write_schema(json, "Node", full_node(), {}, show);
-  write_schema(json, "HealthCheck", full_check(), {}, show);
-  write_schema(json, "AgentCheck", full_check(), {},
-               [](json_writer& to, const model::check& check) {
-                 int extra = check == model::check{} ? 0 : 1;
-                 write_agent_check(to, check, span(extra), span(extra), extra);
-               });
+  auto check = full_check();
+  set_check_timing(check, span(1), span(1));
+  set_exposed_port(check, 1);
+  write_schema(json, "HealthCheck", check, {}, show);
+  write_schema(json, "AgentCheck", check, {}, show);
   write_schema(json, "Session", full_session(), {},
                [](json_writer& to, const model::session& one) {
                  write(to, one, !one.node_checks.empty());

@@ -58,6 +58,7 @@ action agent_self(const call& c);
 action agent_version(const call& c);
 action agent_members(const call& c);
 action agent_metrics(const call& c);
+action agent_metrics_stream(const call& c);
 action agent_dns(const call& c);
 action agent_doctor(const call& c);
 action agent_host(const call& c);

@@ -1,6 +1,7 @@
 #include "protocol/agent/core.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/model/later_json.hpp"
 
 namespace praetor::agent {
 
@@ -252,6 +253,17 @@ bool core::merge_proxy(const std::string& id, model::service_proxy merged) {
 }
 
 // -- checks -------------------------------------------------------------------
+
+void core::set_exposed_port(const std::string& check_id, int port) {
+  auto found = local_.checks.find(check_id);
+  if (found == local_.checks.end())
+    return;
+  auto& record = found->second.record;
+  auto before = record.definition;
+  model::set_exposed_port(record, port);
+  if (record.definition != before)
+    tell(task_kind::check, check_id);
+}
 
 void core::on_status(const std::string& id, const std::string& status,
                      const std::string& output, waiter whose) {

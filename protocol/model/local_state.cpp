@@ -1,6 +1,7 @@
 #include "protocol/model/local_state.hpp"
 
 #include "protocol/base/ip_address.hpp"
+#include "protocol/model/later_json.hpp"
 #include "protocol/model/query.hpp"
 
 #include <algorithm>
@@ -49,6 +50,7 @@ check make_record(const check_definition& definition, const std::string& node,
   record.name = definition.name;
   record.notes = definition.notes;
   record.type = kind_of(definition);
+  set_check_timing(record, definition.interval, definition.timeout);
   if (!definition.status.empty())
     record.status = definition.status;
   if (owner) {

@@ -61,8 +61,8 @@ void start_exec_job(user_events_ptr self, const model::user_event& event) {
 http::rendered_ptr
 event_list_response(const user_events_state& state,
                     const authorized<http::agent::list_events>& call) {
-  return http::render_user_events(state.events, call.request.name, call.rights,
-                                  call.pretty);
+  return http::render_user_events(state.events, call.request.name,
+                                  {call.rights, call.token}, call.pretty);
 }
 
 bool must_block(const user_events_state& state,

@@ -3,6 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/member_tags.hpp"
 #include "actors/gossip/service.hpp"
+#include "http/records/agent/list_filter.hpp"
 #include "http/records/agent/members.hpp"
 
 namespace praetor::actors {
@@ -23,11 +24,10 @@ int serf_status_number(gossip::member_status status) {
 }
 
 std::vector<model::member> readable_members(const gossip_members& pool,
-                                            const model::rights& rights) {
+                                            http::acl_list_filter& acls) {
   std::vector<model::member> members;
   for (auto& [name, member] : pool.members)
-    if (!rights ||
-        rights->allows(model::resource::node, name, model::access::read))
+    if (acls.may_read(model::resource::node, name))
       members.push_back(
           {name, member.at.host, member.at.port,
            gossip::unpack_tags(member.tags).value_or(gossip::tag_map()),
@@ -82,8 +82,10 @@ void list_members(caf::scheduled_actor* self, const agent_context& context,
   request(self, prober, at::read::value)
       .then(
           [call, respond](const gossip_members_ptr& pool) {
-            respond(http::render_members(readable_members(*pool, call.rights),
-                                         call.request.filter, call.pretty));
+            http::acl_list_filter acls(call.rights, call.token);
+            auto members = readable_members(*pool, acls);
+            respond(acls.with_header(http::render_members(
+                members, call.request.filter, call.pretty)));
           },
           respond_with_error(self, respond));
 }

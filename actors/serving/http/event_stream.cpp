@@ -18,11 +18,6 @@ struct event_subscribers {
 };
 thread_local event_subscribers loop_subscribers;
 
-bool is_metrics_stream(const http::request& query) {
-  return query.path == "/v1/agent/metrics/stream" &&
-         query.verb == http::method::get;
-}
-
 // Repeating the request authorizes its token again for each summary.
 void schedule_next_summary(http_session_ptr self, const http::request& query) {
   auto& time = *self->state.services->time;
@@ -36,6 +31,7 @@ void schedule_next_summary(http_session_ptr self, const http::request& query) {
 void begin_event_stream(http_session_state& state,
                         const http::rendered& first) {
   ++loop_subscribers.count;
+  state.is_stream_periodic = first.is_periodic;
   http::response head;
   head.headers = {{"Content-Type", first.content_type},
                   {"Cache-Control", "no-cache"},
@@ -72,10 +68,8 @@ void end_event_stream(http_session_state& state) {
   state.activity.emplace<awaiting_request>();
 }
 
-bool is_stream_part(const http::request& query,
-                    const http::rendered& response) {
-  return response.content_type == http::event_stream ||
-         (response.status == 200 && is_metrics_stream(query));
+bool is_stream_part(const http::rendered& response) {
+  return response.content_type == http::event_stream || response.is_periodic;
 }
 
 void send_events(http_session_ptr self, const http::request& query,
@@ -84,7 +78,7 @@ void send_events(http_session_ptr self, const http::request& query,
   auto& state = self->state;
   if (response.status != 200) {
     end_event_stream(state);
-    if (!is_metrics_stream(query))
+    if (!state.is_stream_periodic)
       state.connection->stream(
           http::error_event(response.body ? std::string_view(*response.body)
                                           : std::string_view()));
@@ -94,7 +88,7 @@ void send_events(http_session_ptr self, const http::request& query,
     begin_event_stream(state, response);
   // Sharing the body keeps it counted in `unsent_answers` until it is written.
   state.connection->stream_shared(response.body);
-  if (is_metrics_stream(query)) {
+  if (response.is_periodic) {
     state.connection->stream("\n");
     return schedule_next_summary(self, query);
   }

@@ -9,7 +9,7 @@
 namespace praetor::actors {
 
 /// True for server-sent events, and for a summary of the metrics stream.
-bool is_stream_part(const http::request& query, const http::rendered& response);
+bool is_stream_part(const http::rendered& response);
 
 /// Sends `response`, the result of the active request `query`, and prepares the
 /// next query. An error response closes the stream; SSE clients reconnect.

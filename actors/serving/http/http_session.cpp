@@ -74,7 +74,7 @@ void complete_request(http_session_ptr self, const http::rendered_ptr& response,
     log::debug("agent.http: Request finished: method={} url={} from={}",
                completed->method_text, completed->target,
                state.stream->peer_address());
-  if (active.continues_event_stream || is_stream_part(*completed, *response))
+  if (active.continues_event_stream || is_stream_part(*response))
     return send_events(self, *completed, *response, source);
   state.activity.emplace<awaiting_request>();
   state.connection->respond(http::finish(
@@ -88,7 +88,7 @@ void send_response(http_session_ptr self, const http::rendered_ptr& response,
                    bool matched = true) {
   auto& active = self->state.active();
   if (!matched || !takes_long_to_compress(*active.request, *response) ||
-      is_stream_part(*active.request, *response))
+      is_stream_part(*response))
     return complete_request(self, response, source, matched);
   drop_accepted_codings(*active.request);
   if (auto cached = find_compressed(*response))

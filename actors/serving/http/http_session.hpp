@@ -95,6 +95,7 @@ struct http_session_state {
   std::unique_ptr<io::byte_stream> stream;
   std::unique_ptr<http::connection> connection;
   connection_phase phase = connection_phase::open;
+  bool is_stream_periodic = false; // else a stream has server-sent events
   session_activity activity;
   /// Incremented for each `active_request` and each `authorizing_body`.
   std::uint64_t request_id = 0;

@@ -3,6 +3,7 @@
 #include "actors/raft/leader_requests.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rate_limiter.hpp"
+#include "http/records/later_records.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -147,6 +148,11 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
     call->answer(denial);
     return promise;
   }
+  if (auto* registration = std::get_if<model::catalog_register>(&logged->what))
+    if (auto ok = http::check_later_fields(*registration); !ok) {
+      refuse(*call, ok.failure());
+      return promise;
+    }
   auto write = std::make_shared<http::write_action>();
   write->command = logged->what;
   write->token = credentials.token;

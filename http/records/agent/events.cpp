@@ -33,21 +33,20 @@ rendered_ptr render_user_event(const model::user_event& event, bool pretty) {
 }
 
 rendered_ptr render_user_events(const model::event_buffer& events,
-                                const std::string& name,
-                                const model::rights& rights, bool pretty) {
+                                const std::string& name, acl_list_filter acls,
+                                bool pretty) {
   std::string body;
   json_writer json(body, pretty);
   json.begin_array();
   for (auto* event : events.find(name))
-    if (!rights || rights->allows(model::resource::event, event->name,
-                                  model::access::read))
+    if (acls.may_read(model::resource::event, event->name))
       write_user_event(json, *event);
   json.end_array();
   auto response =
       std::make_shared<rendered>(*json_reply(std::move(body), pretty));
   response->headers.push_back(
       {"X-Consul-Index", std::to_string(events.index(name))});
-  return response;
+  return acls.with_header(response);
 }
 
 } // namespace praetor::http

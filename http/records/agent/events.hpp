@@ -3,15 +3,16 @@
 // Responses of /v1/event/fire and /v1/event/list.
 
 #include "http/action.hpp"
+#include "http/records/agent/list_filter.hpp"
 
 namespace praetor::http {
 
 rendered_ptr render_user_event(const model::user_event& event, bool pretty);
 
 /// Lists the events with this name, or all events if `name` is empty. Omits
-/// those that `rights` may not read; null rights mean that ACLs are disabled.
+/// those that the caller may not read; null rights mean that ACLs are disabled.
 rendered_ptr render_user_events(const model::event_buffer& events,
-                                const std::string& name,
-                                const model::rights& rights, bool pretty);
+                                const std::string& name, acl_list_filter acls,
+                                bool pretty);
 
 } // namespace praetor::http

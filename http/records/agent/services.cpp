@@ -10,17 +10,11 @@
 namespace praetor::http {
 namespace {
 
-bool may_read_service(const model::rights& rights, const std::string& name) {
-  return !rights ||
-         rights->allows(model::resource::service, name, model::access::read);
-}
-
 // A service check requires service:read, and a node check node:read.
-bool may_read_check(const model::rights& rights, const model::check& check) {
-  if (!check.service_name.empty())
-    return may_read_service(rights, check.service_name);
-  return !rights ||
-         rights->allows(model::resource::node, check.node, model::access::read);
+bool may_read_check(acl_list_filter& acls, const model::check& check) {
+  return check.service_name.empty()
+             ? acls.may_read(model::resource::node, check.node)
+             : acls.may_read(model::resource::service, check.service_name);
 }
 
 std::string fnv1a_hex(std::string_view text) {
@@ -104,7 +98,7 @@ rendered_ptr render_unknown_service(const agent::health_by_id& query,
 rendered_ptr render_local_services(const model::local_state& local,
                                    std::string_view datacenter,
                                    const std::string& filter,
-                                   const model::rights& rights, bool pretty) {
+                                   acl_list_filter acls, bool pretty) {
   auto expression = model::parse_filter(
       filter, model::record_kind::node_service, compile_pattern);
   if (!expression)
@@ -114,21 +108,19 @@ rendered_ptr render_local_services(const model::local_state& local,
   json.begin_object();
   for (auto& [id, registration] : local.services) {
     auto& service = registration.definition.service;
-    if (!model::matches(*expression, service) ||
-        !may_read_service(rights, service.name))
+    if (!acls.may_read(model::resource::service, service.name) ||
+        !model::matches(*expression, service))
       continue;
     json.key_text(service.id);
     write_agent_service(json, service, {}, datacenter);
   }
   json.end_object();
-  return json_reply(std::move(body), pretty);
+  return acls.with_header(json_reply(std::move(body), pretty));
 }
 
-rendered_ptr
-render_local_checks(const model::local_state& local,
-                    const std::map<std::string, int>& exposed_ports,
-                    const std::string& filter, const model::rights& rights,
-                    bool pretty) {
+rendered_ptr render_local_checks(const model::local_state& local,
+                                 const std::string& filter,
+                                 acl_list_filter acls, bool pretty) {
   auto expression =
       model::parse_filter(filter, model::record_kind::check, compile_pattern);
   if (!expression)
@@ -137,19 +129,14 @@ render_local_checks(const model::local_state& local,
   json_writer json(body, pretty);
   json.begin_object();
   for (auto& [id, check] : local.checks) {
-    if (!model::matches(*expression, check.record) ||
-        !may_read_check(rights, check.record))
+    if (!may_read_check(acls, check.record) ||
+        !model::matches(*expression, check.record))
       continue;
-    auto record = check.record;
-    record.definition = {}; // Consul leaves it empty in this endpoint
-    json.key_text(record.id);
-    auto definition = check.definition.open();
-    auto exposed = exposed_ports.find(id);
-    write_agent_check(json, record, definition.interval, definition.timeout,
-                      exposed == exposed_ports.end() ? 0 : exposed->second);
+    json.key_text(check.record.id);
+    write(json, check.record);
   }
   json.end_object();
-  return json_reply(std::move(body), pretty);
+  return acls.with_header(json_reply(std::move(body), pretty));
 }
 
 std::string service_content_hash(const model::service& service) {

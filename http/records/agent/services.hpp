@@ -3,24 +3,23 @@
 // Responses of the agent API about locally registered services and checks.
 
 #include "http/action.hpp"
+#include "http/records/agent/list_filter.hpp"
 #include "protocol/model/local_state.hpp"
 
 namespace praetor::http {
 
-/// GET /v1/agent/services: the services that match `filter` and that `rights`
-/// may read. Null rights mean that ACLs are disabled.
+/// GET /v1/agent/services: the services that match `filter` and that the caller
+/// may read.
 rendered_ptr render_local_services(const model::local_state& local,
                                    std::string_view datacenter,
                                    const std::string& filter,
-                                   const model::rights& rights, bool pretty);
+                                   acl_list_filter acls, bool pretty);
 
-/// GET /v1/agent/checks: the checks that match `filter` and that `rights` may
-/// read. Null rights mean that ACLs are disabled.
-rendered_ptr
-render_local_checks(const model::local_state& local,
-                    const std::map<std::string, int>& exposed_ports,
-                    const std::string& filter, const model::rights& rights,
-                    bool pretty);
+/// GET /v1/agent/checks: the checks that match `filter` and that the caller may
+/// read.
+rendered_ptr render_local_checks(const model::local_state& local,
+                                 const std::string& filter,
+                                 acl_list_filter acls, bool pretty);
 
 /// The `ContentHash` of a service, which hash-based blocking queries wait on.
 std::string service_content_hash(const model::service& service);

@@ -244,11 +244,11 @@ TEST_CASE("errors of a registration are worded as in Go") {
 
 TEST_CASE("what later clients always send passes while it is empty") {
   auto check = [](std::string_view more) {
-    return R"({"Check":{"ExposedPort":)" + std::string(more) + "}}";
+    return R"({"Check":{"PeerName":)" + std::string(more) + "}}";
   };
-  CHECK(read_catalog_registration(check("0")));
-  CHECK(trouble(read_catalog_registration(check("1")))
-            .starts_with(R"(json: unknown field "ExposedPort" - )"));
+  CHECK(read_catalog_registration(check(R"("")")));
+  CHECK(trouble(read_catalog_registration(check(R"("a")")))
+            .starts_with(R"(json: unknown field "PeerName" - )"));
   auto query = [](std::string_view more) {
     return R"({"Service":{"Failover":{"Targets":)" + std::string(more) + "}}}";
   };

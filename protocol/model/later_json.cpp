@@ -1,0 +1,46 @@
+#include "protocol/model/later_json.hpp"
+
+#include "protocol/base/assert.hpp"
+#include "protocol/base/duration.hpp"
+#include "protocol/model/filter/filter_json.hpp"
+
+namespace praetor::model {
+
+void set_later_member(std::string& object, std::string_view name,
+                      std::string_view json) {
+  PRAETOR_ASSERT(!name.empty());
+  PRAETOR_ASSERT(name.find('"') == std::string_view::npos);
+  std::string edited;
+  auto append = [&](std::string_view key, std::string_view value) {
+    edited.append(edited.empty() ? "{\"" : ",\"")
+        .append(key)
+        .append("\":")
+        .append(value);
+  };
+  for (const auto& [key, value] : json_members(object))
+    if (key != name)
+      append(key, value);
+  if (!json.empty())
+    append(name, json);
+  object = edited.empty() ? edited : edited + '}';
+}
+
+bool is_check_level_member(std::string_view name) {
+  return name == "Interval" || name == "Timeout" || name == "ExposedPort";
+}
+
+void set_check_timing(check& record, span interval, span timeout) {
+  auto definition = record.definition.edit();
+  for (auto [name, duration] :
+       {std::pair("Interval", interval), std::pair("Timeout", timeout)})
+    set_later_member(
+        definition->later_json, name,
+        duration == span{} ? "" : '"' + format_duration(duration) + '"');
+}
+
+void set_exposed_port(check& record, int port) {
+  set_later_member(record.definition.edit()->later_json, "ExposedPort",
+                   port == 0 ? "" : std::to_string(port));
+}
+
+} // namespace praetor::model

@@ -1,0 +1,24 @@
+#pragma once
+
+// Edits the `later_json` of catalog records.
+
+#include "protocol/model/records.hpp"
+
+namespace praetor::model {
+
+/// Replaces a member of a compact JSON object, or removes it if `json` is
+/// empty. An object without members is the empty string. Names must need no
+/// escapes.
+void set_later_member(std::string& object, std::string_view name,
+                      std::string_view json);
+
+/// Interval, Timeout and ExposedPort of a check are stored with its definition,
+/// where earlier releases preserve them. The API shows them in the check
+/// itself.
+bool is_check_level_member(std::string_view name);
+
+/// A zero value removes the field.
+void set_check_timing(check& record, span interval, span timeout);
+void set_exposed_port(check& record, int port);
+
+} // namespace praetor::model
