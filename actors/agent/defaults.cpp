@@ -40,16 +40,18 @@ private:
 
 bool needs_defaults(const agent_state& state) {
   return state.context->config().central_service_config &&
-         std::ranges::any_of(state.local.services, [](auto& entry) {
-           return http::takes_defaults(entry.second.definition.service);
-         });
+         !state.local.proxies.empty();
 }
 
-void merge_defaults(agent_ptr self, const model::entry_source& entries) {
+void merge_defaults(agent_ptr self, const model::entry_source& entries,
+                    modify_index index) {
+  bool is_merged =
+      std::exchange(self->state.defaults.merged_index, index) == index;
   bool changed = false;
   for (auto& id : self->state.local.proxies) {
     auto& registration = self->state.local.services.at(id);
-    if (!http::takes_defaults(registration.definition.service))
+    if (!http::takes_defaults(registration.definition.service) ||
+        (is_merged && registration.own_proxy))
       continue;
     auto service = registration.definition.service;
     if (registration.own_proxy)
@@ -92,6 +94,8 @@ void query_config_entries(agent_ptr self) {
   query.ticket = state.rng.next();
   query.node = state.local.node;
   query.method = "GET";
+  if (auto token = state.context->agent_token(); !token.empty())
+    query.headers = {{"X-Consul-Token", token}};
   query.target =
       "/v1/config/?index=" + std::to_string(state.defaults.fetched_index);
   request(self, state.context->cluster, at::call::value, std::move(query))
@@ -120,14 +124,16 @@ void follow_defaults(agent_ptr self) {
     return;
   if (context.config().server) {
     auto snapshot = context.published->state.newest();
-    merge_defaults(self, storage::mesh_of(*snapshot));
+    auto& mesh = storage::mesh_of(*snapshot);
+    merge_defaults(self, mesh, mesh.entries_changed());
     if (!std::exchange(state.defaults.is_poll_scheduled, true))
       context.time->remind(self, next_mesh_poll_delay(context),
                            at::defaults::value);
     return;
   }
   if (auto& entries = state.defaults.fetched_entries)
-    merge_defaults(self, fetched_entry_source(*entries));
+    merge_defaults(self, fetched_entry_source(*entries),
+                   state.defaults.fetched_index);
   query_config_entries(self);
 }
 

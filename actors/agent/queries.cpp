@@ -10,26 +10,37 @@ namespace praetor::actors {
 namespace {
 
 // The service as the API shows it; empty if it is not registered.
-std::optional<model::service> visible_service(const agent_state& state,
-                                              const std::string& id) {
-  auto found = state.local.services.find(id);
+std::optional<model::service>
+visible_service(const agent_state& state,
+                const http::agent::get_service& query) {
+  auto found = state.local.services.find(query.id);
   if (found == state.local.services.end())
     return std::nullopt;
-  return with_exposed_checks(state, found->second.definition.service);
+  auto& registration = found->second;
+  auto service = with_exposed_checks(state, registration.definition.service);
+  if (query.as_registered && registration.own_proxy) {
+    auto proxy = *registration.own_proxy;
+    // Only the agent knows the ports of exposed checks.
+    if (service.proxy != registration.definition.service.proxy)
+      proxy.expose_json = service.proxy->expose_json;
+    service.proxy = std::move(proxy);
+  }
+  return service;
 }
 
 bool is_service_unchanged(const agent_state& state,
                           const http::agent::get_service& query) {
-  auto service = visible_service(state, query.id);
+  auto service = visible_service(state, query);
   return service && http::service_content_hash(*service) == query.hash;
 }
 
 http::rendered_ptr service_response(const agent_state& state,
-                                    const std::string& id, bool pretty) {
-  auto service = visible_service(state, id);
+                                    const http::agent::get_service& query,
+                                    bool pretty) {
+  auto service = visible_service(state, query);
   return service ? http::render_local_service(*service, state.node.datacenter,
                                               pretty)
-                 : http::error_reply(404, "unknown service ID: " + id);
+                 : http::error_reply(404, "unknown service ID: " + query.id);
 }
 
 const char* xds_stream_status(const proxy_report& stream) {
@@ -47,7 +58,7 @@ agent_reply get_local_service(agent_ptr self,
                               bool pretty) {
   auto& state = self->state;
   if (query.hash.empty() || !is_service_unchanged(state, query))
-    return answer_now(self, service_response(state, query.id, pretty));
+    return answer_now(self, service_response(state, query, pretty));
   auto promise = answer_later(self);
   auto ticket = state.next_ticket++;
   auto timeout =
@@ -64,8 +75,7 @@ void wake_service_queries(agent_state& state) {
       ++entry;
       continue;
     }
-    query.promise.deliver(
-        service_response(state, query.request.id, query.pretty));
+    query.promise.deliver(service_response(state, query.request, query.pretty));
     state.context->time->cancel(query.timeout);
     entry = queries.erase(entry);
   }
@@ -74,8 +84,7 @@ void wake_service_queries(agent_state& state) {
 void on_service_query_timeout(agent_state& state, std::uint64_t ticket) {
   if (auto entry = state.service_queries.extract(ticket)) {
     auto& query = entry.mapped();
-    query.promise.deliver(
-        service_response(state, query.request.id, query.pretty));
+    query.promise.deliver(service_response(state, query.request, query.pretty));
   }
 }
 

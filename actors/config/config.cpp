@@ -115,7 +115,6 @@ void preset_dev_mode(config_draft& draft) {
   config.ui = true;
   config.log.level = "DEBUG";
   config.encryption.disable_keyring_file = true;
-  config.connect.enabled = true;
   config.ports.grpc = 8502;
   // One machine, one server: reach nobody by accident, and be ready at once.
   draft.addresses.bind = "127.0.0.1";

@@ -36,6 +36,13 @@ struct address_texts {
 struct setting;
 
 struct config_draft {
+  /// Sets the defaults that only agents with a loaded configuration have.
+  /// Simulated nodes run without a CA, whose keys would not be reproducible.
+  config_draft() {
+    config.connect.enabled = true;
+    config.central_service_config = true;
+  }
+
   agent_config config;
   address_texts addresses;
   std::optional<bool> leave_on_terminate;

@@ -21,6 +21,8 @@ constexpr parameter parameters[] = {
     {"acquire", "string",
      "Acquire the lock on the key for the session with this ID"},
     {"address", "string", "The Raft address of the server, as IP:port"},
+    {"as-registered", "flag",
+     "Do not merge the defaults of config entries into a proxy"},
     {"at", "integer", "Use the keys as they were at this index"},
     {"by", "string", "Match intentions by source or by destination"},
     {"cached", "flag", "Allow a response from the agent's cache"},

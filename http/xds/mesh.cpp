@@ -57,7 +57,9 @@ const boost::json::value& mesh::json(const std::string& question, need how) {
 }
 
 const boost::json::value& mesh::registration(const std::string& proxy) {
-  return json("/v1/agent/service/" + encode_path(proxy), need::vital);
+  // Merged defaults would outrank more specific settings in config entries.
+  return json("/v1/agent/service/" + encode_path(proxy) + "?as-registered",
+              need::vital);
 }
 
 const boost::json::value& mesh::entry(const char* kind, const std::string& name,

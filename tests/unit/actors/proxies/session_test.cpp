@@ -113,8 +113,9 @@ TEST_CASE_FIXTURE(proxy_trial, "a proxy is configured once our API has "
                                "answered, with the proxy's token") {
   begin();
   REQUIRE(asked.size() == 2);
-  CHECK(asked[0] == "GET /v1/agent/service/web-proxy?index=0 HTTP/1.1\r\n"
-                    "Host: 127.0.0.1\r\nX-Consul-Token: secret\r\n\r\n");
+  CHECK(asked[0] ==
+        "GET /v1/agent/service/web-proxy?as-registered&index=0 HTTP/1.1\r\n"
+        "Host: 127.0.0.1\r\nX-Consul-Token: secret\r\n\r\n");
   CHECK(hear().empty());
   answer_all();
   auto told = hear();

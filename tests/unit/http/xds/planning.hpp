@@ -8,7 +8,7 @@
 
 namespace praetor::http::xds::planning {
 
-inline constexpr const char* self = "/v1/agent/service/web-proxy";
+inline constexpr const char* self = "/v1/agent/service/web-proxy?as-registered";
 inline constexpr const char* roots = "/v1/agent/connect/ca/roots";
 inline constexpr const char* leaf = "/v1/agent/connect/ca/leaf/web";
 inline constexpr const char* intentions =
