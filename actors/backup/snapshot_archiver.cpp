@@ -11,6 +11,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/replies.hpp"
+#include "storage/state/mesh_table.hpp"
 
 #include <caf/actor_system.hpp>
 
@@ -109,6 +110,15 @@ restore(snapshot_archiver_ptr self, const full_restore_request& given) {
   }
   if (!given.when)
     drop_key_history(*stream);
+  // Older servers could not decode the state, and would continue with theirs.
+  if (auto& cluster = self->state.parts.cluster_state;
+      cluster && !cluster->gossip.allows(gossip::feature_id::current_api) &&
+      mesh_of(stream->state).virtual_ips.is_enabled()) {
+    promise.deliver(http::error_reply(
+        503, "failed to restore the snapshot: its virtual IPs require the "
+             "current-api feature (see 'praetor operator features')"));
+    return promise;
+  }
   stream->state = storage::state(); // takes memory, and was only a check
   auto job = std::make_shared<restoring>();
   job->id = self->state.parts.make_id();
@@ -150,9 +160,11 @@ snapshot_archiver(snapshot_archiver_ptr self,
 
 snapshot_archiver_actor
 spawn_snapshot_archiver(caf::actor_system& system, cluster_client_actor cluster,
-                        const http::node_context& about) {
+                        const http::node_context& about,
+                        std::shared_ptr<const shared_state> cluster_state) {
   auto parts = std::make_shared<snapshot_archiver_parts>();
   parts->cluster = std::move(cluster);
+  parts->cluster_state = std::move(cluster_state);
   parts->make_id = about.make_id;
   parts->wall_clock = wall_now_ms;
   return system.spawn(snapshot_archiver, std::move(parts));

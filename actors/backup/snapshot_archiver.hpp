@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/messages/interfaces.hpp"
+#include "actors/messages/shared_state.hpp"
 
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
@@ -14,6 +15,8 @@ struct snapshot_archiver_parts {
   std::function<std::int64_t()> wall_clock;
   /// Makes the id of a restore, which must be unique.
   std::function<std::string()> make_id;
+  /// For the feature gates; null: all servers run this release.
+  std::shared_ptr<const shared_state> cluster_state = {};
 };
 
 struct snapshot_archiver_state {
@@ -34,7 +37,8 @@ snapshot_archiver(snapshot_archiver_ptr self,
 /// Spawns one that uses the machine's clock.
 snapshot_archiver_actor
 spawn_snapshot_archiver(caf::actor_system& system, cluster_client_actor cluster,
-                        const http::node_context& about);
+                        const http::node_context& about,
+                        std::shared_ptr<const shared_state> cluster_state = {});
 
 } // namespace praetor::actors
 

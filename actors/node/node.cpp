@@ -242,8 +242,8 @@ void node::parts::spawn_lanes() {
                        services.time, random_seed());
     services.cluster = core.cluster;
     services.raft = core.raft;
-    services.snapshot_archiver =
-        spawn_snapshot_archiver(system, core.cluster, *node_context);
+    services.snapshot_archiver = spawn_snapshot_archiver(
+        system, core.cluster, *node_context, core.readers);
     services.chance = prng(random_seed());
     services.datacenters = gossip.datacenters;
     one->cache->ask_rights_of({guard, core.cluster, gossip.datacenters});
