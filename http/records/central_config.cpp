@@ -39,15 +39,41 @@ void fill(bj::object& into, const bj::object& from) {
   }
 }
 
+std::string filled_object(const std::string& json, const bj::object& from) {
+  auto own = parsed_json(json);
+  if (!own.is_object())
+    own.emplace_object();
+  fill(own.get_object(), from);
+  return canonical_json(own);
+}
+
 struct defaults {
   bj::object config;
   std::string mesh_gateway_mode;
   model::exposure expose;
+  bj::object transparency; // Mode and TransparentProxy
 };
 
 template <class Body>
 const Body* body_of(const model::config_entry_ptr& entry) {
   return entry ? &std::get<Body>(entry->body) : nullptr;
+}
+
+template <class Body>
+void override_transparency(bj::object& fields, const Body& body) {
+  auto& [port, is_dialed_directly] = body.transparent_proxy;
+  bj::object block;
+  if (port != 0)
+    block["OutboundListenerPort"] = port;
+  if (is_dialed_directly)
+    block["DialedDirectly"] = true;
+  bj::object overrides;
+  if (!body.mode.empty())
+    overrides["Mode"] = body.mode;
+  if (!block.empty())
+    overrides["TransparentProxy"] = std::move(block);
+  fill(overrides, fields);
+  fields = std::move(overrides);
 }
 
 defaults defaults_of(const std::string& service,
@@ -60,11 +86,13 @@ defaults defaults_of(const std::string& service,
       found.config = std::move(config.get_object());
     found.mesh_gateway_mode = global->mesh_gateway.mode;
     found.expose = global->expose;
+    override_transparency(found.transparency, *global);
   }
   auto own = entries.find(entry_kind::service_defaults, service);
   auto* body = body_of<model::service_defaults>(own);
   if (!body)
     return found;
+  override_transparency(found.transparency, *body);
   found.expose.checks = found.expose.checks || body->expose.checks;
   if (!body->expose.paths.empty())
     found.expose.paths = body->expose.paths;
@@ -159,13 +187,10 @@ model::service_proxy with_defaults(const model::service& what,
   auto found = defaults_of(
       what.kind == "connect-proxy" ? what.proxy->destination_name : what.name,
       entries);
-  if (!found.config.empty()) {
-    auto own = parsed_json(made.config_json);
-    if (!own.is_object())
-      own.emplace_object();
-    fill(own.get_object(), found.config);
-    made.config_json = canonical_json(own);
-  }
+  if (!found.config.empty())
+    made.config_json = filled_object(made.config_json, found.config);
+  if (!found.transparency.empty())
+    made.later_json = filled_object(made.later_json, found.transparency);
   if (made.mesh_gateway_mode.empty())
     made.mesh_gateway_mode = found.mesh_gateway_mode;
   if (found.expose != model::exposure{})
