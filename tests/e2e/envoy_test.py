@@ -141,14 +141,15 @@ def finds_healthy(binary, *program, **environment):
         "server_uri": f"{node.address}:8502", "server_features": ["xds_v3"],
         "channel_creds": [{"type": "insecure"}]}]}
     with subprocess.Popen(
-            [*map(str, program), node.address], stdin=subprocess.PIPE,
+            [*map(str, program), "127.0.0.1"], stdin=subprocess.PIPE,
             stdout=subprocess.PIPE, text=True, env=clean_environment(
                 GRPC_XDS_BOOTSTRAP_CONFIG=json.dumps(bootstrap),
                 **environment)) as client:
         try:
             for port in client.stdout.readline().split():
                 node.put("/v1/agent/service/register", {
-                    "Name": "web", "ID": port, "Port": int(port), "Check": {
+                    "Name": "web", "ID": port, "Port": int(port),
+                    "Address": "127.0.0.1", "Check": {
                         "CheckID": port, "TTL": "600s", "Status": "passing"}})
 
             def reached():
@@ -160,6 +161,26 @@ def finds_healthy(binary, *program, **environment):
                 found := reached()) == 2 and found)
             node.put(f"/v1/agent/check/fail/{first}")
             until("the healthy one", lambda: reached() == [second])
+
+            def add_instance(name, address, port):
+                node.put("/v1/agent/service/register", {
+                    "Name": "web", "ID": name, "Address": address,
+                    "Port": int(port)})
+
+            add_instance("same as second", "127.0.0.1", second)
+            add_instance("same as first", "127.0.0.1", first)
+            until("duplicates", lambda: reached() == [first, second])
+            define(node, "service-defaults", "web", Protocol="grpc")
+            define(node, "service-resolver", "web", LoadBalancer={
+                "Policy": "ring_hash", "HashPolicies": [
+                    {"Field": "header", "FieldValue": "user"}]})
+            until("one for each user", lambda: len(reached()) == 1)
+            node.http("DELETE", "/v1/config/service-resolver/web").ok()
+            add_instance("same as first", "localhost", first)
+            until("the IP address", lambda: reached() == [second])
+            add_instance("same as second", "localhost", first)
+            node.put(f"/v1/agent/check/fail/{second}")
+            until("the host name", lambda: reached() == [first])
         finally:
             client.kill()
 

@@ -6,6 +6,7 @@ cloud fingerprinting."""
 from builds import fetch, folder, need
 
 PACKAGES = {
+    "cni": ["cni-plugins=1.3.0"],
     "nomad": ["nomad=1.11.3"],
     "vault": ["vault=2.0.1"],
     "terraform": ["terraform=1.15.5", "terraform-provider-consul=2.23.0"],
@@ -16,7 +17,8 @@ def install(program, home):
     """Returns a directory with bin/PROGRAM, and Terraform's plugins/."""
     packages = PACKAGES[program]
     prefix = folder(program, home) / "_".join(packages).replace("=", "-")
-    if not (prefix / "bin" / program).exists():
+    path = "lib/cni/bridge" if program == "cni" else f"bin/{program}"
+    if not (prefix / path).exists():
         need("micromamba")
         fetch(program, "micromamba", "create", "-q", "-y", "-p", prefix,
               "--override-channels", "-c", "conda-forge", *packages)

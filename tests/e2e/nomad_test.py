@@ -1,21 +1,26 @@
 #!/usr/bin/env python3
 """A real Nomad registers services, renders templates and runs an ingress
-gateway, against an agent whose only gRPC port uses TLS."""
+gateway, against an agent whose only gRPC port uses TLS. It also runs services
+with transparent proxies."""
 
 import contextlib
 import os
+import shutil
 import subprocess
 
 import hashicorp
+from builds import SOURCES
 from node import Node, Skipped, clean_environment, main, run, test, until
-from proxies import Service, Sidecar, answers, envoy, register
+from pods import APP_UID, BRIDGE_ADDRESS, create_bridge
+from proxies import Service, Sidecar, answers, envoy, intend, register
 
 PATIENCE = 180  # seconds
 
 # In its own mount and PID namespaces, Nomad leaves the host's cgroups and
 # mounts alone, and its tasks end with it.
 ISOLATED = ["unshare", "--mount", "--pid", "--kill-child", "--mount-proc",
-            "sh", "-c", 'umount -R /sys/fs/cgroup; exec "$@"', "sh"]
+            "sh", "-c", "umount -R /sys/fs/cgroup; mount -t tmpfs none /run && "
+            'mount -t tmpfs none /var/lib && exec "$@"', "sh"]
 
 AGENT = """
 data_dir = "%(home)s/data"
@@ -26,7 +31,8 @@ server { enabled = true bootstrap_expect = 1 heartbeat_grace = "5m" }
 client {
   enabled = true
   servers = ["%(address)s"]
-  network_interface = "lo"
+  network_interface = "%(interface)s"
+  cni_path = "%(home)s/cni"
   cpu_total_compute = 20000
   options {
     "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean,vault"
@@ -111,16 +117,62 @@ job "shop" {
 }
 """
 
+# The task calls db, for which the job declares no upstream.
+TRANSPARENT_JOB = """
+job "shop" {
+  group "web" {
+    network { mode = "bridge" }
+    service {
+      name = "web"
+      port = 8080
+      connect {
+        sidecar_service {
+          proxy {
+            transparent_proxy { uid = "0" }
+          }
+        }
+        sidecar_task {
+          driver = "raw_exec"
+          config {
+            command = "/bin/sh"
+            args = ["-c", <<-END
+              cd ${NOMAD_ALLOC_DIR}/.. && exec %(envoy)s --concurrency 1 \\
+                -c ${NOMAD_SECRETS_DIR}/envoy_bootstrap.json \\
+                --disable-hot-restart
+              END
+            ]
+          }
+        }
+      }
+    }
+    task "web" {
+      driver = "raw_exec"
+      config {
+        command = "/usr/bin/setpriv"
+        args = ["--reuid=%(uid)s", "/bin/sh", "-c", <<-END
+          while sleep 0.3; do
+            ip=$(dig +short @%(address)s db.virtual.consul | grep ^240) &&
+              curl -qs --noproxy '*' $ip/from-web
+          done
+          END
+        ]
+      }
+    }
+  }
+}
+"""
+
 
 @contextlib.contextmanager
-def nomad_agent(node, home):
+def nomad_agent(node, home, job_file=JOB, interface="lo"):
     """Yields a function that runs a Nomad command."""
     if run(*ISOLATED, "true").code != 0:
         raise Skipped("needs root, for mount and PID namespaces")
     nomad = hashicorp.install("nomad", home) / "bin/nomad"
-    values = {"home": home, "address": node.address, "envoy": envoy()}
+    values = {"home": home, "address": node.address, "envoy": envoy(),
+              "interface": interface, "uid": APP_UID}
     (home / "agent.hcl").write_text(AGENT % values)
-    (home / "job.hcl").write_text(JOB % values)
+    (home / "job.hcl").write_text(job_file % values)
     (home / "consul").symlink_to(node.binary)  # for `consul connect envoy`
     variables = {"CHECKPOINT_DISABLE": "1", "HOME": str(home),
                  "TMPDIR": str(home), "PATH": f"{home}:{os.environ['PATH']}",
@@ -145,19 +197,24 @@ def wait_for(what, condition):
     until(what, condition, PATIENCE, every=0.25)
 
 
-@test("Nomad runs a job with a check, a template and an ingress gateway")
-def job(binary, home):
+def start_tls_agent(binary, home, address=None, **config):
     ca_file = f"{home}/consul-agent-ca.pem"
     node = Node(binary, config={
         "ca_file": ca_file, "cert_file": f"{home}/dc1-server-consul-0.pem",
         "key_file": f"{home}/dc1-server-consul-0-key.pem",
         "ports": {"https": 8501, "grpc": -1, "grpc_tls": 8503},
-        "check_update_interval": "0s"})
+        "check_update_interval": "0s", **config})
+    node.address = address or node.address
     with contextlib.chdir(home):
         run(binary, "tls", "ca", "create").ok()
         run(binary, "tls", "cert", "create", "-server",
             f"-additional-ipaddress={node.address}").ok()
-    node.start()
+    return node.start(), ca_file
+
+
+@test("Nomad runs a job with a check, a template and an ingress gateway")
+def job(binary, home):
+    node, ca_file = start_tls_agent(binary, home)
     node.put("/v1/kv/color", "blue")
     register(node, "db", 8080, 21000)
 
@@ -177,6 +234,28 @@ def job(binary, home):
         nomad("job", "stop", "-detach", "shop")
         wait_for("the deregistration", lambda: {"worker", "ingress"}.isdisjoint(
             node.get("/v1/catalog/services")))
+
+
+# This test is the last, because it leaves the process without a network.
+@test("Nomad's transparent_proxy block reaches a service by its virtual IP")
+def transparent_proxy(binary, home):
+    envoy()
+    hashicorp.install("nomad", home)
+    shutil.copytree(hashicorp.install("cni", home) / "lib/cni", home / "cni")
+    shutil.copy(SOURCES / "python/consul_cni.py", home / "cni/consul-cni")
+    create_bridge()
+    node, ca_file = start_tls_agent(binary, home, BRIDGE_ADDRESS,
+                                    default_intention_policy="deny")
+    register(node, "db", 8080, 19500)  # below Nomad's dynamic ports
+    intend(node, "web", "db", "allow")
+    with nomad_agent(node, home, TRANSPARENT_JOB, "pods") as nomad, \
+            Service(node, "db", 8080) as db, \
+            Sidecar(node, "db", 0, f"-grpc-ca-file={ca_file}"):
+        wait_for("Nomad's own checks pass", lambda: len(
+            node.get("/v1/health/service/nomad?passing")) == 3)
+        nomad("job", "run", "-detach", home / "job.hcl")
+        wait_for("a request to a virtual IP", lambda: any(
+            headers["Host"].startswith("240.") for headers in db.seen))
 
 
 if __name__ == "__main__":

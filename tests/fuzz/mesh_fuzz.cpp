@@ -1,6 +1,7 @@
 // Any bytes as a change of what the mesh is told to do: what is read is the
 // same after another way through bytes, and a state takes it.
 
+#include "http/records/virtual_ips.hpp"
 #include "protocol/base/assert.hpp"
 #include "storage/state/mesh_reads.hpp"
 
@@ -13,12 +14,20 @@ using namespace praetor;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   std::string_view bytes(reinterpret_cast<const char*>(data), size);
+  (void)http::read_manual_virtual_ips(bytes);
+  storage::virtual_ip_table addresses;
+  if (addresses.restore_counters(bytes.substr(0, 2), UINT64_MAX))
+    (void)addresses.restore_record(bytes.substr(2));
   auto change = model::decode_change(bytes);
   if (!change)
     return 0;
   auto again = model::decode_change(model::encode_change(*change));
   PRAETOR_ASSERT(again && *again == *change);
   storage::state on(2);
+  model::change_set ignored;
+  apply(on, 1,
+        model::mesh_command{model::encode_change(model::virtual_ips_enable{})},
+        ignored);
   for (int i = 0; i < 2; ++i) {
     model::change_set changes;
     auto outcome = apply(on, on.applied + 1,

@@ -35,7 +35,7 @@ for _ in sys.stdin:
     found = set()
     for _ in range(20):
         try:
-            found.add(call(b"", timeout=5).decode())
+            found.add(call(b"", timeout=5, metadata=[("user", "a")]).decode())
         except grpc.RpcError:
             pass
     print(*sorted(found), flush=True)

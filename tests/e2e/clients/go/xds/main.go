@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/health"
 	"google.golang.org/grpc/health/grpc_health_v1"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 	_ "google.golang.org/grpc/xds"
 )
@@ -42,6 +43,7 @@ func serve(address string) string {
 func reached(client grpc_health_v1.HealthClient) []string {
 	limited, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
+	limited = metadata.AppendToOutgoingContext(limited, "user", "a")
 	ports := map[string]bool{}
 	for range 20 {
 		var who peer.Peer
