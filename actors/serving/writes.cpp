@@ -120,6 +120,16 @@ status prepare_acl_write(const open_request& to, const serving_parts& with,
   return ok ? pass_acl_gate(*change, is_open) : ok;
 }
 
+status prepare_intention_write(const serving_parts& with,
+                               model::command& command) {
+  if (!concerns_jwt_references(command))
+    return {};
+  auto newest = with.readers->newest();
+  return prepare_jwt_references(
+      command, storage::mesh_of(*newest),
+      with.readers->source().gossip.allows(gossip::feature_id::current_api));
+}
+
 // Shows a record that was written just now.
 void show_written(const open_request& to, const serving_parts& with,
                   const http::read_action& asked) {
@@ -262,6 +272,8 @@ void send_write(const open_request& to, const serving_parts& with,
   if (ok)
     ok = check_patterns(asked.command);
   if (ok)
+    ok = prepare_intention_write(with, asked.command);
+  if (ok)
     ok = check_servers(asked.command, with.readers->source().gossip);
   if (ok)
     ok = adapt_mesh_write(asked.command, with.readers->source().gossip);
@@ -304,10 +316,11 @@ void send_write(const open_request& to, const serving_parts& with,
 
 void execute(const open_request& to, const serving_parts& with,
              http::write_action&& asked) {
-  if (!with.access && !permissive_entry(asked.command))
+  if (!with.access && !permissive_entry(asked.command) &&
+      !concerns_jwt_references(asked.command))
     return send_write(to, with, std::move(asked));
   auto kept = std::make_shared<http::write_action>(std::move(asked));
-  if (!with.access) // a follower may not have the current `mesh` entry yet
+  if (!with.access) // a follower may not have the current config entries yet
     return when_fresh(to, with, {},
                       [=, &with] { send_write(to, with, std::move(*kept)); });
   with_rights(to, with, kept->token, [=, &with](const model::rights& who) {

@@ -3,6 +3,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/connect/proxy_engine.hpp"
 #include "http/cli/text.hpp"
+#include "http/xds/jwt/requirement.hpp"
 #include "http/xds/safeguards.hpp"
 
 #include <boost/json.hpp>
@@ -27,9 +28,14 @@ json::value read_if_permitted(const client::client& api, std::string path) {
   return body ? *std::move(body) : json::value();
 }
 
-// Why proxies of the service deny all clients, whatever intentions say.
-std::string closing_setting(const client::client& api,
-                            const std::string& service) {
+struct destination_proxies {
+  std::string closing_setting; // why they deny all clients, despite intentions
+  bool see_requests = false;
+};
+
+destination_proxies inspect_proxies(const client::client& api,
+                                    const std::string& service) {
+  bool see_requests = false;
   auto mesh = read_if_permitted(api, "/v1/config/mesh/mesh");
   auto global = read_if_permitted(api, "/v1/config/proxy-defaults/global");
   auto own = read_if_permitted(api, "/v1/config/service-defaults/" + service);
@@ -42,12 +48,13 @@ std::string closing_setting(const client::client& api,
     xds::settings all{&member_of(proxy, "Config"), &proxy, &own,
                       &member_of(global, "Config"), &global};
     if (auto ok = xds::check_public_listener(all); !ok)
-      return ok.failure().text;
+      return {ok.failure().text};
     if (auto fault = xds::read_safeguards(mesh, all).inbound_fault;
         !fault.empty())
-      return fault;
+      return {fault};
+    see_requests = see_requests || xds::has_requests(all.text("protocol"));
   }
-  return {};
+  return {"", see_requests};
 }
 
 bool carries_call(call& c, const client::client& api,
@@ -74,8 +81,13 @@ void report_refusing_proxies(call& c, const client::client& api) {
                       text_of(proxy, "Error")));
 }
 
-bool requires_token(const json::value& rule) {
-  return xds::names_jwt_provider(member_of(rule, "JWT"));
+// "a JWT of PROVIDER", or empty if the rule needs none.
+std::string required_jwt(const json::value& rule) {
+  std::string words;
+  for (auto& token : xds::jwt::read_requirement(member_of(rule, "JWT")))
+    words += (words.empty() ? "a JWT of " : " or ") + token.provider +
+             (token.claims.empty() ? "" : " with matching claims");
+  return printable(words);
 }
 
 void report_decision(call& c, bool is_allowed,
@@ -89,7 +101,8 @@ void report_decision(call& c, bool is_allowed,
 
 // `rules` are the intentions that match, the strongest first.
 int explain_call(call& c, const std::vector<json::value>& rules,
-                 const std::string& policy, const std::string& acl_policy) {
+                 const std::string& policy, const std::string& acl_policy,
+                 bool sees_requests) {
   auto source = printable(c.arguments()[0]);
   auto target = printable(c.arguments()[1]);
   auto usual = policy != (acl_policy.empty() ? "allow" : acl_policy)
@@ -99,31 +112,30 @@ int explain_call(call& c, const std::vector<json::value>& rules,
                    : "acl.default_policy is \"" + policy + "\"";
   auto first = rules.empty() ? json::value() : rules.front();
   auto permissions = items_of(member_of(first, "Permissions"));
-  bool needs_token = requires_token(first);
+  bool needs_token = !required_jwt(first).empty();
   bool may = rules.empty() || !permissions.empty()
                  ? policy != "deny"
                  : text_of(first, "Action") == "allow";
   for (auto& one : permissions)
-    may = may || (text_of(one, "Action") == "allow" && !requires_token(one));
-  may = may && !needs_token;
+    may = may || text_of(one, "Action") == "allow";
+  may = may && (!needs_token || sees_requests);
   report_decision(c, may, rules, policy);
   c.say(!may ? source + " may not call " + target + "."
-        : permissions.empty()
+        : permissions.empty() && !needs_token
             ? source + " may call " + target + "."
             : source + " may send some requests to " + target + ".");
   c.say(rules.empty()
             ? "No intention matches, and " + usual + "."
             : "The intention " + intention_words(first) + " decides.");
   if (needs_token)
-    c.say("It requires a JWT, which proxies cannot verify, so all requests are "
-          "denied.");
+    c.say("It requires " + required_jwt(first) +
+          ", which only Envoy verifies, and only for HTTP protocols.");
   if (!permissions.empty()) {
     c.say("The first of its permissions that matches a request applies:");
     for (auto& one : permissions)
       c.say("  " + text_of(one, "Action") + " " +
             printable(compact(member_of(one, "HTTP"))) +
-            (requires_token(one) ? " (denied: proxies cannot verify its JWT)"
-                                 : ""));
+            (required_jwt(one).empty() ? "" : " with " + required_jwt(one)));
     c.say("For other requests, " + usual + ".");
   }
   for (std::size_t i = 1; i < rules.size(); ++i)
@@ -156,7 +168,8 @@ int connect_explain(call& c) {
     auto source = text_of(one, "SourceName");
     return source != "*" && source != c.arguments()[0];
   });
-  if (auto fault = closing_setting(*api, target); !fault.empty()) {
+  auto [fault, sees_requests] = inspect_proxies(*api, target);
+  if (!fault.empty()) {
     report_decision(c, false, rules, default_intention_policy(*got), fault);
     c.say(printable(c.arguments()[0] + " may not call " + target) + ".");
     c.say("Its proxies deny all clients, because a setting cannot be "
@@ -165,8 +178,9 @@ int connect_explain(call& c) {
     return 1;
   }
   auto policy = default_intention_policy(*got);
-  int code = explain_call(c, rules, policy,
-                          got->headers["x-consul-default-acl-policy"]);
+  int code =
+      explain_call(c, rules, policy,
+                   got->headers["x-consul-default-acl-policy"], sees_requests);
   report_refusing_proxies(c, *api);
   return code;
 }
