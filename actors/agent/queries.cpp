@@ -5,6 +5,7 @@
 #include "http/pattern.hpp"
 #include "http/records/agent/connect.hpp"
 #include "http/records/agent/services.hpp"
+#include "http/xds/versions.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -38,9 +39,17 @@ http::rendered_ptr service_response(const agent_state& state,
                                     const http::agent::get_service& query,
                                     bool pretty) {
   auto service = visible_service(state, query);
-  return service ? http::render_local_service(*service, state.node.datacenter,
-                                              pretty)
-                 : http::error_reply(404, "unknown service ID: " + query.id);
+  if (!service)
+    return http::error_reply(404, "unknown service ID: " + query.id);
+  auto response = std::make_shared<http::rendered>(
+      *http::render_local_service(*service, state.node.datacenter, pretty));
+  if (service->proxy) {
+    auto config = state.context->current_config();
+    response->headers.push_back({http::xds::xds_ports_header,
+                                 std::to_string(config->ports.grpc) + " " +
+                                     std::to_string(config->ports.grpc_tls)});
+  }
+  return response;
 }
 
 const char* xds_stream_status(const proxy_report& stream) {
