@@ -26,7 +26,8 @@ ENTRIES = [
     entry("proxy-defaults", "global", **EMPTY, Config={"protocol": "grpc"},
           AccessLogs={"Enabled": True}, EnvoyExtensions=[
               {"Name": "builtin/lua", "Required": False, "ConsulVersion": "",
-               "EnvoyVersion": "", "Arguments": {"Script": ["}", 1]}}]),
+               "EnvoyVersion": "", "Arguments": {
+                   "Listener": "inbound", "Script": "-- }"}}]),
     entry("service-defaults", **EMPTY, Protocol="grpc", UpstreamConfig={
         "Overrides": [{"Name": "db", "MeshGateway": {}, "PassiveHealthCheck": {
             "Interval": 10**9, "MaxFailures": 2, "BaseEjectionTime": 0}}]}),

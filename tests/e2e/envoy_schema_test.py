@@ -19,7 +19,8 @@ FIELD_NUMBER, FIELD_TYPE_NAME = 3, 6
 ENUM_VALUES, VALUE_NUMBER = 2, 2
 # A FileDescriptorProto begins with its name and its package.
 FILE_START = re.compile(
-    rb"\n.\x01?(?:envoy|xds|google/rpc)/[\w/]+\.proto\x12", re.DOTALL)
+    rb"\n.\x01?(?:(?:envoy|xds|google/rpc|opentelemetry)/[\w/]+"
+    rb"|google/protobuf/(?:any|duration))\.proto\x12", re.DOTALL)
 
 
 def read_varint(data, offset):
@@ -113,6 +114,8 @@ def escape_hatch_schema():
 
     compare("Listener", "envoy.config.listener.v3.Listener")
     compare("Cluster", "envoy.config.cluster.v3.Cluster")
+    compare("RouteConfiguration", "envoy.config.route.v3.RouteConfiguration")
+    compare("Duration", "google.protobuf.Duration")
     compare("Tracing", "envoy.extensions.filters.network."
             "http_connection_manager.v3.HttpConnectionManager.Tracing")
     equal(set(schema) - {name for name, _ in seen}, set(), "unchecked types")

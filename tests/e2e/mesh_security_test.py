@@ -3,15 +3,14 @@
 with Envoy are skipped where it cannot be fetched."""
 
 import contextlib
-import http.client
 import json
 import ssl
 
 from cluster import certificates
+from guarded_mesh import builtin, call
 from node import Node, check, contains, equal, main, run, test, until
 from proxies import (
     MESH,
-    Proxy,
     Service,
     Sidecar,
     answers,
@@ -23,34 +22,6 @@ from proxies import (
 
 AUTHORIZER = [{"Name": "builtin/ext-authz", "Required": True}]
 DENY = {"default_intention_policy": "deny"}
-
-
-def call(node, source, path="/", newest=None, ciphers=None, **headers):
-    """Calls the proxy at port 21000 as that service; 0 without a response."""
-    pem = node.home / f"{source}.pem"
-    if not pem.exists():
-        leaf = node.get(f"/v1/agent/connect/ca/leaf/{source}")
-        pem.write_text(leaf["CertPEM"] + leaf["PrivateKeyPEM"])
-    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    tls.check_hostname = False
-    tls.verify_mode = ssl.CERT_NONE
-    tls.load_cert_chain(pem)
-    if newest:
-        tls.maximum_version = newest
-    if ciphers:
-        tls.set_ciphers(ciphers)
-    client = http.client.HTTPSConnection(node.address, 21000, timeout=30,
-                                         context=tls)
-    with contextlib.closing(client):
-        try:
-            client.request("GET", path, headers=headers)
-            return client.getresponse().status
-        except (OSError, http.client.HTTPException):
-            return 0
-
-
-def builtin(node, service, _):
-    return Proxy(node, "proxy", f"-sidecar-for={service}")
 
 
 def deny_path(node, **match):

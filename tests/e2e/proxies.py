@@ -86,6 +86,7 @@ class Proxy:
 
     def __init__(self, node, *words, token="", **more):
         self.node = node
+        more = node.environment | more
         self.log_path = node.home / f"proxy-{time.monotonic_ns()}"
         if token:
             more["PRAETOR_HTTP_TOKEN"] = token

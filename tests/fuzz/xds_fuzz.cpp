@@ -4,8 +4,12 @@
 #include "http/grpc_connection.hpp"
 #include "http/json/read.hpp"
 #include "http/xds/conversation.hpp"
+#include "http/xds/extensions/extension.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/from_json.hpp"
+#include "http/xds/jwt/provider.hpp"
+#include "http/xds/jwt/requirement.hpp"
+#include "http/xds/rate_limits.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <cstddef>
@@ -37,6 +41,15 @@ void convert(std::string_view bytes) {
   auto given = parse_json(bytes);
   if (!given)
     return;
+  (void)xds::jwt::read_provider("idp", *given);
+  (void)xds::jwt::read_requirement(*given);
+  (void)xds::read_instance_limits({&*given}, {});
+  (void)xds::extensions::check_written(*given);
+  if (auto extension = xds::extensions::read_extension(*given)) {
+    protobuf::message resource;
+    for (auto& patch : extension->patches)
+      resource = patched(resource.bytes(), patch);
+  }
   for (auto* type : {"Listener", "Cluster", "Tracing"})
     if (auto made = xds::from_json(type, *given)) {
       protobuf::reader fields(made->bytes());

@@ -49,8 +49,8 @@ TEST_CASE("a setting that cannot be enforced is rejected by its name") {
             "EnvoyExtensions:"},
            {"proxy-defaults", R"("MutualTLSMode":"lenient")", "MutualTLSMode:"},
            {"service-defaults",
-            R"("RateLimits":{"InstanceLevel":{"RequestsPerSecond":5}})",
-            "RateLimits:"},
+            R"("RateLimits":{"InstanceLevel":{"RequestsMaxBurst":5}})",
+            "RateLimits.InstanceLevel.RequestsPerSecond:"},
            {"service-defaults", R"("MaxRequestHeadersKB":9000)",
             "MaxRequestHeadersKB:"},
            {"service-defaults", R"("UpstreamConfig":{"Defaults":{
@@ -100,7 +100,8 @@ TEST_CASE("settings that take effect or ask for nothing are accepted") {
                             denying(R"({"PathRegex":"/[a-f-]{36}"})")) == "");
 }
 
-TEST_CASE("intentions have valid patterns of limited size, and no JWT") {
+TEST_CASE(
+    "intentions have valid patterns of limited size, and name providers") {
   const std::string place = "Sources[0].Permissions[0].";
   CHECK(fault_in_intentions(denying(R"({"Header":[{"Name":"a","Regex":"["}]})"))
             .starts_with(place + "HTTP.Header[0].Regex: invalid"));
@@ -113,11 +114,11 @@ TEST_CASE("intentions have valid patterns of limited size, and no JWT") {
     headers += R"(,{"Name":"a","Regex":".{)" + std::to_string(count) + "}\"}";
   CHECK(fault_in_intentions(denying(R"({"Header":[)" + headers + "]}"))
             .ends_with("at most 100000 RE2 instructions"));
-  const std::string jwt = R"("JWT":{"Providers":[{"Name":"p"}]})";
+  const std::string jwt = R"("JWT":{"Providers":[{"Name":""}]})";
   CHECK(fault_in_intentions(jwt + R"(,"Sources":[{"Name":"a"}])")
-            .starts_with("JWT:"));
+            .starts_with("JWT.Providers[0].Name:"));
   CHECK(fault_in_intentions(denying(R"({"PathExact":"/"},)" + jwt))
-            .starts_with(place + "JWT:"));
+            .starts_with(place + "JWT.Providers[0].Name:"));
   CHECK(!read_intention("{" + jwt + "}"));
   auto replicated = read_stored_intention("{" + jwt + "}");
   REQUIRE(replicated);

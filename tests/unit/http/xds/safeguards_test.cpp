@@ -97,6 +97,18 @@ TEST_CASE_FIXTURE(guarded, "a stored extension that traffic must not bypass "
   CHECK(!builtin->admits("spiffe://td.consul/ns/default/dc/dc1/svc/a"));
 }
 
+TEST_CASE_FIXTURE(guarded,
+                  "the built-in proxy does not bypass a valid authorizer") {
+  bodies[own_defaults] = R"({"EnvoyExtensions":[{"Name":"builtin/ext-authz",
+    "Arguments":{"Config":{"GrpcService":{"Target":{"URI":":1"}}}}}]})";
+  CHECK(!bytes_of(kind::cluster, "local_ext_authz").empty());
+  auto builtin = settle([](mesh& all) {
+    return plan_tunnels(all, all.registration("web-proxy"));
+  });
+  REQUIRE(builtin);
+  CHECK(!builtin->admits("spiffe://td.consul/ns/default/dc/dc1/svc/a"));
+}
+
 TEST_CASE_FIXTURE(guarded, "stored rules for TLS that Envoy does not know "
                            "close their direction") {
   bodies[mesh_entry] = R"({"TLS":{"Incoming":{"CipherSuites":["RC4"]}}})";
