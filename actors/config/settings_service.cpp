@@ -246,8 +246,8 @@ constexpr setting service_table[] = {
              "Maximum time since a server's last contact with the leader for "
              "it to give stale DNS answers."),
     RELOADED("dns_config.use_cache", config.dns.use_cache,
-             "Lets a client agent answer DNS queries from its cache while no "
-             "server is reachable."),
+             "Lets a client agent answer DNS queries from its cache, even "
+             "while no server is reachable."),
     RELOADED("dns_config.cache_max_age", config.dns.cache_max_age,
              "Maximum age of a cached DNS answer. 0s means no limit."),
     RELOADED(
