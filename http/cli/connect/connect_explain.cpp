@@ -69,16 +69,23 @@ bool carries_call(call& c, const client::client& api,
 }
 
 // A proxy that lacks a part of its configuration may not act as explained.
-void report_refusing_proxies(call& c, const client::client& api) {
+json::array refusing_proxies(call& c, const client::client& api) {
   auto proxies = read_if_permitted(api, "/v1/connect/proxies");
   if (proxies.is_null())
     proxies = read_if_permitted(api, "/v1/agent/connect/proxies");
+  json::array refusing;
   for (auto& proxy : items_of(proxies))
     if (text_of(proxy, "Status") == "refused" && carries_call(c, api, proxy))
-      c.say(printable("Warning: the proxy " + text_of(proxy, "ID") + " on " +
-                      text_of(proxy, "Node") +
-                      " has rejected or cannot apply its configuration: " +
-                      text_of(proxy, "Error")));
+      refusing.push_back(proxy);
+  return refusing;
+}
+
+void warn_of_proxies(call& c, const json::array& refusing) {
+  for (auto& proxy : refusing)
+    c.say(printable("Warning: the proxy " + text_of(proxy, "ID") + " on " +
+                    text_of(proxy, "Node") +
+                    " has rejected or cannot apply its configuration: " +
+                    text_of(proxy, "Error")));
 }
 
 // "a JWT of PROVIDER", or empty if the rule needs none.
@@ -92,17 +99,19 @@ std::string required_jwt(const json::value& rule) {
 
 void report_decision(call& c, bool is_allowed,
                      const std::vector<json::value>& intentions,
-                     const std::string& policy, const std::string& fault = {}) {
+                     const std::string& policy, const json::array& refusing,
+                     const std::string& fault = {}) {
   c.report({{"Allowed", is_allowed},
             {"Intentions", json::array(intentions.begin(), intentions.end())},
             {"DefaultPolicy", policy},
+            {"RejectingProxies", refusing},
             {"UnenforceableSetting", fault}});
 }
 
 // `rules` are the intentions that match, the strongest first.
 int explain_call(call& c, const std::vector<json::value>& rules,
                  const std::string& policy, const std::string& acl_policy,
-                 bool sees_requests) {
+                 bool sees_requests, const json::array& refusing) {
   auto source = printable(c.arguments()[0]);
   auto target = printable(c.arguments()[1]);
   auto usual = policy != (acl_policy.empty() ? "allow" : acl_policy)
@@ -119,7 +128,7 @@ int explain_call(call& c, const std::vector<json::value>& rules,
   for (auto& one : permissions)
     may = may || text_of(one, "Action") == "allow";
   may = may && (!needs_token || sees_requests);
-  report_decision(c, may, rules, policy);
+  report_decision(c, may, rules, policy, refusing);
   c.say(!may ? source + " may not call " + target + "."
         : permissions.empty() && !needs_token
             ? source + " may call " + target + "."
@@ -140,6 +149,7 @@ int explain_call(call& c, const std::vector<json::value>& rules,
   }
   for (std::size_t i = 1; i < rules.size(); ++i)
     c.say("It overrides " + intention_words(rules[i]) + ".");
+  warn_of_proxies(c, refusing);
   return may ? 0 : 1;
 }
 
@@ -168,21 +178,22 @@ int connect_explain(call& c) {
     auto source = text_of(one, "SourceName");
     return source != "*" && source != c.arguments()[0];
   });
+  auto refusing = refusing_proxies(c, *api);
   auto [fault, sees_requests] = inspect_proxies(*api, target);
   if (!fault.empty()) {
-    report_decision(c, false, rules, default_intention_policy(*got), fault);
+    report_decision(c, false, rules, default_intention_policy(*got), refusing,
+                    fault);
     c.say(printable(c.arguments()[0] + " may not call " + target) + ".");
     c.say("Its proxies deny all clients, because a setting cannot be "
           "enforced: " +
           printable(fault) + ".");
+    warn_of_proxies(c, refusing);
     return 1;
   }
   auto policy = default_intention_policy(*got);
-  int code =
-      explain_call(c, rules, policy,
-                   got->headers["x-consul-default-acl-policy"], sees_requests);
-  report_refusing_proxies(c, *api);
-  return code;
+  return explain_call(c, rules, policy,
+                      got->headers["x-consul-default-acl-policy"],
+                      sees_requests, refusing);
 }
 
 } // namespace praetor::http::cli
