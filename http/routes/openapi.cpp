@@ -24,11 +24,14 @@ constexpr parameter parameters[] = {
     {"as-registered", "flag",
      "Do not merge the defaults of config entries into a proxy"},
     {"at", "integer", "Use the keys as they were at this index"},
+    {"before", "integer", "Return only changes with a lower index"},
     {"by", "string", "Match intentions by source or by destination"},
     {"cached", "flag", "Allow a response from the agent's cache"},
     {"cas", "integer",
      "Check-and-set: write only if ModifyIndex equals this value; 0 requires "
      "that the entry does not exist"},
+    {"check-output", "boolean",
+     "Include updates that changed only the output of a check"},
     {"client", "string",
      "A name for this client in the list of blocking queries"},
     {"connect", "boolean",
@@ -117,7 +120,7 @@ constexpr parameter parameters[] = {
      "Apply the operation to this service instance instead of the node"},
     {"since", "string",
      "Return changes after this index, RFC 3339 time or duration ago (such as "
-     "15m)"},
+     "15m or 1d)"},
     {"snapshot", "flag", "Begin with the current state, followed by changes"},
     {"source", "string", "The name of the source service"},
     {"source-type", "string", "consul"},
