@@ -444,6 +444,7 @@ struct to_text {
       for (auto& to : one.consumers)
         out += one.name + " " + to.peer + "\n";
   }
+  void operator()(const intention_upstream& upstream) { out += upstream.name; }
   void operator()(const intention_matches& all) {
     for (auto& [name, each] : all)
       (*this)(each);
