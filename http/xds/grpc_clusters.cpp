@@ -98,9 +98,9 @@ struct grpc_cluster_writer {
 
 } // namespace
 
-void add_grpc_cluster(resource_set& resources, const std::string& name,
-                      const std::vector<const instances*>& targets,
-                      const settings& balancer) {
+std::string add_grpc_cluster(resource_set& resources, const std::string& name,
+                             const std::vector<const instances*>& targets,
+                             const settings& balancer) {
   grpc_cluster_writer writer{resources, grpc_balancing(balancer)};
   auto usable = usable_grpc_targets(targets);
   std::vector<const instances*> priorities;
@@ -111,7 +111,7 @@ void add_grpc_cluster(resource_set& resources, const std::string& name,
   }
   if (!has_host_names) {
     writer.add_eds(name, priorities);
-    return;
+    return name;
   }
   // gRPC resolves one host name per cluster. An aggregate cluster uses the
   // first of its members that is reachable (gRFC A37).
@@ -128,8 +128,12 @@ void add_grpc_cluster(resource_set& resources, const std::string& name,
       writer.add_dns(add_member(host.address + "~" + std::to_string(host.port)),
                      {host});
   }
+  // gRPC's C library crashes if an existing cluster becomes an aggregate or
+  // ceases to be one, and the Go library may stop working if one loses a
+  // member. Each list of members therefore has a name of its own.
+  auto aggregate = "aggregate~" + make_resource(members).version + "~" + name;
   writer.add(
-      name,
+      aggregate,
       message().embed(envoy::cluster::cluster_type,
                       message()
                           .string(envoy::custom_cluster_type::name,
@@ -137,6 +141,7 @@ void add_grpc_cluster(resource_set& resources, const std::string& name,
                           .any(envoy::custom_cluster_type::typed_config,
                                type_name("clusters.aggregate.v3.ClusterConfig"),
                                members)));
+  return aggregate;
 }
 
 } // namespace praetor::http::xds

@@ -9,9 +9,9 @@
 namespace praetor::http::xds {
 
 /// `targets` are in failover order, and `balancer` is the resolver's
-/// `LoadBalancer`.
-void add_grpc_cluster(resource_set& resources, const std::string& name,
-                      const std::vector<const instances*>& targets,
-                      const settings& balancer);
+/// `LoadBalancer`. Returns the name that routes have to use.
+std::string add_grpc_cluster(resource_set& resources, const std::string& name,
+                             const std::vector<const instances*>& targets,
+                             const settings& balancer);
 
 } // namespace praetor::http::xds

@@ -48,8 +48,7 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
       continue;
     if (out.proof.empty())
       out.proof = chain_question(name);
-    add(kind::listener, name,
-        listener_for(name, upstream_routes(all, *by, by->protocol)));
+    auto routed = *by;
     for (auto& [key, node] : by->nodes) {
       auto* end = std::get_if<resolver>(&node);
       if (!end)
@@ -58,11 +57,13 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
       std::vector<const instances*> places = {&all.instances_of(first)};
       for (auto& id : end->failover)
         places.push_back(&all.instances_of(by->destinations.at(id)));
-      add_grpc_cluster(
+      routed.destinations.at(end->target).name = add_grpc_cluster(
           out.resources, first.name, places,
           settings{&all.entry("service-resolver", first.service)}.part(
               "LoadBalancer"));
     }
+    add(kind::listener, name,
+        listener_for(name, upstream_routes(all, routed, by->protocol)));
   }
   return out;
 }

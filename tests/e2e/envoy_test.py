@@ -181,6 +181,9 @@ def finds_healthy(binary, *program, **environment):
             add_instance("same as second", "localhost", first)
             node.put(f"/v1/agent/check/fail/{second}")
             until("the host name", lambda: reached() == [first])
+            node.put("/v1/agent/service/deregister/same%20as%20first")
+            add_instance("same as second", "127.0.0.1", second)
+            until("no host name is left", lambda: reached() == [second])
         finally:
             client.kill()
 
@@ -193,7 +196,8 @@ def python_without_proxy(binary):
 
 @test("Go's gRPC finds healthy instances by xds:///name, without a proxy")
 def go_without_proxy(binary, home):
-    finds_healthy(binary, go_build(home, "./xds", "build"))
+    finds_healthy(binary, go_build(home, "./xds", "build"),
+                  GRPC_ENABLE_TXT_SERVICE_CONFIG="false")  # no DNS queries
 
 
 @test("what Envoy is started with can be printed, and says what is wrong")

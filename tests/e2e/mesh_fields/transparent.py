@@ -37,6 +37,12 @@ ROWS = [
             "original-destination", given=TRANSPARENT),
     Adds("registration/db-proxy.TaggedAddresses{virtual}.Address", "127.0.0.7",
          "address_prefix:127.0.0.7,", given=TRANSPARENT),
+    Adds("service-defaults.EnvoyExtensions", [{
+        "Name": "builtin/lua", "Required": True, "Arguments": {
+            "ProxyType": "connect-proxy", "Listener": "outbound",
+            "Script": "function envoy_on_request(handle) end"}}],
+        "envoy_on_request",
+        given={**TRANSPARENT, "registration.Proxy.Upstreams": []}),
     Adds(f"{DESTINATION}.Addresses", ["a.b.test", "a-b.test", "A.b.test"],
          r"domains:\[a-b.test", given=WITH_DESTINATION),
     Adds(f"{DESTINATION}.Port", 81, "destination_port:81",
