@@ -6,6 +6,7 @@
 #include "actors/config/origins.hpp"
 #include "actors/config/reference.hpp"
 #include "http/json/format.hpp"
+#include "http/json/read.hpp"
 #include "http/text_layout.hpp"
 
 #include <algorithm>
@@ -52,13 +53,22 @@ std::string settings_table(const std::vector<explained_setting>& settings) {
   return http::tabbed(rows, 2);
 }
 
+// Durations, maps and placeholders such as "(hidden)" remain strings.
+boost::json::value typed_setting(const std::string& text) {
+  // The brackets make text after the first value an error.
+  auto list = http::parse_json("[" + text + "]");
+  return list && list->get_array().size() == 1 ? list->get_array().front()
+                                               : boost::json::value(text);
+}
+
 std::string validation_json(const std::vector<explained_setting>& settings,
                             const std::vector<std::string>& warnings) {
   boost::json::object report{{"Valid", true}};
   report["Warnings"] = boost::json::array(warnings.begin(), warnings.end());
   auto& list = report["Settings"].emplace_array();
   for (auto& [key, value, source] : settings)
-    list.push_back({{"Key", key}, {"Value", value}, {"Source", source}});
+    list.push_back(
+        {{"Key", key}, {"Value", typed_setting(value)}, {"Source", source}});
   return http::indented(report, "    ");
 }
 

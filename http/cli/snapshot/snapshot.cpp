@@ -156,8 +156,11 @@ int snapshot_restore(call& c) {
   auto done = api->call_ok(ask);
   if (!done)
     return c.refuse("Error restoring snapshot: " + done.failure().text);
+  auto parts = parse_json(done->body); // a full restore has none
+  c.report(parts ? *parts : boost::json::array());
   if (!only.empty()) {
-    c.to.out << restored_parts(done->body, is_dry_run) << std::flush;
+    if (!c.wants_json())
+      c.to.out << restored_parts(done->body, is_dry_run) << std::flush;
     return 0;
   }
   tell_left_out(c, *done, "praetor");
