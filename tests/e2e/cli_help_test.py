@@ -3,7 +3,6 @@
 and is in the generated reference and man pages."""
 
 import contextlib
-import functools
 import http.server
 import pathlib
 import re
@@ -12,6 +11,7 @@ import subprocess
 import sys
 import threading
 
+from cli_support import all_help
 from node import (
     Node,
     check,
@@ -38,17 +38,6 @@ FILES = {"web-policy.hcl": 'service "web" { policy = "write" }',
          "jwt.json": "{}", "ca.json": "{}", "config.json": "{}",
          "agent-token.txt": "secret", "token.txt": "secret", "jwt.txt": "jwt",
          "backup.snap": "snapshot"}
-
-
-@functools.cache
-def all_help(binary, path=()):
-    """The help of every command and group below the path."""
-    text = run(binary, *path, "-h").ok().out
-    found = {path: text} if path else {}
-    listing = re.search(r"(?:Subcommands|commands are):\n((?:    .*\n)+)", text)
-    for line in listing[1].splitlines() if listing else []:
-        found |= all_help(binary, (*path, line.split()[0]))
-    return found
 
 
 def examples(text):

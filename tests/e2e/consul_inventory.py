@@ -14,7 +14,7 @@ import re
 import sys
 import tempfile
 
-from documented_metrics_test import documented
+from documented_metrics_test import documented, name_pattern
 from node import Node, kill_all, run
 from packages import SOURCES
 
@@ -133,15 +133,18 @@ def probe_fields(binary):
 
 
 def probe_metrics(_binary):
-    present = documented()
+    # A name that matches a row with a variable part can still be absent.
+    present = re.compile("|".join(map(name_pattern, documented())))
     reasons = {}
     for paragraph in "\n".join(lines_of("absent_metrics")).split("\n\n"):
         patterns, reason = paragraph.split("\n: ")
         reasons |= dict.fromkeys(patterns.split(), " ".join(reason.split()))
     for name in lines_of("metrics"):
-        yield name, ACCEPTED if f"consul.{name}" in present else next(
+        yield name, next(
             (reason for pattern, reason in reasons.items()
-             if fnmatch.fnmatchcase(name, pattern)), Unexplained("absent"))
+             if fnmatch.fnmatchcase(name, pattern)),
+            ACCEPTED if present.fullmatch(f"consul.{name}")
+            else Unexplained("absent"))
 
 
 PROBES = {"Settings": probe_settings, "Commands and flags": probe_commands,

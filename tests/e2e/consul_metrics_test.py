@@ -76,6 +76,64 @@ def client_counters(binary, home):
     equal(scrape(client)["client_rpc_failed"], before["client_rpc_failed"] + 1)
 
 
+def await_positive(node, names):
+    for name in names.split():
+        until(name, lambda name=name: scrape(node).get(name, 0) > 0)
+
+
+@test("a leader and its follower report Raft, state machine and gossip metrics")
+def server_metrics(binary, home):
+    config = {"acl": SERVER_ACL, "raft_snapshot_threshold": 1,
+              "raft_snapshot_interval": "1s", "telemetry": {
+                  **PROMETHEUS["telemetry"], "enable_host_metrics": True}}
+    leader = Node(binary, "-server", "-bootstrap", "-node=a", config=config,
+                  data_dir=home / "a").start()
+    follower = Node(binary, "-server", "-non-voting-server", "-node=b",
+                    f"-retry-join={leader.address}", config=config,
+                    data_dir=home / "b").start()
+    for key in range(3):
+        leader.put(f"/v1/kv/{key}", "value", headers=ROOT)
+    leader.put("/v1/acl/policy", {"Name": "p"}, headers=ROOT)
+    leader.put("/v1/txn", [{"KV": {"Verb": "get", "Key": "0"}}], headers=ROOT)
+    leader.get("/v1/catalog/services?consistent", headers=ROOT)
+    equal(leader.http("PUT", "/v1/catalog/register", {
+        "Node": "n", "Address": "127.0.0.9"}).status, 403)
+    metrics = scrape(leader)
+    equal(metrics["fsm_kvs_count"], 3)
+    for name in ("acl_apply_count", "txn_read_count",
+                 "client_api_catalog_register", "rpc_consistentRead_count",
+                 "client_api_success_catalog_services",
+                 "client_rpc_error_catalog_register"):
+        equal(metrics.get(name), 1, name)
+    check(0 < metrics["host_memory_used"] < metrics["host_memory_total"],
+          "the host's memory")
+    await_positive(leader, """
+        rpc_query rpc_accept_conn leader_reconcile_count fsm_register_count
+        fsm_ca_count raft_leader_oldestLogAge raft_thread_main_saturation_sum
+        raft_thread_fsm_saturation_sum raft_replication_heartbeat_count
+        raft_replication_appendEntries_rpc_count raft_wal_log_entries_written
+        raft_verify_leader memberlist_udp_sent memberlist_tcp_accept
+        memberlist_msg_alive memberlist_probeNode_count host_disk_size""")
+    await_positive(follower, """raft_rpc_appendEntries_count
+        fsm_acl_policy_count
+        raft_rpc_processHeartBeat_count raft_snapshot_persist_count""")
+    check("raft_leader_oldestLogAge" not in scrape(follower), "leader only")
+    await_positive(follower.restart(), "raft_fsm_lastRestoreDuration")
+
+
+@test("a filter on route timers covers api.http, unless that is allowed")
+def route_timer_filter(binary):
+    for settings, expected in (
+            ({"prefix_filter": ["-consul.http"]}, set()),
+            ({"prefix_filter": ["-consul.http", "+consul.api"]}, {"api"}),
+            ({"disable_compat_1.9": True}, {"api"})):
+        node = Node(binary, config={
+            "telemetry": {**PROMETHEUS["telemetry"], **settings}}).start()
+        timers = node.get("/v1/agent/metrics")["Samples"]
+        groups = {timer["Name"].split(".")[1] for timer in timers}
+        equal(groups & {"api", "http"}, expected, str(settings))
+
+
 @test("DogStatsD receives labels as tags")
 def dogstatsd_tags(binary):
     with socket.socket(type=socket.SOCK_DGRAM) as sink:

@@ -14,7 +14,9 @@ ROW = re.compile(r"^\| `([^`]+)` \| (gauge|counter|timer) \|([^|]*)\|",
 RECORDS_METRICS = re.compile(r"metric|measured|gauge|count_request")
 # A name is one string literal, or has a variable between two literals.
 VARIABLE_PART = re.compile(r'\." \+ [^";]+ \+ "\.')
-NAME = re.compile(r'"([a-z][a-z_-]*(?:\.(?:[a-zA-Z_-]+|<>))+|process_\w+)"')
+NAME = re.compile(r'"([a-z][a-z_-]*(?:\.[a-zA-Z_<>-]+)+|process_\w+)"')
+# The names of files, routes and loggers.
+NOT_A_METRIC = re.compile(r"\.(json|keyring|_)$|^agent\.(server|client)$")
 # The router builds this name from the route table.
 ROUTE_TIMER = "http.<>"
 
@@ -32,11 +34,11 @@ def documented():
 def names_in_source():
     names = {ROUTE_TIMER, "version"}  # NAME matches only dotted names
     for path in (SOURCES / "actors").rglob("*.[ch]pp"):
-        text = path.read_text()
+        text = path.read_text().replace("_{}", "_<>")
         # The dotted strings in config/ are the names of settings.
         if path.parent.name != "config" and RECORDS_METRICS.search(text):
             names.update(NAME.findall(VARIABLE_PART.sub(".<>.", text)))
-    return {name for name in names if not name.endswith(".json")}
+    return {name for name in names if not NOT_A_METRIC.search(name)}
 
 
 @test("the page has every metric of the source, and no other")

@@ -3,12 +3,11 @@
 
 import contextlib
 import http.client
-import http.server
 import json
 import shutil
 import ssl
-import threading
 
+from cli_support import json_server
 from cluster import certificates
 from node import (
     Node, check, contains, equal, main, random_address, run, test, until)
@@ -96,27 +95,6 @@ def prometheus(binary, home):
                 node.address, 9102, context=context)) as client:
             client.request("GET", "/scrape")
             equal(client.getresponse().read(), b"42")
-
-
-@contextlib.contextmanager
-def json_server(address, responses):
-    """Yields the port of a server that rejects requests with an ACL token."""
-    class Handler(http.server.BaseHTTPRequestHandler):
-        def do_GET(self):
-            self.send_response(400 if "X-Consul-Token" in self.headers else 200)
-            self.end_headers()
-            body = responses.get(self.path.split("?")[0])
-            self.wfile.write(json.dumps(body).encode())
-
-        def log_message(self, *_):
-            pass
-
-    with http.server.HTTPServer((address, 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        try:
-            yield server.server_port
-        finally:
-            server.shutdown()
 
 
 @test("troubleshoot proxy reports expiry and errors, and sends no token")

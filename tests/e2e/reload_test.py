@@ -63,7 +63,8 @@ def persisted_tokens(binary, home):
     equal(default_token(node), second)
     equal(default_token(node.restart()), second)
     node.put("/v1/agent/token/default", {"Token": third}, headers=AS_ROOT)
-    reload(node, acl={"tokens": {"default": first}})
+    response = reload(node, acl={"tokens": {"default": first}})
+    equal(response.headers["X-Praetor-Overridden-Tokens"], "default")
     equal(default_token(node), third)
     node.until_log("a persisted ACL token overrides")
 

@@ -1,5 +1,6 @@
 #include "http/json/write.hpp"
 #include "http/records/decode.hpp"
+#include "http/records/later_records.hpp"
 
 #include <doctest/doctest.h>
 
@@ -19,6 +20,25 @@ std::string written(Write write) {
   json_writer json(text);
   write(json);
   return text;
+}
+
+TEST_CASE("an agent cannot add members to the JSON of its records") {
+  model::catalog_register command;
+  auto& service = command.service.emplace();
+  auto& check = command.checks.emplace_back();
+  service.later_json = R"({"Locality":{"Region":"r"}})";
+  check.definition.edit()->later_json = R"({"Interval":"1s"})";
+  CHECK(check_later_fields(command));
+  auto proxy = service.proxy.edit();
+  auto definition = check.definition.edit();
+  for (auto* json : {&command.node.later_json, &service.later_json,
+                     &proxy->later_json, &definition->later_json})
+    for (auto* invalid :
+         {R"({"Address":"a"})", R"({"Locality":1})", "[", "1"}) {
+      auto valid = std::exchange(*json, invalid);
+      CHECK_FALSE(check_later_fields(command));
+      *json = valid;
+    }
 }
 
 TEST_CASE("a registration keeps the fields that later releases know") {
