@@ -4,6 +4,7 @@
 
 #include "protocol/base/prng.hpp"
 #include "storage/state/mesh_reads.hpp"
+#include "storage/state/virtual_ips/reads.hpp"
 #include "tests/support/seed.hpp"
 
 #include <doctest/doctest.h>
@@ -145,7 +146,11 @@ entry_body random_body(prng& random) {
 mesh_command random_mesh(prng& random) {
   auto name = one_of(random, service_names);
   auto id = sessions[random.below(2)];
-  switch (random.below(6)) {
+  switch (random.below(8)) {
+  case 6:
+    return {encode_change(virtual_ips_enable{})};
+  case 7:
+    return {encode_change(manual_virtual_ips_set{name, {"10.0.0.1"}})};
   case 0: {
     intention_put made;
     made.what.id = id;
@@ -266,6 +271,9 @@ std::vector<read_query> every_query() {
     add(query_kind::config_entry, name);
   for (auto* name : {"any", "passing", "critical"})
     add(query_kind::health_state, name);
+  all.push_back({.kind = query_kind::intention_upstreams,
+                 .name = "web",
+                 .options = {{"default", "allow"}}});
   add(query_kind::session_list, "");
   for (auto& id : sessions)
     add(query_kind::session_info, id);
@@ -364,6 +372,12 @@ struct flatten {
       (*this)(one.instances);
     }
   }
+  void operator()(const intention_upstream_list& upstreams) {
+    for (auto& upstream : upstreams) {
+      out.keys.push_back(upstream.name + upstream.protocol);
+      std::ranges::copy(upstream.virtual_ips, std::back_inserter(out.keys));
+    }
+  }
   void operator()(const intention_matches&) {}
   void operator()(const result<compiled_chain>&) {}
   void operator()(const mesh_authority_ptr&) {}
@@ -417,6 +431,7 @@ void check_step(follower& one, const state& now, const change_set& changes) {
   CAPTURE(one.query.node_meta.size());
   CAPTURE(now.applied);
   auto answer = evaluate(now, one.query);
+  storage::add_virtual_addresses(answer.records, mesh_of(now));
   auto records = records_of(answer);
   auto version = version_of(now, one.query);
   REQUIRE(answer.index >= 1);
