@@ -59,6 +59,23 @@ private:
       found_;
 };
 
+// Selects at least the changes that affect a service. For a client that is far
+// behind, a few names let the journal skip most of its compressed blocks.
+model::change_filter instance_filter(const state& from,
+                                     const model::read_query& query) {
+  using model::change_kind;
+  constexpr std::size_t named_nodes_max = 64;
+  model::change_filter filter{
+      .kinds = {change_kind::node, change_kind::service, change_kind::check}};
+  if (!from.journal.recent().is_far_behind(*query.delta_after) ||
+      from.catalog.has_more_instances(query.name, named_nodes_max))
+    return filter;
+  filter.services = {model::fold(query.name)};
+  for (auto& instance : from.catalog.instances(query.name))
+    filter.nodes.push_back(model::fold(instance->node));
+  return filter;
+}
+
 } // namespace
 
 bool has_delta(const state& from, const model::read_query& query) {
@@ -114,14 +131,11 @@ void keep_changed_instances(const state& from, const model::read_query& query,
   PRAETOR_ASSERT(query.kind == model::query_kind::health_service);
   PRAETOR_ASSERT(has_delta(from, query));
   touched_instances touched(from.catalog, query.name);
-  using model::change_kind;
-  from.journal.each_after(
-      *query.delta_after,
-      {.kinds = {change_kind::node, change_kind::service, change_kind::check}},
-      [&](const model::change& change) {
-        touched.look_at(change);
-        return true;
-      });
+  from.journal.each_after(*query.delta_after, instance_filter(from, query),
+                          [&](const model::change& change) {
+                            touched.look_at(change);
+                            return true;
+                          });
   std::erase_if(std::get<model::entry_list>(answer.records),
                 [&](auto& one) { return !touched.has(*one.service); });
   answer.delta = std::make_shared<const model::list_delta>(touched.delta());

@@ -42,6 +42,31 @@ def check_output(binary):
     contains(node.cli(*command, "-check-output").ok().out, "Output")
 
 
+@test("a delta finds the changes of a service in the compressed history")
+def compressed_delta(binary):
+    node = Node(binary).start()
+
+    def register(name, address="127.0.0.9"):
+        node.put("/v1/catalog/register", {
+            "Node": name, "Address": address, "Service": {"Service": "web"}})
+
+    def write_keys(batches):
+        for batch in batches:
+            node.put("/v1/txn", [{"KV": {"Verb": "set", "Key": f"{batch}/{i}"}}
+                                 for i in range(64)])
+
+    for name in ("same", "Moved", "gone"):
+        register(name)
+    index = node.http("GET", "/v1/changes").index
+    write_keys(range(10))
+    register("Moved", "127.0.0.8")
+    node.put("/v1/catalog/deregister", {"Node": "gone"})
+    write_keys(range(10, 90))
+    delta = node.get(f"/v1/health/service/web?delta&index={index}")
+    equal([entry["Node"]["Node"] for entry in delta["Changed"]], ["Moved"])
+    equal([entry["Node"] for entry in delta["Removed"]], ["gone"])
+
+
 @test("restores have authors and dry runs, and reject mistyped names")
 def restores(binary, home):
     server, client = server_and_client(binary, home)
