@@ -72,8 +72,9 @@ constexpr setting node_table[] = {
           "Records changes in memory on each server, for the change history "
           "and for earlier versions of keys."),
     FIXED("journal.max_bytes", config.journal.bytes_max,
-          "Memory limit of the change history, in bytes. The oldest changes "
-          "are dropped first."),
+          "Size limit of the change history without compression, in bytes. The "
+          "default takes at most 64 MiB of memory. The oldest changes are "
+          "dropped first."),
     FIXED("journal.max_age", config.journal.age_max,
           "Age at which a change is dropped from the change history."),
     FIXED("journal.key_versions", config.journal.key_versions,
