@@ -10,6 +10,7 @@
 #include "http/xds/gateway/route_checks.hpp"
 #include "http/xds/jwt/provider.hpp"
 #include "http/xds/jwt/requirement.hpp"
+#include "http/xds/parts.hpp"
 #include "http/xds/rate_limits.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
@@ -143,7 +144,7 @@ status check_mesh(const settings& entry) {
 // -- proxies ------------------------------------------------------------------
 
 status check_passive(const settings& owner) {
-  constexpr std::uint64_t percent_max = 100;
+  using xds::percent_max;
   auto check = owner.part("PassiveHealthCheck");
   return within(
       "PassiveHealthCheck",
