@@ -133,6 +133,7 @@ def traffic(binary, home):
         intend(mesh.node, "web", "db", "allow")
         mesh.start_envoys()
         check_lua(mesh)
+        contains(mesh.envoys["db"].ask_admin("/server_info"), "Immediate")
         check_authorizer(mesh)
         check_access_log(mesh)
         check_override(mesh)

@@ -304,6 +304,12 @@ error become_envoy(const envoy_options& how, const std::string& bootstrap,
   // Otherwise a machine could run no second one.
   if (std::none_of(arguments.begin(), arguments.end(), about_restart))
     words.emplace_back("--disable-hot-restart");
+  // With gradual draining, pooled HTTP connections would bypass a new
+  // authorizer, or lack a new JWT provider, for up to ten minutes.
+  if (std::ranges::none_of(arguments, [](auto& word) {
+        return word.starts_with("--drain-strategy");
+      }))
+    words.insert(words.end(), {"--drain-strategy", "immediate"});
   words.insert(words.end(), arguments.begin(), arguments.end());
   std::vector<char*> raw;
   for (auto& one : words)
