@@ -1,13 +1,14 @@
-// Who may do what: tokens and what gives them rights, intentions, and
-// configuration entries. Each kind has a list, and a page for one record.
+// Who may do what: tokens and what gives them rights, and intentions.
+// Each kind has a list, and a page for one record.
 
-import { get, place } from './api.js';
+import { h } from './view.js';
+import { place } from './api.js';
 import { intentions_tab } from './intentions.js';
 import {
-  filter_box, heading, link, matches, none, not_yet, notice, row, tabs, url,
+  filter_box, heading, matches, none, not_yet, notice, tabs, url,
 } from './parts.js';
 import { draw_record, open_record } from './record.js';
-import { ENTRIES, kinds } from './records.js';
+import { kinds, new_record_link } from './records.js';
 import { table } from './table.js';
 
 const intentions = { at: 'intentions', title: 'Intentions', list: '/v1/connect/intentions' };
@@ -20,21 +21,11 @@ function place_of(view) {
   return { kind, id: view.query.has('new') ? '' : id.join('/') || null };
 }
 
-async function entries(signal) {
-  const lists = await Promise.all(Object.keys(ENTRIES).map(kind =>
-    get(`/v1/config/${kind}`, {}, signal)));
-  return lists.flat();
-}
-
 async function open(view) {
   await place.learnt;
   const { kind, id } = place_of(view);
   if (kind !== intentions && id !== null) return open_record(view, kind, id);
-  if (kind.list) return view.follow(kind.list, {}, list => { view.data = list || []; });
-  view.live = 'once';
-  await entries(view.signal).then(list => { view.data = list; })
-    .catch(error => { view.error = error; });
-  view.redraw();
+  view.follow(kind.list, {}, list => { view.data = list || []; });
 }
 
 // What the token may not read is absent.
@@ -45,8 +36,7 @@ const menu = here => tabs('Access', Object.values(all).filter(one =>
 function draw_list(view, kind) {
   const some = view.data.filter(one => matches(view, JSON.stringify(one)));
   return [
-    row(link(url('access', kind.at, { new: '' }), `New ${kind.one} …`)),
-    filter_box(view, 'Filter'),
+    h('div', { class: 'filters' }, filter_box(view, 'Filter'), new_record_link(kind)),
     some.length ? table(view, kind.at, kind.title, kind.columns(kind), some, kind.id)
       : view.data.length ? notice('quiet', 'Nothing matches', 'Clear the filter to see all.')
         : notice('quiet', none('No records'))];

@@ -1,5 +1,5 @@
 // Requests to the public HTTP API of the agent that served this page. Each one
-// names the datacenter that is shown and carries the tab's token.
+// names the datacenter that is shown and carries the user's token.
 
 import { parse_json } from './format.js';
 
@@ -7,13 +7,12 @@ const WAIT = '5m';
 // Time between two answers of a view at least, for storms of changes. A change
 // that comes alone is shown at once.
 const ANSWERS_APART_MS = 250;
+const POLLS_APART_MS = 2_000;
 const RETRY_FIRST_MS = 500;
 const RETRY_LAST_MS = 10_000;
 // Pause between requests for something that is missing and has no index to wait
 // for.
 const MISSING_APART_MS = 2_000;
-
-const LEADER_APART_MS = 2_000;
 
 // The datacenter that is shown, and the agent's own.
 export const place = { datacenter: '', own: '', clock_ahead_ms: 0 };
@@ -33,10 +32,27 @@ export const access = { policy: '', intention_policy: '', filtered: false };
 // whether something was left out.
 export const is_partial = () => access.filtered || (access.policy === 'deny' && !token.get());
 
-// Lives as long as the tab: no other tab shares its sessionStorage.
+// A remembered token is shared by all tabs. A tab's own token takes precedence.
 export const token = {
-  get: () => sessionStorage.getItem('token') || '',
-  set: text => text ? sessionStorage.setItem('token', text) : sessionStorage.removeItem('token'),
+  get: () => sessionStorage.getItem('token') || localStorage.getItem('token') || '',
+  is_for_tab: () => Boolean(sessionStorage.getItem('token')),
+  set(text, is_remembered) {
+    sessionStorage.removeItem('token');
+    if (text) (is_remembered ? localStorage : sessionStorage).setItem('token', text);
+    if (!text || (!is_remembered && localStorage.getItem('token') === text))
+      localStorage.removeItem('token');
+  },
+};
+
+// While the datacenter has no leader, all reads are stale reads. `last_contact`
+// is when the server that answers them last heard from a leader.
+export const quorum = {
+  is_lost: false, last_contact: null, pending_reads: new Set(),
+  set_lost(is_lost) {
+    if (is_lost === quorum.is_lost) return;
+    Object.assign(quorum, { is_lost, last_contact: null });
+    for (const read of quorum.pending_reads) read.abort();
+  },
 };
 
 export class Refusal extends Error {
@@ -58,8 +74,10 @@ export function explain(error) {
   const text = error.message.replace(/^(rpc error making call: )+/, '');
   if (/no cluster leader/i.test(text))
     return { title: 'The cluster has no leader',
-             text: 'The servers have lost quorum, or an election is in progress. '
-                 + 'This page retries automatically.' };
+             text: 'The servers have lost quorum, or an election is in progress.' };
+  if (/no known .*servers/i.test(text))
+    return { title: 'This agent cannot reach any server',
+             text: 'Start the servers, or check the network and the agent’s retry_join.' };
   if (/no path to datacenter/i.test(text))
     return { title: 'No path to this datacenter',
              text: `This agent knows no server in “${place.datacenter}”.` };
@@ -96,8 +114,8 @@ function with_query(path, query) {
 }
 
 // Returns { body, index }. With `raw` the body is bytes, not parsed JSON. `as` is
-// a token other than the tab's.
-export async function ask(path, { query, method = 'GET', body, signal, raw, as } = {}) {
+// a token other than the user's.
+async function request(path, { query, method = 'GET', body, signal, raw, as }) {
   // Shows an agent behind a proxy that the request is not another site's.
   const headers = { 'X-Requested-With': 'praetor' };
   if (as || token.get()) headers['X-Consul-Token'] = as || token.get();
@@ -113,7 +131,29 @@ export async function ask(path, { query, method = 'GET', body, signal, raw, as }
   if (raw) return { body: await answer.arrayBuffer(), index };
   const text = await answer.text();
   const is_truncated = answer.headers.has('X-Consul-Results-Truncated');
-  return { body: text ? parse_json(text) : null, index, is_truncated };
+  const last_contact_ms = Number(answer.headers.get('X-Consul-LastContact'));
+  return { body: text ? parse_json(text) : null, index, is_truncated, last_contact_ms };
+}
+
+// Like `request`, but a read starts again, without blocking, when the leader is
+// lost or returns. `is_read` marks a read whose method is not GET.
+export async function ask(path, options = {}) {
+  const { method = 'GET', is_read = method === 'GET', query, signal } = options;
+  if (!is_read || signal?.aborted) return request(path, options);
+  const attempt = new AbortController();
+  const abort = () => attempt.abort();
+  signal?.addEventListener('abort', abort);
+  quorum.pending_reads.add(attempt);
+  try {
+    return await request(path, { ...options, signal: attempt.signal,
+                                 query: { ...query, ...quorum.is_lost && { stale: '' } } });
+  } catch (error) {
+    if (signal?.aborted || !attempt.signal.aborted) throw error;
+  } finally {
+    signal?.removeEventListener('abort', abort);
+    quorum.pending_reads.delete(attempt);
+  }
+  return ask(path, { ...options, query: { ...query, index: null, wait: null } });
 }
 
 export const get = async (path, query, signal) => (await ask(path, { query, signal })).body;
@@ -132,17 +172,23 @@ export const pause = (ms, signal) => new Promise(done => {
   signal?.addEventListener('abort', end);
 });
 
-// Elections have no index to wait for, so the leader is asked for again and
-// again while the page is seen. Calls `told` with each new one, and with ''
-// while there is none.
-export async function follow_leader({ signal }, told) {
-  let last;
-  while (!signal.aborted) {
-    await until_visible(signal);
-    const leader = await get('/v1/status/leader', {}, signal).catch(() => '');
-    if (!signal.aborted && leader !== last) told(last = leader);
-    await pause(LEADER_APART_MS, signal);
-  }
+// Calls `read` repeatedly while the view is visible, for data that has no
+// blocking query, and redraws unless it returns false. Returns a function that
+// skips the current pause.
+export function poll(view, interval_ms, read) {
+  const { signal } = view;
+  let wake;
+  const refresh = () => wake?.abort();
+  signal.addEventListener('abort', refresh);
+  (async () => {
+    for (await until_visible(signal); !signal.aborted; await until_visible(signal)) {
+      wake = new AbortController();
+      const result = await read().catch(error => { if (!signal.aborted) view.error = error; });
+      if (result !== false) view.redraw();
+      await pause(interval_ms, wake.signal);
+    }
+  })();
+  return refresh;
 }
 
 const until_visible = signal => new Promise(done => {
@@ -170,9 +216,9 @@ function while_visible(signal) {
   return [attempt.signal, release];
 }
 
-// Reads once. With an index, waits for an answer that is newer.
-async function ask_newer(path, query, index, signal) {
-  const waiting = index ? { index, wait: WAIT, client: CLIENT } : {};
+// Reads once. If it blocks, waits for an answer that is newer.
+async function ask_newer(path, query, index, signal, blocks) {
+  const waiting = index && blocks ? { index, wait: WAIT, client: CLIENT } : {};
   if (typeof query === 'function') query = query(index);
   try {
     return await ask(path, { query: { ...query, ...waiting }, signal });
@@ -184,17 +230,20 @@ async function ask_newer(path, query, index, signal) {
 
 // Follows a read until the signal aborts: one blocking query after the other,
 // and none while the page is hidden. Missing data arrives as null. The query
-// may be a function of the last index.
-export async function follow(path, query, signal, { on_answer, on_error, on_state }) {
+// may be a function of the last index. With `polls`, and while there is no leader,
+// the read is repeated instead, which leaves its connection free for others.
+export async function follow(path, query, signal, { on_answer, on_error, on_state, polls }) {
   let index = 0, failures = 0, answered = 0;
   while (!signal.aborted) {
     if (document.hidden) on_state('paused');
     await until_visible(signal);
     const [awake, release] = while_visible(signal);
     try {
-      if (index) await pause(answered + ANSWERS_APART_MS - performance.now(), awake);
+      const blocks = !polls && !quorum.is_lost;
+      const apart_ms = blocks ? ANSWERS_APART_MS : POLLS_APART_MS;
+      if (index) await pause(answered + apart_ms - performance.now(), awake);
       if (awake.aborted) continue;
-      const got = await ask_newer(path, query, index, awake);
+      const got = await ask_newer(path, query, index, awake, blocks);
       answered = performance.now();
       failures = 0;
       on_state('live');

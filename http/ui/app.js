@@ -1,7 +1,7 @@
 // The frame around the views: addresses, shortcuts, and what all views share.
 
 import { draw, h } from './view.js';
-import { access, follow, get, place, send, token } from './api.js';
+import { access, follow, get, place, quorum, token } from './api.js';
 import {
   button, dialog, field, form, has_typed, heading, link, notice, root, row, submit_row, url,
 } from './parts.js';
@@ -9,6 +9,7 @@ import { access_view } from './access.js';
 import { changes } from './changes.js';
 import { cluster } from './cluster.js';
 import { compare } from './compare.js';
+import { config } from './config.js';
 import { coordination } from './coordination.js';
 import { folder } from './folder.js';
 import { history_view } from './history.js';
@@ -18,12 +19,15 @@ import { lookup } from './lookup.js';
 import { mesh } from './mesh.js';
 import { moved, section_of } from './moved.js';
 import { node, nodes } from './nodes.js';
+import { overview } from './overview.js';
+import { freshness_badge, stale_banner, watch_quorum } from './quorum.js';
 import { search } from './search.js';
 import { service } from './service.js';
 import { services } from './services.js';
 import { density } from './table.js';
 
 const SEQUENCE_MS = 1500; // between the two keys of "g s"
+const MANAGEMENT_POLICY = '00000000-0000-0000-0000-000000000001';
 const SAID_MS = 8000; // how long a message stays, for slow readers
 
 const kv_view = (name, query) => query.has('find') ? search : query.has('compare') ? compare
@@ -32,6 +36,7 @@ const kv_view = (name, query) => query.has('find') ? search : query.has('compare
 // The sections in the order of the menu: address, key after "g", and the view
 // for a name in it.
 const sections = [
+  { at: 'overview', key: 'v', title: 'Overview', view: () => overview },
   { at: 'services', key: 's', title: 'Services', view: name => name ? service : services },
   { at: 'nodes', key: 'n', title: 'Nodes', view: name => name ? node : nodes },
   { at: 'kv', key: 'k', title: 'Keys', view: kv_view },
@@ -39,6 +44,7 @@ const sections = [
   { at: 'lookup', key: 'l', title: 'Look up', view: () => lookup },
   { at: 'coordination', key: 'o', title: 'Coordination', view: () => coordination },
   { at: 'mesh', key: 'm', title: 'Mesh', view: () => mesh },
+  { at: 'config', key: 'f', title: 'Config', view: () => config },
   { at: 'access', key: 'a', title: 'Access', view: () => access_view },
   { at: 'cluster', key: 'c', title: 'Cluster', view: () => cluster },
 ];
@@ -59,10 +65,15 @@ function decoded(text) {
 // agent's own is meant.
 function parse(location) {
   const parts = location.pathname.slice(root.length).split('/').map(decoded);
-  if (!sections.some(one => one.at === parts[0])) place.datacenter = parts.shift() || place.own;
-  else place.datacenter = place.own;
+  const is_section = part => sections.some(one => one.at === part);
+  // These two are also likely names of datacenters.
+  const has_datacenter = !is_section(parts[0])
+    || (['overview', 'config'].includes(parts[0]) && is_section(parts[1]));
+  const datacenter = (has_datacenter && parts.shift()) || place.own;
+  if (datacenter !== place.datacenter) quorum.set_lost(false);
+  place.datacenter = datacenter;
   const query = new URLSearchParams(location.search);
-  const { at, name, is_new } = section_of(parts.shift() || 'services', parts.join('/'));
+  const { at, name, is_new } = section_of(parts.shift() || 'overview', parts.join('/'));
   if (is_new) query.set('new', '');
   return { at, query, name: query.get('name') ?? name };
 }
@@ -84,12 +95,14 @@ function show({ scroll = 0, focus = true } = {}) {
     of, name, query, section: at, live: 'loading', data: undefined, error: null,
     scroll, stop: new AbortController(), redraw, go, say, ask_user,
     follow: (path, wanted, told) => follow_in(view, path, wanted, told),
+    log_in: () => ask_user(token_dialog),
     set_query: (key, text) => set_query(view, key, text),
   };
   view.signal = view.stop.signal;
   frame.dialog = null;
   access.filtered = false;
   view.focus = focus;
+  watch_quorum(view);
   of.open(view);
   redraw();
 }
@@ -110,12 +123,13 @@ function follow_in(view, path, query, told) {
   const still = () => frame.view === view;
   return follow(path, query, view.signal, {
     on_answer: async (...answer) => {
-      view.error = null;
+      // Another read of the same view may still be failing.
+      if (view.error?.path === path || !view.error?.path) view.error = null;
       await told(...answer);
       if (still() && !follow_move(view)) redraw();
     },
     on_error: error => {
-      view.error = error;
+      view.error = Object.assign(error, { path });
       if (still() && !(error.status === 403 && follow_move(view))) redraw();
     },
     on_state: state => { view.live = state; if (still()) redraw(); },
@@ -127,9 +141,9 @@ function open_again(view) {
   view.stop.abort();
   view.stop = new AbortController();
   view.signal = view.stop.signal;
-  frame.dialog = null;
-  view.of.open(view);
   learn_place();
+  watch_quorum(view);
+  view.of.open(view);
 }
 
 function keep_scroll() {
@@ -141,11 +155,11 @@ const is_editing = () => frame.view?.is_dirty?.() || has_text('main form');
 const has_work = () => is_editing() || (frame.dialog && has_text('dialog'));
 const would_lose_work = () => has_work() && !confirm('Leave without saving?');
 
-function go(to, { replace = false } = {}) {
+function go(to, { replace = false, focus = true } = {}) {
   if (would_lose_work()) return;
   if (!replace) keep_scroll();
   history[replace ? 'replaceState' : 'pushState']({ scroll: 0 }, '', to);
-  show();
+  show({ focus });
 }
 
 function set_query(view, key, text) {
@@ -185,19 +199,14 @@ function ask_user(make) {
 
 const close_dialog = () => ask_user(null);
 
-const STATES = {
-  loading: 'loading', live: 'live', once: 'not live', paused: 'paused while hidden',
-  retrying: 'retrying',
-};
-
 function header(view) {
   const elsewhere = [...new Set([place.datacenter, ...frame.datacenters])];
   return h('header', { class: 'top' },
-    h('a', { class: 'brand', href: url('services') }, 'praetor'),
+    h('a', { class: 'brand', href: url('overview') }, 'praetor'),
     h('nav', { 'aria-label': 'Sections' },
       h('ul', null, sections.map(one => h('li', { key: one.at }, h('a', { href: url(one.at),
         'aria-current': one.at === view.section ? 'page' : null }, one.title))))),
-    h('span', { class: `live ${view.live}` }, STATES[view.live]),
+    freshness_badge(view),
     h('label', { class: 'datacenter' }, h('span', { class: 'unseen-text' }, 'Datacenter'),
       h('select', { value: place.datacenter, onchange: event => {
         go(`${root}${encodeURIComponent(event.target.value)}/${view.section}`);
@@ -206,7 +215,7 @@ function header(view) {
     button('Compact', () => { density.set(!density.is_compact); redraw(); },
       { 'aria-pressed': String(density.is_compact), class: 'density' }),
     button(token.get() ? 'Token set' : 'Token', () => ask_user(token_dialog)),
-    button('?', () => ask_user(help_dialog), { 'aria-label': 'Keyboard shortcuts' }));
+    button('?', () => ask_user(help_dialog), { 'aria-label': 'Keyboard shortcuts', class: 'help' }));
 }
 
 function draw_all() {
@@ -220,14 +229,15 @@ function draw_all() {
       notice('bad', 'Failed to display this page', String(error))];
   }
   const title = typeof view.of.title === 'function' ? view.of.title(view) : view.of.title;
-  const trouble = view.data && view.of.trouble?.(view);
+  const trouble = quorum.is_lost ? 'No leader' : view.data && view.of.trouble?.(view);
   document.title = `${trouble ? trouble + ' · ' : ''}${title} · praetor`;
   document.documentElement.classList.toggle('compact', density.is_compact);
   const focused = document.activeElement;
   draw(document.getElementById('app'),
     h('a', { class: 'skip', href: '#main' }, 'Skip to the content'),
     header(view),
-    h('main', { id: 'main', key: location.pathname + view.name, tabindex: '-1' }, content),
+    h('main', { id: 'main', key: location.pathname + view.name, tabindex: '-1' },
+      stale_banner(view), content),
     h('p', { class: 'said', role: 'status', 'aria-live': 'polite' }, frame.said),
     frame.dialog && frame.dialog());
   if (!focused.isConnected) focus_after(focused);
@@ -256,15 +266,23 @@ function settle(view) {
 
 // -- dialogs of the frame
 
+function use_token(secret, is_remembered) {
+  token.set(secret, is_remembered);
+  say(secret ? 'The token is set.' : 'The token is removed.');
+  frame.dialog = null;
+  on_token_change();
+}
+
+const on_token_change = () => has_work() ? open_again(frame.view) : start_again();
+
 const token_dialog = () => dialog('Token', close_dialog,
-  h('p', null, 'The token is sent with every request, and discarded when you close this tab.'),
-  form(of => {
-    token.set(of.elements.token.value.trim());
-    say(token.get() ? 'The token is set.' : 'The token is removed.');
-    if (is_editing()) open_again(frame.view);
-    else start_again();
-  }, field('Secret ID', { name: 'token', type: 'password', initial: token.get() }),
-  submit_row('Use token', close_dialog)));
+  form(({ elements }) => use_token(elements.token.value.trim(), elements.remember.checked),
+    field('Secret ID', { name: 'token', type: 'password', initial: token.get() }),
+    h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'remember',
+      ref: box => { box.checked = !token.is_for_tab(); } }),
+    'Stay logged in: store the token in this browser, for all tabs, until I log out'),
+    submit_row('Use token', close_dialog,
+      token.get() && button('Log out', () => use_token(''), { class: 'danger' }))));
 
 const shortcuts_off = () => localStorage.getItem('shortcuts') === 'off';
 
@@ -288,7 +306,8 @@ let went = 0; // when "g" was pressed
 // Moves the focus from row to row, each of which begins with a link, or from
 // instance to instance.
 function step(direction) {
-  const links = [...document.querySelectorAll('main tbody th a, main summary')];
+  const links = [...document.querySelectorAll(
+    'main tbody th a, .expander, .what a, .vertex strong a')];
   if (!links.length) return;
   const here = links.indexOf(document.activeElement);
   const next = here < 0 ? (direction > 0 ? 0 : links.length - 1) : here + direction;
@@ -334,14 +353,16 @@ function on_click(event) {
 async function learn_place() {
   let learnt;
   place.learnt = new Promise(done => { learnt = done; });
-  const rights = JSON.stringify([{ Resource: 'acl', Access: 'read' }]);
-  const [self, datacenters, may] = await Promise.allSettled([get('/v1/agent/self'),
-    get('/v1/catalog/datacenters'), send('POST', '/v1/internal/acl/authorize', {}, rights)]);
-  place.may_read_acl = Boolean(may.value?.[0].Allow);
-  place.agent = self.value;
+  const self = get('/v1/agent/self').catch(() => {}).then(agent => { place.agent = agent; });
+  // Unlike the route that tests permissions, reading a policy needs no leader.
+  const [datacenters, policy] = await Promise.allSettled(
+    [get('/v1/catalog/datacenters'), get(`/v1/acl/policy/${MANAGEMENT_POLICY}`)]);
+  // Without a leader, a client agent takes seconds to resolve a token.
+  if (!quorum.is_lost || !datacenters.value?.length) await self;
+  place.may_read_acl = Boolean(policy.value);
   frame.datacenters = datacenters.value || [];
   // The agent's own comes first.
-  place.own = self.value?.Config.Datacenter || frame.datacenters[0] || '';
+  place.own = place.agent?.Config.Datacenter || frame.datacenters[0] || '';
   learnt();
   if (!place.datacenter && place.own) {
     place.datacenter = place.own;
@@ -362,6 +383,8 @@ addEventListener('popstate', event => {
   else show({ scroll: event.state?.scroll || 0 });
 });
 addEventListener('beforeunload', event => has_work() && event.preventDefault());
+addEventListener('storage', event => event.key === 'token' && on_token_change());
+addEventListener('copied', event => say(event.detail));
 addEventListener('keydown', on_key);
 addEventListener('click', on_click);
 let frames = false;

@@ -73,7 +73,7 @@ export function change_words({ Kind, Before, After }) {
 }
 
 export const author = ({ By }) => !By ? 'the servers' : [
-  By.AccessorID && `token ${By.AccessorID.slice(0, 8)},`,
+  By.Description ? `${By.Description},` : By.AccessorID && `token ${By.AccessorID.slice(0, 8)},`,
   By.Address ? `${By.Address} at` : 'the agent', By.Node].filter(Boolean).join(' ');
 
 // The address of the page that shows what changed, or nothing.
@@ -84,6 +84,6 @@ export function subject_of({ Kind, Name, Before, After }) {
   if (Kind === 'check' && one.ServiceName) return url('services', one.ServiceName);
   if (['check', 'node', 'session'].includes(Kind)) return url('nodes', one.Node);
   if (['leader', 'server'].includes(Kind)) return url('cluster');
-  if (Kind === 'config') return url('access', `configuration/${Name}`);
+  if (Kind === 'config') return url('config', Name);
   return Kind === 'intention' ? url('access', 'intentions') : null;
 }

@@ -2,18 +2,19 @@
 // services, nodes and keys.
 
 import { h } from './view.js';
-import { explain, follow, place } from './api.js';
+import { explain, follow, get, place } from './api.js';
 import { author, change_words, subject_of } from './change.js';
 import { count, moment } from './format.js';
 import {
-  filter_box, heading, link, matches, none, not_yet, notice, quiet, shown, tabs, url,
+  button, filter_box, heading, link, matches, none, not_yet, notice, quiet, row, shown, tabs, url,
 } from './parts.js';
 import { table } from './table.js';
 
 const ANSWER_MAX = 1000; // the API's limit
 const KEPT_MAX = 5000; // rows of a page that stays open
 const STRIP_MAX = 5;
-const MINUTES = ['5', '15', '60'];
+const RANGES = [['5', '5 minutes'], ['15', '15 minutes'], ['60', '60 minutes'], ['1440', '1 day'],
+  ['', 'All time']];
 const SCOPES = ['service', 'node', 'prefix'];
 
 let serial = 0; // one index may have many changes
@@ -31,14 +32,15 @@ function follower(into, scope, most) {
   let is_first;
   const query = index => {
     is_first = !index;
-    return { ...scope, last, since: index || null };
+    return { 'check-output': false, ...scope, last, since: index || null };
   };
   return [query, (body, index, signal, is_truncated) => {
     const list = body || [];
+    const limit = most + (into.older || 0);
     const is_full = list.length === last || is_truncated;
     const rows = [...list.map(row_of).reverse(), ...is_first || is_full ? [] : into.rows];
-    into.is_cut = is_full || rows.length > most || (!is_first && into.is_cut);
-    into.rows = rows.slice(0, most);
+    into.is_cut = is_full || rows.length > limit || (!is_first && into.is_cut);
+    into.rows = rows.slice(0, limit);
   }];
 }
 
@@ -65,25 +67,25 @@ export function follow_strip(view, scope) {
   follow('/v1/changes', query, view.signal, {
     on_answer: (...answer) => { strip.error = null; told(...answer); view.redraw(); },
     on_error: error => { strip.error = error; view.redraw(); },
-    on_state: () => {},
+    on_state: () => {}, polls: true,
   });
 }
 
-export const change_strip = view => {
+export const change_strip = (view, title = 'Change history') => {
   const { rows, error, scope } = view.strip;
-  return h('section', { key: 'changes', class: 'strip' }, h('h2', null, 'Change history'),
+  return h('section', { key: 'changes', class: 'strip' }, h('h2', null, title),
     error ? quiet(explain(error).text)
       : rows?.length ? [change_table(view, rows),
-        quiet(link(url('changes', '', { ...scope, minutes: '60' }),
-          'All changes of the last hour'))]
+        quiet(link(url('changes', '', scope), 'All changes'))]
         : rows && quiet(none('No changes'), '.'));
 };
 
 // -- the page
 
-const minutes_of = view => MINUTES.find(one => one === view.query.get('minutes')) || '15';
+const minutes_of = view =>
+  RANGES.find(([minutes]) => minutes === view.query.get('minutes'))?.[0] || '';
 const scope_of = view => Object.fromEntries([...view.query].filter(([key]) =>
-  SCOPES.includes(key) || key === 'kind'));
+  SCOPES.includes(key) || key === 'kind' || key === 'check-output'));
 
 function open(view) {
   const log = {};
@@ -93,34 +95,59 @@ function open(view) {
   view.signal.addEventListener('abort', () => clearInterval(aging));
 }
 
+// The oldest index is read again, because only some of its changes may be here.
+async function load_older(view) {
+  const log = view.data;
+  const oldest = log.rows.at(-1).index;
+  const read = before => get('/v1/changes',
+    { 'check-output': false, ...scope_of(view), last: ANSWER_MAX, before }, view.signal);
+  let list = await read(oldest + 1);
+  if (list[0]?.Index === oldest) list = [...await read(oldest), ...list];
+  if (log.rows.at(-1).index !== oldest) return;
+  log.is_cut = list[0]?.Index < oldest;
+  if (list[0]?.Index <= oldest) {
+    log.rows = [...log.rows.filter(change => change.index > oldest),
+      ...list.filter(change => change.Index <= oldest).map(row_of).reverse()];
+    log.older = (log.older || 0) + list.length;
+  }
+  view.say(log.is_cut ? 'Loaded older changes.' : 'There are no older changes.');
+}
+
 const KINDS = { '': 'All kinds', key: 'Keys', service: 'Services', check: 'Checks', node: 'Nodes',
                 session: 'Sessions', leader: 'Elections', server: 'Servers' };
 
 function menus(view) {
+  const stay = { focus: false };
   const leads_to = (key, value) => url('changes', '', Object.fromEntries(
     Object.entries({ ...Object.fromEntries(view.query), [key]: value })
       .filter(([name, text]) => text || name === 'prefix')));
-  return h('div', { class: 'line' },
-    tabs('Time range', MINUTES.map(one =>
-      [leads_to('minutes', one), `${one} minutes`, one === minutes_of(view)])),
-    tabs('Kinds', Object.entries(KINDS).map(([kind, text]) =>
-      [leads_to('kind', kind), text, kind === (view.query.get('kind') || '')])));
+  return [
+    tabs('Time range', RANGES.map(([minutes, text]) =>
+      [leads_to('minutes', minutes), text, minutes === minutes_of(view)])),
+    h('div', { class: 'filters' }, filter_box(view, 'Filter by name, kind, value or author'),
+      h('select', { 'aria-label': 'Filter by kind', value: view.query.get('kind') || '',
+                    onchange: ({ target }) => view.go(leads_to('kind', target.value), stay) },
+        Object.entries(KINDS).map(([value, text]) => h('option', { key: value, value }, text))),
+      h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'check-output',
+        checked: view.query.get('check-output') === 'true',
+        onchange: ({ target }) => view.go(leads_to('check-output', target.checked), stay) }),
+      'Include updates of check output'))];
 }
 
 function draw(view) {
   const head = [heading(view, 'Change history'), menus(view)];
   const waiting = not_yet(view);
   if (waiting) return [head, waiting];
-  const from = Date.now() + place.clock_ahead_ms - minutes_of(view) * 60_000;
+  const from = Date.now() + place.clock_ahead_ms - (minutes_of(view) || Infinity) * 60_000;
   const rows = view.data.rows.filter(one => !(one.time < from));
   const some = rows.filter(one => matches(view, one.kind, one.name, one.words, one.by));
   const is_cut = view.data.is_cut && rows.length === view.data.rows.length;
   return [head,
     h('p', { class: 'summary' }, is_cut ? 'The newest ' : '', count(rows.length, 'change'),
       SCOPES.filter(key => view.query.get(key)).map(key =>
-        [` of the ${key} `, shown(view.query.get(key))]),
-      is_cut ? '; there are more. Select one kind to see older changes.' : ''),
-    filter_box(view, 'Filter by name, kind, value or author'),
+        [` of the ${key} `, shown(view.query.get(key))])),
+    is_cut && row(button('Load older changes',
+      () => load_older(view).catch(error => view.say(explain(error).text)))),
     some.length ? change_table(view, some)
       : rows.length ? notice('quiet', 'No change matches', 'Clear the filter to see all.')
         : notice('quiet', none('No changes'), 'New changes appear here automatically.')];

@@ -2,6 +2,7 @@
 
 import { h } from './view.js';
 import { by } from './format.js';
+import { state_of } from './health.js';
 import { quiet, shown, status } from './parts.js';
 
 const RANK = { critical: 0, warning: 1, passing: 2 };
@@ -10,11 +11,11 @@ const output = text => h('pre', {
   class: 'output', tabindex: '0', role: 'group', 'aria-label': 'Output' }, text);
 
 const check_item = witness => check => h('li', {
-  key: check.CheckID, class: `check ${check.Status}` },
-  h('div', { class: 'line' }, status(check.Status),
+  key: check.CheckID, class: `check ${state_of([check])}` },
+  h('div', { class: 'line' }, status(state_of([check])),
     h('strong', null, shown(check.Name || check.CheckID)),
-    h('span', { class: 'quiet' }, check.Type || 'untyped', check.ServiceID ? '' : ', node check'),
-    h('span', { class: 'quiet' }, witness.since(check), `, index ${check.ModifyIndex}`)),
+    h('small', null, check.Type || 'untyped', check.ServiceID ? '' : ', node check'),
+    h('small', null, witness.since(check), `, index ${check.ModifyIndex}`)),
   check.Notes && h('p', null, shown(check.Notes)),
   check.Output && output(check.Output));
 

@@ -3,7 +3,7 @@
 
 import { h } from './view.js';
 import {
-  explain, follow_leader, get, is_missing, is_unavailable, pause, place,
+  explain, get, is_missing, is_unavailable, pause, place, quorum,
 } from './api.js';
 import { coordinates, matrix } from './coordinates.js';
 import { clock, count, duration, moment, number, size } from './format.js';
@@ -12,6 +12,7 @@ import { busy_shares, has_loops, metrics_section } from './metrics.js';
 import {
   button, facts, heading, link, link_to, not_yet, notice, quiet, row, shown, status, url,
 } from './parts.js';
+import { follow_servers, recovery_section, server_table } from './servers.js';
 import { table } from './table.js';
 
 const ILL_APART_MS = 2_000;
@@ -60,18 +61,25 @@ async function remote_servers(signal) {
 
 const UNKNOWN = () => ({ text: `This agent is in “${place.own}”.` });
 
-function one_part(name, signal) {
+const NEED_LEADER = ['health', 'autopilot', 'backups'];
+
+function one_part(view, name, signal) {
+  if (!view.leader && NEED_LEADER.includes(name))
+    return { text: 'Not available without a leader.', may_come: true };
   if (place.datacenter === place.own || !/^.v1.agent/.test(PATHS[name]))
     return part(PATHS[name], signal);
   return name === 'members' ? remote_servers(signal) : UNKNOWN();
 }
 
 async function refresh(view, signal) {
-  await place.learnt;
+  await Promise.all([place.learnt, view.leader_read]);
+  const number = ++view.refreshes;
   const names = Object.keys(PATHS);
-  const told = await Promise.all(names.map(name => one_part(name, signal)));
+  const told = await Promise.all(names.map(name => one_part(view, name, signal)));
   const data = Object.fromEntries(names.map((name, i) => [name, told[i]]));
   data.places = await coordinates(signal).catch(() => null);
+  if (number < view.data?.number) return; // a read that waited for a lost leader
+  data.number = number;
   data.at = Date.now();
   data.busy = busy_shares(view.data?.metrics, data.metrics);
   note_leader(view, data.leader.is || '');
@@ -86,6 +94,9 @@ const is_ill = data => !data.leader.is || data.health.is?.Healthy === false
 // load the page's data again. The filter spares the thousands of other checks.
 function open(view) {
   view.leaders = [];
+  view.refreshes ||= 0;
+  const refresh_servers = follow_servers(view);
+  view.leader_read ||= new Promise(done => { view.on_first_leader = done; });
   const members = { filter: 'CheckID == serfHealth' };
   view.follow('/v1/health/state/any', members, async (checks, index, signal) => {
     const known = JSON.stringify(checks);
@@ -104,10 +115,11 @@ function open(view) {
     }
     view.known = known;
   });
-  follow_leader(view, leader => {
-    const before = view.data?.leader.is;
-    if (before !== undefined && before !== leader) refresh(view, view.signal).catch(() => {});
-  });
+  view.on_leader = () => {
+    view.on_first_leader();
+    refresh_servers();
+    if (view.data || !view.leader) refresh(view, view.signal).catch(() => {});
+  };
 }
 
 // -- Raft
@@ -140,8 +152,6 @@ function raft_facts(servers, { self }) {
   const leader = servers.find(one => one.Leader);
   const stats = self.is?.Stats?.raft || {};
   return [
-    leader ? null : notice('bad', 'No leader',
-      'Consistent reads and all writes wait until a leader is elected.'),
     facts(['Leader', leader ? shown(leader.Node) : 'none'],
       ['Term', leader?.told?.LastTerm || stats.term], ['Commit index', stats.commit_index],
       ['Applied index (this agent)', stats.applied_index],
@@ -160,7 +170,7 @@ function raft_section(view) {
   const servers = (raft.is?.Servers || []).map(one => ({ ...one, told: told.get(one.ID) }));
   const last = servers.find(one => one.Leader)?.told?.LastIndex || 0;
   return h('section', { key: 'raft' }, h('h2', null, 'Raft'),
-    raft.text ? quiet(raft.text) : [
+    quorum.is_lost ? server_table(view) : raft.text ? quiet(raft.text) : [
       raft_facts(servers, view.data),
       table(view, 'raft', 'Raft peers', raft_columns(last), servers, one => one.ID)],
     h('h3', null, 'Leader changes'), leaders_seen(view.leaders, servers));
@@ -204,13 +214,13 @@ function backup_section({ backups }) {
 
 function draw(view) {
   const waiting = not_yet(view);
-  if (waiting) return [heading(view, 'Cluster'), waiting];
+  if (waiting) return [heading(view, 'Cluster'), recovery_section(view), waiting];
   const again = () => refresh(view, view.signal).catch(error => {
     view.error = error;
     view.redraw();
   });
   return [
-    heading(view, 'Cluster'),
+    heading(view, 'Cluster'), recovery_section(view),
     row(h('span', { class: 'quiet' },
       `Members and the leader update live; other values are as of ${clock(view.data.at)}.`),
       button('Refresh', again)),

@@ -11,6 +11,7 @@ import { history_links } from './history.js';
 import { delete_below, keys_below, kv_path, write_key } from './kv.js';
 import { table } from './table.js';
 import { ask_to_export, ask_to_import } from './transfer.js';
+import { language_of, value_editor } from './syntax.js';
 import { may_save } from './value.js';
 
 const PREVIEW_MAX = 100; // keys listed before they are deleted
@@ -68,12 +69,12 @@ const columns = prefix => [
 
 function ask_for_key(view) {
   const close = () => view.ask_user(null);
-  const state = { error: null };
+  const state = { error: null, key: '', text: '' };
   const create = async of => {
     const key = view.name + of.elements.key.value;
     const flags = of.elements.flags.value || '0';
     const text = of.elements.value.value;
-    if (!may_save(null, text)) return;
+    if (!may_save(key, null, text, state.language)) return;
     try {
       if (await write_key(key, bytes_of_text(text), flags, 0)) {
         close();
@@ -86,10 +87,10 @@ function ask_for_key(view) {
     view.redraw();
   };
   view.ask_user(() => dialog('New key', close, form(create,
-    field(view.name ? `Key name, under ${view.name}` : 'Key', { name: 'key', required: true },
+    field(view.name ? `Key name, under ${view.name}` : 'Key', { name: 'key', required: true,
+      oninput: event => { state.key = event.target.value; view.redraw(); } },
       'A name that ends in / creates a folder.'),
-    h('label', { class: 'field' }, h('span', null, 'Value'),
-      h('textarea', { name: 'value', spellcheck: 'false' })),
+    value_editor(view, state, language_of(state.key, state.text)),
     field('Flags', { name: 'flags', inputmode: 'numeric', pattern: '[0-9]*' },
       'An unsigned integer for your application’s use.'),
     state.error && notice('bad', 'Failed to create the key', state.error),

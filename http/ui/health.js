@@ -1,4 +1,4 @@
-// Explains why DNS and ?passing return an instance, or do not.
+// The state of an instance, and why its checks exclude it from results.
 
 import { clock } from './format.js';
 
@@ -8,6 +8,31 @@ const SERVICE_MAINTENANCE = '_service_maintenance:';
 export const in_maintenance = (checks, service_id) => checks.find(check =>
   check.CheckID === (service_id ? SERVICE_MAINTENANCE + service_id : NODE_MAINTENANCE));
 
+const is_maintenance = ({ CheckID }) =>
+  CheckID === NODE_MAINTENANCE || CheckID.startsWith(SERVICE_MAINTENANCE);
+
+// In the order of lists.
+export const STATES = ['critical', 'warning', 'maintenance', 'passing'];
+
+// Maintenance takes precedence, because checks are expected to fail during it.
+export const state_of = checks => checks.some(is_maintenance) ? 'maintenance'
+  : STATES.find(state => checks.some(check => check.Status === state)) || 'passing';
+
+export const instance_id = ({ Node, Service }) => `${Node.Node}\n${Service.ID}`;
+
+// Adds to each instance its `sidecars`, and `all_checks` and `state`, which include theirs.
+export function with_sidecars(instances, proxies) {
+  const by_owner = new Map(instances.map(instance => [instance_id(instance), []]));
+  for (const proxy of proxies.filter(({ Service }) => Service.Kind === 'connect-proxy'))
+    by_owner.get(`${proxy.Node.Node}\n${proxy.Service.Proxy.DestinationServiceID}`)?.push(proxy);
+  return instances.map(instance => {
+    const sidecars = instance.Service.Kind ? [] : by_owner.get(instance_id(instance));
+    const all_checks = [...instance.Checks,
+      ...sidecars.flatMap(proxy => proxy.Checks.filter(check => check.ServiceID))];
+    return { ...instance, sidecars, all_checks, state: state_of(all_checks) };
+  });
+}
+
 function reason(check) {
   if (check.CheckID === NODE_MAINTENANCE)
     return `the node is in maintenance${check.Notes ? ': ' + check.Notes : ''}`;
@@ -16,6 +41,13 @@ function reason(check) {
   const whose = check.ServiceID ? 'check' : 'the node’s check';
   return `${whose} “${check.Name || check.CheckID}” is ${check.Status}`;
 }
+
+const OUTPUT_MAX = 200; // characters
+
+// With the first line of the check's output.
+export const failure_reason = check =>
+  [reason(check), check.Output.trim().split('\n')[0].slice(0, OUTPUT_MAX)]
+    .filter(Boolean).join(': ');
 
 // DNS reads a name with a dot as a tag and a service, and a label has 63
 // characters at most.
@@ -30,10 +62,8 @@ export function returned_by({ Service, Checks }, only_passing) {
   const dns = only_passing ? failing : critical;
   const passing = { yes: !failing.length,
                     why: failing.map(reason).join('; ') || 'all its checks are passing' };
-  const unsure = only_passing === undefined
-    ? ' (unless dns_config.only_passing is set, which this page cannot read)' : '';
   const tolerated = failing.length
-    ? 'no check is critical, and warnings do not exclude an instance' + unsure : passing.why;
+    ? 'no check is critical, and warnings do not exclude an instance' : passing.why;
   const without = list => ({ yes: !list.length, why: list.map(reason).join('; ') || tolerated });
   return { passing, tolerant: without(critical), dns: has_dns_name(Service.Service)
     ? without(dns) : { yes: false, why: 'its name is not a single DNS label' } };

@@ -39,7 +39,7 @@ const decision = one => one.Permissions?.length ? 'per request (L7)'
   : allowed(one.Action === 'allow');
 
 const columns = view => [
-  { title: 'Source and destination', class: 'name two', sort: one => one.SourceName, cell: one => [
+  { title: 'Connection', class: 'name two', sort: one => one.SourceName, cell: one => [
     h('div', null, shown(one.SourceName)), h('div', null, '→ ', shown(one.DestinationName))] },
   { title: 'Decision', class: 'number', sort: one => one.Action, cell: decision },
   { title: 'Description', class: 'second', cell: one => shown(one.Description || '') },

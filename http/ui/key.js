@@ -5,7 +5,7 @@ import { h } from './view.js';
 import { explain, fits_a_path, get, path_of } from './api.js';
 import { bytes_of_base64, bytes_of_text, count, size, text_of_bytes } from './format.js';
 import {
-  button, dialog, facts, field, form, heading, link_to, none, not_yet, notice, row,
+  button, copy_button, dialog, facts, field, form, heading, link_to, none, not_yet, notice, row,
   shown, submit_row, url,
 } from './parts.js';
 import { merge } from './diff.js';
@@ -14,6 +14,7 @@ import { key_crumbs } from './folder.js';
 import { history_links, read_versions, version_strip } from './history.js';
 import { delete_key, kv_path, read_key, write_key } from './kv.js';
 import { ask_to_end } from './sessions.js';
+import { language_of, value_editor } from './syntax.js';
 import { kind_of_value, may_save, value_box } from './value.js';
 import { read_watchers, watcher_section } from './watchers.js';
 
@@ -76,7 +77,7 @@ function has_theirs(edit, theirs) {
 
 async function save(view, over = view.edit.base) {
   const { edit } = view;
-  if (!may_save(edit.start, edit.text)) return;
+  if (!may_save(view.name, edit.start, edit.text, edit.language)) return;
   edit.error = null;
   const write = one => write_key(view.name, bytes_of_text(stored(edit)), flags_over(edit, one),
     one ? one.ModifyIndex : 0);
@@ -145,14 +146,12 @@ function editor(view) {
     edit.conflict && conflict_box(view),
     newer && notice('care', 'The key has changed since you started editing',
       'Saving will show both changes and overwrite nothing.'),
-    h('label', { class: 'field' }, h('span', null, 'Value'), h('textarea', {
-      name: 'value', value: edit.text, spellcheck: 'false', dir: 'auto', ref: el => el.focus(),
-      oninput: event => { edit.text = event.target.value; },
+    value_editor(view, edit, language_of(view.name, edit.start), { ref: el => el.focus(),
       onkeydown: event => {
         if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
         event.preventDefault();
         save(view);
-      } })),
+      } }),
     edit.crlf && h('small', null,
       'The value has CRLF line endings, which are preserved when you save.'),
     edit.mixed && notice('care', 'The value has mixed line endings',
@@ -198,7 +197,7 @@ function replace_by_file(view) {
     close();
     try {
       const bytes = new Uint8Array(await file.arrayBuffer());
-      if (!may_save(text_of_bytes(view.bytes), text_of_bytes(bytes) ?? '')) return;
+      if (!may_save(view.name, text_of_bytes(view.bytes), text_of_bytes(bytes) ?? '')) return;
       const saved = await write_key(view.name, bytes, String(entry.Flags), entry.ModifyIndex);
       view.say(saved ? 'Saved.'
         : 'Not saved: another client changed the key. Review the current value.');
@@ -215,7 +214,7 @@ const holder_of = view => view.holder && [
 
 function reader(view) {
   const entry = view.data;
-  const kind = kind_of_value(view.bytes);
+  const kind = kind_of_value(view.name, view.bytes);
   return [
     facts(['Kind', kind], ['Size', size(view.bytes.length)], ['Flags', String(entry.Flags)],
       ['Lock held by', holder_of(view) || 'none'],
@@ -224,7 +223,8 @@ function reader(view) {
     row(kind !== 'binary' && button('Edit', () => begin(view), { class: 'main', 'data-key': 'e' }),
       kind === 'JSON' && button(view.raw ? 'Formatted' : 'As stored',
         () => { view.raw = !view.raw; view.redraw(); }),
-      history_links(view),
+      kind !== 'binary' && copy_button(text_of_bytes(view.bytes), 'the value', 'Copy value'),
+      copy_button(view.name, 'the key', 'Copy key'), history_links(view),
       view.holder && button('Release the lock …', () => ask_to_end(view, view.holder, entry)),
       button('Download', () => download(view)),
       button('Replace with file …', () => replace_by_file(view)),

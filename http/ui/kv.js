@@ -20,7 +20,8 @@ const is_conflict = error => error instanceof Refusal && error.status === 409;
 export async function read_key(key, signal) {
   try {
     if (fits_a_path(key)) return (await get(kv_path(key), {}, signal))[0];
-    return (await transaction([{ Verb: 'get', Key: key }])).Results[0].KV;
+    const body = JSON.stringify([{ KV: { Verb: 'get', Key: key } }]);
+    return (await ask('/v1/txn', { method: 'PUT', body, is_read: true })).body.Results[0].KV;
   } catch (error) {
     if (is_missing(error) || is_conflict(error)) return null;
     throw error;
@@ -94,7 +95,7 @@ async function read_some(keys, signal) {
   const operations = keys.map(Key => ({ KV: { Verb: 'get', Key } }));
   try {
     const body = JSON.stringify(operations);
-    const got = await ask('/v1/txn', { method: 'PUT', body, signal });
+    const got = await ask('/v1/txn', { method: 'PUT', body, signal, is_read: true });
     return got.body.Results.map(one => one.KV);
   } catch (error) {
     if (!is_conflict(error)) throw error;

@@ -3,10 +3,11 @@
 
 import { h } from './view.js';
 import { explain, get, path_of, place } from './api.js';
+import { dns_notice, dns_verdict, follow_dns, yes_or_no } from './dns.js';
 import { by, count } from './format.js';
-import { returned_by } from './health.js';
+import { instance_id, returned_by } from './health.js';
 import {
-  facts, form, heading, link_to, none, not_yet, notice, row, shown, status, url,
+  chips, facts, form, heading, link_to, none, not_yet, notice, row, shown, url,
 } from './parts.js';
 import { table } from './table.js';
 
@@ -21,7 +22,7 @@ function parse(text) {
   const at = name.toLowerCase().lastIndexOf('.' + domain.toLowerCase());
   const dns = at > 0 && at + 1 + domain.length === name.length && name.slice(0, at).split('.');
   if (!dns) return { name, kind: '' };
-  const kind = dns.findLastIndex(part => /^(service|query|connect|ingress|virtual)$/i.test(part));
+  const kind = dns.findLastIndex(part => /^(service|query|connect|ingress)$/i.test(part));
   if (kind < 1) return { name, kind: '',
     problem: 'This DNS name is neither a service lookup nor a prepared query lookup.' };
   const datacenter = dns[kind + 1];
@@ -29,7 +30,9 @@ function parse(text) {
   if (/^query$/i.test(dns[kind])) return { name: left.join('.'), kind: 'query', datacenter };
   const [service, tag] = left[0].startsWith('_') ? left.map(part => part.slice(1))
     : [left.at(-1), left.slice(0, -1).join('.')];
-  return { name: service, kind: 'service', datacenter, tag: /^tcp$|^udp$/.test(tag) ? '' : tag };
+  return { name: service, kind: 'service', datacenter,
+           route: /^(connect|ingress)$/i.exec(dns[kind])?.[0].toLowerCase(),
+           tag: /^tcp$|^udp$/.test(tag) ? '' : tag };
 }
 
 // What is asked for, as a prepared query defines it; null if there is none.
@@ -42,14 +45,14 @@ async function definition_of({ name }, signal) {
   }
 }
 
-const id_of = ({ Node, Service }) => `${Node.Node}\n${Service.ID}`;
+const health_path = (asked, wanted) => path_of('health', asked.route || 'service', wanted.Service);
 
 async function read_answer(asked, wanted, signal) {
   const dc = asked.datacenter;
   if (asked.kind === 'query')
     return get(path_of('query', asked.name, 'execute'), dc ? { dc } : {}, signal);
   const query = { passing: '', ...(dc && { dc }), ...(asked.tag && { tag: asked.tag }) };
-  return { Nodes: await get(path_of('health', 'service', wanted.Service), query, signal) };
+  return { Nodes: await get(health_path(asked, wanted), query, signal) };
 }
 
 async function allowed(view, wanted, signal) {
@@ -79,23 +82,25 @@ async function start(view, text) {
   const is_service = asked.kind === 'service' || (!asked.kind
     && (await get(path_of('catalog', 'service', asked.name), dc, view.signal)).length > 0);
   const definition = is_service ? null : await definition_of(asked, view.signal);
+  const refresh_dns = follow_dns(view, text.trim(),
+    asked.kind || asked.problem ? '' : definition ? 'query' : 'service');
   if (definition) {
     asked.kind = 'query';
     wanted = definition;
   }
-  view.follow(path_of('health', 'service', wanted.Service), dc, async (all, index, signal) => {
+  view.follow(health_path(asked, wanted), dc, async (all, index, signal) => {
+    if (view.data) refresh_dns();
     const [answer, may_connect] = await Promise.all(
       [read_answer(asked, wanted, signal), allowed(view, wanted, signal).catch(explain)]);
-    const given = new Set(answer.Nodes.map(id_of));
-    const instances = all.map(one => ({ ...one, is_in: given.has(id_of(one)),
-                                        ...decided(one, wanted, asked) }))
-      .sort(by(one => `${one.is_in ? 1 : 0} ${id_of(one)}`));
+    const given = new Set(answer.Nodes.map(instance_id));
+    const instances = all.map(one => ({ ...one, is_in: given.has(instance_id(one)) }))
+      .sort(by(one => `${one.is_in ? 1 : 0} ${instance_id(one)}`));
     view.data = { wanted, answer, may_connect, instances };
   });
 }
 
 // Which tag or check decides, for DNS and for the answer over HTTP.
-function decided(one, { Tags, OnlyPassing, IgnoreCheckIDs }, asked) {
+function decided(one, { Tags, OnlyPassing, IgnoreCheckIDs }, asked, only_passing) {
   const has = tag => (one.Service.Tags || []).some(own => own.toLowerCase() === tag.toLowerCase());
   const wrong = (Tags || []).find(tag => tag[0] === '!' ? has(tag.slice(1)) : !has(tag));
   if (wrong) {
@@ -104,27 +109,29 @@ function decided(one, { Tags, OnlyPassing, IgnoreCheckIDs }, asked) {
     return { dns: no, http: no };
   }
   const checks = one.Checks.filter(check => !(IgnoreCheckIDs || []).includes(check.CheckID));
-  const { dns, passing, tolerant } = returned_by({ ...one, Checks: checks },
-    setting('DNSOnlyPassing'));
+  const { dns, passing, tolerant } = returned_by({ ...one, Checks: checks }, only_passing);
   if (asked.kind !== 'query') return { dns, http: passing };
   const by_query = OnlyPassing ? passing : tolerant;
   return { dns: by_query, http: by_query };
 }
 
-const yes_or_no = yes => status(yes ? 'passing' : 'critical', yes ? 'yes' : 'no');
+function reason({ is_in, http, dns }) {
+  const why = is_in === http.yes ? http.why
+    : 'another condition of the query, such as its limit or the node metadata';
+  return dns.yes !== false || why.includes(dns.why) ? why : is_in ? dns.why : `${why}; ${dns.why}`;
+}
 
 const columns = is_query => [
   { title: 'Instance', class: 'name', sort: one => one.Service.ID,
     cell: one => shown(one.Service.ID) },
-  { title: is_query ? 'Query' : '?passing', class: 'number', sort: one => one.is_in ? 1 : 0,
+  { title: is_query ? 'Query' : '?passing', class: 'answered', sort: one => one.is_in ? 1 : 0,
     cell: one => yes_or_no(one.is_in) },
-  !is_query && { title: 'DNS', class: 'number', sort: one => one.dns.yes ? 1 : 0,
-                 cell: one => yes_or_no(one.dns.yes) },
-  { title: 'Reason', cell: one => shown(one.is_in === one.http.yes ? one.http.why
-    : 'another condition of the query, such as its limit or the node metadata') },
+  { title: 'DNS', class: 'answered', sort: one => one.dns.yes ? 1 : 0,
+    cell: one => yes_or_no(one.dns.yes) },
+  { title: 'Reason', class: 'reason', cell: one => shown(reason(one)) },
   { title: 'Node', class: 'second address', sort: one => one.Node.Node,
     cell: one => link_to('nodes', one.Node.Node) },
-].filter(Boolean);
+];
 
 function intention({ may_connect, wanted }, from) {
   if (may_connect === null) return null;
@@ -134,7 +141,12 @@ function intention({ may_connect, wanted }, from) {
 }
 
 function result(view) {
-  const { wanted, answer, instances } = view.data;
+  const { dns, data: { wanted, answer } } = view;
+  if (!dns) return h('p', { class: 'loading', role: 'status' }, 'Loading');
+  const instances = view.data.instances.map(instance => {
+    const expected = decided(instance, wanted, view.asked, dns.OnlyPassing);
+    return { ...instance, http: expected.http, dns: dns_verdict(dns, instance, expected.dns) };
+  });
   const is_query = view.asked.kind === 'query';
   const limit = setting('DNSUDPAnswerLimit');
   const by_dns = instances.filter(one => one.dns.yes).length;
@@ -143,16 +155,24 @@ function result(view) {
       || 'Check the name. Results also depend on the ACL token: applications use their own, '
        + 'and DNS uses the agent’s.');
   return [
+    dns.error ? notice('care', 'DNS was not tested', dns.error) : dns_notice(dns),
     facts(['Kind', is_query ? 'prepared query' : 'service'],
       ['Service', link_to('services', wanted.Service)],
       ['Tag', (wanted.Tags || []).join(', ')],
-      ['Currently returned', `${answer.Nodes.length} of ${count(instances.length, 'instance')}`],
+      ['Returned over HTTP', `${answer.Nodes.length} of ${count(instances.length, 'instance')}`],
+      dns.Code && ['DNS response', !dns.Enabled ? 'DNS is disabled on this agent'
+        : `${dns.Code}, ${count(dns.Records.length, 'SRV record')}`],
+      ['DNS token', dns.Token && `the ${dns.Token} token`],
       ['Answered by', answer.Failovers ? `${answer.Datacenter}, after a failover` : null]),
     intention(view.data, view.query.get('from')),
     limit > 0 && by_dns > limit && notice('care',
       `A DNS response over UDP contains only ${limit} of these instances`,
       `dns_config.udp_answer_limit is ${limit}; the selection changes with each query.`),
-    table(view, 'instances', 'Instances', columns(is_query), instances, id_of)];
+    table(view, 'instances', 'Instances', columns(is_query), instances, instance_id,
+      { limit: Infinity }),
+    dns.Enabled && dns.Records.length > 0 && [h('h2', null, 'SRV records'),
+      chips(dns.Records.map(({ Address, Target, Port }) => `${Address || Target}:${Port}`).sort())],
+  ];
 }
 
 const input = (view, name, label, more) => h('input', {

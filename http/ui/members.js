@@ -10,7 +10,7 @@ import { table } from './table.js';
 const STATES = ['none', 'alive', 'leaving', 'left', 'failed'];
 const SIGNS = { alive: 'passing', leaving: 'warning', failed: 'critical' };
 
-const state_of = one => STATES[one.Status] || `state ${one.Status}`;
+export const member_state = one => STATES[one.Status] || `state ${one.Status}`;
 const role = one => one.Tags.role === 'consul' ? 'server' : 'client';
 
 function columns(places) {
@@ -20,7 +20,7 @@ function columns(places) {
     { title: 'Member', class: 'name', sort: one => one.Name,
       cell: one => link_to('nodes', one.Name) },
     { title: 'State', sort: one => one.Status,
-      cell: one => status(SIGNS[state_of(one)] || 'none', state_of(one)) },
+      cell: one => status(SIGNS[member_state(one)] || 'none', member_state(one)) },
     { title: 'Role', sort: role, cell: role },
     { title: 'Round trip', class: 'number', sort: one => far(one) ?? Infinity,
       cell: one => far(one) == null ? '–' : duration(far(one)) },

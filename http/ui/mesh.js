@@ -12,15 +12,15 @@ import { allowed } from './records.js';
 import { table } from './table.js';
 
 // The worst first.
-const STATES = {
+export const PROXY_STATES = {
   refused: ['critical', 'rejected'], behind: ['warning', 'out of date'],
-    unknown: ['warning', 'unknown'],
+  unknown: ['warning', 'unknown'],
   disconnected: ['none', 'no Envoy'], 'up-to-date': ['passing', 'up to date'],
 };
 
 // Every agent with a proxy is asked, so this is not repeated by itself.
-async function read_proxies(view) {
-  const rank = one => `${Object.keys(STATES).indexOf(one.Status)} ${one.Service}`;
+export async function read_proxies(view) {
+  const rank = one => `${Object.keys(PROXY_STATES).indexOf(one.Status)} ${one.Service}`;
   view.proxies = await get('/v1/connect/proxies', {}, view.signal).then(
     list => ({ list: list.sort(by(rank)), at: Date.now() }), error => ({ error }));
   view.redraw();
@@ -33,11 +33,13 @@ function open(view) {
   read_proxies(view);
 }
 
+const topology_link = name => link(url('services', name, { tab: 'topology' }), shown(name));
+
 const call_columns = [
   { title: 'From', class: 'name', sort: one => one.Source,
-    cell: one => link_to('services', one.Source) },
+    cell: one => topology_link(one.Source) },
   { title: 'To', sort: one => one.Destination, cell: one => one.Datacenter
-    ? shown(`${one.Destination} in ${one.Datacenter}`) : link_to('services', one.Destination) },
+    ? shown(`${one.Destination} in ${one.Datacenter}`) : topology_link(one.Destination) },
   { title: 'Decision', sort: one => one.Decision,
     cell: one => one.Decision === 'by-request' ? 'per request (L7)'
       : allowed(one.Decision === 'allow') },
@@ -48,7 +50,7 @@ const call_columns = [
 
 const proxy_columns = [
   { title: 'Proxy', class: 'name', sort: one => one.ID, cell: one => shown(one.ID) },
-  { title: 'Configuration', cell: one => status(...STATES[one.Status]) },
+  { title: 'Configuration', cell: one => status(...PROXY_STATES[one.Status]) },
   { title: 'Service', class: 'second', cell: one => link_to('services', one.Service) },
   { title: 'Kind', class: 'second', cell: one => one.Kind.replace('connect-proxy', 'sidecar') },
   { title: 'Node', sort: one => one.Node, cell: one => link_to('nodes', one.Node) },

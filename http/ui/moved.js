@@ -11,7 +11,9 @@ const NODE = new RegExp('^(.+?)/(?:health-checks|service-instances|services|rtt|
 // Sections have other names in Consul's view: returns the section and the name
 // in it, and whether a new record is meant.
 export function section_of(at, name) {
-  if (at === 'overview') return { at: 'cluster', name: '' };
+  if (at === 'overview' && name) return { at: 'cluster', name: '' };
+  if (at === 'access' && /^configuration(\/|$)/.test(name))
+    return { at: 'config', name: name.slice('configuration/'.length) };
   if (at === 'intentions') return { at: 'access', name: 'intentions' };
   if (at !== 'acls') return { at, name };
   return { at: 'access', name: name.replace(/\/create$/, ''), is_new: name.endsWith('/create') };
@@ -22,6 +24,8 @@ export function section_of(at, name) {
 export function moved(section, name) {
   if (section === 'services') {
     const [, service, instance] = SERVICE.exec(name) || [];
+    if (service && /^\/(topology|upstreams|intentions)/.test(name.slice(service.length)))
+      return url('services', service, { tab: 'topology' });
     return service ? url('services', service, instance ? { q: instance } : {}) : null;
   }
   if (section === 'nodes') {

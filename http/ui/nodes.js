@@ -1,21 +1,27 @@
 // The list of nodes, and the page of one.
 
 import { h } from './view.js';
-import { follow_leader, own_node, path_of } from './api.js';
+import { is_partial, own_node, path_of } from './api.js';
 import { change_strip, follow_strip } from './changes.js';
 import { check_list } from './checks.js';
 import { coordinates, round_trip } from './coordinates.js';
+import { filter_bar, passes } from './filters.js';
 import { by, count, duration } from './format.js';
-import { Witness } from './health.js';
+import { state_of, STATES, Witness } from './health.js';
 import { order_buttons } from './orders.js';
 import {
-  chips, counts_of, crumbs, facts, filter_box, heading, link, link_to, matches, none, not_yet,
-  notice, quiet, row, shown, status, tally, troubles, url, worst, worst_first,
+  copyable, crumbs, facts, fitting_chips, heading, link, link_to, matches, none, not_yet,
+  notice, quiet, row, shown, status, url,
 } from './parts.js';
+import { health_bar, health_rank, instances_on, summarize } from './service_health.js';
 import { session_table } from './sessions.js';
 import { table } from './table.js';
 
 const far = seconds => seconds == null ? h('span', { class: 'quiet' }, '–') : duration(seconds);
+
+const node_state = node => state_of(node.Checks.filter(check => !check.ServiceID));
+const rank = node => [STATES.indexOf(node_state(node)),
+  node.health.total ? health_rank(node.health) : 'last', node.Node.toLowerCase()].join(' ');
 
 const columns = view => {
   const near = node => round_trip(view.places?.get(own_node()), view.places?.get(node));
@@ -24,10 +30,9 @@ const columns = view => {
       link_to('nodes', one.Node),
       view.leader?.startsWith(one.Address + ':')
         ? [' ', h('span', { class: 'chip' }, 'leader')] : null] },
-    { title: 'Health', class: 'health', sort: one => -counts_of(one.Checks).critical,
-      cell: one => tally(counts_of(one.Checks)) },
-    { title: 'Services', class: 'number', sort: one => -one.Services.length,
-      cell: one => one.Services.length },
+    { title: 'Health', class: 'state', sort: rank, cell: one => status(node_state(one)) },
+    { title: 'Services', class: 'health', sort: one => -one.health.total,
+      cell: one => one.health.total ? health_bar(one.health) : '–' },
     { title: 'Address', class: 'second address', sort: one => one.Address,
       cell: one => shown(one.Address) },
     { title: 'Round trip', class: 'number second', sort: one => near(one.Node) ?? Infinity,
@@ -37,32 +42,32 @@ const columns = view => {
 
 function open_all(view) {
   view.follow('/v1/internal/ui/nodes', {}, async (list, index, signal) => {
-    view.data = list.sort(worst_first(one => counts_of(one.Checks), one => one.Node));
+    for (const node of list) node.health = summarize(instances_on(node));
+    view.data = list.sort(by(rank));
     view.redraw();
     view.places = await coordinates(signal);
   });
-  follow_leader(view, leader => { view.leader = leader; view.redraw(); });
 }
 
 function draw_all(view) {
   const waiting = not_yet(view);
   if (waiting) return [heading(view, 'Nodes'), waiting];
-  const some = view.data.filter(one => matches(view, one.Node, one.Address,
-    troubles(counts_of(one.Checks)), one.Services.map(service => service.Service),
+  const some = view.data.filter(one => passes(view, { status: [node_state(one)] }) && matches(view,
+    one.Node, one.Address, node_state(one), one.Services.map(service => service.Service),
     Object.entries(one.Meta || {}).flat()));
   return [
     heading(view, 'Nodes'),
     view.data.length > 0 && h('p', { class: 'summary' }, count(view.data.length, 'node'), ', ',
       own_node() && view.places ? ['round-trip times from ', shown(own_node())]
         : 'round-trip times from this agent are not available'),
-    filter_box(view, 'Filter by name, address, service, metadata or health'),
+    filter_bar(view, 'Filter by name, address, service or metadata', []),
     some.length ? table(view, 'nodes', 'Nodes', columns(view), some, one => one.Node)
       : view.data.length ? notice('quiet', 'No node matches', 'Clear the filter to see all.')
         : notice('quiet', none('No nodes'))];
 }
 
 const trouble = view => {
-  const bad = view.data.filter(one => counts_of(one.Checks).critical).length;
+  const bad = view.data.filter(one => node_state(one) === 'critical').length;
   return bad && `${bad} critical`;
 };
 
@@ -83,11 +88,11 @@ function open_one(view) {
 const service_columns = node => [
   { title: 'Service', class: 'name', sort: one => one.Service,
     cell: one => link_to('services', one.Service) },
-  { title: 'Instance', cell: one => shown(one.ID) },
-  { title: 'Health', class: 'health', cell: one =>
-    tally(counts_of(node.Checks.filter(check => check.ServiceID === one.ID))) },
-  { title: 'Port', class: 'number', cell: one => one.Port },
-  { title: 'Tags', class: 'second', cell: one => chips(one.Tags) },
+  { title: 'Instance', class: 'second', cell: one => shown(one.ID) },
+  { title: 'Health', class: 'state', cell: one =>
+    status(state_of(node.Checks.filter(check => ['', one.ID].includes(check.ServiceID)))) },
+  { title: 'Port', class: 'number second', cell: one => one.Port },
+  { title: 'Tags', class: 'second tags', cell: one => fitting_chips(one.Tags) },
 ];
 
 // Bars show which nodes are near.
@@ -111,14 +116,15 @@ function round_trips(view) {
 function draw_one(view) {
   const head = [crumbs(link(url('nodes'), 'Nodes'), shown(view.name)),
                 heading(view, shown(view.name), ' ',
-                        view.data ? status(worst(view.data.Checks)) : null)];
+                        view.data?.Checks.length ? status(node_state(view.data)) : null)];
   const waiting = not_yet(view,
     notice('quiet', none('No such node'),
-      'The node has left the cluster, or was never registered.'));
+      is_partial() ? 'ACLs may hide it.' : 'The node has left the cluster, or never joined it.'));
   if (waiting) return [head, waiting, view.data === null && change_strip(view)];
   const node = view.data;
   return [head,
-    facts(['Address', shown(node.Address)], ['ID', node.ID && h('code', null, node.ID)],
+    facts(['Address', copyable(node.Address, 'the address')],
+      ['ID', node.ID && copyable(node.ID, 'the node ID')],
       ...Object.entries(node.TaggedAddresses || {}).map(([name, value]) =>
         [`Address (${name})`, shown(value)]),
       ...Object.entries(node.Meta || {}).map(([name, value]) => [name, value && shown(value)])),

@@ -2,7 +2,6 @@
 
 import { h } from './view.js';
 import { explain, fits_a_path, is_partial, place, token } from './api.js';
-import { by } from './format.js';
 
 // The web view is served from the folder above this script.
 export const root = new URL('..', import.meta.url).pathname;
@@ -38,7 +37,7 @@ export const link_to = (section, name) => link(url(section, name), shown(name));
 export const quiet = (...text) => h('p', { class: 'quiet' }, text);
 export const row = (...content) => h('div', { class: 'actions' }, content);
 
-const SIGNS = { passing: '✓', warning: '!', critical: '✕', none: '–' };
+const SIGNS = { passing: '✓', warning: '!', critical: '✕', maintenance: '◆', none: '–' };
 
 export const status = (which, text = which) =>
   h('span', { class: `status ${which in SIGNS ? which : 'none'}` },
@@ -48,38 +47,62 @@ export const status = (which, text = which) =>
 export const worst = checks => !checks.length ? 'none'
   : ['critical', 'warning'].find(one => checks.some(check => check.Status === one)) || 'passing';
 
-const KINDS = ['critical', 'warning', 'passing'];
+export const bar = counts => h('span', { class: 'bar', 'aria-hidden': 'true' },
+  Object.keys(counts).filter(kind => counts[kind]).map(kind =>
+    h('span', { key: kind, class: kind, style: { 'flex-grow': String(counts[kind]) } })));
 
-export const counts_of = checks => Object.fromEntries(KINDS.map(kind =>
-  [kind, checks.filter(check => check.Status === kind).length]));
+// A long text wraps after its punctuation.
+const chip = text => h('bdi', { class: 'chip' }, text.split(/(?<=[.,=/:_(])/).map((part, i) =>
+  [i > 0 && h('wbr'), with_unseen(part, UNSEEN)]));
 
-// For filters: what is bad about something with these counts, or 'passing'.
-export const troubles = counts => {
-  const bad = KINDS.filter(kind => kind !== 'passing' && counts[kind]);
-  return bad.length ? bad : ['passing'];
-};
+export const chips = texts => h('span', { class: 'chips' }, (texts || []).map(chip));
 
-// Orders what has something critical before what has warnings, and both before
-// the rest, each by name.
-export const worst_first = (counts, name_of) => by(one =>
-  `${KINDS.indexOf(troubles(counts(one))[0])} ${name_of(one).toLowerCase()}`);
+const ruler = document.createElement('canvas').getContext('2d');
+ruler.font = '12.3px system-ui'; // this and the widths below are those of style.css
+const CHIP_EXTRA_PIXELS = 20, CELL_EXTRA_PIXELS = 24, COUNTER_PIXELS = 56;
 
-// How many checks have each status, in words and as a bar, the worst first.
-export function tally(counts) {
-  const kinds = KINDS.filter(kind => counts[kind]);
-  if (!kinds.length) return h('span', { class: 'quiet' }, 'no checks');
-  return h('span', { class: 'tally' },
-    h('span', { class: 'bar', 'aria-hidden': 'true' }, kinds.map(kind =>
-      h('span', { key: kind, class: kind, style: { 'flex-grow': String(counts[kind]) } }))),
-    kinds.map(kind =>
-      status(kind, [counts[kind], h('span', { class: 'word' }, ` ${kind}`)])));
+// For a column of class "tags": the texts that fit whole, and the number of the others.
+export function fitting_chips(texts) {
+  const widths = (texts || []).map(text => ruler.measureText(text).width + CHIP_EXTRA_PIXELS);
+  let room = (innerWidth > 960 ? Math.min(0.3 * innerWidth, 370) : innerWidth / 2)
+    - CELL_EXTRA_PIXELS;
+  if (widths.reduce((sum, width) => sum + width, 0) > room) room -= COUNTER_PIXELS;
+  const visible = [], others = [];
+  widths.forEach((width, i) => {
+    (width <= room ? visible : others).push(texts[i]);
+    if (width <= room) room -= width;
+  });
+  return h('span', { class: 'chips' },
+    visible.map(text => h('span', { class: 'chip' }, shown(text))),
+    others.length > 0 && h('small', { title: others.join('\n') }, `+${others.length} more`));
 }
-
-export const chips = (texts, kind = '') => h('span', { class: 'chips' },
-  (texts || []).map((text, i) => h('span', { key: i, class: `chip ${kind}` }, shown(text))));
 
 export const button = (text, onclick, more) =>
   h('button', { type: 'button', onclick, ...more }, text);
+
+// Browsers offer navigator.clipboard only over HTTPS and on localhost.
+async function copy(text, what) {
+  const fill = event => {
+    event.clipboardData.setData('text/plain', text);
+    event.preventDefault();
+  };
+  addEventListener('copy', fill);
+  const is_copied = await navigator.clipboard?.writeText(text).then(() => true, () => false)
+    || document.execCommand('copy');
+  removeEventListener('copy', fill);
+  dispatchEvent(new CustomEvent('copied', { detail: is_copied ? `Copied ${what}.`
+    : `Failed to copy ${what}: the browser denies access to the clipboard.` }));
+}
+
+export const copy_button = (text, what, label) => button(
+  label || h('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' },
+    h('path', { d: 'M5.5 5.5h8v8h-8zM10.5 3.5v-1h-8v8h1' })),
+  () => copy(text, what),
+  !label && { class: 'copy', title: 'Copy', 'aria-label': `Copy ${what}` });
+
+export const copyable = (text, what) =>
+  h('span', { class: 'copyable' }, h('code', null, shown(text)), copy_button(text, what));
+export const command = text => h('span', { class: 'command' }, copyable(text, 'the command'));
 
 export const notice = (kind, title, ...text) =>
   h('div', { class: `notice ${kind}`, role: kind === 'bad' ? 'alert' : 'status', key: title },
@@ -102,14 +125,16 @@ export function not_yet(view, missing) {
 export const none = text => !is_partial() ? text
   : `${text} visible ${token.get() ? 'to this token' : 'without a token'}`;
 
-const partial = () => h('p', { class: 'quiet partial', key: 'partial' }, token.get()
-  ? 'Some results are hidden by ACLs, because this token cannot read them.'
-  : 'No token is set, so this page shows only what the anonymous token can read.');
+const partial = view => token.get() ? h('p', { class: 'quiet partial', key: 'partial' },
+  'Some results are hidden by ACLs, because this token cannot read them.')
+  : notice('care', 'You are not logged in',
+    'ACLs hide everything that cannot be read without a token. ',
+    button('Log in', view.log_in, { class: 'main' }));
 
 export const heading = (view, ...content) => [
   h('h1', { tabindex: '-1', key: 'h1' }, content),
   view.error && view.data !== undefined ? failure(view.error) : null,
-  view.data && is_partial() ? partial() : null,
+  view.data !== undefined && is_partial() ? partial(view) : null,
 ];
 
 // `list` has [address, text, whether it is here].
@@ -160,9 +185,9 @@ function leave(element, close) {
   close();
 }
 
-export const submit_row = (text, close) =>
+export const submit_row = (text, close, ...more) =>
   row(h('button', { type: 'submit', class: 'main' }, text),
-    button('Cancel', event => leave(event.target.closest('form'), close)));
+    button('Cancel', event => leave(event.target.closest('form'), close)), more);
 
 // A dialog, open as long as it is drawn. Escape and Cancel close it. A browser
 // lets a page refuse its own way of closing only once, so the key is handled

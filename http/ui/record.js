@@ -4,12 +4,14 @@
 import { h } from './view.js';
 import { ask, explain, get, put, send } from './api.js';
 import { form_fields, FORMS } from './entry_forms.js';
-import { parse_json, write_json } from './format.js';
+import { moment, parse_json, write_json } from './format.js';
+import { grant_editor, grants_of, read_choices } from './grant_forms.js';
 import {
-  button, dialog, facts, field, form, heading, link, none, not_yet, notice, row, settle, shown,
-  submit_row, url,
+  button, chips, copy_button, copyable, dialog, facts, field, form, heading, none, not_yet, notice,
+  row, settle, shown, submit_row, url,
 } from './parts.js';
-import { allowed, ENTRIES } from './records.js';
+import { allowed, ENTRIES, record_url } from './records.js';
+import { json_fault } from './syntax.js';
 
 const path_to = (kind, id) => `${kind.path}/${id.split('/').map(encodeURIComponent).join('/')}`;
 
@@ -27,11 +29,12 @@ const blank = (view, kind) => kind.at !== 'configuration' ? kind.blank || {}
 // Begins a new configuration entry of the chosen kind.
 const entry_kinds = view => h('label', { class: 'field short', key: 'kinds' },
   h('span', null, 'Kind'), h('select', { value: entry_kind(view), onchange: ({ target }) => {
-    view.go(url('access', 'configuration', { new: target.value }), { replace: true });
+    view.go(url('config', '', { new: target.value }), { replace: true });
     view.redraw(); // shows the old one again if the user stays
   } }, Object.keys(ENTRIES).map(one => h('option', { key: one, value: one }, one))));
 
 export function open_record(view, kind, id) {
+  if (kind.links) read_choices(view, kind);
   if (id) {
     view.follow(path_to(kind, id), {}, one => {
       view.data = one;
@@ -54,9 +57,9 @@ export function open_record(view, kind, id) {
 function changed(kind, base, elements) {
   if (!kind.fields) return parse_json(elements.text.value);
   const record = { ...base };
-  for (const { name, write } of kind.fields) {
+  for (const { name } of kind.fields) {
     const { value, initial } = elements[name];
-    if (value !== initial) record[name] = write ? write(value) : value;
+    if (value !== initial) record[name] = value;
   }
   return record;
 }
@@ -77,7 +80,7 @@ async function save(view, kind, id, of) {
     view.say('Saved.');
     settle(of);
     view.is_dirty = null;
-    view.go(url('access', `${kind.at}/${is_entry ? kind.id(record) : id || kind.id(saved)}`),
+    view.go(record_url(kind, is_entry ? kind.id(record) : id || kind.id(saved)),
       { replace: Boolean(id) });
   } catch (error) {
     view.problem = error.status ? explain(error).text : error.message;
@@ -93,7 +96,7 @@ function ask_to_delete(view, kind, id) {
       try {
         await send('DELETE', path_to(kind, id));
         view.say('Deleted.');
-        view.go(url('access', kind.at));
+        view.go(record_url(kind));
       } catch (error) {
         view.say(explain(error).text);
       }
@@ -131,27 +134,25 @@ const question = view => h('section', { key: 'question' },
 
 // -- the form
 
-const text_field = (view, base, { name, label = name, is_long, fault, read, required }) => {
-  const initial = read ? read(base[name]) : base[name] || '';
+const text_field = (view, base, { name, label = name, is_long, fault, required }) => {
+  const initial = base[name] || '';
   if (!is_long) return field(label, { name, initial, required });
   const wrong = fault?.(view.typed ?? initial);
   return h('label', { class: 'field', key: name }, h('span', null, label),
     h('textarea', { name, initial, spellcheck: 'false',
                     oninput: event => { view.typed = event.target.value; view.redraw(); } }),
-    h('small', { role: 'status', class: wrong ? 'status critical' : '' },
+    h('small', { role: 'status', class: wrong ? 'fault' : '' },
       wrong || 'No syntax errors found.'));
 };
 
-function json_fault(text) {
-  try {
-    parse_json(text);
-    return null;
-  } catch (error) {
-    return error.message;
-  }
-}
-
 const as_text = { name: 'text', label: 'As JSON', is_long: true, fault: json_fault };
+
+// `moves`: fields have changed places, and must be drawn anew.
+const on_edit = view => moves => {
+  view.is_dirty = () => true;
+  if (moves) view.layout = (view.layout || 0) + 1;
+  view.redraw();
+};
 
 // An entry is edited in its form (`view.draft`) or as text, and keeps its
 // changes from one to the other.
@@ -159,11 +160,7 @@ function entry_editor(view, base) {
   if (view.draft === undefined) view.draft = FORMS[base.Kind] ? structuredClone(base) : null;
   const text = view.typed ?? write_json(base, '  ');
   const typed = !view.draft && !json_fault(text) && parse_json(text);
-  const edited = moves => {
-    view.is_dirty = () => true;
-    view.layout = (view.layout || 0) + (moves ? 1 : 0);
-    view.redraw();
-  };
+  const edited = on_edit(view);
   const turn = () => {
     if (write_json(view.draft || typed) !== write_json(base)) edited();
     view.typed = view.draft && write_json(view.draft, '  ');
@@ -177,6 +174,16 @@ function entry_editor(view, base) {
       ? form_fields(view.draft, FORMS[base.Kind], edited) : text_field(view, { text }, as_text))];
 }
 
+const token_facts = (view, token) => facts(
+  ['Accessor ID', copyable(token.AccessorID, 'the accessor ID')],
+  ['Secret ID', token.SecretID === HIDDEN ? HIDDEN
+    : view.shows_secret ? copyable(token.SecretID, 'the secret ID')
+      : [button('Show', () => { view.shows_secret = true; view.redraw(); }), ' ',
+        copy_button(token.SecretID, 'the secret ID', 'Copy')]],
+  ['Expires', token.ExpirationTime ? moment(token.ExpirationTime) : 'never'],
+  ['Local to this datacenter', token.Local ? 'yes' : 'no'],
+  ['Policies and identities', grants_of(token).length ? chips(grants_of(token)) : 'none']);
+
 export function draw_record(view, kind, id) {
   const title = id ? view.data?.Name || view.data?.Description || id : `New ${kind.one}`;
   const waiting = not_yet(view, notice('quiet', none(`No such ${kind.one}`)));
@@ -184,17 +191,16 @@ export function draw_record(view, kind, id) {
   const base = view.base ||= view.data;
   const source = kind.fields ? base : { text: write_json(base, '  ') };
   return [heading(view, shown(title)),
-    id && kind.at === 'tokens' && facts(['Accessor ID', h('code', null, base.AccessorID)],
-      ['Secret ID', base.SecretID === HIDDEN || view.shows_secret ? h('code', null, base.SecretID)
-        : button('Show', () => { view.shows_secret = true; view.redraw(); })],
-      ['Expires', base.ExpirationTime], ['Local to this datacenter', base.Local ? 'yes' : 'no']),
+    id && kind.at === 'tokens' && token_facts(view, base),
     !id && kind.at === 'configuration' && entry_kinds(view),
     form(of => save(view, kind, id, of),
       kind.at === 'configuration' ? entry_editor(view, base)
-        : (kind.fields || [as_text]).map(one => text_field(view, source, one)),
+        : kind.links ? grant_editor(view, kind, !id, on_edit(view))
+          : (kind.fields || [as_text]).map(one => text_field(view, source, one)),
       view.problem && notice('bad', 'Not saved', view.problem),
-      submit_row(id ? 'Save' : 'Create', () => view.go(url('access', kind.at)))),
-    id && row(link(url('access', kind.at, { new: '', copy: id }), 'Clone'),
+      submit_row(id ? 'Save' : 'Create', () => view.go(record_url(kind)))),
+    id && row(
+      h('a', { class: 'button', href: record_url(kind, '', { new: '', copy: id }) }, 'Clone'),
       button('Delete …', () => ask_to_delete(view, kind, id), { class: 'danger' })),
     id && kind.at === 'tokens' && base.SecretID !== HIDDEN && question(view)];
 }

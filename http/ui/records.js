@@ -1,18 +1,24 @@
 // The kinds of records that say who may do what, and what their forms have.
 
-import { status, shown, chips, link, url } from './parts.js';
+import { h } from './view.js';
+import { moment } from './format.js';
+import { grants_of } from './grant_forms.js';
+import { fitting_chips, link, shown, status, url } from './parts.js';
 import { rules_fault } from './rules.js';
 
-const names = list => (list || []).map(one => one.Name);
-const links = { // between records, written as their names
-  read: list => names(list).join(', '),
-  write: text => text.split(/[\s,]+/).filter(Boolean).map(Name => ({ Name })),
-};
+// The page of a record, or without an ID the list of its kind.
+export const record_url = (kind, id, query) => kind === config_entries ? url('config', id, query)
+  : url('access', id ? `${kind.at}/${id}` : kind.at, query);
+
+export const new_record_link = kind =>
+  h('a', { class: 'button', href: record_url(kind, '', { new: '' }) }, `New ${kind.one} …`);
+
 const description = { name: 'Description' };
-const policies = { name: 'Policies', label: 'Policies, by name', ...links };
+const grants = { title: 'Policies and identities', class: 'tags',
+                 cell: one => fitting_chips(grants_of(one)) };
 
 const named = (kind, name_of) => ({ title: kind.title, class: 'name', sort: name_of,
-  cell: one => link(url('access', `${kind.at}/${kind.id(one)}`), shown(name_of(one))) });
+  cell: one => link(record_url(kind, kind.id(one)), shown(name_of(one))) });
 const described = { title: 'Description', class: 'second',
                     cell: one => shown(one.Description || '') };
 
@@ -21,11 +27,11 @@ export const kinds = {
   tokens: {
     title: 'Tokens', one: 'token', list: '/v1/acl/tokens', path: '/v1/acl/token',
     id: one => one.AccessorID, is_acl: true,
-    fields: [description, policies, { name: 'Roles', label: 'Roles, by name', ...links }],
+    fields: [description], links: ['Policies', 'Roles'],
     columns: kind => [named(kind, one => one.Description || one.AccessorID),
-      { title: 'Accessor ID', class: 'second', cell: one => shown(one.AccessorID) },
-      { title: 'Policies', cell: one => chips(names(one.Policies)) },
-      { title: 'Roles', class: 'second', cell: one => chips(names(one.Roles)) }],
+      { title: 'Accessor ID', class: 'second uuid', cell: one => h('code', null, one.AccessorID) },
+      grants, { title: 'Expires', class: 'second when', sort: one => one.ExpirationTime || 'never',
+                cell: one => one.ExpirationTime ? moment(one.ExpirationTime) : 'never' }],
   },
   policies: {
     title: 'Policies', one: 'policy', list: '/v1/acl/policies', path: '/v1/acl/policy',
@@ -37,9 +43,8 @@ export const kinds = {
   roles: {
     title: 'Roles', one: 'role', list: '/v1/acl/roles', path: '/v1/acl/role',
     id: one => one.ID, is_acl: true,
-    fields: [{ name: 'Name', required: true }, description, policies],
-    columns: kind => [named(kind, one => one.Name), described,
-      { title: 'Policies', cell: one => chips(names(one.Policies)) }],
+    fields: [{ name: 'Name', required: true }, description], links: ['Policies'],
+    columns: kind => [named(kind, one => one.Name), described, grants],
   },
   'auth-methods': {
     title: 'Auth methods', one: 'auth method', list: '/v1/acl/auth-methods',
@@ -48,14 +53,15 @@ export const kinds = {
     columns: kind => [named(kind, one => one.Name), { title: 'Type', cell: one => one.Type },
       described],
   },
-  configuration: {
-    title: 'Configuration', one: 'configuration entry', path: '/v1/config',
-    id: one => `${one.Kind}/${one.Name}`,
-    columns: kind => [named(kind, one => one.Name), { title: 'Kind', sort: one => one.Kind,
-                                                      cell: one => one.Kind }],
-  },
 };
 for (const at in kinds) kinds[at].at = at;
+
+export const config_entries = {
+  at: 'configuration', title: 'Configuration entries', one: 'configuration entry',
+  path: '/v1/config', id: one => `${one.Kind}/${one.Name}`,
+  columns: kind => [{ ...named(kind, one => one.Name), title: 'Name' },
+    { title: 'Kind', sort: one => one.Kind, cell: one => one.Kind }],
+};
 
 // The kinds of configuration entries, of which the API has no list, and what a
 // new one of each begins with.
@@ -74,6 +80,9 @@ export const ENTRIES = {
   'exported-services': { Name: 'default', Services: [] },
   'api-gateway': { Listeners: [{ Name: 'web', Port: 8080, Protocol: 'http' }] },
   'http-route': { Rules: [] }, 'tcp-route': { Services: [] },
+  'service-intentions': { Sources: [{ Name: 'web', Action: 'allow' }] },
+  'file-system-certificate': { Certificate: '/etc/cert.pem', PrivateKey: '/etc/key.pem' },
+  'inline-certificate': { Certificate: '', PrivateKey: '' },
   'jwt-provider': { Issuer: '', JSONWebKeySet: { Local: { Filename: '/etc/keys.json' } } },
 };
 

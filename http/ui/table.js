@@ -29,6 +29,11 @@ function in_sight(element, total) {
   return [from, Math.min(total, from + many)];
 }
 
+// A cell that spans hidden columns would give them a share of the width.
+const narrow = matchMedia('(max-width: 60rem)');
+const visible_columns = columns =>
+  columns.filter(column => !narrow.matches || !column.class?.includes('second')).length;
+
 const gap = (key, rows, columns) => rows > 0 && h('tr', {
   key, class: 'gap', 'aria-hidden': 'true', style: { height: `${rows * row_pixels()}px` } },
   h('td', { colspan: String(columns) }));
@@ -60,20 +65,26 @@ function head_cell(view, id, column, order) {
 }
 
 // `columns`: { title, cell(row), sort(row)?, class? }. The first one names the
-// row.
-export function table(view, id, caption, columns, rows, key_of) {
+// row. `details(row)` is the content below an expanded row. Such rows differ in
+// height, so the first `limit` rows are drawn instead of the visible ones.
+export function table(view, id, caption, columns, rows, key_of, { details, limit } = {}) {
   view.tables ||= {};
   const order = order_of(view, id);
   const list = sorted(rows, columns, order);
-  const [from, to] = in_sight(view.tables[id], list.length);
-  const row = (one, i) => h('tr', { key: 'row ' + key_of(one), 'aria-rowindex': String(i + 2) },
+  const [from, to] = limit ? [0, limit] : in_sight(view.tables[id], list.length);
+  const detail_row = (key, content) => content && h('tr', { key, class: 'details' },
+    h('td', { colspan: String(visible_columns(columns)) }, content));
+  const row = (one, i) => h('tr', { key: 'row ' + key_of(one),
+                                    'aria-rowindex': !limit && String(i + 2) },
     columns.map((column, at) => h(at ? 'td' : 'th', {
       key: column.title, scope: at ? null : 'row', class: column.class }, column.cell(one))));
-  return h('table', { key: id, class: 'list', 'aria-rowcount': String(list.length + 1),
+  return h('table', { key: id, class: `list of-${id}`,
+                      'aria-rowcount': !limit && String(list.length + 1),
                       ref: el => { view.tables[id] = el; view.redraw(); } },
     h('caption', { class: 'unseen-text' }, caption),
     h('thead', null, h('tr', null, columns.map(one => head_cell(view, id, one, order)))),
-    h('tbody', null, gap('above', from, columns.length),
-      list.slice(from, to).map((one, i) => row(one, from + i)),
-      gap('below', list.length - to, columns.length)));
+    h('tbody', null, gap('above', from, visible_columns(columns)),
+      list.slice(from, to).map((one, i) =>
+        [row(one, from + i), detail_row('details ' + key_of(one), details?.(one))]),
+      !limit && gap('below', list.length - to, visible_columns(columns))));
 }

@@ -1,33 +1,27 @@
-// Shows a value: as formatted and coloured JSON, as text, or as bytes.
+// Shows a value: as highlighted JSON, YAML or HCL, as text, or as bytes.
 
 import { h } from './view.js';
 import { hex_dump, size, text_of_bytes } from './format.js';
-import { button, quiet, with_unseen } from './parts.js';
+import { button, notice, quiet, with_unseen } from './parts.js';
+import {
+  fault_of, highlighted, HIGHLIGHTED_MAX, json_fault, language_of, LANGUAGES,
+} from './syntax.js';
 
-const COLOURED_MAX = 64 * 1024; // characters; longer values are plain, and cut off at first
 const HEX_MAX = 4 * 1024; // bytes
 
 const TOKEN = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
 
-// What is wrong with a text as JSON, or null.
-function fault(text) {
-  try {
-    JSON.parse(text);
-    return null;
-  } catch (error) {
-    return error.message;
-  }
-}
+const is_json = text => /^\s*[[{]/.test(text) && json_fault(text) === null;
 
-const is_json = text => /^\s*[[{]/.test(text) && fault(text) === null;
-
-// Asks before a text is saved that is broken JSON: one that replaces JSON, or
-// looks like it.
-export function may_save(before, text = '') {
+// Asks before a text with a syntax error is saved. Unless the user has selected
+// a language, the key, the previous value or the look of JSON suggests one.
+export function may_save(key, before, text, selected) {
   const is_meant = is_json(before || '') ? /^\s*[[{]|[\]}]\s*$/.test(text)
     : !before && /^\s*(\{\s*["}]|\[\s*["{[\d\]])[^]*[\]}]\s*$/.test(text);
-  const wrong = is_meant && fault(text);
-  return !wrong || confirm(`This is not valid JSON: ${wrong}. Save it anyway?`);
+  const detected = language_of(key, is_json(before || '') ? '' : before || '');
+  const language = selected || (detected === 'text' && is_meant ? 'JSON' : detected);
+  const fault = fault_of(language, text);
+  return !fault || confirm(`This is not valid ${language}: ${fault}. Save it anyway?`);
 }
 
 // Formats JSON, as pairs of [class, text]. Literals stay as they were written,
@@ -62,9 +56,6 @@ function set_out(json) {
 const UNSEEN = /([^\P{Cc}\n\r\t]|[\p{Cf}\p{Zl}\p{Zp}\p{Co}])/u;
 const marked = text => with_unseen(text, UNSEEN);
 
-const coloured = json => set_out(json).map(([kind, text]) =>
-  kind ? h('span', { class: 'json-' + kind }, marked(text)) : text);
-
 const box = (label, ...content) =>
   h('pre', { key: label, class: 'value', tabindex: '0', role: 'region', 'aria-label': label,
              dir: 'auto' }, content);
@@ -83,13 +74,18 @@ export function value_box(view, bytes) {
     return [box('Value in hexadecimal', hex_dump(some)),
             some.length < bytes.length && more(view, `Show all ${size(bytes.length)}`)];
   }
-  if (text.length > COLOURED_MAX)
-    return [box('Value', view.whole ? text : marked(text.slice(0, COLOURED_MAX))),
+  if (text.length > HIGHLIGHTED_MAX)
+    return [box('Value', view.whole ? text : marked(text.slice(0, HIGHLIGHTED_MAX))),
             !view.whole && more(view, `Show all ${size(bytes.length)}`)];
-  return box('Value', is_json(text) && !view.raw ? coloured(text) : marked(text));
+  const language = language_of(view.name, text);
+  const fault = fault_of(language, text);
+  const tokens = is_json(text) && language === 'JSON' && !view.raw ? set_out(text)
+    : LANGUAGES[language].tokens?.(text) || [['', text]];
+  return [fault && notice('care', `This is not valid ${language}`, fault),
+    box('Value', highlighted(tokens, marked))];
 }
 
-export const kind_of_value = bytes => {
+export const kind_of_value = (key, bytes) => {
   const text = text_of_bytes(bytes);
-  return !bytes.length ? 'empty' : text === null ? 'binary' : is_json(text) ? 'JSON' : 'text';
+  return !bytes.length ? 'empty' : text === null ? 'binary' : language_of(key, text);
 };

@@ -6,26 +6,14 @@ the pages."""
 import os
 import time
 
-from browser import ENTER, check_console
+from browser import ENTER
 from node import Node, check, contains, equal, main, test, text64, until
 from proxies import Sidecar, define, intend
 from proxies import register as register_with_sidecar
-from ui_checks import check_accessible, check_by_axe
-from ui_pages import in_transactions, register, see, type_in
+from ui_pages import in_transactions, look_at, register, see, type_in
 
 # How long a page stays open while its memory is watched.
 OPEN_SECONDS = float(os.environ.get("PRAETOR_UI_SECONDS", "0"))
-
-
-def look_at(tab, name):
-    """Checks a page on a phone by night, and on a desk by day."""
-    for width, dark in (360, True), (1280, False):
-        tab.resize(width, 900)
-        tab.prefer_dark(dark)
-        tab.keep_picture(f"{name}-{width}")
-        check_accessible(tab, f"{name} at {width}")
-        check_by_axe(tab, f"{name} at {width}")
-    check_console(tab)
 
 
 def stored(node, key):
@@ -195,10 +183,10 @@ def mesh(binary, home):
     register_with_sidecar(node, "db", 8080, 21000)
     register_with_sidecar(
         node, "web", 8081, 21001, [("db", 9191), ("cache", 9192)],
-        {"Config": {"envoy_local_cluster_json": '{"colour": 1}'}})
+        {"Config": {"envoy_local_cluster_json": '{"connect_timeout": "0s"}'}})
     with Sidecar(node, "web", 0):
-        node.until_log("colour")
-        tab = see(node, "dc1/mesh", "colour: unknown or unsupported field")
+        node.until_log("ConnectTimeout")
+        tab = see(node, "dc1/mesh", "ConnectTimeout")
         intend(node, "*", "db", "deny")
         tab.until_text("* => db")
         contains(tab.text("tbody tr"), "deny")

@@ -1,6 +1,7 @@
 """What the tests of the web view share: one browser, and things to look at."""
 
-from browser import Browser
+from browser import Browser, check_console
+from ui_checks import check_accessible, check_by_axe
 
 OPERATIONS_MAX = 64  # in one transaction
 
@@ -24,6 +25,32 @@ def see(node, place="", wait=None):
     if wait:
         tab.until_text(wait)
     return tab
+
+
+def see_with(token, node, place, wait):
+    """Opens a page with this token, or with none."""
+    tab = browser()
+    if tab.js("return location.hostname") != node.address:
+        tab.open(f"http://{node.address}:8500/ui/")
+    tab.js("sessionStorage.clear();"
+           "if (arguments[0]) sessionStorage.setItem('token', arguments[0])",
+           token)
+    return see(node, place, wait)
+
+
+def look_at(tab, name):
+    """Checks a page on a phone by night, and on a desk by day."""
+    for width, dark in (360, True), (1280, False):
+        tab.resize(width, 900)
+        tab.prefer_dark(dark)
+        tab.keep_picture(f"{name}-{width}")
+        check_accessible(tab, f"{name} at {width}")
+        check_by_axe(tab, f"{name} at {width}")
+    check_console(tab)
+
+
+def select(tab, name, text):
+    tab.click_text(text, f"select[name={name}] option")
 
 
 def register(node, host, service, status=None, **more):

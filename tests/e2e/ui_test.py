@@ -55,7 +55,7 @@ def list_of_services(binary):
     node = Node(binary).start()
     register(node, "n1", "web", "passing", Tags=["rails"])
     register(node, "n2", "db", "critical", Tags=["primary"])
-    tab = see(node, "", "3 services, 1 with a critical")
+    tab = see(node, "services", "3 services, 1 without a healthy")
     equal(tab.path(), "/ui/dc1/services", "the address")
     type_in(tab, ".filter", "rails")
     until("one row", lambda: tab.count("tbody tr") == 1)
@@ -100,6 +100,7 @@ def why_returned(binary):
                "critical": ("no", "no", "check “probe” is critical")}
     for name, (by_dns, by_passing, why) in reasons.items():
         tab = see(node, f"dc1/services/{name}", "Returned by ?passing")
+        tab.until_text(f"{name}.service.consul")  # DNS has responded
         text = " ".join(tab.text().split())
         check(re.search(f"Returned by DNS: . {by_dns}, because", text), text)
         check(re.search(rf"Returned by \?passing: . {by_passing}, because "
@@ -135,12 +136,12 @@ def many_services(binary):
       }).observe(document, { childList: true, subtree: true });""")
     times = []
     for _ in range(3):
-        tab = see(node, "", "service-0000")
+        tab = see(node, "services", "service-0000")
         times.append(tab.js("return window.listed"))
     print(f"the list was there after {min(times):.0f} ms")
     check(tab.count("tbody tr") < 100, "all rows are in the page")
     tab.devtools("Page.removeScriptToEvaluateOnNewDocument", **script)
-    tab.until_text("untyped", "tbody")  # loaded after the list
+    tab.until_text("untyped", "tbody")
     tab.js("""window.changes = [];
       window.rows = [...document.querySelectorAll('tbody tr')];
       new MutationObserver(list => window.changes.push(...list)).observe(
@@ -451,7 +452,7 @@ def datacenters(binary, home):
     register(west, "n1", "of-the-west", "passing")
     until("they know of each other", lambda: sorted(
         east.get("/v1/catalog/datacenters")) == ["east", "west"])
-    tab = see(east, "", "consul")
+    tab = see(east, "services", "consul")
     check("of-the-west" not in tab.text(), "a service of elsewhere")
     tab.until_text("west", ".datacenter")
     tab.js("const s = document.querySelector('.datacenter select');"
@@ -495,8 +496,9 @@ def leader_dies(binary, home):
 def keyboard(binary):
     node = Node(binary).start()
     register(node, "n1", "alpha", "passing")
-    tab = see(node, "", "alpha")
+    tab = see(node, "services", "alpha")
     for key, title in (("n", "Nodes"), ("k", "Keys"), ("c", "Cluster"),
+                       ("v", "Overview"), ("f", "Configuration entries"),
                        ("o", "Coordination"), ("s", "Services")):
         tab.press("g", key)
         until(f"the heading is {title}", lambda: tab.text("h1") == title)
@@ -522,7 +524,7 @@ def keyboard(binary):
 def hidden(binary):
     node = Node(binary).start()
     register(node, "n1", "first")
-    tab = see(node, "", "first")
+    tab = see(node, "services", "first")
     tab.js("""window.asked = 0;
       const fetch_now = window.fetch;
       window.fetch = (...of) => { window.asked++; return fetch_now(...of); };
@@ -547,7 +549,7 @@ def states(binary):
     tab = see(node, "dc1/kv/nothing", "No such key")
     tab = see(node, "dc1/nodes/nobody", "No such node")
     tab = see(node, "dc1/elsewhere", "no such page")
-    tab = see(node, "", "consul")
+    tab = see(node, "services", "consul")
     node.kill()
     tab.until_text("The agent cannot be reached")
     contains(tab.text(), "consul", "what was known")
@@ -568,10 +570,10 @@ def states(binary):
     tab = see(alone, "", "The cluster has no leader")
 
 
-@test("a token is sent with every request and kept for the tab alone")
+@test("a token is sent with every request and can be limited to its tab")
 def tokens(binary):
     node = Node(binary).start()
-    tab = see(node, "", "consul")
+    tab = see(node, "services", "consul")
     tab.js("""window.tokens = [];
       const fetch_now = window.fetch;
       window.fetch = (path, how) => {
@@ -580,6 +582,7 @@ def tokens(binary):
       };""")
     tab.click_text("Token")
     tab.fill("dialog input[name=token]", "secret")
+    tab.click("dialog input[name=remember]")
     tab.click("dialog button[type=submit]")
     until("it is used", lambda: "secret" in tab.js("return window.tokens"))
     equal(tab.js("return sessionStorage.getItem('token')"), "secret", "token")
@@ -604,7 +607,7 @@ def hostile(binary):
     in_transactions(node, [{"KV": {
         "Verb": "set", "Key": f"{i}{name}", "Value": text64(f"of {name}")}}
         for i, name in enumerate(HOSTILE)])
-    tab = see(node, "", "window.pwned=1")
+    tab = see(node, "services", "window.pwned=1")
     contains(tab.text(), "aU+202Egnp.exe", "a name with a mark of direction")
     equal(tab.count("tbody tr"), len(HOSTILE) + 1, "rows")
     for place, wait in (("nodes", "pwned"), ("kv/?find=pwned", "3 keys"),
@@ -661,7 +664,8 @@ def accessible(binary):
     session = node.put("/v1/session/create", {"Name": "holder"}).json()["ID"]
     node.put(f"/v1/kv/lock?acquire={session}", b'{"a": [1, "b", null]}')
     node.put("/v1/kv/dir/key", bytes(range(256)))
-    places = {"dc1/services": "web", "dc1/services/web": "Returned by DNS",
+    places = {"dc1/services": "web", "dc1/services/web": "web-passing",
+              "dc1/config": "No configuration",
               "dc1/nodes": "n-passing", "dc1/nodes/one": "Round-trip times",
               "dc1/kv/": "dir/", "dc1/kv/lock": "holder",
               "dc1/kv/dir/key": "00000000", "dc1/kv/?find=1": "found in",

@@ -7,7 +7,7 @@ import json
 from browser import ENTER, ESCAPE, check_console
 from cluster import Cluster
 from node import Node, check, contains, equal, main, test, text64, until
-from ui_pages import browser, register, see, type_in
+from ui_pages import register, see, see_with, type_in
 
 DENY = {"acl": {"enabled": True, "default_policy": "deny",
                 "tokens": {"master": "root"}}}
@@ -35,17 +35,6 @@ def editor(node, key, before, after):
 def typed(tab, selector="textarea"):
     return tab.js("return document.querySelector(arguments[0])?.value",
                   selector)
-
-
-def see_with(token, node, place, wait):
-    """Opens a page with this token, or with none."""
-    tab = browser()
-    if tab.js("return location.hostname") != node.address:
-        tab.open(f"http://{node.address}:8500/ui/")
-    tab.js("sessionStorage.clear();"
-           "if (arguments[0]) sessionStorage.setItem('token', arguments[0])",
-           token)
-    return see(node, place, wait)
 
 
 # -- what somebody typed
@@ -78,7 +67,7 @@ def kept_texts(binary):
     tab.click_text("Cancel")
     answer(tab, yes=True)
     tab.until_text("after", "pre.value")
-    tab.js("sessionStorage.clear()")
+    tab.js("localStorage.clear()")
     check_console(tab)
 
 
@@ -282,7 +271,7 @@ def access(binary):
     tab.until_text("Clone")
     tab.open(f"http://{node.address}:8500/ui/dc1/acls/tokens/create")
     tab.fill("input[name=Description]", "for the shop")
-    tab.fill("input[name=Policies]", "web")
+    tab.click("input[name=Policies][value=web]")
     tab.click_text("Create")
     tab.until_text("Test this token")
     for key, word in ("app/a", "allow"), ("other", "deny"):
@@ -300,7 +289,7 @@ def access(binary):
     tab.fill("input[name=destination]", "*")
     tab.click_text("Set")
     tab.until_text("✓ allow", "table.matrix")
-    tab.click_text("Configuration")
+    tab.click_text("Config")
     tab.click_text("New configuration entry …")
     tab.js("const s = document.querySelector('main select');"
            "s.value = 'mesh'; s.dispatchEvent(new Event('change'));")
@@ -309,6 +298,7 @@ def access(binary):
     tab.click_text("Create")
     tab.until_text("Clone")
     equal(get("/v1/config/mesh/mesh")["Kind"], "mesh", "the entry")
+    tab.js("localStorage.clear()")
     tab = see_with(None, node, "dc1/access", "No intentions visible")
     check("Tokens" not in tab.text(), "tokens are shown to everybody")
     check_console(tab)
@@ -326,17 +316,17 @@ def lists(binary):
         "Node": "n1", "CheckID": f"{status}-{i}", "Name": "probe",
         "Status": status, "ServiceID": "z-bad"}}}
         for status in ("passing", "warning", "critical") for i in range(12)])
-    tab = see(node, "", "z-bad")
+    tab = see(node, "services", "z-bad")
     contains(tab.text("tbody tr"), "z-bad")
-    equal(tab.js("return document.title"), "1 critical · Services · praetor",
+    equal(tab.js("return document.title"), "1 down · Services · praetor",
           "the title")
     check(tab.js("const cell = document.querySelector('td.health');"
                  "return cell.scrollWidth <= cell.clientWidth"),
           "the counts of the worst service are cut off")
-    type_in(tab, ".filter", "warning")
-    until("it has a warning, too", lambda: tab.count("tbody tr") == 1)
+    type_in(tab, ".filter", "critical")
+    until("one row", lambda: tab.count("tbody tr") == 1)
     contains(tab.text("tbody"), "z-bad")
-    tab = see(node, "", "z-bad")
+    tab = see(node, "services", "z-bad")
     tab.click_text("Service", "button")
     until("sorted by name", lambda: "a-good" in tab.text("tbody tr"))
     tab.click_text("consul")
@@ -359,12 +349,12 @@ def long_lists(binary):
         register(node, f"host-{i}", "web", "critical" if i == 7 else "passing",
                  ID=f"web-{i}")
     tab = see(node, "dc1/services/web", "40 instances")
-    contains(tab.text("details"), "web-7")  # the worst, with the reason
-    contains(tab.text("details"), "check “probe” is critical")
+    contains(tab.text("tbody tr"), "web-7")  # the worst, with the reason
+    contains(tab.text("tbody tr"), "check “probe” is critical")
     check(tab.js("return document.documentElement.scrollHeight") < 3000,
           "forty instances are too high")
-    tab.click("summary")
-    tab.until_text("it is critical")
+    tab.click(".expander")
+    tab.until_text("it is critical", "tr.details")
     key = "teams/payments/services/billing/production/settings.json"
     node.put(f"/v1/kv/{key}", json.dumps({"a": 1, "b": "here"}, indent=2))
     tab = see(node, "dc1/kv/?find=here", "1 key found")

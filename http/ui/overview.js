@@ -1,0 +1,151 @@
+// The start page: what is broken and what to do, then servers and recent changes.
+
+import { h } from './view.js';
+import { explain, get, is_partial, place, poll, quorum } from './api.js';
+import { change_strip, follow_strip } from './changes.js';
+import { by, clock, count } from './format.js';
+import { failure_reason, in_maintenance } from './health.js';
+import {
+  button, command, heading, link, link_to, not_yet, notice, shown, status, url,
+} from './parts.js';
+import { follow_servers, missing_servers, server_table } from './servers.js';
+import { follow_service_health } from './service_health.js';
+
+const DOCTOR_MS = 15_000; // it queries every server, and every agent that has a proxy
+const NAMED_MAX = 5; // problems of one kind; a link leads to the others
+const LEVELS = ['critical', 'warning', 'maintenance', 'none'];
+
+async function read_findings(view) {
+  await place.learnt;
+  view.doctor = place.datacenter !== place.own
+    ? { error: `Open the web UI of an agent in “${place.datacenter}” to see them.` }
+    : await get('/v1/agent/doctor', {}, view.signal).then(
+      findings => ({ findings, at: Date.now() }), error => ({ error: explain(error).text }));
+}
+
+function open(view) {
+  follow_service_health(view, services => { view.data = services; });
+  view.follow('/v1/health/state/critical', {}, checks => { view.checks = checks || []; });
+  follow_strip(view, {});
+  const refresh_servers = follow_servers(view);
+  view.refresh_doctor = poll(view, DOCTOR_MS, () => read_findings(view));
+  let is_first = true;
+  view.on_leader = () => {
+    if (!is_first) view.refresh_doctor();
+    is_first = false;
+    refresh_servers();
+  };
+}
+
+// A problem is { level, topic, what, advice }.
+
+const PAGES = { quorum: 'cluster', servers: 'cluster', members: 'cluster', proxies: 'mesh' };
+
+function from_finding({ Level, Check, What, Advice }) {
+  const [text, shell] = Advice.split(/: ((?:praetor|systemctl|timedatectl) (?:(?!\. ).)*)$/);
+  return { level: { error: 'critical', warning: 'warning' }[Level] || 'none', topic: Check,
+    what: shown(What), advice: [shown(text), shell && [': ', command(shell)], ' ',
+      PAGES[Check] && link(url(PAGES[Check]), `Open the ${PAGES[Check]} page`)] };
+}
+
+// This one needs no permission, and does not wait for doctor.
+const lost_quorum = view => ({ level: 'critical', topic: 'quorum',
+  what: ['The cluster has no leader. ', missing_servers(view)],
+  advice: ['Start the missing servers. If they cannot come back, follow the ',
+    link(url('cluster'), 'recovery steps'), '.'] });
+
+function dead_service(view, service) {
+  const check = view.checks?.find(({ ServiceName }) =>
+    ServiceName === service.Name || service.Sidecars.includes(ServiceName));
+  const cause = !service.Critical ? 'End the maintenance, or start another instance.'
+    : check ? `On ${check.Node}, ${failure_reason(check)}` : 'A node check is critical.';
+  return { level: service.Critical ? 'critical' : 'maintenance', topic: 'service',
+    what: [link_to('services', service.Name), ` has no healthy instance (0 of ${service.total}${
+      service.Maintenance ? `, ${service.Maintenance} in maintenance` : ''}).`],
+    advice: shown(cause) };
+}
+
+const node_problem = check => in_maintenance([check])
+  ? { level: 'maintenance', topic: 'node',
+      what: [link_to('nodes', check.Node), ' is in maintenance: ', shown(check.Notes)],
+      advice: 'Its instances get no traffic until you end the maintenance on the node’s page.' }
+  : { level: 'warning', topic: 'node',
+      what: [link_to('nodes', check.Node), ' is failing, so its instances get no traffic.'],
+      advice: shown(`Cause: ${failure_reason(check)}`) };
+
+// Problems of different levels are limited separately, so that none hides another.
+const limited = (problems, to) => LEVELS.flatMap(level => {
+  const same = problems.filter(problem => problem.level === level);
+  const more = same.length - NAMED_MAX;
+  return more <= 1 ? same : [...same.slice(0, NAMED_MAX),
+    { level, topic: same[0].topic, weight: more, what: link(to, `${more} more like these`) }];
+});
+
+function degraded_services(services) {
+  const names = services.slice(0, NAMED_MAX).map(service =>
+    [link_to('services', service.Name), ` (${service.healthy} of ${service.total} healthy), `]);
+  return { level: 'warning', topic: 'service',
+    what: `${count(services.length, 'service has', 'services have')} lost some instances.`,
+    advice: [names, link(url('services', '', { status: 'critical' }), 'see the list')] };
+}
+
+function problems_of(view) {
+  const services = view.data || [];
+  const degraded = services.filter(service => service.healthy && service.Critical);
+  // Without a leader, `lost_quorum` says the same and names the servers.
+  const findings = (view.doctor?.findings || []).filter(({ Check }) =>
+    !quorum.is_lost || !['quorum', 'servers'].includes(Check));
+  return [
+    quorum.is_lost && lost_quorum(view),
+    ...limited(services.filter(service => !service.healthy)
+      .map(service => dead_service(view, service)), url('services', '', { status: 'down' })),
+    ...findings.map(from_finding),
+    ...limited((view.checks || []).filter(check => !check.ServiceID).map(node_problem),
+      url('nodes')),
+    degraded.length > 0 && degraded_services(degraded),
+  ].filter(Boolean).sort(by(problem => LEVELS.indexOf(problem.level)));
+}
+
+const total = (problems, level) => problems.filter(problem => problem.level === level)
+  .reduce((sum, problem) => sum + (problem.weight || 1), 0);
+
+function verdict(view, problems) {
+  const [critical, warnings] = ['critical', 'warning'].map(level => total(problems, level));
+  if (critical || warnings)
+    return [critical > 0 && status('critical', count(critical, 'critical problem')),
+      warnings > 0 && status('warning', count(warnings, 'warning'))];
+  if (view.error || view.doctor?.error || is_partial()) return status('none', 'Not fully checked');
+  if (!view.data || !view.checks || !view.doctor) return status('none', 'Checking');
+  return total(problems, 'maintenance') ? status('maintenance', 'Maintenance in progress')
+    : status('passing', 'No problems found');
+}
+
+const problem_item = ({ level, topic, what, advice }) => h('li', { class: `problem ${level}` },
+  h('div', null, status(level, level === 'none' ? 'note' : level), h('small', null, topic)),
+  h('div', null, h('p', { class: 'what' }, what), advice && h('p', { class: 'quiet' }, advice)));
+
+function draw(view) {
+  const problems = problems_of(view);
+  const { doctor, data: services } = view;
+  return [heading(view, 'Overview'), view.error && not_yet(view),
+    h('div', { class: 'line verdict', key: 'verdict' },
+      h('span', { role: 'status', class: 'line' }, verdict(view, problems)),
+      services?.length > 0 && link(url('services'), `${services.filter(
+        service => service.healthy).length} of ${count(services.length, 'service')} available`),
+      h('small', null, !doctor ? 'Running doctor'
+        : doctor.at && `doctor ran at ${clock(doctor.at)}`),
+      button('Check again', view.refresh_doctor)),
+    problems.length > 0 && h('ul', { class: 'problems', 'aria-label': 'Problems' },
+      problems.map(problem_item)),
+    doctor?.error && notice('care', 'The findings of doctor are not available', doctor.error),
+    h('section', { key: 'servers', class: 'servers' }, h('h2', null, 'Servers'),
+      server_table(view)),
+    change_strip(view, 'Recent changes')];
+}
+
+function trouble(view) {
+  const critical = total(problems_of(view), 'critical');
+  return critical && `${critical} critical`;
+}
+
+export const overview = { title: 'Overview', open, draw, trouble };
