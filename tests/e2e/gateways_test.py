@@ -195,6 +195,12 @@ def with_tokens(binary):
         until("it is allowed", lambda: answers(node, 9000) == "old /", 40)
 
 
+@test("a mesh gateway listens before there are services")
+def without_services(binary):
+    with gateway(Node(binary).start(), "mesh", 0) as envoy:
+        until("it listens", lambda: ":8443" in envoy.ask_admin("/listeners"))
+
+
 @test("a service fails over to another datacenter, directly and by mesh "
       "gateways")
 def between_datacenters(binary):
@@ -218,7 +224,8 @@ def between_datacenters(binary):
 
         def passed():
             return [each.count(f"tcp.mesh_gateway_{name}.downstream_cx_total")
-                    for each, name in ((near, "remote.dc2"), (far, "local"))]
+                    for each, name in ((near, "remote.default.dc2"),
+                                       (far, "local.default"))]
 
         def way(port=9191):
             before, body, after = passed(), answers(one, port), passed()
