@@ -104,6 +104,17 @@ def ingress_features(binary):
             "curl", "-si", "--noproxy", "*", "--http2-prior-knowledge", "-d",
             "", "-H", "Content-Type: application/grpc",
             f"http://{node.address}:9002/no.Such/Method").out)
+        with node.connect(9001) as client:
+            def plain_status():
+                client.sendall(b"GET / HTTP/1.1\r\nHost: web.ingress.a\r\n\r\n")
+                return read_answer(client)[0]
+
+            equal(plain_status(), 200)
+            define(node, "ingress-gateway", "ingress-gateway", Listeners=[
+                {"Port": 9001, "Protocol": "http", "TLS": sds("unknown.test"),
+                 "Services": [{"Name": "web"}]}])
+            until("plain text ends before the certificate arrives",
+                  lambda: plain_status() == 404)
 
 
 @test("a terminating gateway applies the subsets and settings of its services")

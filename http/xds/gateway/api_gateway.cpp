@@ -123,10 +123,9 @@ message http_filters(plan& to, const gateway_port& port, const host_map& hosts,
 
 status serve_hosts(plan& to, const gateway_port& port, const host_map& hosts,
                    bool is_http) {
-  public_listener listener(is_http ? "http" : "tcp",
-                           settings{port.listener}.port("Port"),
-                           port.tls.rules);
-  auto name = listener.name();
+  const int number = settings{port.listener}.port("Port");
+  public_listener listener(is_http ? "http" : "tcp", number, port.tls.rules);
+  auto name = port_routes_name(number, port.tls.is_enabled);
   // A host with a certificate of its own has no routes in plain text.
   auto public_hosts = hosts;
   std::optional<message> tls_filters;
@@ -176,6 +175,7 @@ status add_port(plan& to, const gateway_port& port,
 std::map<int, gateway_port> usable_ports(plan& to, const value& gateway) {
   std::map<int, gateway_port> ports;
   for (const auto& listener : elements_of(member_of(gateway, "Listeners"))) {
+    clear_port_routes(to, settings{&listener}.port("Port"));
     auto tls = read_api_listener(gateway, listener);
     if (!tls) {
       to.fail_closed(tls.failure().text, "the listener " +

@@ -61,6 +61,7 @@ void add_ingress_listener(plan& to, const boost::json::value& gateway,
                           const boost::json::value& fields,
                           const std::vector<std::string>& services) {
   const int port = settings{&fields}.port("Port");
+  clear_port_routes(to, port);
   auto tls = read_ingress_listener(gateway, fields);
   if (!tls)
     return close_gateway_port(to, port, tls.failure());
@@ -101,7 +102,8 @@ void add_ingress_listener(plan& to, const boost::json::value& gateway,
   }
   if (!shared_hosts.bytes().empty())
     listener.serve({"*"},
-                   forward_requests(to, name, shared_hosts, name, protocol),
+                   forward_requests(to, port_routes_name(port, tls->is_enabled),
+                                    shared_hosts, name, protocol),
                    default_certificates(*tls));
   listener.add_to(to);
 }

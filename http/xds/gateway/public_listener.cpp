@@ -3,6 +3,7 @@
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/gateway.hpp"
 #include "http/xds/envoy/listener.hpp"
+#include "http/xds/envoy/route.hpp"
 #include "http/xds/envoy/tls.hpp"
 #include "http/xds/stats.hpp"
 
@@ -93,8 +94,20 @@ message sni_inspection() {
                message()));
 }
 
+std::string port_routes_name(int port, bool has_tls) {
+  return "ingress_upstream_" + std::to_string(port) + (has_tls ? "-tls" : "");
+}
+
+void clear_port_routes(plan& to, int port) {
+  for (const bool has_tls : {false, true}) {
+    auto name = port_routes_name(port, has_tls);
+    to.add(kind::route, name,
+           message().string(envoy::route_configuration::name, name));
+  }
+}
+
 std::string public_listener::name() const {
-  return "ingress_upstream_" + std::to_string(port_);
+  return port_routes_name(port_, false);
 }
 
 void public_listener::serve(const std::set<std::string>& hosts, message filters,

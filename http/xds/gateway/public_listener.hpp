@@ -24,12 +24,20 @@ std::vector<secret_source> default_certificates(const listener_tls& tls);
 /// The filters that forward connections to a TCP service.
 protobuf::message forward_to_chain(plan& to, const chain& target);
 
+/// The name of a port's route configuration.
+std::string port_routes_name(int port, bool has_tls);
+
+/// Adds empty route configurations for the port, which the planner replaces if
+/// it uses them. Envoy keeps an old listener while the new one waits for a
+/// certificate, and for open connections. That listener must lose its routes.
+void clear_port_routes(plan& to, int port);
+
 class public_listener {
 public:
   public_listener(std::string protocol, int port, tls_rules rules)
       : protocol_(std::move(protocol)), port_(port), rules_(std::move(rules)) {}
 
-  /// The name of its route configuration and its statistics.
+  /// The name of its statistics.
   std::string name() const;
 
   /// Serves the clients that name one of the hosts in SNI, or all others if a
