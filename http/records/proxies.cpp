@@ -81,7 +81,6 @@ void check_upstreams(const bj::array& all, faults& found) {
 
 void check_paths(const bj::array& all, faults& found) {
   constexpr std::int64_t port_max = 65535;
-  std::set<std::string> paths;
   std::set<std::int64_t> listeners;
   for (auto& value : all) {
     auto* one = value.if_object();
@@ -90,8 +89,6 @@ void check_paths(const bj::array& all, faults& found) {
     auto path = text_at(*one, "Path");
     if (path.empty())
       found.push_back("expose.paths: empty path exposed");
-    if (!paths.insert(path).second)
-      found.push_back("expose.paths: duplicate paths exposed");
     auto port = number_at(*one, "ListenerPort");
     if (!listeners.insert(port).second)
       found.push_back("expose.paths: duplicate listener ports exposed");

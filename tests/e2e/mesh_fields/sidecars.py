@@ -51,6 +51,8 @@ def expose_rows(owner):
     return [
         Adds(f"{path}.Path", "/b", "path:/b", given),
         Adds(f"{path}.ListenerPort", 21601, "port_value:21601", given),
+        Adds(f"{owner}.Expose.Paths[1]", {"Path": "/a", "ListenerPort": 21602},
+             "port_value:21602", given),
         Adds(f"{path}.LocalPathPort", 82, "port_value:82}", given),
         Invalid(f"{path}.LocalPathPort", 65536, given=given),
         Adds(f"{path}.Protocol", "http2", "http2_protocol_options", given),

@@ -63,12 +63,11 @@ TEST_CASE("exposed paths have each their path, port and known protocol") {
             .empty());
   CHECK(fault("", R"({"Paths":[{"Path":"","ListenerPort":0,"Protocol":"zz"},
       {"Path":"/a","ListenerPort":7},{"Path":"/a","ListenerPort":7}]})") ==
-        "5 errors occurred:\n"
+        "4 errors occurred:\n"
         "\t* expose.paths: empty path exposed\n"
         "\t* expose.paths: invalid listener port: 0\n"
         "\t* protocol 'zz' not supported for path: , must be in: [http "
         "http2]\n"
-        "\t* expose.paths: duplicate paths exposed\n"
         "\t* expose.paths: duplicate listener ports exposed\n\n");
 }
 
