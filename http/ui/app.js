@@ -215,7 +215,8 @@ function header(view) {
     button('Compact', () => { density.set(!density.is_compact); redraw(); },
       { 'aria-pressed': String(density.is_compact), class: 'density' }),
     button(token.get() ? 'Token set' : 'Token', () => ask_user(token_dialog)),
-    button('?', () => ask_user(help_dialog), { 'aria-label': 'Keyboard shortcuts', class: 'help' }));
+    button('?', () => ask_user(help_dialog),
+      { 'aria-label': 'Keyboard shortcuts', class: 'help' }));
 }
 
 function draw_all() {

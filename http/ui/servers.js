@@ -25,7 +25,9 @@ const read_members = signal =>
 const read_reports = async signal => quorum.is_lost && get('/v1/operator/servers', {}, signal);
 
 function merge_servers({ peers = [], members = [], reports = [] }) {
-  const servers = peers.map(peer => ({ id: peer.ID, address: peer.Address, state: 'unknown',
+  // A restarted server knows only the IDs of the peers that it has not heard from.
+  const servers = peers.map(peer => ({ id: peer.ID, address: peer.Address || `ID ${peer.ID}`,
+    state: peer.Address ? 'unknown' : 'unreachable',
     name: peer.Node === '(unknown)' ? '' : peer.Node, is_peer: true, is_voter: peer.Voter }));
   for (const member of members.filter(({ Tags }) => Tags.dc === place.datacenter)) {
     const address = raft_address(member);

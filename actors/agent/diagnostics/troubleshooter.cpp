@@ -55,7 +55,7 @@ void continue_doctor(troubleshooter_ptr self,
         return fail(errc::not_found, "the response is pending");
       });
   if (missing.empty())
-    return run->respond(report ? http::json_reply(*std::move(report), true)
+    return run->respond(report ? http::json_reply(std::move(*report), true)
                                : http::error_reply(500, report.failure().text));
   auto& state = self->state;
   if (state.reads.size() + missing.size() > doctor_reads_max)
