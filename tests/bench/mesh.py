@@ -112,7 +112,9 @@ class Stream:
 
 def proxies(options: argparse.Namespace) -> None:
     """Each proxy stands for a service of its own, and all call db."""
-    node = Node(options.bin, config=MANY_CLIENTS).start()
+    node = Node(options.bin, config=MANY_CLIENTS)
+    node.define("grpc", {"limits": {"grpc_max_conns_per_client": 0}})
+    node.start()
     register(node, "db", 8080, 21000)
     for i in range(PROXIES):
         register(node, f"web{i}", 8081, 22000 + i, [("db", 9191)])
