@@ -175,8 +175,8 @@ change_block::change_block(const append_log<sized_change>& changes)
   });
   uncompressed_size_ = bytes.size();
   compressed_ = compress_state(bytes);
-  compressed_.shrink_to_fit();
-  binary_values_.shrink_to_fit();
+  release_capacity(compressed_);
+  release_capacity(binary_values_);
 }
 
 std::vector<sized_change> change_block::decompress() const {
@@ -196,7 +196,7 @@ std::vector<sized_change> change_block::decompress() const {
 }
 
 std::uint64_t change_block::memory() const {
-  return sizeof(*this) + compressed_.size() + binary_values_.size() +
+  return sizeof(*this) + compressed_.capacity() + binary_values_.capacity() +
          large_records_.capacity() * sizeof(record_ptr) + large_bytes_;
 }
 

@@ -126,7 +126,7 @@ void key_versions::replace(const std::string& key, const list* previous,
     by_key_.erase(key);
     return;
   }
-  next.frames.shrink_to_fit();
+  release_capacity(next.frames);
   bytes_ += key_overhead(key) + next.bytes;
   memory_ += key_overhead(key) + next.memory();
   by_oldest_index_.put(index_order_key(next.oldest_index(), key), true);
