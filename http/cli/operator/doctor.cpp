@@ -258,7 +258,8 @@ result<cluster_facts> gather(const api_reader& api) {
   if (has_leader)
     add_leader_facts(api, members, facts);
   add_client(api, facts);
-  add_dns_facts(api, facts);
+  if (has_leader) // otherwise a client agent would wait for one
+    add_dns_facts(api, facts);
   return facts;
 }
 
