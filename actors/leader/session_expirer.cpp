@@ -297,13 +297,15 @@ void reap_upto(session_expirer_ptr self, modify_index ripe,
 void reap_tombstones(session_expirer_ptr self, const storage::state& newest) {
   auto& state = self->state;
   state.kept.push_back(storage::newest_index(newest));
-  constexpr std::size_t ticks = tombstone_age_max / tombstone_tick;
-  if (state.kept.size() <= ticks)
-    return;
-  auto ripe = state.kept.front();
-  state.kept.pop_front();
-  if (state.leads)
-    reap_upto(self, ripe);
+  std::size_t count = 0;
+  for (auto& shard : newest.shards)
+    count += shard.tombstones();
+  auto age = count > many_tombstones ? tombstone_age_min : tombstone_age_max;
+  std::optional<modify_index> ripe;
+  for (; std::ssize(state.kept) > age / tombstone_tick; state.kept.pop_front())
+    ripe = state.kept.front();
+  if (ripe && state.leads)
+    reap_upto(self, *ripe);
 }
 
 void tick(session_expirer_ptr self) {

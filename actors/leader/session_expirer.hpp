@@ -14,13 +14,17 @@ namespace praetor::actors {
 /// and late enough to tolerate a pause (Consul's factor; clients rely on it).
 inline constexpr int session_ttl_factor = 2;
 
-/// Tombstones are kept at least this long (Consul's default). They prevent the
+/// Tombstones are normally kept this long (Consul's default). They prevent the
 /// index of a prefix from going back between two polls of a client.
 inline constexpr span tombstone_age_max = std::chrono::minutes(15);
 /// How often old ones are deleted, which bounds how much longer they are kept.
 inline constexpr span tombstone_tick = std::chrono::minutes(1);
 /// The most that one entry of the log deletes: some milliseconds of work.
 inline constexpr std::size_t tombstones_per_step = 1000;
+/// A recursive delete leaves one tombstone per key. Beyond this number, which
+/// takes about 6 MiB, they are reaped at the lower age.
+inline constexpr std::size_t many_tombstones = 65'536;
+inline constexpr span tombstone_age_min = std::chrono::minutes(5);
 
 /// On the leader: ends sessions whose TTL has run out, and refuses locks during
 /// the lock delay that follows a session's end. Only the timers are here; the

@@ -292,5 +292,17 @@ TEST_CASE_FIXTURE(keeper_fixture, "many tombstones are reaped in short steps, "
   CHECK(raft.commands.size() >= old / tombstones_per_step);
 }
 
+TEST_CASE_FIXTURE(keeper_fixture, "very many tombstones are reaped earlier") {
+  model::transaction writes;
+  for (std::size_t i = 0; i <= many_tombstones; ++i)
+    writes.operations.emplace_back(set_operation(std::to_string(i), ""));
+  raft.put(writes);
+  raft.put(model::kv_operation{model::kv_verb::remove_tree});
+  world.pass(tombstone_age_min - 1s);
+  CHECK(tombstones() > many_tombstones);
+  world.pass(2 * tombstone_tick);
+  CHECK(tombstones() == 0);
+}
+
 } // namespace session_expirer_test
 } // namespace praetor::actors
