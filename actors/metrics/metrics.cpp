@@ -43,14 +43,17 @@ bool label_route_timer(std::string& name, metric_labels& labels) {
   return true;
 }
 
-bool wants_labeled_timer(const telemetry_settings& rules,
-                         const std::string& route_timer) {
+route_timer_form form_of_route_timer(const telemetry_settings& rules,
+                                     const std::string& route_timer) {
+  using enum route_timer_form;
+  auto unfiltered = rules.disable_compat_1_9 ? labeled : both;
   if (rules.filter_default && rules.blocked_prefixes.empty())
-    return true;
+    return unfiltered;
   auto prefix = rules.metrics_prefix + ".";
-  return is_shown(rules, prefix + route_timer) ||
-         longest_match(prefix + "api.http", rules.allowed_prefixes) >
-             std::ssize(prefix);
+  bool is_allowed = is_shown(rules, prefix + route_timer) ||
+                    longest_match(prefix + "api.http", rules.allowed_prefixes) >
+                        std::ssize(prefix);
+  return is_allowed ? unfiltered : plain;
 }
 
 void metrics_registry::collect_request_counts(instant now) {

@@ -54,10 +54,12 @@ bool is_shown(const telemetry_settings& rules, std::string_view name);
 /// with the labels `method` and `path`. Returns false for any other name.
 bool label_route_timer(std::string& name, metric_labels& labels);
 
+enum class route_timer_form : std::uint8_t { plain, labeled, both };
+
 /// A filter that blocks a route timer also blocks its labeled form, unless
 /// another rule allows that by name.
-bool wants_labeled_timer(const telemetry_settings& rules,
-                         const std::string& route_timer);
+route_timer_form form_of_route_timer(const telemetry_settings& rules,
+                                     const std::string& route_timer);
 
 /// Appends the labeled form of each route timer, so that both names exist. With
 /// `disable_compat_1.9`, only the labeled form remains.
@@ -65,11 +67,14 @@ template <class Metric>
 void add_labeled_route_timers(const telemetry_settings& rules,
                               std::vector<Metric>& metrics) {
   for (std::size_t i = 0, count = metrics.size(); i < count; ++i) {
-    if (!metrics[i].name.starts_with(route_timer_prefix) ||
-        !wants_labeled_timer(rules, metrics[i].name))
+    if (!metrics[i].name.starts_with(route_timer_prefix))
       continue;
-    auto& timer = rules.disable_compat_1_9 ? metrics[i]
-                                           : metrics.emplace_back(metrics[i]);
+    auto form = form_of_route_timer(rules, metrics[i].name);
+    if (form == route_timer_form::plain)
+      continue;
+    auto& timer = form == route_timer_form::both
+                      ? metrics.emplace_back(metrics[i])
+                      : metrics[i];
     label_route_timer(timer.name, timer.labels);
   }
 }

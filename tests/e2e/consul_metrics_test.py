@@ -95,13 +95,14 @@ def server_metrics(binary, home):
         leader.put(f"/v1/kv/{key}", "value", headers=ROOT)
     leader.put("/v1/acl/policy", {"Name": "p"}, headers=ROOT)
     leader.put("/v1/txn", [{"KV": {"Verb": "get", "Key": "0"}}], headers=ROOT)
-    leader.get("/v1/catalog/services?consistent", headers=ROOT)
+    for node in leader, follower:
+        node.get("/v1/catalog/services?consistent", headers=ROOT)
     equal(leader.http("PUT", "/v1/catalog/register", {
         "Node": "n", "Address": "127.0.0.9"}).status, 403)
     metrics = scrape(leader)
     equal(metrics["fsm_kvs_count"], 3)
     for name in ("acl_apply_count", "txn_read_count",
-                 "client_api_catalog_register", "rpc_consistentRead_count",
+                 "client_api_catalog_register",
                  "client_api_success_catalog_services",
                  "client_rpc_error_catalog_register"):
         equal(metrics.get(name), 1, name)
@@ -115,7 +116,7 @@ def server_metrics(binary, home):
         raft_verify_leader memberlist_udp_sent memberlist_tcp_accept
         memberlist_msg_alive memberlist_probeNode_count host_disk_size""")
     await_positive(follower, """raft_rpc_appendEntries_count
-        fsm_acl_policy_count
+        fsm_acl_policy_count rpc_consistentRead_count
         raft_rpc_processHeartBeat_count raft_snapshot_persist_count""")
     check("raft_leader_oldestLogAge" not in scrape(follower), "leader only")
     await_positive(follower.restart(), "raft_fsm_lastRestoreDuration")
