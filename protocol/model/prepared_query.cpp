@@ -124,11 +124,12 @@ status check_targets(const query_failover& failover) {
        (failover.datacenters && !failover.datacenters->empty())))
     return refuse("Targets cannot be populated with NearestN or Datacenters");
   for (auto& target : failover.targets) {
-    if (!target.peer.empty())
-      return refuse("Failover.Targets: Peer is not supported, because praetor "
-                    "does not support cluster peering; use Datacenter");
-    if (target.datacenter.find_first_of("\1\2") != std::string::npos)
+    auto names = target.peer + target.datacenter;
+    if (names.find_first_of("\1\2") != names.npos)
       return refuse("Failover.Targets cannot contain control characters");
+    // Earlier releases would evaluate the packed text, and might reject it.
+    if (!target.peer.empty() && names.find('$') != names.npos)
+      return refuse("Failover.Targets with a Peer cannot use interpolation");
   }
   return {};
 }

@@ -106,7 +106,7 @@ def datacenters(binary, home):
     west = server(binary, home, "west", "-datacenter=dc2")
     east.flags.append(f"-retry-join-wan={west.address}")
     register(west, "n", {"Service": "web", "Port": 80})
-    targets = [{"Peer": "", "Datacenter": "far"},
+    targets = [{"Peer": "far", "Datacenter": ""},
                {"Peer": "", "Datacenter": "${name.suffix}"}]
     query = {"Name": "to-", "Template": {"Type": "name_prefix_match"},
              "Service": {"Service": "web", "Failover": {"Targets": targets}}}

@@ -130,9 +130,6 @@ def unused_values(binary, home):
              "UpgradeVersionTag has no effect")
     contains(node.cli("acl", "templated-policy", "preview", "-var=name:a",
                       "-name=builtin/dns").err, "builtin/dns has no variables")
-    contains(node.http("POST", "/v1/query", {"Name": "q", "Service": {
-        "Service": "web", "Failover": {"Targets": [{"Peer": "far"}]}}}).text,
-        "Peer is not supported")
 
 
 @test("validate -explain hides only the credentials of an auto-join entry")

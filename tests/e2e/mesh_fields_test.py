@@ -118,13 +118,19 @@ class Fixture(contextlib.ExitStack):
                 self.node, "", len(self.envoys), f"-proxy-id={proxy}",
                 envoy_flags=("--drain-time-s", "0")))
 
+        def is_current():
+            state = state_of(self.node, proxy)
+            # This error is the agent's own report, not a rejection by Envoy.
+            return (state["Status"] == "up-to-date"
+                    or state["Error"].startswith("Redirect.Peer"))
+
         def is_accepted():
-            if state_of(self.node, proxy)["Status"] != "up-to-date":
+            if not is_current():
                 return False
             self.dump = compact(self.envoys[proxy].ask_admin(
                 "/config_dump?include_eds") or "{}")
             return (bool(re.search(pattern, self.dump)) == matches
-                    and state_of(self.node, proxy)["Status"] == "up-to-date")
+                    and is_current())
 
         try:
             until(f"Envoy {'has' if matches else 'lacks'} {pattern}",

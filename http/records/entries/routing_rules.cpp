@@ -63,7 +63,6 @@ std::string redirect_fault(const model::service_redirect& redirect) {
       return "Redirect.Peer cannot be set with Redirect.Datacenter";
     if (redirect.service.empty())
       return "Redirect.Peer defined without Redirect.Service";
-    return peer_fault("Redirect.Peer", redirect.peer);
   }
   return prefixed("Redirect: ", scope_fault("Namespace", redirect.name_space));
 }
@@ -89,8 +88,7 @@ std::string failover_fault(const std::string& name,
         !resolver.subsets.contains(target.subset))
       return "ServiceSubset " + model::quoted(target.subset) +
              " is not a valid subset of " + model::quoted(name);
-    return first_fault({peer_fault("Peer", target.peer),
-                        scope_fault("Namespace", target.name_space)});
+    return scope_fault("Namespace", target.name_space);
   };
   return first_fault(
       {prefixed(": ", scope_fault("Namespace", failover.name_space)),

@@ -111,10 +111,15 @@ RESOLVER_ROWS = [
     Adds(f"{REDIRECT}.ServiceSubset", "v1", "cluster:v1.db",
          {**SUBSET, f"{REDIRECT}.Service": "db"}),
     *(Rejected(f"{owner}.{field}", "east", given={f"{owner}.Service": "api"})
-      for owner, fields in ((REDIRECT, ("Namespace", "Peer", "SamenessGroup")),
+      for owner, fields in ((REDIRECT, ("Namespace", "SamenessGroup")),
                             (FAILOVER, ("Namespace", "SamenessGroup")),
-                            (TARGET, ("Namespace", "Peer")))
+                            (TARGET, ("Namespace",)))
       for field in fields),
+    # No peer exists, and its services are not the local ones of those names.
+    Removes(f"{REDIRECT}.Peer", "east", "port_value:2100[12]",
+            {f"{REDIRECT}.Service": "api"}),
+    Removes(f"{TARGET}.Peer", "east", "port_value:21002",
+            {f"{TARGET}.Service": "api"}),
     *(row for owner in (FAILOVER, TARGET) for row in (
         Adds(f"{owner}.Service", "api", "port_value:21002.*priority:1"),
         Adds(f"{owner}.ServiceSubset", "v1", "svc/db.{,200}svc/db", SUBSET))),
