@@ -1,7 +1,6 @@
 #include "actors/proxies/session.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/base/version.hpp"
 #include "http/xds/endpoint_update.hpp"
 
 #include <algorithm>
@@ -207,7 +206,6 @@ void on_checked(proxy_session_ptr self, std::int32_t call, proxy_stream& stream,
 void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
   one.sources.clear();
   xds::mesh all(one.known, self->state.parts->agent);
-  all.agent.api_version = api_version;
   all.agent.envoy_version = one.envoy_version;
   auto made = one.is_proxy
                   ? configure_proxy(all, one.client)

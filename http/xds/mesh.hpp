@@ -20,7 +20,6 @@ struct agent_facts {
   std::string address;
   bool allows_by_default = true; // where no intention matches
   // For the version constraints of extensions; empty if unknown.
-  std::string api_version = {};
   std::string envoy_version = {};
 };
 

@@ -37,6 +37,17 @@ def extend(mesh, *extensions, protocol="http", **fields):
            EnvoyExtensions=extensions, **fields)
 
 
+@test("an unsupported extension is accepted only for other Consul releases")
+def other_release(binary):
+    node = ManagedNode(binary, config=SETTINGS).start()
+    for constraint, is_accepted in ("1.16", True), (">= 1.16", False):
+        response = node.http("PUT", "/v1/config", {
+            "Kind": "service-defaults", "Name": "db", "EnvoyExtensions": [{
+                **extension("aws/lambda", ARN="a"),
+                "ConsulVersion": constraint}]})
+        equal(response.status == 200, is_accepted, response.text)
+
+
 @test("a service's token cannot add a script, and finds the TLS port for xDS")
 def service_token(binary, home):
     files = certificates(binary, home)["server"]

@@ -182,7 +182,7 @@ void apply_all(plan& to) {
       continue;
     }
     if (!*satisfies(to.mesh.agent.envoy_version, parsed->envoy_constraint) ||
-        !*satisfies(to.mesh.agent.api_version, parsed->consul_constraint))
+        parsed->is_for_other_release)
       continue;
     if (auto own_kind = text_of(to.registration, "Kind");
         own_kind != parsed->proxy_kind) {

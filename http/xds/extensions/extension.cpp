@@ -7,6 +7,7 @@
 #include "http/xds/format_string.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
+#include "protocol/base/api_version.hpp"
 
 namespace praetor::http::xds::extensions {
 
@@ -39,7 +40,8 @@ extension read_item(const strict_json& item, const std::string& cluster) {
   auto& name = parsed.name = item["Name"].required().text();
   parsed.is_required = item["Required"].flag();
   parsed.envoy_constraint = read_constraint(item["EnvoyVersion"]);
-  parsed.consul_constraint = read_constraint(item["ConsulVersion"]);
+  auto applies = satisfies(api_version, read_constraint(item["ConsulVersion"]));
+  parsed.is_for_other_release = applies && !*applies;
   parsed.cluster = cluster;
   auto arguments = item["Arguments"];
   if (name == "builtin/lua")
@@ -50,6 +52,8 @@ extension read_item(const strict_json& item, const std::string& cluster) {
     read_otel_logging(arguments, parsed);
   else if (name == "builtin/property-override")
     read_property_override(arguments, parsed);
+  else if (parsed.is_for_other_release)
+    return parsed;
   else
     item["Name"].reject("praetor does not support \"" + name + "\"");
   auto type = arguments["ProxyType"];

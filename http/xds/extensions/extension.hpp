@@ -31,7 +31,7 @@ struct extension {
   std::string name;
   bool is_required = false;
   std::string envoy_constraint;
-  std::string consul_constraint;
+  bool is_for_other_release = false; // according to ConsulVersion
   std::string proxy_kind;
   bool is_inbound = true;
   std::optional<call_target> target;
