@@ -138,6 +138,19 @@ def permissive(binary):
             node.put("/v1/config", entry)
 
 
+@test("a bootstrap entry needs the same permission to be permissive")
+def permissive_bootstrap(binary):
+    entry = {"Kind": "service-defaults", "MutualTLSMode": "permissive"}
+    mesh = {"Kind": "mesh", "AllowEnablingPermissiveMutualTLS": True}
+    denied = Node(binary, config={"config_entries": {"bootstrap": [
+        {**entry, "Name": "db"}]}}).start()
+    denied.until_log("AllowEnablingPermissiveMutualTLS=false")
+    equal(denied.get("/v1/config/service-defaults"), [])
+    allowed = Node(binary, config={"config_entries": {"bootstrap": [
+        mesh, {**entry, "Name": "db"}]}}).start()
+    until("the entry", lambda: allowed.get("/v1/config/service-defaults"))
+
+
 @test("merge-central-config includes the settings of transparent mode")
 def merged(binary):
     node = Node(binary).start()

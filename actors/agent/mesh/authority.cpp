@@ -5,6 +5,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/decode_mesh.hpp"
 #include "http/records/entries/service_intentions.hpp"
+#include "protocol/model/mesh/permissive_tls.hpp"
 #include "storage/state/mesh_reads.hpp"
 #include "storage/state/virtual_ips/assignment.hpp"
 
@@ -43,19 +44,29 @@ void bootstrap_config_entries(caf::scheduled_actor* self,
                               const agent_context& context) {
   auto snapshot = context.published->state.newest();
   auto config = context.current_config();
+  // By a `mesh` entry that is earlier in the list, and so not yet in the state.
+  bool allows_permissive = false;
   for (auto& json : config->config_entries) {
     auto entry =
         plan_bootstrap_entry(json, storage::mesh_of(*snapshot),
                              std::chrono::milliseconds(context.wall_ms()));
     if (!entry)
       continue;
-    propose_mesh_change(self, context, entry->creation,
-                        [name = entry->key](const model::outcome& outcome) {
-                          if (outcome.failure.code != errc::ok)
-                            log::error("agent.server: Failed to apply "
-                                       "configuration entry {}: {}",
-                                       name, outcome.failure.text);
-                        });
+    auto report = [name = entry->key](const model::outcome& outcome) {
+      if (outcome.failure.code != errc::ok)
+        log::error("agent.server: Failed to apply configuration entry {}: {}",
+                   name, outcome.failure.text);
+    };
+    if (auto* put = std::get_if<model::config_put>(&entry->creation)) {
+      if (auto* mesh = std::get_if<model::mesh_config>(&put->entry.body))
+        allows_permissive = mesh->allow_enabling_permissive_mutual_tls;
+      auto ok = check_permissive_tls(put->entry, storage::mesh_of(*snapshot));
+      if (!ok && !allows_permissive) {
+        report({.failure = ok.failure()});
+        continue;
+      }
+    }
+    propose_mesh_change(self, context, entry->creation, report);
   }
 }
 
