@@ -202,6 +202,13 @@ void add_proxies(const api_reader& api, cluster_facts& facts) {
 void add_leader_facts(const api_reader& api, const json::value& members,
                       cluster_facts& facts) {
   auto autopilot = read(api, "autopilot", autopilot_path, facts);
+  // The leader was lost just now. Each further request would wait for one.
+  if (autopilot.is_null() && !facts.unknown.empty() &&
+      facts.unknown.back().find("No cluster leader") != std::string::npos) {
+    facts.unknown.pop_back();
+    facts.has_leader = false;
+    return;
+  }
   for (const auto& [which, use] : features_of(members, autopilot)) {
     if (use.without.empty() && !use.is_on(seconds_now()))
       facts.upgrade_seconds = use.from - seconds_now();
@@ -258,8 +265,7 @@ result<cluster_facts> gather(const api_reader& api) {
   if (has_leader)
     add_leader_facts(api, members, facts);
   add_client(api, facts);
-  if (has_leader) // otherwise a client agent would wait for one
-    add_dns_facts(api, facts);
+  add_dns_facts(api, facts);
   return facts;
 }
 
