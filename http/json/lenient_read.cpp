@@ -187,6 +187,10 @@ double lenient_reader::number(const bj::value& given, const std::string& at,
   auto& one = single(given);
   if (auto* flag = one.if_bool())
     return *flag ? 1 : 0;
+  // Fractions are truncated as in Consul, but 0 would switch a limit off.
+  if (auto* real = one.if_double();
+      real && *real > 0 && *real < 1 && std::string_view(parser) != "Float")
+    faults_.values.push_back("'" + at + "' must be a whole number");
   if (one.is_number())
     return one.to_number<double>();
   auto* text = one.if_string();

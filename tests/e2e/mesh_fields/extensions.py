@@ -120,6 +120,7 @@ ROWS = [
          {f"{LIMITS}.RequestsPerSecond": 7}),
     Invalid(f"{LIMITS}.RequestsMaxBurst", 9, "RequestsPerSecond"),
     Invalid(f"{LIMITS}.RequestsPerSecond", -1),
+    Invalid(f"{LIMITS}.RequestsPerSecond", 0.5),
     *(Adds(f"{ROUTE}.{field}", "/slow", f"{match}:/slow",
            along={f"{ROUTE}.RequestsPerSecond": 1})
       for field, match in (("PathExact", "path"), ("PathPrefix", "prefix"),
