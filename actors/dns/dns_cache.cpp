@@ -2,15 +2,31 @@
 
 #include "dns/recursion.hpp"
 #include "protocol/base/assert.hpp"
+#include "protocol/base/bytes.hpp"
 
 namespace praetor::actors {
 namespace {
 
-// What a reply depends on: the query without its id, and the transport, which
-// limits the size.
+// What a reply depends on: not the query's ID or its EDNS cookie, which differ
+// each time, but the transport, which limits the size.
 std::string key_of(const std::string& query, dns::transport via) {
   PRAETOR_ASSERT(query.size() >= dns::header_size);
-  auto key = query.substr(2);
+  dns::query_message decoded;
+  dns::decode_query(query, decoded);
+  auto key = query.substr(2, 2); // the flags
+  byte_writer fields(key);
+  fields.bytes(decoded.name.view());
+  fields.varint(decoded.type);
+  fields.varint(decoded.dns_class);
+  if (auto& edns = decoded.extension) {
+    fields.varint(edns->udp_size);
+    if (auto& subnet = edns->subnet) {
+      fields.varint(subnet->family);
+      fields.u8(subnet->source_prefix);
+      for (auto byte : subnet->address)
+        fields.u8(byte);
+    }
+  }
   key += via == dns::transport::udp ? 'u' : 't';
   return key;
 }

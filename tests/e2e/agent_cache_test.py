@@ -6,14 +6,19 @@ import gzip
 import os
 import pathlib
 import signal
+import socket
 
 import proxies
 from cluster import Cluster
 from node import (
+    DEADLINE,
+    DNS_PORT,
     Node,
     Skipped,
     check,
     contains,
+    dns_decode,
+    dns_question,
     equal,
     main,
     read_answer,
@@ -94,6 +99,17 @@ def age(node):
     return int(read(node).ok().headers["Age"] or 0)
 
 
+def lookup_with_cookie(node):
+    """Like dig, which sends a new EDNS cookie (RFC 7873) each time."""
+    query = bytearray(dns_question("any-web.query.consul"))
+    query[11] = 1
+    query += bytes.fromhex("00 0029 04d0 00000000 000c 000a 0008")
+    with socket.socket(type=socket.SOCK_DGRAM) as client:
+        client.settimeout(DEADLINE)
+        client.sendto(query + os.urandom(8), (node.address, DNS_PORT))
+        return dns_decode(client.recv(4096)).records
+
+
 def lookups(node):
     answers = [node.dns(*name) for name in NAMES]
     return [(answer.code, sorted(answer.records)) for answer in answers]
@@ -144,6 +160,7 @@ def outage(binary, home):
         until("DNS is current",
               lambda node=node: lookups(node) == lookups(leader))
     body, answers = read(leader).body, lookups(leader)
+    records = until("an answer", lambda: lookup_with_cookie(client))
 
     for follower in cluster.others(leader):
         follower.kill()
@@ -155,6 +172,7 @@ def outage(binary, home):
     equal(read(client).body, body)
     equal(read(client, f"{WEB}&index={read(client).index}&wait=1ms").body, body)
     equal(lookups(client), answers)
+    equal(lookup_with_cookie(client), records)
     equal(client.http("GET", WEB).status, 500, "another token")
     equal(read(client, "/v1/health/service/web?index=1").status, 500)
     until("down_policy denies", lambda: read(strict).status == 500)
