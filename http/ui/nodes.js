@@ -26,10 +26,9 @@ const rank = node => [STATES.indexOf(node_state(node)),
 const columns = view => {
   const near = node => round_trip(view.places?.get(own_node()), view.places?.get(node));
   return [
-    { title: 'Node', class: 'name', sort: one => one.Node.toLowerCase(), cell: one => [
+    { title: 'Node', class: 'name two', sort: one => one.Node.toLowerCase(), cell: one => [
       link_to('nodes', one.Node),
-      view.leader?.startsWith(one.Address + ':')
-        ? [' ', h('span', { class: 'chip' }, 'leader')] : null] },
+      view.leader?.startsWith(one.Address + ':') && h('small', null, 'leader')] },
     { title: 'Health', class: 'state', sort: rank, cell: one => status(node_state(one)) },
     { title: 'Services', class: 'health', sort: one => -one.health.total,
       cell: one => one.health.total ? health_bar(one.health) : '–' },
