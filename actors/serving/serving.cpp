@@ -17,7 +17,10 @@ std::uint64_t last_contact_ms(const serving_parts& with,
   if (options.level != http::consistency::stale ||
       source.raft.current_leadership()->is_leader)
     return 0;
-  auto since = with.time->now() - source.raft.last_contact();
+  // A former leader's state was current until its lease ended.
+  auto current_at =
+      std::max(source.raft.last_contact(), source.raft.last_lease_end());
+  auto since = std::max(with.time->now() - current_at, span{});
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
 }

@@ -2,6 +2,7 @@
 """The web UI during incidents, which are staged on real processes."""
 
 import re
+import time
 
 from browser import ENTER, check_console
 from cluster import Cluster
@@ -17,24 +18,32 @@ DENY = {"ui": True, "acl": {"enabled": True, "default_policy": "deny",
 
 @test("lost quorum: the overview names the servers, and pages show stale data")
 def lost_quorum(binary, home):
+    started = time.monotonic()
     cluster = Cluster(binary, home, config=DENY)
-    survivor, *lost = cluster.nodes
+    survivor = cluster.leader()
+    lost = cluster.others(survivor)
     until("three voters", lambda: len(survivor.get("/v1/status/peers")) == 3)
     client = Node(binary, "-node=client", f"-retry-join={survivor.address}",
                   config=DENY, data_dir=home / "client").start()
     client.put("/v1/kv/limit", "twelve", **ROOT)
+    until("four nodes", lambda: len(
+        survivor.get("/v1/catalog/nodes", **ROOT)) == 4)
     until("the survivor has the key", lambda: survivor.http(
         "GET", "/v1/kv/limit?stale", **ROOT).status == 200)
     tab = see_with("root", survivor, "", "leader")
     tab.until_text("live", ".live")
     for server in lost:
         server.kill()
-    missing = (f"Missing servers: s1 ({lost[0].address}:8300), "
-               f"s2 ({lost[1].address}:8300). A quorum needs 2 of 3")
+    names = ", ".join(f"s{cluster.nodes.index(server)} ({server.address}:8300)"
+                      for server in lost)
+    missing = f"Missing servers: {names}. A quorum needs 2 of 3"
     tab.until_text(missing, ".problem")
     equal(tab.text(".live"), "stale")
     until("the age of the data", lambda: re.search(
         r"the data is \d+ (s|min) old", tab.text(".banner")))
+    headers = survivor.http("GET", "/v1/kv/limit?stale", **ROOT).headers
+    check(int(headers["X-Consul-LastContact"]) / 1000
+          < time.monotonic() - started, "the data is older than the cluster")
     look_at(tab, "no-quorum")
     tab.click_text("recovery steps")
     tab.until_text(missing, ".recovery")

@@ -116,6 +116,8 @@ void add_metrics(const json::value& metrics, agent_facts& to) {
 agent_facts server_from(const json::value& told) {
   agent_facts out;
   out.name = text_of(told, "Address");
+  if (out.name.empty())
+    out.name = "(unknown)";
   auto status = number_of(told, "Status");
   if (status == 404 || status == 400) {
     out.is_older = true;
