@@ -38,10 +38,7 @@ struct setting;
 struct config_draft {
   /// Sets the defaults that only agents with a loaded configuration have.
   /// Simulated nodes run without a CA, whose keys would not be reproducible.
-  config_draft() {
-    config.connect.enabled = true;
-    config.central_service_config = true;
-  }
+  config_draft() { config.connect.enabled = true; }
 
   agent_config config;
   address_texts addresses;

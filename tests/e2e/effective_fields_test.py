@@ -14,14 +14,16 @@ def server(binary, home, name, *flags, **config):
                 data_dir=home / name, config=config).start()
 
 
-@test("the mesh and central configuration are on by default, also with ACLs")
+@test("the mesh is on by default, and central configuration works with ACLs")
 def mesh_defaults(binary, home):
     acl = {"enabled": True, "default_policy": "deny"}
-    leader = server(binary, home, "s", acl={
+    central = {"enable_central_service_config": True}
+    leader = server(binary, home, "s", **central, acl={
         **acl, "tokens": {"initial_management": "root"}})
     client = Node(binary, "-node=c", f"-retry-join={leader.address}",
                   data_dir=home / "c",
-                  config={"acl": {**acl, "tokens": {"agent": "root"}}}).start()
+                  config={"acl": {**acl, "tokens": {"agent": "root"}},
+                          **central}).start()
     client.get("/v1/agent/connect/ca/leaf/web", headers=ROOT)
     for node in leader, client:
         node.put("/v1/agent/service/register", headers=ROOT, body={

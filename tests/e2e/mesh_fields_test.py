@@ -55,7 +55,8 @@ class Fixture(contextlib.ExitStack):
 
     def __init__(self, binary, home, module):
         super().__init__()
-        self.node = Node(binary, "-log-level=info").start()
+        self.node = Node(binary, "-log-level=info", config={
+            "enable_central_service_config": True}).start()
         self.scene = getattr(module, "SCENE", {})
         self.proxy = getattr(module, "PROXY", "web-proxy")
         self.variables = {"$ADDRESS": self.node.address, "$HOME": str(home)}
