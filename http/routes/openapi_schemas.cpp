@@ -180,6 +180,7 @@ void write_schemas(json_writer& json) {
   write_schema(json, "Change", true, false, [](json_writer& to, bool is_full) {
     to.raw(is_full ? R"({"Index":1,"Time":"text","Kind":"key","Name":"text",)"
                      R"("Action":"update","By":{"AccessorID":"text",)"
+                     R"("Description":"text",)"
                      R"("Node":"text","Address":"text"},"Before":{},)"
                      R"("After":{}})"
                    : R"({"Index":1,"Time":null,"Kind":"","Name":"",)"
