@@ -132,8 +132,7 @@ struct grpc_connection::hooks {
     it->sent += size;
     if (it->sent < it->outgoing.size())
       return static_cast<ssize_t>(size);
-    it->outgoing.clear();
-    it->outgoing.shrink_to_fit();
+    std::string().swap(it->outgoing);
     it->sent = 0;
     if (it->is_ending) {
       *flags = NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
@@ -210,7 +209,7 @@ void grpc_connection::take_messages(call_id id, call& it) {
   }
   it.incoming.erase(0, it.incoming.size() - rest.size());
   if (it.incoming.empty())
-    it.incoming.shrink_to_fit();
+    std::string().swap(it.incoming);
 }
 
 result<std::vector<grpc_connection::event>>

@@ -53,7 +53,7 @@ public:
     } while (code != Z_STREAM_END);
     PRAETOR_ASSERT(plain.empty());
     out.resize(written);
-    out.shrink_to_fit(); // else it holds as much as the plain text
+    std::string(out).swap(out); // else it holds as much as the plain text
     return out;
   }
 
