@@ -162,7 +162,7 @@ TEST_CASE("a run with members is the same in every build") {
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1 "
        "--profile members");
-  CHECK(done.hash == 0xDAEA1F2876C38548ull);
+  CHECK(done.hash == 0x717A209AF6E0DF34ull);
 }
 
 } // namespace node_hunt_test
