@@ -115,7 +115,8 @@ TEST_CASE_FIXTURE(proxy_trial, "a proxy is configured once our API has "
   REQUIRE(asked.size() == 2);
   CHECK(asked[0] ==
         "GET /v1/agent/service/web-proxy?as-registered&index=0 HTTP/1.1\r\n"
-        "Host: 127.0.0.1\r\nX-Consul-Token: secret\r\n\r\n");
+        "Host: 127.0.0.1\r\nX-Consul-Token: secret\r\n"
+        "Cache-Control: must-revalidate, stale-if-error=2147483647\r\n\r\n");
   CHECK(hear().empty());
   answer_all();
   auto told = hear();
