@@ -194,6 +194,7 @@ EXPECTATIONS = {
             (propose(save_output), WRITERS), (propose(set_key), NONE)],
         "unwatch, uint64_t": [(ignored(atom("unwatch"), TICKET), NONE)],
         "expire": [(ignored(atom("expire")), NONE)],
+        "tick": [(ignored(atom("tick")), NONE)],
         "watch, watch_answer": LOCAL},
     "gateway": {
         "propose, proposal": [
