@@ -85,8 +85,9 @@ def image_with_shell(binary, home):
                 "check": {"name": "user", "interval": "1s",
                           "args": ["/usr/bin/env", "sh", "-c", script]}}
     # The --user flag of systemd-nspawn needs getent, which the image lacks.
-    command = ["/bin/start-stop-daemon", "-S", "-c", "praetor", "-x",
-               *config["Entrypoint"], "agent"]
+    # Without a pid file, the `kv get` below would count as a running daemon.
+    command = ["/bin/start-stop-daemon", "-S", "-c", "praetor", "-p", "/none",
+               "-x", *config["Entrypoint"], "agent"]
     with running(root, config, settings, command) as container:
         until("the check's result", lambda: "uid=100(praetor) gid=1000" in
               enter(container, "/bin/praetor", "kv", "get", "user").out)
