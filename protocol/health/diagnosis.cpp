@@ -67,7 +67,9 @@ void judge_quorum(const cluster_facts& facts, findings& out) {
     out.push_back({severity::error, "quorum",
                    "The cluster has no leader and cannot accept writes.",
                    "Start enough servers to form a quorum. If they are "
-                   "permanently lost, run: praetor recover DATA_DIR..."});
+                   "permanently lost, recent writes may be lost too. Then stop "
+                   "the other servers, copy their data directories, and run: "
+                   "praetor recover DATA_DIR..."});
     return;
   }
   std::vector<std::string> ill;
@@ -192,9 +194,12 @@ void judge_members(const cluster_facts& facts, findings& out) {
       without_acls.push_back(one.name);
   }
   if (!failed.empty())
-    out.push_back({severity::warning, "members",
-                   "Failed members: " + listed(failed) + ".",
-                   "Restart them, or remove them: praetor force-leave NODE"});
+    out.push_back(
+        {severity::warning, "members",
+         "Failed members: " + listed(failed) + ".",
+         facts.has_leader
+             ? "Restart them, or remove them: praetor force-leave NODE"
+             : "Restart them. Removing servers does not restore quorum."});
   if (with_acls > 0 && !without_acls.empty())
     out.push_back(
         {severity::error, "acl",
