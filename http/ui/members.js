@@ -25,7 +25,7 @@ function columns(places) {
     { title: 'Round trip', class: 'number', sort: one => far(one) ?? Infinity,
       cell: one => far(one) == null ? '–' : duration(far(one)) },
     { title: 'Address', class: 'second address', cell: one => shown(`${one.Addr}:${one.Port}`) },
-    { title: 'Version', class: 'second', cell: one => shown((one.Tags.build || '').split(':')[0]) },
+    { title: 'API', class: 'second', cell: one => shown((one.Tags.build || '').split(':')[0]) },
     { title: 'Release', class: 'second', cell: one => shown(one.Tags.praetor || '–') },
   ];
 }

@@ -58,7 +58,8 @@ function dead_service(view, service) {
   const check = view.checks?.find(({ ServiceName }) =>
     ServiceName === service.Name || service.Sidecars.includes(ServiceName));
   const cause = !service.Critical ? 'End the maintenance, or start another instance.'
-    : check ? `On ${check.Node}, ${failure_reason(check)}` : 'A node check is critical.';
+    : check ? `On ${check.Node}, ${failure_reason(check)}`
+      : 'The service’s page shows the failing checks.';
   return { level: service.Critical ? 'critical' : 'maintenance', topic: 'service',
     what: [link_to('services', service.Name), ` has no healthy instance (0 of ${service.total}${
       service.Maintenance ? `, ${service.Maintenance} in maintenance` : ''}).`],
