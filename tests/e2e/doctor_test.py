@@ -54,6 +54,9 @@ def lost_server(binary, home):
     last, other = all.others(lost)
     other.kill()
     until_found(last, "error quorum: The cluster has no leader")
+    advice = last.cli("doctor", seconds=60).out
+    contains(advice, "copy their data directories")
+    check("force-leave NODE" not in advice, advice)
     last.kill()
     until_found(client, "error quorum: The cluster has no leader")
 
