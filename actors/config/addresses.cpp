@@ -1,5 +1,6 @@
 #include "actors/config/addresses.hpp"
 
+#include "actors/config/settings.hpp"
 #include "actors/config/template.hpp"
 
 #include "protocol/base/ip_address.hpp"
@@ -127,6 +128,13 @@ public:
     listener("addresses.grpc", texts.grpc, ports.grpc, out().grpc);
     listener("addresses.grpc_tls", texts.grpc_tls, ports.grpc_tls,
              out().grpc_tls);
+    auto is_port = [](auto* named) { return named->key == "ports.grpc_tls"; };
+    if (ports.grpc_tls > 0 || std::ranges::any_of(draft_.named, is_port))
+      return;
+    if (texts.grpc_tls.empty())
+      out().peering = {{out().bind, false}};
+    else if (draft_.bad_values.empty())
+      out().peering = list("addresses.grpc_tls", texts.grpc_tls).found;
   }
 
   status advertised() {

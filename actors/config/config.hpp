@@ -69,6 +69,8 @@ struct address_settings {
   std::vector<endpoint> dns;
   std::vector<endpoint> grpc;
   std::vector<endpoint> grpc_tls;
+  /// Where a server without `ports.grpc_tls` listens once it accepts a peering.
+  std::vector<endpoint> peering;
   /// What catalogue entries of this node carry: lan, lan_ipv4, wan, ...
   std::map<std::string, std::string> tagged;
   friend bool operator==(const address_settings&,

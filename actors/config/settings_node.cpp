@@ -165,7 +165,9 @@ constexpr setting node_table[] = {
           "Last port of the range in which sidecar proxies expose health "
           "checks."),
     FIXED("ports.grpc_tls", config.ports.grpc_tls,
-          "Port for gRPC over TLS, which serves xDS to Envoy. -1 disables it."),
+          "Port for gRPC over TLS, which serves xDS to Envoy and accepts "
+          "cluster peers. -1 disables it. If it is unset, a server opens 8503 "
+          "for peers once a peering token is generated."),
     FIXED("ports.grpc", config.ports.grpc,
           "Port for plaintext gRPC, which serves xDS to Envoy. -1 disables it. "
           "With -dev, the default is 8502."),

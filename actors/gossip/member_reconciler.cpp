@@ -81,6 +81,8 @@ storage::member_view view_of(const member_reconciler_state& state,
       {"serf_protocol_max", "5"},
       {"serf_protocol_min", "1"},
       {"version", build.substr(0, build.find(':'))}};
+  if (auto port = tag(one, "grpc_tls_port"); !port.empty())
+    made.server_meta.emplace("grpc_tls_port", port);
   // Operators see it where they look at the servers' health.
   if (auto disk = tag(one, disk_tag); !disk.empty())
     made.server_meta.emplace(disk_tag, disk);

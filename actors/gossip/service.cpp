@@ -196,6 +196,8 @@ gossip::tag_map make_tags(const agent_config& config, const std::string& id) {
   gossip::add_feature_tags(tags, {});
   tags["port"] = std::to_string(config.ports.server);
   tags["raft_vsn"] = "3";
+  if (config.ports.grpc_tls > 0)
+    tags["grpc_tls_port"] = std::to_string(config.ports.grpc_tls);
   if (config.ports.serf_wan > 0)
     tags["wan_join_port"] = std::to_string(config.ports.serf_wan);
   if (config.bootstrap)

@@ -29,6 +29,7 @@ protected:
   /// That there is a connection is all that is asked for.
   virtual bool only_connects() const { return false; }
 
+  uv_stream_t* stream() const;
   void listen();
   void send(std::string bytes);
 
@@ -51,7 +52,6 @@ private:
   void start_attempt_timer();
   void on_connected(int error);
   void give_up_attempt();
-  uv_stream_t* stream() const;
 
   probe_rules_ptr rules_;
   std::uint64_t deadline_ = 0;

@@ -7,6 +7,7 @@
 #include "actors/backup/backup_report.hpp"
 #include "actors/base/clock.hpp"
 #include "actors/messages/acl_interfaces.hpp"
+#include "actors/messages/peering_interfaces.hpp"
 #include "actors/messages/remote_interfaces.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/metrics/traces.hpp"
@@ -31,6 +32,7 @@ struct serving_parts {
   snapshot_archiver_actor snapshot_archiver;
   datacenters_actor datacenters; // none: there is only ours
   agent_actor agent;
+  peering_actor peering;                // null on client agents
   coordinate_batcher_actor coordinates; // none: not a server
   std::shared_ptr<metrics_registry> measured =
       std::make_shared<metrics_registry>();

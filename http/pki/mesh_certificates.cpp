@@ -356,6 +356,8 @@ subject_names leaf_names(const leaf_request& request) {
   names.uri = "spiffe://" + request.authority.trust_domain() +
               "/ns/default/dc/" + request.datacenter + "/svc/" +
               encode_path(request.service);
+  if (!request.uri.empty())
+    names.uri = request.uri;
   names.dns = request.hosts;
   return names;
 }

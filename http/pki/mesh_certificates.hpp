@@ -62,6 +62,7 @@ struct leaf_request {
   span ttl{};
   std::int64_t now = 0;
   std::vector<std::string> hosts = {}; // names of DNS
+  std::string uri = {};                // replaces the service's SPIFFE ID
 };
 
 struct issued_leaf {

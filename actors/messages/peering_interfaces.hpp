@@ -1,0 +1,54 @@
+#pragma once
+
+// The handle of the actor that runs cluster peerings. All messages are local.
+
+#include "actors/messages/atoms.hpp"
+#include "protocol/base/result.hpp"
+#include "protocol/model/records.hpp"
+
+#include <caf/allowed_unsafe_message_type.hpp>
+#include <caf/replies_to.hpp>
+#include <caf/typed_actor.hpp>
+
+namespace praetor::actors {
+
+/// An operator's request. The sender has authorized it, and has validated the
+/// name and the metadata.
+struct peering_request {
+  enum class verb_of : std::uint8_t { generate_token, establish, remove };
+  verb_of verb = verb_of::generate_token;
+  std::string name;
+  model::string_map meta;
+  std::vector<std::string> external_addresses; // for `generate_token`
+  std::string token;                           // for `establish`
+};
+
+struct peering_reply {
+  /// `errc::no_leader` if this server is not the leader.
+  error failure{errc::ok, {}};
+  std::string token; // from `generate_token`
+};
+
+/// What the current leader has seen of a peering's stream. 0 means never.
+struct peering_stream_status {
+  bool is_connected = false;
+  wall_ns last_heartbeat = 0;
+  wall_ns last_receive = 0;
+  wall_ns last_send = 0;
+  std::string last_error; // empty while the stream works
+};
+
+struct peering_streams {
+  std::map<std::string, peering_stream_status> by_name;
+};
+
+using peering_actor = caf::typed_actor<
+    caf::replies_to<at::call, peering_request>::with<peering_reply>,
+    /// Empty on a follower.
+    caf::replies_to<at::report>::with<peering_streams>>;
+
+} // namespace praetor::actors
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::peering_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::peering_reply)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::peering_streams)
