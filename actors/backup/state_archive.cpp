@@ -23,6 +23,7 @@ std::string encode(storage::state what) {
   what.journal = {};
   if (versions.bytes() > 0)
     what.journal.begin(storage::newest_index(what), std::move(versions));
+  what.migration = nullptr; // a restore ignores it
   storage::state_encoder encoder(std::move(what));
   std::string out;
   for (auto chunk = encoder.next(); !chunk.empty(); chunk = encoder.next())

@@ -10,6 +10,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/raft/fsm_metrics.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "storage/state/migration/record.hpp"
 #include "storage/state/remember.hpp"
 
 namespace praetor::actors {
@@ -184,7 +185,8 @@ bool step(state_applier_ptr self, apply_job& current,
   if (auto time = ttl_time_in(command->what))
     current.reading = {time, entry.in_term, entry.index};
   auto shards = self->state.shards.size();
-  if (auto shard = storage::only_shard(command->what, shards)) {
+  if (auto shard = storage::only_shard(command->what, shards);
+      shard && !storage::is_fenced(self->state.state)) {
     queue_for_shard(self, current, *shard, entry.index, *command);
     return true;
   }

@@ -39,6 +39,7 @@ enum class tag : std::uint8_t {
   keys_restore = 30,
   journal_note = 31,
   mesh_command = 40,
+  migration_command = 45,
   // With a time to live; servers of the first release do not know it.
   limited_kv = 50,
   limited_session = 51,
@@ -289,6 +290,17 @@ void fields(Archive& a, T& x) {
   a.list(gone, as_text);
 }
 
+template <class Archive, is_a<migration_command> T>
+void fields(Archive& a, T& x) {
+  auto& [verb, expected, payload] = x;
+  a.small(verb, migration_command::verb_of::copy);
+  a.number(expected);
+  a.text(payload);
+}
+
+tag tag_of(const migration_command&) {
+  return tag::migration_command;
+}
 tag tag_of(const query_put&) {
   return tag::query_put;
 }
@@ -424,6 +436,8 @@ status decode_command(std::string_view bytes, command& into) {
     return decode_as<acl_change>(in, into);
   case tag::mesh_command:
     return decode_as<mesh_command>(in, into);
+  case tag::migration_command:
+    return decode_as<migration_command>(in, into);
   case tag::limited_kv:
     return decode_limited_key(in, into);
   case tag::limited_session:

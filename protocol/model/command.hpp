@@ -273,11 +273,27 @@ struct keys_restore {
   friend bool operator==(const keys_restore&, const keys_restore&) = default;
 };
 
-using any_command = std::variant<
-    kv_operation, transaction, catalog_register, catalog_deregister,
-    session_create, session_destroy, reap_tombstones, autopilot_set, query_put,
-    query_remove, restore_part, restore_abort, coordinate_update, acl_change,
-    mesh_command, session_renew, end_overdue, keys_restore, journal_note>;
+/// Changes the state of a live migration from Consul. It is accepted only if
+/// the migration record last changed at `expected`; 0 means that there is none.
+struct migration_command {
+  enum class verb_of : std::uint8_t {
+    put,    // `payload` is the record (migration/migration.hpp)
+    remove, // ends the migration
+    copy,   // `payload` has records from Consul
+  };
+  verb_of verb = verb_of::put;
+  modify_index expected = 0;
+  std::string payload;
+  bool operator==(const migration_command&) const = default;
+};
+
+using any_command =
+    std::variant<kv_operation, transaction, catalog_register,
+                 catalog_deregister, session_create, session_destroy,
+                 reap_tombstones, autopilot_set, query_put, query_remove,
+                 restore_part, restore_abort, coordinate_update, acl_change,
+                 mesh_command, session_renew, end_overdue, keys_restore,
+                 journal_note, migration_command>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);

@@ -285,12 +285,13 @@ struct command_limits {
   // These have no list that a client fills, or they carry restored data. The
   // selector of a binding rule is limited where it is parsed.
   template <class T>
-  requires is_any_of<
-      T, impossible_operation, catalog_deregister, session_destroy,
-      session_renew, end_overdue, reap_tombstones, autopilot_set, query_remove,
-      restore_part, restore_abort, keys_restore, journal_note,
-      acl_binding_rule_put, acl_remove, acl_begin, config_remove,
-      config_remove_if, intention_remove, roots_remove, virtual_ips_enable>
+  requires is_any_of<T, impossible_operation, catalog_deregister,
+                     session_destroy, session_renew, end_overdue,
+                     reap_tombstones, autopilot_set, query_remove, restore_part,
+                     restore_abort, keys_restore, journal_note,
+                     migration_command, acl_binding_rule_put, acl_remove,
+                     acl_begin, config_remove, config_remove_if,
+                     intention_remove, roots_remove, virtual_ips_enable>
   void operator()(const T&) {}
 };
 

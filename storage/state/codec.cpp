@@ -4,6 +4,7 @@
 #include "protocol/model/record_fields.hpp"
 #include "storage/state/codec_fields.hpp"
 #include "storage/state/mesh_codec.hpp"
+#include "storage/state/migration/record.hpp"
 
 #include <algorithm>
 
@@ -134,6 +135,14 @@ void state_encoder::add_autopilot() {
   advance();
 }
 
+void state_encoder::add_migration() {
+  if (what_.migration)
+    add(state_record::migration, [&](archive::writer& out) {
+      out.out.raw(encode_migration(*what_.migration));
+    });
+  advance();
+}
+
 void state_encoder::add_catalog() {
   auto& catalog = what_.catalog;
   auto kind = *stage_;
@@ -254,6 +263,9 @@ void state_encoder::fill() {
     case state_record::autopilot:
       add_autopilot();
       break;
+    case state_record::migration:
+      add_migration();
+      break;
     case state_record::end: {
       auto before = records_;
       add(state_record::end, [&](archive::writer& out) { out.number(before); });
@@ -343,6 +355,8 @@ status state_decoder::take(std::string_view record) {
                ? restore_mesh_record(made_, bytes)
                : fail(errc::corrupt, "state: failed to decode a record");
   }
+  case state_record::migration:
+    return restore_migration(made_, body);
   case state_record::end:
     return take_end(body);
   }

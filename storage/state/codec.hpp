@@ -44,6 +44,7 @@ enum class state_record : std::uint8_t {
   journal = 30,       // what it begins after, older versions of keys, changes
   key_limit = 40,     // of a key that ends by itself
   session_limit = 41, // of a session that ends exactly
+  migration = 45,
 };
 
 /// The order of the kinds in the stream.
@@ -57,7 +58,7 @@ inline constexpr std::array state_record_order = {
     state_record::autopilot,     state_record::prepared_query,
     state_record::acl,           state_record::mesh,
     state_record::journal,       state_record::restore_part,
-    state_record::end,
+    state_record::migration,     state_record::end,
 };
 
 class state_encoder {
@@ -79,6 +80,7 @@ private:
   void add_parts();
   void add_journal();
   void add_autopilot();
+  void add_migration();
   void advance();
   bool is_full() const;
   void fill();

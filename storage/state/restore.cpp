@@ -79,6 +79,8 @@ void take_over(state& on, modify_index at, state made) {
   PRAETOR_ASSERT(made.restored > newest);
   PRAETOR_ASSERT(made.restored >= on.restored);
   made.restoring = {};
+  // An archive must not move the home of a live migration.
+  made.migration = on.migration;
   // An archive without an autopilot configuration leaves the current one in
   // place.
   if (!made.autopilot)

@@ -3,6 +3,7 @@
 #include "protocol/base/uuid.hpp"
 #include "storage/state/key_restore.hpp"
 #include "storage/state/mesh_reads.hpp"
+#include "storage/state/migration/record.hpp"
 #include "storage/state/remember.hpp"
 #include "storage/state/transaction.hpp"
 #include "storage/state/virtual_ips/assignment.hpp"
@@ -179,11 +180,17 @@ public:
       changes_.topics.push_back(std::move(topic));
   }
 
+  void operator()(const model::migration_command& command) {
+    auto accepted = apply_migration(on_, at_, command, changes_);
+    if (!accepted)
+      return refuse(accepted.failure());
+    out_.accepted = *accepted;
+  }
+
+  void refuse(const error& why) { out_.failure = why; }
   model::outcome take() { return std::move(out_); }
 
 private:
-  void refuse(const error& why) { out_.failure = why; }
-
   void report_previous_owners(const model::manual_virtual_ips_set& command) {
     std::set<std::string> names;
     for (auto& address : command.addresses)
@@ -265,7 +272,10 @@ model::outcome apply(state& on, modify_index at, const model::command& command,
   memory remembers(on, at + on.ahead, command, when);
   virtual_ip_assigner virtual_ips(on);
   applier step(on, at + on.ahead, changes);
-  std::visit(step, command);
+  if (is_fenced(on) && writes_homed_data(command))
+    step.refuse(fenced_write());
+  else
+    std::visit(step, command);
   on.applied = at;
   virtual_ips.update(on, at + on.ahead, changes);
   remembers.note(on, changes);

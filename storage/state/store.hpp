@@ -14,6 +14,10 @@
 
 #include <optional>
 
+namespace praetor::model {
+struct migration;
+}
+
 namespace praetor::storage {
 
 /// The number of shards of a new state: a power of two. Nothing on disk depends
@@ -52,6 +56,8 @@ struct state {
   storage::journal journal;
   /// The sessions that end exactly (`ExactTTL`).
   limit_table session_limits;
+  /// The live migration from Consul; null if there is none.
+  std::shared_ptr<const model::migration> migration;
 };
 
 /// The same, but an empty table instead of null.

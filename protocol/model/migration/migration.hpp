@@ -1,0 +1,73 @@
+#pragma once
+
+// The replicated record of a live migration from Consul. At any moment, one
+// side is the home of keys, sessions, ACLs, prepared queries and the mesh
+// configuration.
+
+#include "protocol/model/command.hpp"
+
+namespace praetor::model {
+
+enum class migration_phase : std::uint8_t {
+  // Consul is the home:
+  coexisting,
+  copying,  // a cut-over copies the state while writes continue
+  draining, // new writes wait, and those in flight finish
+  sealed,   // no response from Consul is passed on
+  // praetor is the home:
+  cut_over,
+  rolling_back, // writes wait
+};
+
+/// How the servers reach Consul's HTTP API. `token` and `key_pem` are secrets.
+struct consul_connection {
+  std::vector<std::string> addresses; // "http://HOST:PORT" or "https://..."
+  std::string token;
+  std::string ca_pem; // empty: the system's CAs
+  std::string cert_pem;
+  std::string key_pem;
+  std::string server_name; // for TLS; empty: the host of the address
+  bool operator==(const consul_connection&) const = default;
+};
+
+struct migration {
+  consul_connection consul;
+  migration_phase phase = migration_phase::coexisting;
+  /// Why the last cut-over or rollback was abandoned; empty if it was not.
+  std::string failure;
+  /// The index of Consul's snapshot at the last cut-over.
+  modify_index consul_index = 0;
+  /// How long the last cut-over or rollback paused writes.
+  span pause{};
+
+  // Applying the log sets the remaining fields.
+  std::uint64_t epoch = 0; // the number of times that the home has changed
+  modify_index created = 0;
+  modify_index modified = 0;
+
+  bool is_consul_home() const { return phase < migration_phase::cut_over; }
+  bool pauses_writes() const {
+    return phase == migration_phase::draining ||
+           phase == migration_phase::sealed ||
+           phase == migration_phase::rolling_back;
+  }
+  bool operator==(const migration&) const = default;
+};
+
+/// In Consul, this check replaces `serfHealth` on hosts that run praetor.
+inline constexpr const char* mirrored_health_check = "praetorHealth";
+
+namespace topic {
+inline constexpr const char* migration = "migration:";
+}
+
+/// The name in the API: "coexisting", "cut-over".
+std::string_view phase_name(migration_phase phase);
+
+std::string encode_migration(const migration& record);
+result<migration> decode_migration(std::string_view bytes);
+
+/// Stores `record` unless the stored one has changed since `record.modified`.
+migration_command put_migration(const migration& record);
+
+} // namespace praetor::model
