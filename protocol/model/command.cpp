@@ -39,6 +39,7 @@ enum class tag : std::uint8_t {
   keys_restore = 30,
   journal_note = 31,
   mesh_command = 40,
+  peering_command = 43,
   migration_command = 45,
   // With a time to live; servers of the first release do not know it.
   limited_kv = 50,
@@ -298,6 +299,15 @@ void fields(Archive& a, T& x) {
   a.text(payload);
 }
 
+template <class Archive, is_a<peering_command> T>
+void fields(Archive& a, T& x) {
+  auto& [change] = x;
+  a.text(change);
+}
+
+tag tag_of(const peering_command&) {
+  return tag::peering_command;
+}
 tag tag_of(const migration_command&) {
   return tag::migration_command;
 }
@@ -436,6 +446,8 @@ status decode_command(std::string_view bytes, command& into) {
     return decode_as<acl_change>(in, into);
   case tag::mesh_command:
     return decode_as<mesh_command>(in, into);
+  case tag::peering_command:
+    return decode_as<peering_command>(in, into);
   case tag::migration_command:
     return decode_as<migration_command>(in, into);
   case tag::limited_kv:
@@ -458,25 +470,6 @@ status decode_command(std::string_view bytes, command& into) {
   return fail(errc::corrupt, "command: unknown tag " + std::to_string(kind) +
                                  "; the highest known tag is " +
                                  std::to_string(static_cast<int>(tag_last)));
-}
-
-bool begins_time(const command& what) {
-  if (auto* one = std::get_if<kv_operation>(&what))
-    return one->ttl != span{} || one->verb == kv_verb::renew;
-  auto* session = std::get_if<session_create>(&what);
-  return (session && session->ttl != span{}) ||
-         std::holds_alternative<session_renew>(what);
-}
-
-void begin_time_at(command& what, wall_ns now) {
-  PRAETOR_ASSERT(begins_time(what));
-  PRAETOR_ASSERT(now >= 0 && now <= moment_max);
-  if (auto* one = std::get_if<kv_operation>(&what))
-    one->asked_at = now;
-  else if (auto* session = std::get_if<session_create>(&what))
-    session->asked_at = now;
-  else
-    std::get<session_renew>(what).asked_at = now;
 }
 
 std::string encode(const std::vector<transaction_result>& results) {

@@ -287,13 +287,19 @@ struct migration_command {
   bool operator==(const migration_command&) const = default;
 };
 
+/// Changes a peering or its imported services (peering/peering_change.hpp).
+struct peering_command {
+  std::string change;
+  bool operator==(const peering_command&) const = default;
+};
+
 using any_command =
     std::variant<kv_operation, transaction, catalog_register,
                  catalog_deregister, session_create, session_destroy,
                  reap_tombstones, autopilot_set, query_put, query_remove,
                  restore_part, restore_abort, coordinate_update, acl_change,
                  mesh_command, session_renew, end_overdue, keys_restore,
-                 journal_note, migration_command>;
+                 journal_note, migration_command, peering_command>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);

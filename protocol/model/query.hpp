@@ -59,15 +59,19 @@ enum class query_kind : std::uint8_t {
   intention_match, // `options`: by, and the names
   discovery_chain, // `options`: as chain_request has them
   mesh_authority,
-  exported_services, // with their consumers
+  exported_services, // `options`: "consumer", to select one peer
   // The journal (change.hpp):
   changes,     // `options`: as change_filter has them
   key_history, // the versions of a key that are still known
   keys_at,     // `options`: "at", an index, and "recurse"
   // The services that the named one may call; `options`: "default".
   intention_upstreams,
+  // Cluster peering (mesh_answer.hpp):
+  peerings,           // only an index; callers read the state
+  trust_bundles,      // of all peers
+  imported_upstreams, // the imported services that have virtual IPs
 };
-inline constexpr auto query_kind_last = query_kind::intention_upstreams;
+inline constexpr auto query_kind_last = query_kind::imported_upstreams;
 
 struct read_query {
   query_kind kind = query_kind::kv_get;
@@ -170,6 +174,12 @@ inline constexpr const char* gateways = "gateways:"; // and their links
 inline constexpr const char* intentions = "intentions:";
 inline constexpr const char* authority = "authority:";
 inline constexpr const char* changes = "changes:"; // of any kind
+/// A peering, its trust bundle or the names of its services.
+inline constexpr const char* peerings = "peerings:";
+/// A topic of the catalog that was imported from a peer.
+inline std::string imported(const std::string& peer, const std::string& topic) {
+  return "peer:" + peer + ':' + topic;
+}
 /// Followed by a folded service name, it is the topic of that service.
 inline constexpr const char* all_virtual_ips = "vip:";
 /// "kind" or "kind/name".

@@ -4,6 +4,7 @@
 #include "storage/state/key_restore.hpp"
 #include "storage/state/mesh_reads.hpp"
 #include "storage/state/migration/record.hpp"
+#include "storage/state/peering/table.hpp"
 #include "storage/state/remember.hpp"
 #include "storage/state/transaction.hpp"
 #include "storage/state/virtual_ips/assignment.hpp"
@@ -181,7 +182,14 @@ public:
   }
 
   void operator()(const model::migration_command& command) {
-    auto accepted = apply_migration(on_, at_, command, changes_);
+    conclude(apply_migration(on_, at_, command, changes_));
+  }
+
+  void operator()(const model::peering_command& command) {
+    conclude(apply_peering(on_, at_, command, changes_));
+  }
+
+  void conclude(const result<bool>& accepted) {
     if (!accepted)
       return refuse(accepted.failure());
     out_.accepted = *accepted;

@@ -25,6 +25,7 @@ namespace praetor::storage {
 inline constexpr std::size_t kv_shards_default = 4;
 
 class mesh_table;
+struct peering_table;
 
 struct state {
   explicit state(std::size_t shard_count = kv_shards_default)
@@ -58,6 +59,8 @@ struct state {
   limit_table session_limits;
   /// The live migration from Consul; null if there is none.
   std::shared_ptr<const model::migration> migration;
+  /// Null until the first peering is created (peering/table.hpp).
+  std::shared_ptr<const peering_table> peerings;
 };
 
 /// The same, but an empty table instead of null.

@@ -5,6 +5,7 @@
 #include "protocol/model/mesh/gateway_status.hpp"
 #include "protocol/model/mesh/intention.hpp"
 #include "protocol/model/mesh/mesh_authority.hpp"
+#include "protocol/model/peering/peering.hpp"
 #include "protocol/model/query.hpp"
 
 #include <variant>
@@ -41,13 +42,14 @@ struct intention_upstream {
   std::string protocol = {};
   bool is_dialed_directly = false; // according to config entries
   std::optional<external_destination> destination = {};
+  std::string peer = {}; // of an imported service
 };
 using intention_upstream_list = std::vector<intention_upstream>;
 
 struct mesh_answer {
   std::variant<config_entry_list, gateway_link_list, intention_list,
                intention_matches, result<compiled_chain>, mesh_authority_ptr,
-               exported_services, intention_upstream_list>
+               exported_services, intention_upstream_list, trust_bundles>
       what;
   /// The status of the API gateways and routes in a list of config entries.
   std::map<config_entry_ptr, condition_list> conditions = {};
