@@ -5,6 +5,7 @@
 // the same, so it is encoded once.
 
 #include "http/message.hpp"
+#include "http/migration_action.hpp"
 #include "http/node_context.hpp"
 #include "protocol/base/outlined_variant.hpp"
 #include "protocol/model/acl/authorizer.hpp"
@@ -138,6 +139,8 @@ struct write_action {
   model::command command;
   write_response_spec response = {};
   std::string token = {};
+  /// Set if a migration would forward the request to Consul unchanged.
+  std::shared_ptr<const request> origin = {};
 };
 
 /// Restores earlier versions of keys.
@@ -483,12 +486,14 @@ struct acl_action {
   acl::request request;
   read_options options = {};
   bool pretty = false;
+  std::shared_ptr<const http::request> origin = {}; // as in `write_action`
 };
 
 using any_action =
     std::variant<reply_action, read_action, transaction_read, write_action,
                  agent_action, monitor_action, query_action, snapshot_action,
-                 forward_action, acl_action, key_restore_action>;
+                 forward_action, acl_action, key_restore_action,
+                 migration_action>;
 struct action : any_action {
   using any_action::any_action;
   PRAETOR_OUTLINED_COPIES(action);

@@ -12,6 +12,7 @@
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/messages/proxy_board.hpp"
+#include "actors/messages/remote_interfaces.hpp"
 #include "actors/metrics/metrics.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/transport/carrier.hpp"
@@ -67,6 +68,7 @@ struct agent_context {
   std::function<http_session_actor()> open_api_session;
   /// Returns the actor behind the DNS port. Empty in tests.
   std::function<dns_responder_actor()> dns_responder;
+  std::function<rpc_server_actor()> rpc_server;
   std::shared_ptr<proxy_board> proxies = std::make_shared<proxy_board>();
   /// Null if the configuration is never reloaded.
   std::shared_ptr<const shared_cell<agent_config>> live_config;

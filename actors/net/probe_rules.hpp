@@ -25,6 +25,10 @@ struct probe_rules {
   std::string cert_file;
   std::string key_file;
   std::string server_name; // of all targets that do not say otherwise
+  // For `tls_client` only: contents that replace the files.
+  std::string ca_pem;
+  std::string cert_pem;
+  std::string key_pem;
 
   bool may_call(const sockaddr& target) const;
 };

@@ -1,6 +1,7 @@
 #include "actors/net/tls_client.hpp"
 
 #include "actors/net/tls_trust.hpp"
+#include "http/pki/certificates.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/ip_address.hpp"
 #include "protocol/health/wording.hpp"
@@ -16,7 +17,23 @@ namespace {
 /// The longest name of a protocol in ALPN (RFC 7301, section 3.1), in bytes.
 constexpr std::size_t protocol_bytes_max = 255;
 
+status use_client_pem(SSL& ssl, const probe_rules& rules) {
+  auto own = http::parse_key_pair(rules.cert_pem, rules.key_pem);
+  if (!own)
+    return own.failure();
+  bool is_set = SSL_use_cert_and_key(&ssl, own->chain[0].get(), own->key.get(),
+                                     nullptr, 1) == 1;
+  for (std::size_t i = 1; is_set && i < own->chain.size(); ++i)
+    is_set = SSL_add1_chain_cert(&ssl, own->chain[i].get()) == 1;
+  if (!is_set)
+    return fail(errc::bad_input,
+                "failed to load the client certificate: " + take_tls_error());
+  return {};
+}
+
 status use_client_certificate(SSL& ssl, const probe_rules& rules) {
+  if (!rules.cert_pem.empty())
+    return use_client_pem(ssl, rules);
   if (rules.cert_file.empty())
     return {};
   if (SSL_use_certificate_chain_file(&ssl, rules.cert_file.c_str()) == 1 &&
@@ -51,7 +68,7 @@ result<tls_ptr> tls_context::connection(bool verifies) {
   if (auto ok = use_client_certificate(*ssl, *rules_); !ok)
     return ok.failure();
   if (verifies) {
-    auto store = load_trust({"", rules_->ca_file, rules_->ca_path});
+    auto store = load_trust({rules_->ca_pem, rules_->ca_file, rules_->ca_path});
     if (!store)
       return store.failure();
     if (SSL_set1_verify_cert_store(ssl.get(), store->get()) != 1)

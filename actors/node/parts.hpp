@@ -108,6 +108,7 @@ public:
   void spawn_client();
   void spawn_agent_cache();
   void spawn_rpc_server();
+  void spawn_migration();
   void spawn_acl_copier();
   void spawn_signer();
   void spawn_auto_config_server(const certificate_signer_parts& signing);

@@ -3,13 +3,15 @@
 
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/serving/home.hpp"
 
 namespace praetor::actors {
 namespace {
 
 // The session's own record answers a renewal, as a list of one.
 void send_renewal(const open_request& to, const serving_parts& with,
-                  const session_id& id, bool pretty) {
+                  const http::agent_action& asked, const session_id& id) {
+  bool pretty = asked.pretty;
   auto question = std::make_shared<http::read_action>();
   question->query.kind = model::query_kind::session_info;
   question->query.name = id;
@@ -19,6 +21,9 @@ void send_renewal(const open_request& to, const serving_parts& with,
   auto done = [=, &with,
                began = with.metrics().now()](const read_index_reply& found) {
     with.metrics().time_since("session.renew", began);
+    // This server may have learned only now that Consul has the sessions.
+    if (send_renewal_home(to, with, asked))
+      return;
     auto code = found.failure.code;
     if (code != errc::ok)
       return to.answer(http::error_reply(code == errc::not_found ? 404 : 500,
@@ -33,18 +38,19 @@ void send_renewal(const open_request& to, const serving_parts& with,
 
 void renew_session(const open_request& to, const serving_parts& with,
                    const http::agent_action& asked, const session_id& id) {
-  with_rights(to, with, asked.token,
-              [=, &with, pretty = asked.pretty](const model::rights& who) {
-                auto newest = with.readers->newest();
-                auto old = newest->catalog.session(id);
-                if (who && old)
-                  if (auto ok = require_stored(*who, model::resource::session,
-                                               old->node, model::access::write,
-                                               "the node of this session");
-                      !ok)
-                    return refuse(to, ok.failure());
-                send_renewal(to, with, id, pretty);
-              });
+  if (send_renewal_home(to, with, asked))
+    return;
+  with_rights(to, with, asked.token, [=, &with](const model::rights& who) {
+    auto newest = with.readers->newest();
+    auto old = newest->catalog.session(id);
+    if (who && old)
+      if (auto ok =
+              require_stored(*who, model::resource::session, old->node,
+                             model::access::write, "the node of this session");
+          !ok)
+        return refuse(to, ok.failure());
+    send_renewal(to, with, asked, id);
+  });
 }
 
 // Whether only the agents of servers know.
@@ -135,6 +141,9 @@ void execute(const open_request& to, const serving_parts& with,
         render_status(with.readers->source(), *what, asked.pretty));
   if (std::holds_alternative<http::agent::order>(asked.request))
     return execute_order(to, with, std::move(asked));
+  if (std::holds_alternative<http::agent::set_authority>(asked.request) &&
+      reject_before_cutover(to, with, "changing the CA configuration"))
+    return;
   if (is_for_servers(asked.request))
     return execute_on_servers(to, with, std::move(asked));
   if (!with.access ||

@@ -4,7 +4,9 @@
 
 #include "actors/serving/blocking_queries.hpp"
 
+#include "actors/serving/home.hpp"
 #include "http/replies.hpp"
+#include "protocol/model/migration/migration.hpp"
 #include "storage/state/changes.hpp"
 #include "storage/state/key_reads.hpp"
 
@@ -282,10 +284,24 @@ void subscribe(blocking_queries_ptr self) {
                caf::actor_cast<state_listener_actor>(self));
 }
 
+// Ends the waits for data that a migration has moved to Consul. The clients'
+// next queries are forwarded there.
+void expire_moved_queries(blocking_queries_ptr self, const state_update& note) {
+  if (!note.changes->everything &&
+      std::ranges::count(note.changes->topics, model::topic::migration) == 0)
+    return;
+  for (auto* waiting : self->state.everybody)
+    if (is_read_from_consul(*note.state, waiting->asked->query))
+      for (auto& [ticket, client] : waiting->watchers)
+        self->send(self, at::expire::value, ticket);
+}
+
 void on_state_update(blocking_queries_ptr self, const state_update& note) {
   auto& state = self->state;
   if (state.groups.empty())
     return on_idle_update(self);
+  if (note.state->migration)
+    expire_moved_queries(self, note);
   change news{note.state, {}, 0};
   auto look_at = [&](const group_index& index, const std::string& key) {
     if (index.contains(key))
@@ -334,7 +350,8 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   auto& wanted = *asked.asked;
   auto newest = state.readers->newest();
   // The state may have moved on since the session looked at it.
-  if (storage::index_of(*newest, wanted.query) > wanted.options.index)
+  if (storage::index_of(*newest, wanted.query) > wanted.options.index ||
+      is_read_from_consul(*newest, wanted.query))
     return tell(self, asked.who, asked.number, asked.asked);
   if (state.watchers >= watchers_max)
     return refuse(self, asked);

@@ -60,6 +60,8 @@ bool is_for_leader(const http::action& what) {
 }
 
 bool is_known_elsewhere(const http::action& what, const shared_state& source) {
+  if (std::holds_alternative<http::migration_action>(what))
+    return source.raft.current_leadership()->has_remote_leader();
   auto* asked = std::get_if<http::snapshot_action>(&what);
   if (asked == nullptr || asked->use != http::snapshot_use::tell_backups)
     return false;

@@ -6,6 +6,7 @@
 #include "actors/serving/cluster_status.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/global_usage.hpp"
+#include "actors/serving/home.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -25,6 +26,8 @@ void show(const open_request& to, const serving_parts& with,
 void answer_here(const open_request& to, const serving_parts& with,
                  http::read_action&& asked) {
   auto newest = with.readers->newest();
+  if (newest->migration && send_home(to, with, asked))
+    return;
   if (auto no = with.readers->refused(asked, *newest)) {
     auto source = refusal_source(with, asked, *no);
     return to.answer(no, source ? &*source : nullptr);
@@ -45,6 +48,8 @@ void answer_here(const open_request& to, const serving_parts& with,
 // A transaction that reads sees one state of all it asks for.
 void answer_here(const open_request& to, const serving_parts& with,
                  http::transaction_read&& asked) {
+  if (send_home(to, with, asked))
+    return;
   scoped_timer timer(with.metrics(), "txn.read");
   to.answer(render_transaction(with, asked));
 }
@@ -188,6 +193,8 @@ void execute(const open_request& to, const serving_parts& with,
         if (who && !who->allows(model::resource::acl, model::access::write))
           return refuse(to, lacks_permission(*who, model::resource::acl,
                                              model::access::write));
+        if (reject_before_cutover(to, with, "saving or restoring a snapshot"))
+          return;
         if (!asked.only.empty())
           return when_fresh(to, with, asked.options, [=, &with] {
             install_parts(to, with, http::snapshot_action(asked), archive);

@@ -7,6 +7,7 @@
 #include "actors/backup/backup_report.hpp"
 #include "actors/base/clock.hpp"
 #include "actors/messages/acl_interfaces.hpp"
+#include "actors/messages/migration_interfaces.hpp"
 #include "actors/messages/peering_interfaces.hpp"
 #include "actors/messages/remote_interfaces.hpp"
 #include "actors/metrics/recorder.hpp"
@@ -49,6 +50,8 @@ struct serving_parts {
   std::shared_ptr<const backup_reports> backups = no_backups();
   server_rate_limiter* rate_limiter = nullptr; // null on client agents
   std::shared_ptr<const agent_cache> views;    // null: everything is forwarded
+  consul_forwarder_actor consul_forwarder;     // null on client agents
+  migration_operator_actor migration_operator; // null on client agents
 
   /// Metrics that every request would update take a lock, so they are recorded
   /// only if Prometheus or a sink is configured.

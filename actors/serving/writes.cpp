@@ -2,6 +2,7 @@
 
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/serving/home.hpp"
 #include "actors/serving/jwt_references.hpp"
 #include "http/pattern.hpp"
 #include "http/records/render_acl.hpp"
@@ -146,7 +147,8 @@ struct acl_service {
 
   // Whoever shows credentials needs no token.
   void operator()(const http::acl::login& x) const {
-    log_in(to, with, x, asked.pretty);
+    if (!send_home(to, with, asked))
+      log_in(to, with, x, asked.pretty);
   }
 
   void operator()(const http::acl::own_rules& x) const {
@@ -259,6 +261,8 @@ model::stamp stamp_of(const open_request& to, const serving_parts& with,
 
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who) {
+  if (send_home(to, with, asked))
+    return;
   if (auto* transaction = std::get_if<model::transaction>(&asked.command)) {
     auto newest = with.readers->newest();
     if (auto ok = storage::bound_tree_reads(*newest, *transaction, who.get());
@@ -319,6 +323,9 @@ void execute(const open_request& to, const serving_parts& with,
   if (!with.access && !permissive_entry(asked.command) &&
       !concerns_jwt_references(asked.command))
     return send_write(to, with, std::move(asked));
+  // Consul also knows the tokens that the replica does not have yet.
+  if (send_home(to, with, asked))
+    return;
   auto kept = std::make_shared<http::write_action>(std::move(asked));
   if (!with.access) // a follower may not have the current config entries yet
     return when_fresh(to, with, {},
@@ -342,6 +349,8 @@ void execute(const open_request& to, const serving_parts& with,
   auto& token = kept->options.token;
   with_rights(to, with, token, [=, &with](const model::rights& who) {
     when_fresh(to, with, {}, [=, &with] {
+      if (reject_before_cutover(to, with, "restoring keys"))
+        return;
       keys_request what{kept, with.readers->snapshots(), who,
                         stamp_of(to, with, kept->options.token)};
       auto done = [to](const http::rendered_ptr& made) { to.answer(made); };

@@ -149,6 +149,7 @@ struct token_stamp {
       x.token = token;
   }
   void operator()(monitor_action& x) const { x.token = token; }
+  void operator()(migration_action& x) const { x.token = token; }
 };
 
 // Whether the route is offered as this node is configured.
@@ -257,6 +258,19 @@ std::optional<action> objection(const request& from, const node_context& node,
   return std::nullopt;
 }
 
+// Consul must generate the IDs and apply its own defaults for these writes.
+void attach_origin(const request& from, action& routed_action) {
+  if (auto* write = std::get_if<write_action>(&routed_action)) {
+    if (std::holds_alternative<model::acl_change>(write->command) ||
+        std::holds_alternative<model::mesh_command>(write->command) ||
+        from.path.starts_with("/v1/query"))
+      write->origin = std::make_shared<const request>(from);
+  } else if (auto* access = std::get_if<acl_action>(&routed_action)) {
+    if (std::holds_alternative<acl::login>(access->request))
+      access->origin = std::make_shared<const request>(from);
+  }
+}
+
 // Actions are large: this one is made where the caller keeps it.
 routed handle(const request& from, const node_context& node, const route& one,
               const std::string& token) {
@@ -265,6 +279,7 @@ routed handle(const request& from, const node_context& node, const route& one,
              .matched = true,
              .writes = is_write(from)};
   select_peer(from, out.what);
+  attach_origin(from, out.what);
   if (node.acl)
     std::visit(token_stamp{token}, out.what);
   return out;

@@ -54,23 +54,26 @@ void write_next(remote_exec_ptr self) {
       std::make_shared<const std::string>(model::encode(model::command(what)));
   auto credentials = std::make_shared<const agent_credentials>(
       agent_credentials{state.token, {}});
-  request(self, state.cluster, at::lock::value,
-          proposal{std::move(bytes), {}, std::move(credentials)})
-      .then(
-          [=](const model::outcome& done) {
-            self->state.is_writing = false;
-            if (done.failure.code != errc::ok || !done.accepted)
-              return give_up(
-                  self,
-                  "failed to write key " + key + ": " +
-                      (done.accepted ? done.failure.text
-                                     : "the key is locked by another session"));
-            // A job starts only if the agent token may write its output.
-            if (key == "ack")
-              run(self);
-            write_next(self);
-          },
-          [=](caf::error& why) { give_up(self, self->system().render(why)); });
+  auto pending = state.own_server
+                     ? request(self, state.own_server, at::propose::value,
+                               proposal{bytes}, *credentials)
+                     : request(self, state.cluster, at::lock::value,
+                               proposal{bytes, {}, credentials});
+  pending.then(
+      [=](const model::outcome& done) {
+        self->state.is_writing = false;
+        if (done.failure.code != errc::ok || !done.accepted)
+          return give_up(self,
+                         "failed to write key " + key + ": " +
+                             (done.accepted
+                                  ? done.failure.text
+                                  : "the key is locked by another session"));
+        // A job starts only if the agent token may write its output.
+        if (key == "ack")
+          run(self);
+        write_next(self);
+      },
+      [=](caf::error& why) { give_up(self, self->system().render(why)); });
 }
 
 void write(remote_exec_ptr self, std::string key, std::string value) {
@@ -188,20 +191,21 @@ void look(remote_exec_ptr self) {
   asked.method = "GET";
   asked.target = "/v1/kv/" + http::encode_path(key) + "?raw&stale";
   asked.headers = {{"X-Consul-Token", state.token}};
-  request(self, state.cluster, at::call::value, asked)
-      .then(
-          [=](const remote_reply& given) {
-            self->state.is_asking = false;
-            if (given.status == 200)
-              begin(self, given.body);
-            else if (given.failure.code == errc::ok && given.status == 404)
-              missing();
-            else
-              give_up(self, given.failure.code == errc::ok
-                                ? given.body
-                                : given.failure.text);
-          },
-          [=](caf::error& why) { give_up(self, self->system().render(why)); });
+  auto pending = state.own_server
+                     ? request(self, state.own_server, at::call::value, asked)
+                     : request(self, state.cluster, at::call::value, asked);
+  pending.then(
+      [=](const remote_reply& given) {
+        self->state.is_asking = false;
+        if (given.status == 200)
+          begin(self, given.body);
+        else if (given.failure.code == errc::ok && given.status == 404)
+          missing();
+        else
+          give_up(self, given.failure.code == errc::ok ? given.body
+                                                       : given.failure.text);
+      },
+      [=](caf::error& why) { give_up(self, self->system().render(why)); });
 }
 
 void tick(remote_exec_ptr self) {

@@ -7,6 +7,7 @@
 
 #include "actors/base/clock.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/messages/remote_interfaces.hpp"
 #include "actors/messages/shared_state.hpp"
 #include "actors/runtime/loop.hpp"
 #include "http/records/remote_exec.hpp"
@@ -57,6 +58,8 @@ struct remote_exec_parts {
   std::string token; // on whose behalf a server is asked
   cluster_client_actor cluster;
   std::shared_ptr<shared_state> readers; // none: a server is asked
+  /// Replaces `cluster` on a server whose keys may be in Consul.
+  rpc_server_actor own_server;
   clock* time = nullptr;
   exec_starter start;
   std::string shell = "/bin/sh";

@@ -47,7 +47,9 @@ void start_exec_job(user_events_ptr self, const model::user_event& event) {
   options->event_id = event.id;
   options->token = context.agent_token();
   options->cluster = context.cluster;
-  if (config.server)
+  if (config.server && context.published->state.newest().shared()->migration)
+    options->own_server = context.rpc_server();
+  else if (config.server)
     options->readers = context.published;
   options->time = context.time;
   options->start = start_on(*context.loop);
