@@ -83,8 +83,10 @@ struct join_settings {
   std::vector<std::string> start_join_wan;
   std::vector<std::string> retry_join; // tried until somebody answers
   std::vector<std::string> retry_join_wan;
-  span retry_interval = 30s;       // slow enough not to flood a dead seed
-  span retry_interval_wan = 30s;   // the same
+  std::vector<std::string> primary_gateways;
+  span primary_gateways_interval = 30s; // between cloud auto-join lookups
+  span retry_interval = 30s;            // slow enough not to flood a dead seed
+  span retry_interval_wan = 30s;        // the same
   int retry_max = 0;               // 0: for ever, since seeds may start later
   int retry_max_wan = 0;           // the same
   bool rejoin_after_leave = false; // who left on purpose stays away

@@ -13,13 +13,18 @@
 #include <caf/error.hpp>
 
 #include <cstdint>
+#include <map>
 #include <string>
+#include <vector>
 
 namespace praetor::actors::io {
 
 /// The two lanes to a node: a long transfer in one does not delay the
 /// heartbeats in the other.
 enum class priority : std::uint8_t { control, bulk };
+
+/// By datacenter: the "host:port" of mesh gateways that lead to its servers.
+using gateway_routes = std::map<std::string, std::vector<std::string>>;
 
 /// Errors of requests to another node. After the last one the request may have
 /// been executed; after the others it is certain that no actor there saw it.
@@ -46,6 +51,10 @@ public:
   /// Changes the limit of connections from one address, if the carrier has one.
   /// Any thread.
   virtual void limit_connections(int per_client) {}
+
+  /// Sets the routes for gateway addresses (gossip/gateway_address.hpp), the
+  /// preferred gateway first. Must be called on the carrier's loop.
+  virtual void set_gateways(const gateway_routes& routes) {}
 
   /// Starts to listen and to connect.
   virtual void start() = 0;

@@ -1,9 +1,10 @@
 #pragma once
 
-// The state of this datacenter as a federation knows it: its mesh gateways.
+// Federation states: the mesh gateways of each datacenter.
 
 #include "http/action.hpp"
 #include "http/json/write.hpp"
+#include "protocol/model/mesh/federation_state.hpp"
 
 namespace praetor::http {
 
@@ -11,5 +12,11 @@ namespace praetor::http {
 /// index is that of the whole answer.
 void write_federation(json_writer& json, const read_action& asked,
                       const model::entry_list& instances, modify_index index);
+
+/// Writes stored states. The form `federation_state` requires a state for the
+/// datacenter that the query names.
+void write_federation(json_writer& json, const read_action& asked,
+                      const model::federation_state_list& states,
+                      modify_index index);
 
 } // namespace praetor::http

@@ -2,6 +2,7 @@
 
 #include "http/intention_policy.hpp"
 #include "http/records/decode_mesh.hpp"
+#include "http/records/encode_federation.hpp"
 #include "http/records/encode_mesh.hpp"
 #include "http/records/permissions.hpp"
 #include "http/records/render.hpp"
@@ -51,6 +52,7 @@ struct mesh_writer {
   json_writer& json;
   const read_action& asked;
   const model::mesh_answer& answer;
+  modify_index index;
 
   template <class List>
   void list(const List& all) const {
@@ -136,6 +138,9 @@ struct mesh_writer {
   void operator()(const model::intention_upstream_list& upstreams) const {
     write_intention_upstreams(json, upstreams);
   }
+  void operator()(const model::federation_state_list& states) const {
+    write_federation(json, asked, states, index);
+  }
   void operator()(const model::mesh_authority_ptr& authority) const {
     if (asked.form == read_form::settings)
       write_authority(json, *authority);
@@ -160,9 +165,13 @@ rendered_ptr render(const read_action& asked, const model::mesh_answer& found,
                     modify_index index) {
   if (auto other = in_other_form(asked, found))
     return with_index(other, index);
+  if (auto* states = std::get_if<model::federation_state_list>(&found.what);
+      states && asked.form == read_form::federation_state &&
+      !find_state(*states, asked.query.name))
+    return with_index(empty_reply(404), index);
   std::string body;
   json_writer json(body, asked.pretty);
-  std::visit(mesh_writer{json, asked, found}, found.what);
+  std::visit(mesh_writer{json, asked, found, index}, found.what);
   auto response = with_index(json_reply(std::move(body), asked.pretty), index);
   auto& policy = asked.query.option("default");
   if (policy.empty())

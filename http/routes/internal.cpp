@@ -17,10 +17,17 @@ action of_form(action asked, read_form form) {
 }
 
 action own_federation(const call& c, read_form form, const read_rules& rules) {
-  auto asked = of_form(read(c, query_kind::service_dump, rules), form);
+  // Proxies name a datacenter to get its gateways alone.
+  bool is_stored =
+      c.node.stores_federation_states &&
+      (form != read_form::mesh_gateways || !c.from.has_query("dc"));
+  auto kind =
+      is_stored ? query_kind::federation_states : query_kind::service_dump;
+  auto asked = of_form(read(c, kind, rules), form);
   if (auto* wanted = std::get_if<read_action>(&asked)) {
     wanted->datacenter = c.node.datacenter;
-    wanted->query.name.clear();
+    if (!is_stored)
+      wanted->query.name.clear();
     // States are for operators; gateways alone are for who may read them.
     if (form != read_form::mesh_gateways)
       wanted->query.options = {{"for", "operators"}};
@@ -62,10 +69,10 @@ action internal_ui_gateway_services(const call& c) {
   return asked;
 }
 
-// A federation knows each datacenter by its mesh gateways. Every datacenter
-// tells its own state; another one is asked for it.
+// A federation knows each datacenter by its mesh gateways. Servers that do not
+// store the states forward the request to that datacenter.
 action internal_federation_state(const call& c) {
-  if (!c.rest.empty())
+  if (!c.rest.empty() && !c.node.stores_federation_states)
     if (auto other = other_datacenter(std::string(c.rest), c.node)) {
       other->refused = empty_reply(404);
       return *other;

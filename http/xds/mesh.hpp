@@ -21,6 +21,7 @@ struct agent_facts {
   bool allows_by_default = true; // where no intention matches
   // For the version constraints of extensions; empty if unknown.
   std::string envoy_version = {};
+  std::string domain = "consul."; // in the TLS names of servers
 };
 
 using instances = std::vector<instance>;

@@ -275,6 +275,8 @@ struct command_limits {
   }
   // The virtual IP table enforces `manual_virtual_ips_max`.
   void operator()(const manual_virtual_ips_set&) {}
+  // `decode_federation` enforces `federation_bytes_max`.
+  void operator()(const federation_states_set&) {}
   void operator()(const authority_set& x) {
     checker.json("Config", x.config_json);
   }

@@ -31,6 +31,8 @@ std::vector<std::string> topics_of_others(const read_query& query) {
   case query_kind::discovery_chain:
     return {topic::all_config, topic::authority,
             topic::all_virtual_ips + fold(query.name)};
+  case query_kind::federation_states:
+    return {topic::federation};
   case query_kind::intention_upstreams:
     return {topic::all_config, topic::intentions, topic::all_virtual_ips};
   case query_kind::autopilot:
@@ -119,6 +121,7 @@ std::vector<std::string> topics_of(const read_query& query) {
   case query_kind::key_history:
   case query_kind::keys_at:
   case query_kind::intention_upstreams:
+  case query_kind::federation_states:
   case query_kind::autopilot:
     return topics_of_others(query);
   }

@@ -61,9 +61,10 @@ enum class query_kind : std::uint8_t {
   mesh_authority,
   exported_services, // `options`: "consumer", to select one peer
   // The journal (change.hpp):
-  changes,     // `options`: as change_filter has them
-  key_history, // the versions of a key that are still known
-  keys_at,     // `options`: "at", an index, and "recurse"
+  changes,           // `options`: as change_filter has them
+  key_history,       // the versions of a key that are still known
+  keys_at,           // `options`: "at", an index, and "recurse"
+  federation_states, // `options`: "for"
   // The services that the named one may call; `options`: "default".
   intention_upstreams,
   // Cluster peering (mesh_answer.hpp):
@@ -173,6 +174,7 @@ inline constexpr const char* all_config = "config:";
 inline constexpr const char* gateways = "gateways:"; // and their links
 inline constexpr const char* intentions = "intentions:";
 inline constexpr const char* authority = "authority:";
+inline constexpr const char* federation = "federation:";
 inline constexpr const char* changes = "changes:"; // of any kind
 /// A peering, its trust bundle or the names of its services.
 inline constexpr const char* peerings = "peerings:";

@@ -224,6 +224,7 @@ public:
   }
   status operator()(const model::roots_remove&) const { return all(); }
   status operator()(const model::virtual_ips_enable&) const { return all(); }
+  status operator()(const model::federation_states_set&) const { return all(); }
   status operator()(const model::manual_virtual_ips_set&) const {
     return require(who_, resource::mesh, access::write);
   }

@@ -16,6 +16,7 @@ enum class mesh_part : char {
   authority = '3',
   virtual_ip_counters = '4',
   virtual_ips = '5',
+  federation = '6',
 };
 
 std::string prefixed(mesh_part of, std::string_view text) {
@@ -73,6 +74,8 @@ status restore_part_of(mesh_table& into, std::string_view bytes,
     return into.virtual_ips.restore_counters(body, newest);
   case mesh_part::virtual_ips:
     return into.virtual_ips.restore_record(body);
+  case mesh_part::federation:
+    return into.federation.restore(body, newest);
   }
   return corrupt_mesh("unknown record kind");
 }
@@ -121,6 +124,9 @@ void each_mesh_record_from(const state& of, std::string_view from,
           return give(mesh_part::virtual_ips, key,
                       virtual_ip_table::encode_record(*record));
         });
+  if (begins(mesh_part::federation) && rest(mesh_part::federation).empty() &&
+      mesh.federation.changed() > 0)
+    give(mesh_part::federation, "", mesh.federation.encode());
 }
 
 status restore_mesh_record(state& into, std::string_view bytes) {

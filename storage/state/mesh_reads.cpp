@@ -310,6 +310,7 @@ modify_index links_index(const state& from, bool any) {
 bool is_of_mesh(query_kind kind) {
   return kind == query_kind::gateway_services ||
          kind == query_kind::intention_upstreams ||
+         kind == query_kind::federation_states ||
          (kind >= query_kind::config_entry &&
           kind <= query_kind::exported_services &&
           kind != query_kind::ingress_service);
@@ -345,6 +346,9 @@ model::mesh_answer_ptr mesh_records(const state& from,
   case query_kind::exported_services:
     made->what = find_exports(from);
     break;
+  case query_kind::federation_states:
+    made->what = mesh.federation.states();
+    break;
   case query_kind::intention_upstreams:
     made->what = intention_upstreams(mesh, query.name,
                                      query.option("default") == "allow");
@@ -370,6 +374,8 @@ modify_index mesh_index(const state& from, const read_query& query) {
          mesh.authority() ? mesh.authority()->created : 0,
          addresses ? addresses->modified : mesh.virtual_ips.changed()});
   }
+  case query_kind::federation_states:
+    return mesh.federation.changed();
   case query_kind::intention_upstreams:
     return std::max({mesh.entries_changed(), mesh.intentions_changed(),
                      mesh.virtual_ips.changed()});

@@ -300,6 +300,10 @@ struct mesh_table::step {
     return on.virtual_ips.set_manual(at, command, changes);
   }
 
+  result<bool> operator()(const model::federation_states_set& command) const {
+    return on.federation.apply(at, command, changes);
+  }
+
   void set_roots(std::shared_ptr<model::mesh_authority> next,
                  bool changed) const {
     PRAETOR_ASSERT(next && next->created <= at);

@@ -8,6 +8,7 @@
 #include "protocol/model/mesh/discovery_chain.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/query.hpp"
+#include "storage/state/federation_table.hpp"
 #include "storage/state/radix_tree.hpp"
 #include "storage/state/virtual_ips/table.hpp"
 
@@ -79,6 +80,7 @@ public:
   void check_invariants() const;
 
   virtual_ip_table virtual_ips;
+  federation_table federation;
 
 private:
   struct step; // one change being applied

@@ -226,6 +226,7 @@ status may_ask(const authorizer& who, const read_query& query,
   case query_kind::usage:
   case query_kind::autopilot:
     return require(who, resource::operators, access::read);
+  case query_kind::federation_states:
   case query_kind::service_dump:
     // Only operators' queries have options. `permitted` filters the others.
     return query.options.empty()

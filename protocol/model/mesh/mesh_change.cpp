@@ -38,6 +38,7 @@ static_assert(has_stored_tag<6, intentions_set>);
 static_assert(has_stored_tag<7, config_remove_if>);
 static_assert(has_stored_tag<8, virtual_ips_enable>);
 static_assert(has_stored_tag<9, manual_virtual_ips_set>);
+static_assert(has_stored_tag<10, federation_states_set>);
 
 template <class Archive, is_a<config_entry> T>
 void fields(Archive& a, T& x) {
@@ -184,6 +185,13 @@ void fields(Archive& a, T& x) {
   a.list(addresses, as_text);
 }
 
+template <class Archive, is_a<federation_states_set> T>
+void fields(Archive& a, T& x) {
+  auto& [encoded_states, index] = x;
+  a.text(encoded_states);
+  a.number(index);
+}
+
 // Reads the alternative at the position `kind`.
 template <class... Ts>
 void change_fields(reader& r, std::variant<Ts...>& x, std::uint8_t kind) {
@@ -257,6 +265,11 @@ bool needs_current_api(const mesh_change& change) {
 }
 
 status adapt_to_older_servers(mesh_change& change) {
+  if (std::holds_alternative<federation_states_set>(change))
+    return fail(errc::unavailable,
+                "WAN federation through mesh gateways requires the current-api "
+                "feature (see 'praetor operator features'): upgrade all "
+                "servers first");
   if (std::holds_alternative<virtual_ips_enable>(change) ||
       std::holds_alternative<manual_virtual_ips_set>(change))
     return fail(errc::unavailable,

@@ -6,6 +6,7 @@
 
 #include "protocol/base/outlined_variant.hpp"
 #include "protocol/model/mesh/config_entry.hpp"
+#include "protocol/model/mesh/federation_state.hpp"
 #include "protocol/model/mesh/intention.hpp"
 #include "protocol/model/mesh/mesh_authority.hpp"
 #include "protocol/model/mesh/virtual_ip.hpp"
@@ -86,7 +87,8 @@ struct roots_remove {
 using any_mesh_change =
     std::variant<config_put, config_remove, intention_put, intention_remove,
                  authority_set, roots_remove, intentions_set, config_remove_if,
-                 virtual_ips_enable, manual_virtual_ips_set>;
+                 virtual_ips_enable, manual_virtual_ips_set,
+                 federation_states_set>;
 struct mesh_change : any_mesh_change {
   using any_mesh_change::any_mesh_change;
   PRAETOR_OUTLINED_COPIES(mesh_change);

@@ -119,6 +119,11 @@ struct by_mesh_rights {
       return !may_read_name(who, resource::service, upstream.name);
     });
   }
+  void operator()(federation_state_list& states) const {
+    if (query.option("for") != "operators")
+      for (auto& state : states)
+        permitted(who, state.gateways);
+  }
   // `may_ask_mesh` has checked the right to see all of these.
   void operator()(intention_matches&) const {}
   void operator()(result<compiled_chain>&) const {}
