@@ -7,6 +7,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/gossip/consul_probe.hpp"
 #include "protocol/gossip/codec.hpp"
+#include "protocol/gossip/gateway_address.hpp"
 #include "protocol/gossip/memberlist.hpp"
 
 #include <algorithm>
@@ -232,7 +233,8 @@ void ask_for_keys(
     auto ticket = state.next_key_ticket++;
     state.key_requests[ticket] = {round, whom.name};
     auto bytes = gossip::encode_stream(round->wanted);
-    state.port->exchange({ticket, whom.at, state.seal.seal(std::move(bytes)),
+    state.port->exchange({ticket, route_to(state.core->self(), whom),
+                          state.seal.seal(std::move(bytes)),
                           key_request_timeout});
   }
   if (round->pending == 0)

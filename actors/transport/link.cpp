@@ -245,6 +245,14 @@ void link::limit_connections(int per_client) {
   core_->accepted_of_one.set_limit(per_client);
 }
 
+void link::set_gateways(const gateway_routes& routes) {
+  PRAETOR_ASSERT(core_->on.on_thread());
+  if (core_->gateways == routes)
+    return;
+  core_->gateways = routes;
+  core_->working_gateways.clear();
+}
+
 void link::start() {
   std::lock_guard guard(core_->mutex);
   PRAETOR_ASSERT(core_->now == link_core::phase::made);

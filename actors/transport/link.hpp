@@ -26,6 +26,8 @@ class link_tls;
 struct link_limits {
   /// Time from the first packet to the peer's hello; a LAN takes milliseconds.
   span attempt_max = std::chrono::seconds(1);
+  /// The limit through mesh gateways, where it takes several WAN round trips.
+  span gateway_attempt_max = std::chrono::seconds(3);
   /// Pause between two attempts: short enough that a server which comes back
   /// gets messages within its election timeout, long enough to cost nothing.
   span retry_min = std::chrono::milliseconds(50);
@@ -75,6 +77,8 @@ struct link_settings {
   /// Names of actors for peers with a server's certificate only, if `tls` can
   /// tell which peers have one. Client agents' certificates never reach them.
   std::vector<caf::atom_value> for_servers;
+  /// Names of actors that need a server's certificate whatever `tls` demands.
+  std::vector<caf::atom_value> for_proven_servers;
   /// Names of actors that peers without a certificate reach, too, if `tls` lets
   /// them in at all.
   std::vector<caf::atom_value> for_strangers;
@@ -108,6 +112,7 @@ public:
                    priority by) override;
   void offer(caf::atom_value name, caf::actor who) override;
   void limit_connections(int per_client) override;
+  void set_gateways(const gateway_routes& routes) override;
   void start() override;
   void stop() override;
 

@@ -119,7 +119,8 @@ caf::strong_actor_ptr make_answer_ref(std::shared_ptr<link_core> core,
 
 channel::channel(std::shared_ptr<link_core> core, std::string address,
                  priority by)
-    : core_(std::move(core)), address_(std::move(address)), by_(by),
+    : core_(std::move(core)), address_(std::move(address)),
+      behind_gateway_(gossip::parse_gateway_address(address_)), by_(by),
       gauge_(std::make_shared<std::atomic<std::size_t>>(0)) {}
 
 // -- sending ------------------------------------------------------------------
@@ -244,26 +245,58 @@ void channel::on_alarm() {
   if (now_ != phase::dialling)
     return;
   auto socket = socket_;
-  std::string why = "timed out after " +
-                    std::to_string(core_->settings.limits.attempt_max /
-                                   std::chrono::milliseconds(1)) +
-                    " ms";
+  std::string why =
+      "timed out after " +
+      std::to_string(attempt_max() / std::chrono::milliseconds(1)) + " ms";
   if (socket)
     socket->close(why);
   else
     on_lost(why); // the host is still being looked up
 }
 
+span channel::attempt_max() const {
+  auto& limits = core_->settings.limits;
+  return behind_gateway_ ? limits.gateway_attempt_max : limits.attempt_max;
+}
+
+// Tries each gateway once per round, beginning with the one that worked last.
+void channel::choose_gateway() {
+  gateway_.clear();
+  auto route = core_->gateways.find(behind_gateway_->datacenter);
+  if (route == core_->gateways.end() || route->second.empty())
+    return;
+  auto untried = route->second;
+  std::erase_if(untried, [&](auto& gateway) {
+    return tried_gateways_.contains(gateway);
+  });
+  if (untried.empty()) {
+    tried_gateways_.clear();
+    untried = route->second;
+  }
+  // A round is one attempt, so that all addresses of a host name get a turn.
+  if (tried_gateways_.empty())
+    ++attempts_;
+  auto working =
+      std::ranges::find(untried, core_->working_gateways[route->first]);
+  gateway_ = working == untried.end() ? untried.front() : *working;
+  tried_gateways_.insert(gateway_);
+}
+
 void channel::dial() {
   if (now_ != phase::resting)
     return;
   now_ = phase::dialling;
-  ++attempts_;
+  if (behind_gateway_)
+    choose_gateway();
+  else
+    ++attempts_;
   auto& limits = core_->settings.limits;
   try_after_ = (link_clock() + limits.retry_min).count();
   box_.open();
-  set_alarm(limits.attempt_max);
-  auto parts = health::split_host_port(address_);
+  set_alarm(attempt_max());
+  if (behind_gateway_ && gateway_.empty())
+    return on_lost("no route through mesh gateways is known");
+  auto parts = health::split_host_port(behind_gateway_ ? gateway_ : address_);
   if (!parts)
     return on_lost(parts.failure().text);
   auto port = std::atoi(parts->port.c_str());
@@ -311,6 +344,11 @@ void channel::on_up() {
   now_ = phase::up;
   back_off_ = {};
   core_->told.erase(address_);
+  if (behind_gateway_) {
+    core_->working_gateways[behind_gateway_->datacenter] = gateway_;
+    tried_gateways_ = {gateway_}; // another one is next if this one is lost
+    gateway_failures_.clear();
+  }
   uv_timer_stop(&alarm_->timer);
   log::write(by_ == priority::control ? log::level::info : log::level::debug,
              "agent.link: Connected: address={} lane={}", address_,
@@ -340,9 +378,12 @@ void channel::on_lost(const std::string& why) {
 
 // Logs a new failure once as a warning, not for each attempt or lane.
 void channel::tell_failure(const char* event, const std::string& why) {
-  bool is_new = std::exchange(core_->told[address_], why) != why;
+  auto& logged =
+      behind_gateway_ ? gateway_failures_[gateway_] : core_->told[address_];
+  bool is_new = std::exchange(logged, why) != why;
   log::write(is_new ? log::level::warn : log::level::debug,
-             "agent.link: {}: address={} lane={} error=\"{}\"", event, address_,
+             "agent.link: {}: address={}{} lane={} error=\"{}\"", event,
+             address_, gateway_.empty() ? "" : " gateway=" + gateway_,
              by_ == priority::control ? "control" : "bulk", why);
 }
 

@@ -38,6 +38,8 @@ private:
   void refuse(const asked& by, caf::sec code, std::string why,
               caf::execution_unit* unit);
   void dial_soon();
+  span attempt_max() const;
+  void choose_gateway();
   void look_up(const std::string& host, int port);
   void on_addresses(const praetor::io::lookup_result& found);
   void connect(const sockaddr* where);
@@ -50,6 +52,7 @@ private:
 
   const std::shared_ptr<link_core> core_;
   const std::string address_;
+  const std::optional<gossip::gateway_address> behind_gateway_;
   const priority by_;
   const byte_gauge gauge_;
   outbox box_;
@@ -60,6 +63,9 @@ private:
   phase now_ = phase::resting;
   std::shared_ptr<connection> socket_;
   std::uint64_t attempts_ = 0;
+  std::string gateway_;                  // of the latest attempt
+  std::set<std::string> tried_gateways_; // in this round of attempts
+  std::map<std::string, std::string> gateway_failures_; // logged, by gateway
   span back_off_{};
   alarm* alarm_ = nullptr;
   praetor::io::name_lookup lookup_;

@@ -84,9 +84,11 @@ void connection::on_connected(int status) {
   if (closed_)
     return;
   auto& tls = core_->settings.tls;
-  auto begun = tls && tls->dials()
-                   ? begin_tls(tls->dial(by_ == priority::control))
-                   : praetor::status();
+  praetor::status begun;
+  if (auto server = gossip::parse_gateway_address(peer_))
+    begun = begin_tls(tls ? tls->dial_through_gateway(*server) : nullptr);
+  else if (tls && tls->dials())
+    begun = begin_tls(tls->dial(by_ == priority::control));
   if (status != 0) {
     close(uv_strerror(status));
   } else if (!begun) {
@@ -208,6 +210,10 @@ status connection::on_wire(std::string_view bytes) {
 status connection::check_peer() {
   auto& tls = *core_->settings.tls;
   auto kind = tls.kind_of(*secure_->raw());
+  if (kind != peer_kind::server && is_through_gateway(*secure_->raw()))
+    return fail(errc::denied,
+                "tls: the peer did not present a server certificate, which "
+                "connections through mesh gateways require");
   if (kind == peer_kind::stranger) {
     if (core_->strangers >= core_->settings.limits.strangers_max)
       return fail(errc::unavailable,

@@ -118,6 +118,8 @@ public:
   /// Whether a peer that has no server's certificate is refused that actor;
   /// one with a client agent's (true) is no server for certain.
   bool is_for_servers(caf::atom_value name, bool is_client) const {
+    if (std::ranges::count(settings.for_proven_servers, name) > 0)
+      return true;
     auto& those = settings.for_servers;
     return std::find(those.begin(), those.end(), name) != those.end() &&
            (is_client || (settings.tls && settings.tls->tells_servers()));
@@ -145,6 +147,9 @@ public:
   std::map<std::string, std::string> told; // failures that were logged, by
                                            // address
   link_counts counts;
+  gateway_routes gateways;
+  /// By datacenter: the gateway of the latest successful connection.
+  std::map<std::string, std::string> working_gateways;
 
   struct peer {
     std::shared_ptr<channel> to;

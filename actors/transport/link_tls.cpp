@@ -1,6 +1,7 @@
 #include "actors/transport/link_tls.hpp"
 
 #include "http/pki/agent_certificates.hpp"
+#include "protocol/model/query.hpp"
 
 #include <openssl/x509v3.h>
 
@@ -41,7 +42,21 @@ result<tls_context_ptr> make_client_context(const tls_identity& own,
   return made;
 }
 
+// A gateway opens the server port to other networks, so its connections need a
+// certificate even without verify_incoming.
+int verify_gateway_peers(SSL* connection, int*, void*) {
+  if (is_through_gateway(*connection))
+    SSL_set_verify(connection,
+                   SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+  return SSL_TLSEXT_ERR_OK;
+}
+
 } // namespace
+
+bool is_through_gateway(const SSL& connection) {
+  auto* name = SSL_get_servername(&connection, TLSEXT_NAMETYPE_host_name);
+  return name && model::fold(name).find(".server.") != std::string::npos;
+}
 
 link_tls::link_tls(std::string_view domain)
     : suffix_("." + std::string(domain.substr(0, domain.size() -
@@ -49,7 +64,8 @@ link_tls::link_tls(std::string_view domain)
 
 status link_tls::configure(const tls_identity& own, const tls_settings& how) {
   tls_context_ptr out, asking, in;
-  if (how.verify_outgoing || how.requests_certificate()) {
+  bool dials = how.verify_outgoing || how.requests_certificate();
+  if (dials || (!own.own.chain.empty() && !own.authorities.empty())) {
     auto made = make_client_context(own, how);
     if (!made)
       return made.failure();
@@ -69,14 +85,17 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
     if (!made)
       return made.failure();
     in = *std::move(made);
-    if (how.rpc.verify_incoming)
-      if (auto ok = demand_certificates(*in, own); !ok)
-        return ok;
+    if (auto ok = demand_certificates(*in, own); !ok)
+      return ok;
+    SSL_CTX_set_tlsext_servername_callback(in.get(), verify_gateway_peers);
+    if (!how.rpc.verify_incoming)
+      SSL_CTX_set_verify(in.get(), SSL_VERIFY_NONE, nullptr);
     if (how.rpc.verify_incoming && how.issues_certificates())
       SSL_CTX_set_verify(in.get(), SSL_VERIFY_PEER, nullptr); // or show none
   }
   std::lock_guard guard(mutex_);
   out_ = std::move(out);
+  dials_ = dials;
   asking_ = std::move(asking);
   in_ = std::move(in);
   demands_ = how.rpc.verify_incoming;
@@ -87,7 +106,7 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
 
 bool link_tls::dials() const {
   std::lock_guard guard(mutex_);
-  return out_ != nullptr;
+  return dials_;
 }
 
 bool link_tls::demands() const {
@@ -109,6 +128,20 @@ praetor::io::tls_ptr link_tls::dial(bool may_ask) const {
   std::lock_guard guard(mutex_);
   return make_end(may_ask && asking_ ? asking_.get() : out_.get(),
                   SSL_set_connect_state);
+}
+
+praetor::io::tls_ptr
+link_tls::dial_through_gateway(const gossip::gateway_address& server) const {
+  auto name = server_name_of(server, suffix_.substr(1));
+  auto certified = server.node == gossip::any_server
+                       ? name.substr(server.node.size() + 1)
+                       : name;
+  auto end = dial();
+  if (!end || SSL_set_tlsext_host_name(end.get(), name.c_str()) != 1 ||
+      SSL_set1_host(end.get(), certified.c_str()) != 1)
+    return nullptr;
+  SSL_set_verify(end.get(), SSL_VERIFY_PEER, nullptr);
+  return end;
 }
 
 praetor::io::tls_ptr link_tls::accept() const {

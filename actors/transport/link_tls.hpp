@@ -5,6 +5,7 @@
 // verify_server_hostname and auto_encrypt, with Consul's meaning.
 
 #include "actors/net/tls_context.hpp"
+#include "protocol/gossip/gateway_address.hpp"
 
 #include <cstdint>
 #include <mutex>
@@ -28,6 +29,9 @@ enum class peer_kind : std::uint8_t {
   service, // of the mesh, whose authority we trust: no node at all
   stranger // has presented none though we demand one: may only ask for one
 };
+
+/// Whether the connection has an SNI that mesh gateways route to a server.
+bool is_through_gateway(const SSL& connection);
 
 /// Any thread. Open connections keep their settings when `configure` is called
 /// again.
@@ -55,6 +59,9 @@ public:
   /// presents none where it may ask for one (true).
   praetor::io::tls_ptr dial(bool may_ask = false) const;
   praetor::io::tls_ptr accept() const;
+  /// Always presents the own certificate and verifies the server's name.
+  praetor::io::tls_ptr
+  dial_through_gateway(const gossip::gateway_address& server) const;
 
   /// What the peer of this connection is, once the handshake is done.
   peer_kind kind_of(const SSL& peer) const;
@@ -62,9 +69,10 @@ public:
 private:
   const std::string suffix_; // ".consul"
   mutable std::mutex mutex_;
-  tls_context_ptr out_;    // none: no TLS
+  tls_context_ptr out_;    // also without `dials_`, for mesh gateways
   tls_context_ptr asking_; // for who has no certificate yet; none: has one
   tls_context_ptr in_;     // none: no certificate to present
+  bool dials_ = false;
   bool demands_ = false;
   bool names_servers_ = false;
   bool trusts_mesh_ = false;

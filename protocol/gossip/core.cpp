@@ -2,6 +2,7 @@
 
 #include "protocol/base/duration.hpp"
 #include "protocol/gossip/codec.hpp"
+#include "protocol/gossip/gateway_address.hpp"
 
 #include <algorithm>
 
@@ -221,7 +222,7 @@ void core::gossip() {
   for (auto& name : pick(settings_.gossip_nodes, name_, is_heard_of)) {
     if (rumours_.empty() && event_rumours_.empty())
       break;
-    send(members_.at(name).at, new_packet());
+    send(route_to(own(), members_.at(name)), new_packet());
   }
   // Without other members there is nobody to send rumours to.
   if (ring_.empty())

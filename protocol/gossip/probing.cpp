@@ -5,6 +5,7 @@
 
 #include "protocol/gossip/codec.hpp"
 #include "protocol/gossip/core.hpp"
+#include "protocol/gossip/gateway_address.hpp"
 
 #include <algorithm>
 
@@ -102,7 +103,7 @@ void core::start_probe(const member& target) {
   // section 4.3).
   if (settings_.buddy && is_suspect(target.name))
     packet += encode(suspect{target.incarnation, target.name, name_, false});
-  send(target.at, std::move(packet));
+  send(route_to(own(), target), std::move(packet));
 }
 
 void core::probe_indirectly() {
@@ -115,13 +116,15 @@ void core::probe_indirectly() {
   auto at = known->second.at;
   for (auto& helper :
        pick(settings_.indirect_probes, one.target, may_probe_for_us)) {
-    send(members_.at(helper).at, ping_request{one.number, one.target, at});
+    send(route_to(own(), members_.at(helper)),
+         ping_request{one.number, one.target, at});
     ++one.asked;
   }
   if (open_.size() < exchanges_max)
-    one.by_stream = open(open_exchange::purpose::ping, at,
-                         encode_stream(ping{one.number, one.target}),
-                         std::max(one.until - now_, settings_.probe_timeout));
+    one.by_stream =
+        open(open_exchange::purpose::ping, route_to(own(), known->second),
+             encode_stream(ping{one.number, one.target}),
+             std::max(one.until - now_, settings_.probe_timeout));
 }
 
 void core::end_probe(bool answered) {
@@ -204,7 +207,10 @@ void core::on(const ping_request& heard, const endpoint& from) {
   begun.nack_at = now_ + settings_.probe_timeout;
   begun.until = begun.nack_at + settings_.probe_interval;
   relays_.insert_or_assign(number, std::move(begun));
-  send(heard.at, ping{number, heard.target});
+  auto target = members_.find(heard.target);
+  bool is_known = target != members_.end() && target->second.at == heard.at;
+  send(is_known ? route_to(own(), target->second) : heard.at,
+       ping{number, heard.target});
 }
 
 // -- answers ------------------------------------------------------------------

@@ -4,6 +4,7 @@
 
 #include "protocol/gossip/codec.hpp"
 #include "protocol/gossip/core.hpp"
+#include "protocol/gossip/gateway_address.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -83,7 +84,7 @@ void core::sync_next() {
   if (farewell_ != farewell::none || open_.size() >= exchanges_max)
     return;
   for (auto& name : pick(1, name_, is_reached))
-    open(open_exchange::purpose::sync, members_.at(name).at,
+    open(open_exchange::purpose::sync, route_to(own(), members_.at(name)),
          encode_stream(own_state(false)), settings_.stream_timeout);
 }
 
@@ -113,8 +114,8 @@ void core::reconnect() {
   auto* one = failed[chance_.below(failed.size())];
   report(note::level::info,
          "serf: attempting reconnect to " + one->name + " " + to_text(one->at));
-  open(open_exchange::purpose::sync, one->at, encode_stream(own_state(false)),
-       settings_.stream_timeout);
+  open(open_exchange::purpose::sync, route_to(own(), *one),
+       encode_stream(own_state(false)), settings_.stream_timeout);
 }
 
 // -- answers ------------------------------------------------------------------
