@@ -17,6 +17,7 @@ status proxy_service::open(const agent_config& config, http_service& https) {
   counts_ = std::make_shared<io::connection_counts>(
       config.limits.grpc_max_conns_per_client);
   datacenter_ = config.datacenter;
+  domain_ = config.domain;
   allows_by_default_ = !intentions_deny_by_default(config);
   checks_tokens_ = config.acl.enabled;
   if (auto ok = open_some(config, false); !ok)
@@ -64,6 +65,7 @@ void proxy_service::start(caf::actor_system& system,
                                std::make_shared<const proxy_feeds_parts>(
                                    proxy_feeds_parts{one.on, open_api}));
     made->agent = {datacenter_, address_, allows_by_default_};
+    made->agent.domain = domain_;
     made->board = board_;
     made->metrics = one.services->metrics();
     made->checks_tokens = checks_tokens_;

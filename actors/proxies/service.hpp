@@ -44,6 +44,7 @@ private:
   std::vector<std::unique_ptr<io::listener>> listeners_;
   std::vector<std::string> greetings_; // for the log, once they accept
   std::string datacenter_;
+  std::string domain_;
   std::string address_; // of this agent
   bool allows_by_default_ = true;
   bool checks_tokens_ = false;

@@ -7,6 +7,7 @@
 #include "http/xds/envoy/gateway.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/route.hpp"
+#include "http/xds/gateway/federation.hpp"
 #include "http/xds/gateway/public_listener.hpp"
 #include "http/xds/routes.hpp"
 #include "http/xds/stats.hpp"
@@ -173,6 +174,32 @@ message terminate(plan& to, const boost::json::value& link) {
   return chains;
 }
 
+// The filter chains to other datacenters, and to the servers if they are
+// exposed.
+message federation_chains(plan& to, const message& by_name) {
+  message chains;
+  auto forward = [&](const std::string& name, const instances& gateways,
+                     const std::string& statistics) {
+    auto wanted = gateway_cluster(to, name, gateways);
+    wanted.extra_fields = remote_keepalive(to);
+    add_cluster(to, wanted);
+    chains.merge(for_server_name(
+        "*." + name,
+        forward_connections(to, name,
+                            "mesh_gateway_remote.default." + statistics)));
+  };
+  auto targets = find_federation_targets(to);
+  for (auto& [datacenter, gateways] : targets.gateways)
+    forward(to.mesh.sni_of(datacenter), gateways, datacenter);
+  for (auto& [name, gateways] : targets.remote_servers)
+    forward(name, gateways, name);
+  for (auto& [name, servers] : targets.local_servers)
+    add_cluster(to, gateway_cluster(to, name, servers));
+  if (!targets.local_pattern.empty())
+    chains.merge(for_server_name(targets.local_pattern, by_name));
+  return chains;
+}
+
 // Whether the fault keeps the gateway from listening.
 bool closes(plan& to, const std::string& fault) {
   if (!fault.empty())
@@ -228,19 +255,7 @@ void plan_mesh_gateway(plan& to) {
                         "filters.network.sni_cluster.v3.SniCluster", message()))
           .merge(forward_connections(to, "", "mesh_gateway_local.default"));
   auto chains = for_server_name("*." + to.mesh.sni_of(here), by_name);
-  std::set<std::string> others; // the API sorts them by a distance that changes
-  for (auto& one : elements_of(to.mesh.json("/v1/catalog/datacenters")))
-    if (one.is_string() && one.get_string() != here)
-      others.emplace(one.get_string());
-  for (auto& there : others) {
-    auto name = to.mesh.sni_of(there);
-    auto wanted = gateway_cluster(to, name, to.mesh.gateways_of(there));
-    wanted.extra_fields = remote_keepalive(to);
-    add_cluster(to, wanted);
-    chains.merge(for_server_name(
-        "*." + name,
-        forward_connections(to, name, "mesh_gateway_remote.default." + there)));
-  }
+  chains.merge(federation_chains(to, by_name));
   listen_by_names(to, chains);
 }
 

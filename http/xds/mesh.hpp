@@ -26,6 +26,10 @@ struct agent_facts {
 
 using instances = std::vector<instance>;
 
+/// Reads an entry of a health query. `from_afar` selects its WAN address.
+instance read_instance(const boost::json::value& entry, bool only_passing,
+                       bool from_afar);
+
 /// Whether the instances affect nothing but the endpoints of their cluster.
 bool are_plain_endpoints(const instances& endpoints);
 

@@ -1,6 +1,6 @@
 // From the answers of the agent's HTTP API to what a proxy needs of them.
 
-#include "http/xds/proxy.hpp"
+#include "http/xds/mesh.hpp"
 #include "http/xds/read_json.hpp"
 
 #include <algorithm>
@@ -44,6 +44,8 @@ bool has_warning(const json::value& checks) {
   });
 }
 
+} // namespace
+
 instance read_instance(const json::value& entry, bool only_passing,
                        bool from_afar) {
   auto& node = member_of(entry, "Node");
@@ -78,8 +80,6 @@ instance read_instance(const json::value& entry, bool only_passing,
   out.weight = std::clamp<std::uint64_t>(weight, 1, 128);
   return out;
 }
-
-} // namespace
 
 result<authority> read_authority(std::string_view body) {
   auto given = parse_json(body);

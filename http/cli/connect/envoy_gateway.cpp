@@ -4,6 +4,7 @@
 #include "http/cli/connect/sidecars.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/health/wording.hpp"
+#include "protocol/model/mesh/federation_state.hpp"
 
 #include <boost/json.hpp>
 
@@ -161,6 +162,8 @@ result<std::string> settle_gateway(call& c, const client::client& api,
   auto name = how.service.empty() ? kind : how.service;
   json::object made = {
       {"Kind", kind}, {"Name", name}, {"ID", id.empty() ? name : id}};
+  if (how.exposes_servers)
+    made["Meta"].emplace_object()[model::wan_federation_meta] = "1";
   auto ok = add_addresses(c, how, made);
   if (ok)
     ok = register_proxy(api, made);

@@ -14,6 +14,7 @@ struct gateway_options {
   std::vector<std::string> bindings; // NAME=HOST:PORT
   std::string deregister_after;
   bool registers = false;
+  bool exposes_servers = false;
 
   void declare(flag_set& flags);
 };

@@ -93,9 +93,9 @@ void envoy_options::declare(flag_set& flags) {
   gateway.declare(flags);
   flags.boolean("mesh-gateway", is_mesh_gateway,
                 "Deprecated: use -gateway=mesh.");
-  flags.boolean("expose-servers", exposes_servers,
-                "Not supported: servers of different datacenters must "
-                "connect directly.");
+  flags.boolean("expose-servers", gateway.exposes_servers,
+                "Let this mesh gateway carry the traffic between the servers "
+                "of WAN-federated datacenters. Requires -register.");
   flags.text("envoy-version", version,
              "Envoy version to check for compatibility. Defaults to the "
              "output of envoy --version.");
@@ -112,6 +112,7 @@ void envoy_options::declare(flag_set& flags) {
 const char* envoy_options::problem() const {
   auto& gateway = this->gateway.kind;
   bool registers = this->gateway.registers;
+  bool exposes_servers = this->gateway.exposes_servers;
   if (is_mesh_gateway && !gateway.empty())
     return "The mesh-gateway flag is deprecated and cannot be used alongside "
            "the gateway flag";
@@ -132,9 +133,7 @@ const char* envoy_options::problem() const {
            "-gateway is required";
   if (registers && !is_gateway)
     return "Auto-Registration can only be used for gateways";
-  return exposes_servers ? "'-expose-servers' is not supported: federate "
-                           "datacenters with retry_join_wan instead"
-                         : listener_flags_problem(*this);
+  return listener_flags_problem(*this);
 }
 
 } // namespace praetor::http::cli

@@ -33,7 +33,6 @@ struct envoy_options {
   bool only_prints = false;
   bool without_config = false;
   bool is_mesh_gateway = false;
-  bool exposes_servers = false;
   bool logs_steps = false;
   bool omits_deprecated_tags = false;
 
