@@ -5,6 +5,7 @@
 #include "actors/config/loop_plan.hpp"
 
 #include "actors/config/draft.hpp"
+#include "actors/config/gateway_federation.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/config/runnable.hpp"
 #include "http/ca/config_keys.hpp"
@@ -338,18 +339,7 @@ status check_security(config_draft& draft) {
         "verify_incoming_rpc should be enabled. It is necessary to turn it "
         "off during a migration to TLS, but it should definitely be turned "
         "on afterwards.");
-  if (config.connect.enable_mesh_gateway_wan_federation &&
-      !config.connect.enabled)
-    return bad_input(
-        "'connect.enable_mesh_gateway_wan_federation=true' requires "
-        "'connect.enabled=true'");
-  if (!draft.primary_gateways.empty() && !config.server)
-    return bad_input("'primary_gateways' requires 'server = true'");
-  if (!draft.primary_gateways.empty() &&
-      config.primary_datacenter == config.datacenter)
-    return bad_input("'primary_gateways' should only be configured in a "
-                     "secondary datacenter");
-  return {};
+  return check_gateway_federation(config);
 }
 
 /// What would be refused later, whatever the setting says, is refused where it

@@ -49,7 +49,6 @@ struct config_draft {
   std::vector<std::string> prefix_filter;
   model::string_map tagged_addresses;
   std::vector<std::string> segments;
-  std::vector<std::string> primary_gateways;
   int cache_entry_fetch_max_burst = 2; // as Consul; no such cache here
   double cache_entry_fetch_rate = 1;   // the same
   std::set<const setting*> idle_keys;  // set, and nothing acts on them

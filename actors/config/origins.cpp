@@ -126,9 +126,10 @@ void setting_origins::note(const config_draft& draft,
 std::vector<explained_setting>
 setting_origins::explain(config_draft& finished) const {
   auto& join = finished.config.join;
-  for (auto* addresses : {&join.retry_join, &join.retry_join_wan,
-                          &join.start_join, &join.start_join_wan,
-                          &finished.config.tls.auto_config.server_addresses})
+  for (auto* addresses :
+       {&join.retry_join, &join.retry_join_wan, &join.primary_gateways,
+        &join.start_join, &join.start_join_wan,
+        &finished.config.tls.auto_config.server_addresses})
     *addresses = http::cloud::without_credentials(*addresses);
   finished.leave_on_terminate = finished.config.leave_on_terminate;
   finished.skip_leave_on_interrupt = finished.config.skip_leave_on_interrupt;

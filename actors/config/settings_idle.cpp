@@ -76,10 +76,6 @@ constexpr setting idle_table[] = {
          "there are no experimental features"),
     IDLE("log_sublevels", model::string_map(),
          "log_level applies to all subsystems"),
-    IDLE_MEMBER("primary_gateways", primary_gateways,
-                "use retry_join_wan to federate datacenters"),
-    IDLE("primary_gateways_interval", span{},
-         "use retry_join_wan to federate datacenters"),
     rows::idle_section("cloud", "HashiCorp Cloud Platform is not supported"),
     rows::idle_section("consul", built_in),
     rows::idle_section("peering", "cluster peering is not supported; use "
@@ -123,10 +119,6 @@ constexpr setting idle_table[] = {
          "an agent without cert_file always uses its auto_encrypt certificate"),
     IDLE("tls.https.verify_outgoing", false,
          "set tls.defaults.verify_outgoing instead"),
-    IDLE_MEMBER(
-        "connect.enable_mesh_gateway_wan_federation",
-        config.connect.enable_mesh_gateway_wan_federation,
-        "the servers of federated datacenters must reach one another directly"),
     IDLE("connect.test_ca_leaf_root_change_spread", std::string(), built_in),
 
     IDLE_MEMBER("cache.entry_fetch_rate", cache_entry_fetch_rate,

@@ -201,6 +201,13 @@ constexpr setting node_table[] = {
           "100ms and doubles."),
     FIXED("retry_interval_wan", config.join.retry_interval_wan,
           "Maximum delay between retry_join_wan attempts."),
+    FIXED("primary_gateways", config.join.primary_gateways,
+          "Addresses of the primary datacenter's mesh gateways, which a "
+          "secondary's servers use when no other gateway works. The default "
+          "port is 8443. Accepts cloud auto-join entries."),
+    FIXED("primary_gateways_interval", config.join.primary_gateways_interval,
+          "Time between cloud auto-join lookups for primary_gateways, from 1s "
+          "to 24h."),
     FIXED("retry_max", config.join.retry_max,
           "Number of times to retry retry_join before the agent exits. 0 means "
           "no limit."),

@@ -100,6 +100,10 @@ constexpr setting security_table[] = {
           "\"deny\". Defaults to acl.default_policy."),
     FIXED("connect.enabled", config.connect.enabled,
           "Enables the service mesh and its CA."),
+    FIXED("connect.enable_mesh_gateway_wan_federation",
+          config.connect.enable_mesh_gateway_wan_federation,
+          "Sends this server's WAN gossip and requests to other datacenters "
+          "through mesh gateways. Requires TLS."),
     FIXED("connect.ca_provider", config.connect.ca_provider,
           "Initial CA provider of the service mesh: \"consul\" (built-in) or "
           "\"vault\"."),

@@ -9,6 +9,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "http/options.hpp"
 #include "protocol/gossip/coordinate.hpp"
+#include "protocol/gossip/gateway_address.hpp"
 
 #include <algorithm>
 
@@ -37,7 +38,10 @@ void tell_ways(datacenter_router_ptr self) {
                 datacenters_max, dc);
       continue;
     }
-    found[dc].servers.push_back(record_of(one));
+    auto& server = found[dc].servers.emplace_back(record_of(one));
+    if (state.uses_gateways)
+      if (auto address = gateway_address_of(one, state.datacenter))
+        server.address = to_text(*address);
   }
   for (auto& [dc, now] : found) {
     auto& way = state.ways[dc];

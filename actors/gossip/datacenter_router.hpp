@@ -15,10 +15,11 @@ inline constexpr std::size_t datacenters_max = 256;
 
 struct datacenter_router_parts {
   datacenter_router_parts() = default;
-  std::string datacenter;  // ours
-  gossip_prober_actor wan; // the pool of all datacenters' servers
-  gossip_prober_actor lan; // our own pool, whose servers join the WAN
-  pool_join wanted;        // WAN addresses to join
+  std::string datacenter;     // ours
+  gossip_prober_actor wan;    // the pool of all datacenters' servers
+  gossip_prober_actor lan;    // our own pool, whose servers join the WAN
+  pool_join wanted;           // WAN addresses to join
+  bool uses_gateways = false; // for the servers that do so too
   /// Servers of other datacenters that were known before the restart.
   std::vector<std::string> remembered;
   std::shared_ptr<shared_state> readers; // where the datacenters' names are

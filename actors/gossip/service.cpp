@@ -5,6 +5,8 @@
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/gossip/federation/gateway_locator.hpp"
+#include "actors/gossip/federation/tunnel.hpp"
 #include "actors/gossip/keyring_file.hpp"
 #include "actors/gossip/token_mode_file.hpp"
 #include "actors/serving/rpc/server_client.hpp"
@@ -200,6 +202,8 @@ gossip::tag_map make_tags(const agent_config& config, const std::string& id) {
     tags["grpc_tls_port"] = std::to_string(config.ports.grpc_tls);
   if (config.ports.serf_wan > 0)
     tags["wan_join_port"] = std::to_string(config.ports.serf_wan);
+  if (config.connect.enable_mesh_gateway_wan_federation)
+    tags[gossip::gateway_federation_tag] = "1";
   if (config.bootstrap)
     tags["bootstrap"] = "1";
   if (config.bootstrap_expect > 0)
@@ -289,11 +293,22 @@ void gossip_service::spawn_router(caf::actor_system& system, io::loop& on,
                                   const agent_config& config,
                                   const server& core, io::carrier* carrier) {
   made_wan_->metrics = {core.readers->metrics.get(), &on};
+  bool uses_gateways = config.connect.enable_mesh_gateway_wan_federation;
+  if (uses_gateways)
+    made_wan_->port = spawn_gossip_tunnel(system, on, *carrier,
+                                          {config.datacenter, config.node_name},
+                                          std::move(made_wan_->port));
   wan = io::spawn_main(system, &on, gossip_prober, std::move(made_wan_));
+  if (uses_gateways)
+    spawn_gateway_locator(system, {config.datacenter, config.primary_datacenter,
+                                   config.join.primary_gateways,
+                                   config.join.primary_gateways_interval, wan,
+                                   core.cluster, core.readers, carrier, &on});
   auto parts = std::make_shared<datacenter_router_parts>();
   parts->datacenter = config.datacenter;
   parts->wan = wan;
   parts->lan = lan;
+  parts->uses_gateways = uses_gateways;
   auto& join = config.join;
   parts->wanted.at_start =
       join_addresses(join.start_join_wan, default_wan_port);
@@ -303,7 +318,7 @@ void gossip_service::spawn_router(caf::actor_system& system, io::loop& on,
   parts->wanted.failures_max = join.retry_max_wan;
   parts->wanted.give_up = on_failure;
   // The servers of our own datacenter are joined by way of the LAN.
-  if (wan_file_)
+  if (wan_file_ && !uses_gateways)
     for (auto& one : recall(*wan_file_, config))
       if (!one.name.ends_with("." + config.datacenter))
         parts->remembered.push_back(host_and_port(one.host, one.port));

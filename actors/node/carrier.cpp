@@ -3,6 +3,8 @@
 #include "actors/base/random.hpp"
 #include "actors/certificates/signer.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/gossip/federation/gateway_locator.hpp"
+#include "actors/gossip/federation/tunnel.hpp"
 #include "actors/leader/acl_copier.hpp"
 #include "actors/messages/auto_config_interfaces.hpp"
 #include "actors/raft/bootstrapper.hpp"
@@ -98,6 +100,7 @@ make_carrier(caf::actor_system& system, io::loop& on,
   chosen.on_accept = std::move(on_accept);
   chosen.for_servers = {raft_name, sessions_name, bootstrapper_name,
                         acl_copier_name};
+  chosen.for_proven_servers = {gossip_tunnel_name, gateway_locator_name};
   chosen.for_strangers = {auto_config_server_name};
   // With auto_config alone, the signer only renews certificates.
   if (config.tls.auto_encrypt_allow_tls)

@@ -133,7 +133,8 @@ constexpr agent_flag agent_flag_table[] = {
     {"pid-file", value_type::string, "pid_file",
      "File to write the process ID to."},
     {"primary-gateway", value_type::list, "primary_gateways",
-     "Has no effect: use -retry-join-wan to federate datacenters."},
+     "Address of a mesh gateway in the primary datacenter, for WAN federation "
+     "through mesh gateways. Repeatable."},
     {"protocol", value_type::integer, "protocol",
      "Has no effect: there is only one gossip protocol version."},
     {"raft-protocol", value_type::integer, "raft_protocol",

@@ -111,8 +111,9 @@ void add_identity(settings& fields, const agent_info& info) {
 void add_joining(settings& fields, const agent_config& config) {
   auto& join = config.join;
   fields.set("LeaveOnTerm", config.leave_on_terminate)
-      .set("PrimaryGateways", raw_json{"[]"})
-      .set("PrimaryGatewaysInterval", span{}) // unsupported
+      .set("PrimaryGateways",
+           http::cloud::without_credentials(join.primary_gateways))
+      .set("PrimaryGatewaysInterval", join.primary_gateways_interval)
       .set("ReconnectTimeoutLAN", config.reconnect_timeout)
       .set("ReconnectTimeoutWAN", config.reconnect_timeout_wan)
       .set("RejoinAfterLeave", join.rejoin_after_leave)

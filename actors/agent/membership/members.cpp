@@ -98,6 +98,10 @@ void join_gossip_pool(caf::scheduled_actor* self, const agent_context& context,
   if (wan && !config.server)
     return respond(
         http::error_reply(500, "Must be a server to join WAN cluster"));
+  if (wan && config.connect.enable_mesh_gateway_wan_federation)
+    return respond(
+        http::error_reply(500, "WAN join is disabled when wan federation via "
+                               "mesh gateways is enabled"));
   auto port =
       ":" + std::to_string(wan ? config.ports.serf_wan : config.ports.serf_lan);
   auto address = call.request.address;

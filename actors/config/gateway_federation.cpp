@@ -1,0 +1,71 @@
+#include "actors/config/gateway_federation.hpp"
+
+#include "http/cloud/discover.hpp"
+
+namespace praetor::actors {
+namespace {
+
+const char* gateway_federation_obstacle(const agent_config& config) {
+  const auto& tls = config.tls.rpc;
+  if (!config.server)
+    return "requires 'server = true'";
+  if (config.node_name.find('/') != std::string::npos)
+    return "requires that 'node_name' not contain '/' characters";
+  if (!config.join.retry_join_wan.empty() ||
+      !config.join.start_join_wan.empty())
+    return "is incompatible with 'retry_join_wan' and 'start_join_wan'";
+  if (config.ports.serf_wan <= 0)
+    return "requires 'ports.serf_wan'";
+  if (config.node_transport == "basp")
+    return "requires 'node_transport = \"link\"'";
+  if (tls.cert_file.empty() || tls.key_file.empty() ||
+      (tls.ca_file.empty() && tls.ca_path.empty()))
+    return "requires TLS for internal RPC: set 'ca_file', 'cert_file' and "
+           "'key_file'";
+  return nullptr;
+}
+
+void drop_invalid_gateways(agent_config& config) {
+  std::erase_if(config.join.primary_gateways, [&](const std::string& entry) {
+    auto valid = http::cloud::is_auto_join(entry)
+                     ? http::cloud::check_auto_join(entry)
+                     : status();
+    if (!valid)
+      config.warnings.push_back("ignoring an entry of 'primary_gateways': " +
+                                valid.failure().text);
+    return !valid;
+  });
+}
+
+} // namespace
+
+status check_gateway_federation(agent_config& config) {
+  const std::string setting =
+      "'connect.enable_mesh_gateway_wan_federation=true'";
+  auto& is_enabled = config.connect.enable_mesh_gateway_wan_federation;
+  const bool has_gateways = !config.join.primary_gateways.empty();
+  const bool is_primary = config.primary_datacenter == config.datacenter;
+  if (is_enabled && !config.connect.enabled)
+    return bad_input(setting + " requires 'connect.enabled=true'");
+  if (has_gateways && !config.server)
+    return bad_input("'primary_gateways' requires 'server = true'");
+  if (has_gateways && is_primary)
+    return bad_input("'primary_gateways' should only be configured in a "
+                     "secondary datacenter");
+  if (!is_enabled) {
+    if (has_gateways)
+      config.warnings.push_back(
+          "'primary_gateways' has no effect: it requires " + setting);
+  } else if (const auto* obstacle = gateway_federation_obstacle(config)) {
+    is_enabled = false;
+    config.warnings.push_back(setting + " has no effect: it " + obstacle);
+  } else if (!is_primary && !has_gateways) {
+    config.warnings.emplace_back(
+        "'primary_gateways' is empty: a new secondary datacenter cannot reach "
+        "the primary without it");
+  }
+  drop_invalid_gateways(config);
+  return {};
+}
+
+} // namespace praetor::actors
