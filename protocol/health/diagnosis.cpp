@@ -384,6 +384,7 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   judge_blocked_members(facts, out);
   judge_agent_tokens(facts.members, out);
   judge_dns(facts.dns, out);
+  judge_federation(facts.federation, out);
   judge_releases(facts, out);
   judge_proxies(facts.failing_proxies, out);
   if (facts.has_leader)

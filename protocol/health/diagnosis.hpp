@@ -3,6 +3,8 @@
 // Tells what is wrong with a cluster and what to do about it, from facts that
 // its agents state. `praetor doctor` gathers the facts and prints the findings.
 
+#include "protocol/health/federation_diagnosis.hpp"
+
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -85,6 +87,7 @@ struct cluster_facts {
   std::vector<member_facts> members;
   backup_facts backups;
   dns_facts dns;
+  federation_facts federation;
   std::vector<proxy_facts> failing_proxies;
   std::optional<std::int64_t> mesh_root_seconds; // until the active root ends
   /// Until features are used that older releases cannot read; absent: they are.

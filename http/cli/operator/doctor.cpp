@@ -4,6 +4,7 @@
 #include "http/cli/operator/doctor.hpp"
 
 #include "http/cli/commands.hpp"
+#include "http/cli/operator/doctor_federation.hpp"
 #include "http/cli/operator/features.hpp"
 #include "http/cli/text.hpp"
 #include "http/options.hpp"
@@ -223,6 +224,10 @@ void add_leader_facts(const api_reader& api, const json::value& members,
   facts.backups = backups_from(backups);
   facts.backups.are_made |= !backups.is_object(); // nothing is known
   add_proxies(api, facts);
+  facts.federation = gather_federation(api, members, [&] {
+    return read(api, "federation states", "/v1/internal/federation-states",
+                facts);
+  });
   // Without a service mesh there is an error instead.
   if (auto got = fetch_path(api, "/v1/connect/ca/roots"))
     if (auto end = mesh_root_end(*got))
@@ -308,7 +313,12 @@ int doctor(call& c) {
     return api.exit_code();
   auto gathered = gather([&](const std::string& path) {
     client::request request;
-    request.path = path;
+    constexpr std::string_view datacenter_query = "?dc=";
+    auto query = path.find(datacenter_query);
+    request.path = path.substr(0, query);
+    if (query != path.npos)
+      request.query.emplace_back("dc",
+                                 path.substr(query + datacenter_query.size()));
     return api->call(request);
   });
   if (!gathered) {

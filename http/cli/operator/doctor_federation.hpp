@@ -1,0 +1,16 @@
+#pragma once
+
+#include "http/cli/operator/doctor.hpp"
+#include "protocol/health/federation_diagnosis.hpp"
+
+#include <boost/json/value.hpp>
+
+namespace praetor::http::cli {
+
+/// Sends no request unless a server among the LAN `members` federates through
+/// mesh gateways. `read_states` returns the federation states, or null.
+health::federation_facts
+gather_federation(const api_reader& api, const boost::json::value& members,
+                  const std::function<boost::json::value()>& read_states);
+
+} // namespace praetor::http::cli
