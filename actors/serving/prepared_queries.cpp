@@ -2,7 +2,32 @@
 
 #include "storage/state/query_run.hpp"
 
+#include <algorithm>
+
 namespace praetor::actors {
+namespace {
+
+bool is_peer_target(const model::query_target& target) {
+  return !target.peer.empty();
+}
+
+// `found` is the result of the local catalog and of all peer targets.
+void merge_failover(model::query_found& found, const failover_answer& remote) {
+  if (!remote.entries.empty()) {
+    auto& targets = found.query.wanted.failover.targets;
+    auto winner =
+        std::ranges::find(targets, model::query_target{"", remote.datacenter});
+    found.failovers = static_cast<int>(
+        std::count_if(targets.begin(), winner, is_peer_target));
+    found.entries = remote.entries;
+    found.peer.clear();
+  }
+  found.failovers += remote.failovers;
+  if (!remote.datacenter.empty())
+    found.datacenter = remote.datacenter;
+}
+
+} // namespace
 
 result<model::query_found> execute(const query_asker& by,
                                    model::prepared_query query,
@@ -25,14 +50,14 @@ void fail_over(caf::scheduled_actor* self, const datacenters_actor& to,
                std::function<void(const model::query_found&)> done,
                on_failure failed) {
   failover_question question{found.query, asked.connect, asked.limit};
+  // Another datacenter has its own peers, perhaps with the same names.
+  question.query.wanted.peer.clear();
+  std::erase_if(question.query.wanted.failover.targets, is_peer_target);
   auto so_far = std::make_shared<model::query_found>(std::move(found));
   request(self, to, at::execute::value, std::move(question))
       .then(
           [so_far, done = std::move(done)](const failover_answer& given) {
-            so_far->entries = given.entries;
-            so_far->failovers = given.failovers;
-            if (!given.datacenter.empty())
-              so_far->datacenter = given.datacenter;
+            merge_failover(*so_far, given);
             done(*so_far);
           },
           std::move(failed));

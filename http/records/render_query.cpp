@@ -51,7 +51,9 @@ rendered_ptr render(const query_action& asked,
   json.begin_object();
   json.field("TTL", found.query.dns_ttl);
   json.end_object();
-  json.field("Datacenter", found.datacenter);
+  json.field("Datacenter", found.peer.empty() ? found.datacenter : "");
+  if (!found.peer.empty())
+    json.field("PeerName", found.peer);
   json.field("Failovers", found.failovers);
   write_source(json, asked);
   json.end_object();

@@ -110,7 +110,7 @@ action update_query(const call& c) {
   }
   if (auto refused = bad_query_id(c))
     return *refused;
-  if (auto ok = model::check_targets(command.query.wanted.failover); !ok)
+  if (auto ok = model::check_targets(command.query.wanted); !ok)
     return invalid_query(ok.failure());
   command.query.id = c.rest;
   command.query.session = canonical_id(command.query.session);
@@ -140,7 +140,7 @@ action create_query(const call& c) {
     return refuse(500, "ID must be empty when creating a new prepared query");
   if (auto ok = model::check_query(*given); !ok)
     return invalid_query(ok.failure());
-  if (auto ok = model::check_targets(given->wanted.failover); !ok)
+  if (auto ok = model::check_targets(given->wanted); !ok)
     return invalid_query(ok.failure());
   given->id = c.node.make_id();
   given->session = canonical_id(given->session);

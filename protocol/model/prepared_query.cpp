@@ -4,6 +4,7 @@
 #include "protocol/model/interpolation.hpp"
 #include "protocol/model/metadata.hpp"
 #include "protocol/model/pattern_budget.hpp"
+#include "protocol/model/peering/peering.hpp"
 
 #include <functional>
 #include <span>
@@ -118,7 +119,16 @@ status check_query(const prepared_query& query) {
   return {};
 }
 
-status check_targets(const query_failover& failover) {
+status check_targets(const service_query& wanted) {
+  if (wanted.service.find(target_separator) != std::string::npos)
+    return refuse("Service cannot contain control characters");
+  if (!wanted.peer.empty()) {
+    if (wanted.service.empty())
+      return refuse("Must provide a Service name to query");
+    if (auto ok = check_peer_name(wanted.peer); !ok)
+      return refuse("Bad Peer: " + ok.failure().text);
+  }
+  auto& failover = wanted.failover;
   if (!failover.targets.empty() &&
       (failover.nearest_n != 0 ||
        (failover.datacenters && !failover.datacenters->empty())))
@@ -161,6 +171,21 @@ void unpack_targets(query_failover& failover) {
       failover.targets.push_back({"", name});
   }
   names.reset();
+}
+
+std::string pack_service_peer(const service_query& wanted) {
+  return wanted.peer.empty() ? wanted.service
+                             : wanted.service + target_separator + wanted.peer;
+}
+
+void unpack_service_peer(service_query& wanted) {
+  PRAETOR_ASSERT(wanted.peer.empty());
+  auto end = wanted.service.find(target_separator);
+  if (end == 0 || end == std::string::npos ||
+      !check_peer_name(wanted.service.substr(end + 1)))
+    return;
+  wanted.peer = wanted.service.substr(end + 1);
+  wanted.service.resize(end);
 }
 
 result<prepared_query> render(const prepared_query& query,

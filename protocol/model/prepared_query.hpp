@@ -46,6 +46,7 @@ struct service_query {
   std::optional<string_map> node_meta;
   std::optional<string_map> service_meta;
   bool connect = false;
+  std::string peer = {}; // from which the service is imported
   friend bool operator==(const service_query&, const service_query&) = default;
 };
 
@@ -74,14 +75,19 @@ inline bool is_template(const prepared_query& query) {
 /// Validates a query. Errors are worded as in Consul.
 status check_query(const prepared_query& query);
 
-/// Validates `Failover.Targets` before the query enters the log.
-status check_targets(const query_failover& failover);
+/// Validates `Peer` and `Failover.Targets` before the query enters the log.
+status check_targets(const service_query& wanted);
 
 /// The log and snapshots store the targets in the list of datacenters, after a
 /// marker. Earlier releases skip the marker and the peers as unknown
 /// datacenters, so they store the same bytes and fail over in the same order.
 query_failover pack_targets(query_failover failover);
 void unpack_targets(query_failover& failover);
+
+/// The log and snapshots store `Peer` as a suffix of the service name, for
+/// which earlier releases find no instances.
+std::string pack_service_peer(const service_query& wanted);
+void unpack_service_peer(service_query& wanted);
 
 /// The query that a template stands for under one name.
 result<prepared_query> render(const prepared_query& query,
@@ -109,13 +115,15 @@ struct query_found {
   prepared_query query; // rendered
   std::vector<service_entry> entries;
   std::string datacenter; // of the instances; empty: this one
-  int failovers = 0;      // other datacenters that were asked
+  int failovers = 0;      // other datacenters and peers that were asked
+  std::string peer = {};  // of the instances; overrides the datacenter
 };
 
 /// Whether to ask other datacenters, because there are no instances here.
+/// Instances of a failover peer yield to the datacenters listed before it.
 inline bool needs_failover(const query_found& found) {
   auto& wanted = found.query.wanted.failover;
-  return found.entries.empty() &&
+  return (found.entries.empty() || found.failovers > 0) &&
          (wanted.nearest_n > 0 || !wanted.targets.empty() ||
           (wanted.datacenters && !wanted.datacenters->empty()));
 }

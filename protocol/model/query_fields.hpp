@@ -41,8 +41,17 @@ void describe(V& v, T& x) {
 template <class V, is_a<service_query> T>
 void describe(V& v, T& x) {
   auto& [service, failover, only_passing, ignored, near, tags, node_meta,
-         service_meta, connect] = x;
-  v.field("Service", service, blank::shown);
+         service_meta, connect, peer] = x;
+  if constexpr (std::is_same_v<V, archive::plain<archive::reader>>) {
+    v.value(service);
+    unpack_service_peer(x);
+  } else if constexpr (requires { V::is_in_log_order; }) {
+    const auto packed = pack_service_peer(x);
+    v.value(packed);
+  } else {
+    v.field("Service", service, blank::shown);
+    v.field("Peer", peer, blank::left_out);
+  }
   v.field("Failover", failover, blank::shown);
   v.field("OnlyPassing", only_passing, blank::shown);
   v.field("IgnoreCheckIDs", ignored, blank::shown);

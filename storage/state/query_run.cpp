@@ -1,6 +1,7 @@
 #include "storage/state/query_run.hpp"
 
 #include "storage/state/distance_sort.hpp"
+#include "storage/state/peering/table.hpp"
 
 #include <algorithm>
 
@@ -84,6 +85,41 @@ void put_in_front(std::vector<model::service_entry>& entries,
     }
 }
 
+model::entry_list matching_instances(const state& from, const std::string& peer,
+                                     const model::service_query& wanted,
+                                     const model::query_run& asked,
+                                     prng& chance,
+                                     const model::authorizer* who) {
+  const auto& catalog = catalog_of(from, peer);
+  model::entry_list entries;
+  auto instances = wanted.connect || asked.connect
+                       ? catalog.connect_instances(wanted.service)
+                       : catalog.instances(wanted.service);
+  for (auto& one : instances) {
+    if (!fits_tags(*one, wanted.tags) ||
+        !has_all(one->meta, wanted.service_meta))
+      continue;
+    auto entry = catalog.entry_of(one);
+    if (has_all(entry.node->meta, wanted.node_meta) &&
+        is_healthy(entry, wanted))
+      entries.push_back(std::move(entry));
+  }
+  PRAETOR_ASSERT(entries.size() <= instances.size());
+  if (who)
+    permitted(*who, entries);
+  shuffle(entries, chance);
+  // Imported nodes have no coordinates, and may have the names of local nodes.
+  if (auto node = near_node(from, asked, wanted);
+      !node.empty() && peer.empty()) {
+    sort_by_distance(from.catalog, node, entries,
+                     [](auto& one) { return one.node->name; });
+    put_in_front(entries, node);
+  }
+  if (asked.limit > 0 && entries.size() > static_cast<std::size_t>(asked.limit))
+    entries.resize(static_cast<std::size_t>(asked.limit));
+  return entries;
+}
+
 } // namespace
 
 result<model::prepared_query> explain(const state& from,
@@ -109,30 +145,23 @@ model::query_found run_definition(const state& from,
   model::query_found found;
   found.query = std::move(definition);
   auto& wanted = found.query.wanted;
-  auto instances = wanted.connect || asked.connect
-                       ? from.catalog.connect_instances(wanted.service)
-                       : from.catalog.instances(wanted.service);
-  for (auto& one : instances) {
-    if (!fits_tags(*one, wanted.tags) ||
-        !has_all(one->meta, wanted.service_meta))
+  auto search = [&](const std::string& peer) {
+    found.peer = peer;
+    found.entries = matching_instances(from, peer, wanted, asked, chance, who);
+    return !found.entries.empty();
+  };
+  if (search(wanted.peer))
+    return found;
+  // Imports are local, so peers are tried at once. The caller then asks the
+  // datacenters that remain in the list.
+  auto& targets = wanted.failover.targets;
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    if (targets[i].peer.empty())
       continue;
-    auto entry = from.catalog.entry_of(one);
-    if (has_all(entry.node->meta, wanted.node_meta) &&
-        is_healthy(entry, wanted))
-      found.entries.push_back(std::move(entry));
+    ++found.failovers;
+    if (search(targets[i].peer))
+      targets.resize(i);
   }
-  PRAETOR_ASSERT(found.entries.size() <= instances.size());
-  if (who)
-    permitted(*who, found.entries);
-  shuffle(found.entries, chance);
-  if (auto node = near_node(from, asked, wanted); !node.empty()) {
-    sort_by_distance(from.catalog, node, found.entries,
-                     [](auto& one) { return one.node->name; });
-    put_in_front(found.entries, node);
-  }
-  if (asked.limit > 0 &&
-      found.entries.size() > static_cast<std::size_t>(asked.limit))
-    found.entries.resize(static_cast<std::size_t>(asked.limit));
   return found;
 }
 
