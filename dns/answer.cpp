@@ -57,6 +57,21 @@ std::string catalogue_view::virtual_ip(std::string_view) const {
   return {};
 }
 
+std::shared_ptr<const model::node>
+catalogue_view::imported_node(std::string_view, std::string_view) const {
+  return nullptr;
+}
+
+std::shared_ptr<const service_entries>
+catalogue_view::imported_service(std::string_view, std::string_view) const {
+  return nullptr;
+}
+
+std::string catalogue_view::imported_virtual_ip(std::string_view,
+                                                std::string_view) const {
+  return {};
+}
+
 bool catalogue_view::has_datacenter(std::string_view) const {
   return false;
 }

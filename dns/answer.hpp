@@ -75,6 +75,13 @@ public:
   ingress(std::string_view name) const;
   /// The virtual IP of the service; empty if it has none.
   virtual std::string virtual_ip(std::string_view name) const;
+  // Lookups among the records that were imported from a peer.
+  virtual std::shared_ptr<const model::node>
+  imported_node(std::string_view peer, std::string_view name) const;
+  virtual std::shared_ptr<const service_entries>
+  imported_service(std::string_view peer, std::string_view name) const;
+  virtual std::string imported_virtual_ip(std::string_view peer,
+                                          std::string_view name) const;
   /// `ip` is as format_address() writes it.
   virtual std::vector<std::shared_ptr<const model::node>>
   nodes_at(std::string_view ip) const = 0;
@@ -96,6 +103,7 @@ struct prepared_result {
   std::string service;    // for the TTL when the query has none
   std::string datacenter; // where the entries are
   std::optional<span> ttl;
+  std::string peer = {}; // of imported entries
 };
 
 /// What the caller fetched for an earlier outcome.

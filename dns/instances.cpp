@@ -192,6 +192,15 @@ std::size_t reserved(const instance_set& set, const room& limit) {
   return std::min({set.entries.size(), limit.answers, usual_max}) + 1;
 }
 
+std::optional<span_ref> keep_node_name(reply& into, const model::node& node,
+                                       const origin& from,
+                                       std::string_view domain) {
+  if (from.peer.empty())
+    return keep_our_name(into, node.name, "node", from.datacenter, domain);
+  return keep_our_name(into, node.name, "node",
+                       std::string(from.peer) + ".peer", domain);
+}
+
 } // namespace
 
 bool responder::add_instances(const instance_set& set, const pursuit& asking,
@@ -302,8 +311,7 @@ bool responder::add_service(const model::service_entry& entry, int port,
   bool tells_meta = rules_.node_meta_txt && meta && !meta->empty();
   std::optional<span_ref> home;
   if (at.is_node || tells_meta)
-    home = keep_our_name(reply_, entry.node->name, "node", set.from.datacenter,
-                         domain_);
+    home = keep_node_name(reply_, *entry.node, set.from, domain_);
   std::optional<span_ref> target;
   if (at.ip && at.is_node)
     target = home;

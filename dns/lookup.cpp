@@ -92,7 +92,9 @@ void responder::look_up_service(const asked& what, const pursuit& asking,
   if (!view)
     return;
   std::shared_ptr<const service_entries> entries;
-  if (what.what == asked::kind::service)
+  if (!what.peer.empty())
+    entries = view->imported_service(what.peer, what.name);
+  else if (what.what == asked::kind::service)
     entries = view->service(what.name);
   else if (what.what == asked::kind::connect)
     entries = view->connect(what.name);
@@ -103,6 +105,8 @@ void responder::look_up_service(const asked& what, const pursuit& asking,
     return;
   }
   instance_set set{*entries, what.tag, origin_of(what.datacenter)};
+  if (!what.peer.empty())
+    set.from = {.peer = what.peer};
   set.ttl = ttl_of_service(rules_, what.name);
   set.port_name = what.port_name;
   if (!add_instances(set, asking, out))
@@ -117,7 +121,8 @@ void responder::look_up_node(const asked& what, const pursuit& asking,
   auto* view = catalogue_of(what.datacenter, out);
   if (!view)
     return;
-  auto node = view->node(what.name);
+  auto node = what.peer.empty() ? view->node(what.name)
+                                : view->imported_node(what.peer, what.name);
   if (!node) {
     unknown_name(out);
     return;
@@ -175,6 +180,8 @@ void responder::look_up_prepared(const asked& what, const pursuit& asking,
     return;
   }
   instance_set set{*result.entries, {}, origin_of(result.datacenter)};
+  if (!result.peer.empty())
+    set.from = {.peer = result.peer};
   set.ttl = result.ttl ? ttl_seconds(*result.ttl)
                        : ttl_of_service(rules_, result.service);
   set.is_ready = true;
@@ -183,17 +190,21 @@ void responder::look_up_prepared(const asked& what, const pursuit& asking,
     unknown_name(out);
 }
 
-// The virtual IPs of another datacenter would select the wrong service here.
+// The virtual IPs of another datacenter would select the wrong service here,
+// so NAME.virtual.OTHER names a peer.
 void responder::look_up_virtual_ip(const asked& what, const pursuit& asking,
                                    part& out) {
-  if (!what.port_name.empty() ||
-      (!what.datacenter.empty() &&
-       !equal_ignoring_case(what.datacenter, rules_.datacenter)))
+  bool is_remote = !what.datacenter.empty() &&
+                   !equal_ignoring_case(what.datacenter, rules_.datacenter);
+  if (!what.port_name.empty() || (is_remote && !what.is_ambiguous))
     return unknown_name(out);
+  const auto& peer = is_remote ? what.datacenter : what.peer;
   auto* view = catalogue_of({}, out);
   if (!view)
     return;
-  if (auto address = parse_address(view->virtual_ip(what.name)))
+  if (auto address = parse_address(
+          peer.empty() ? view->virtual_ip(what.name)
+                       : view->imported_virtual_ip(peer, what.name)))
     add_single_address(*address, asking, out);
   else
     unknown_name(out);

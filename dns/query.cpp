@@ -96,25 +96,32 @@ void fill_service(asked& out, const label_list& labels, std::size_t count) {
   out.tag = labels.text(0, count - 1);
 }
 
-/// Reads labels [from, to): a datacenter alone, or pairs such as "dc2.dc" and
-/// "admin.port". "NAME.peer" matches nothing, as nothing is imported from
-/// peers.
+/// Reads labels [from, to): a datacenter alone, or pairs such as "dc2.dc",
+/// "east.peer" and "admin.port".
 bool read_qualifiers(asked& out, const label_list& labels, std::size_t from,
                      std::size_t to) {
   if (to - from == 1) {
     out.datacenter = labels.text(from, to);
+    out.is_ambiguous = true;
     return true;
   }
   for (; from + 1 < to; from += 2) {
     auto keyword = labels.label(from + 1);
     if (keyword == "dc")
       out.datacenter = labels.text(from, from + 1);
+    else if (keyword == "peer")
+      out.peer = labels.text(from, from + 1);
     else if (keyword == "port")
       out.port_name = labels.text(from, from + 1);
     else
       return false;
   }
-  return from == to;
+  return from == to && (out.peer.empty() || out.datacenter.empty());
+}
+
+bool can_be_imported(asked::kind what) {
+  return what == asked::kind::service || what == asked::kind::node ||
+         what == asked::kind::virtual_ip;
 }
 
 /// `at` is the label that names the kind; those from `rest` to `end` follow
@@ -132,7 +139,8 @@ asked parse_parts(asked::kind what, const label_list& labels, std::size_t count,
     out.what = what;
     return out;
   }
-  if (!read_qualifiers(out, labels, rest, end))
+  if (!read_qualifiers(out, labels, rest, end) ||
+      (!out.peer.empty() && !can_be_imported(what)))
     return out;
   out.what = what;
   if (what == asked::kind::service)

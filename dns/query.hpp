@@ -39,6 +39,9 @@ struct asked {
   std::string datacenter;
   std::string port_name; // empty: the default port
   bool is_in_alt_domain = false;
+  std::string peer; // empty: the local catalog
+  /// The datacenter lacks the label "dc", so it may be the name of a peer.
+  bool is_ambiguous = false;
 };
 
 /// Parses the name of a query. The type matters only for SRV, whose names may

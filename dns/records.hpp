@@ -17,6 +17,7 @@ struct origin {
   std::string_view datacenter;
   /// Another datacenter than ours: its "wan" addresses may be the ones to use.
   bool use_wan = false;
+  std::string_view peer = {}; // of imported records, which have no datacenter
 };
 
 /// The address that serves a query of this type best: an address tagged for

@@ -40,6 +40,26 @@ std::string permitted_view::virtual_ip(std::string_view name) const {
                                              : std::string();
 }
 
+std::shared_ptr<const model::node>
+permitted_view::imported_node(std::string_view peer,
+                              std::string_view name) const {
+  return may_read_imports(*who_, model::resource::node)
+             ? all_.imported_node(peer, name)
+             : nullptr;
+}
+
+entries_ptr permitted_view::imported_service(std::string_view peer,
+                                             std::string_view name) const {
+  return seen(all_.imported_service(peer, name));
+}
+
+std::string permitted_view::imported_virtual_ip(std::string_view peer,
+                                                std::string_view name) const {
+  return may_read_imports(*who_, model::resource::service)
+             ? all_.imported_virtual_ip(peer, name)
+             : std::string();
+}
+
 std::vector<std::shared_ptr<const model::node>>
 permitted_view::nodes_at(std::string_view ip) const {
   auto found = all_.nodes_at(ip);

@@ -12,6 +12,7 @@
 #include "http/pattern.hpp"
 #include "protocol/base/duration.hpp"
 #include "storage/state/mesh_table.hpp"
+#include "storage/state/peering/table.hpp"
 #include "storage/state/query_run.hpp"
 
 #include <algorithm>
@@ -20,11 +21,17 @@
 namespace praetor::actors {
 
 std::shared_ptr<const dns::service_entries>
-dns_memory::instances(const storage::state& state, std::string_view name) {
-  auto& catalog = state.catalog;
+dns_memory::instances(const storage::state& state, std::string_view name,
+                      std::string_view peer) {
+  auto& catalog = storage::catalog_of(state, peer);
+  // Queries are in lower case, so no local name can be such a key.
+  std::string imported_key;
+  if (!peer.empty())
+    append_all(imported_key, peer, "PEER", name);
+  auto key = peer.empty() ? name : imported_key;
   // After a restore an old index may stand for something else.
   auto changed = std::max(catalog.service_changed(name, true), state.restored);
-  auto found = services_.find(name);
+  auto found = services_.find(key);
   if (found != services_.end() && found->second.changed == changed)
     return found->second.entries;
   auto instances = catalog.instances(name);
@@ -36,7 +43,7 @@ dns_memory::instances(const storage::state& state, std::string_view name) {
     entries->push_back(catalog.entry_of(one));
   if (found == services_.end() && services_.size() >= dns_services_kept_max)
     services_.clear();
-  services_[std::string(name)] = {changed, entries};
+  services_[std::string(key)] = {changed, entries};
   return entries;
 }
 
@@ -231,6 +238,7 @@ void take_prepared(dns_responder_ptr self, const pending_ptr& job,
   auto& out = job->prepared;
   out.service = found.query.wanted.service;
   out.datacenter = found.datacenter;
+  out.peer = found.peer;
   if (auto& ttl = found.query.dns_ttl; !ttl.empty())
     if (auto parsed = parse_duration(ttl))
       out.ttl = *parsed;

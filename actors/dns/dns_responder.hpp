@@ -33,7 +33,8 @@ public:
   std::uint32_t now() const { return now_(); }
   /// All instances that the state has of the service; null when none.
   std::shared_ptr<const dns::service_entries>
-  instances(const storage::state& state, std::string_view service);
+  instances(const storage::state& state, std::string_view service,
+            std::string_view peer = {});
 
 private:
   struct kept {
@@ -68,6 +69,12 @@ public:
   std::shared_ptr<const dns::service_entries>
   ingress(std::string_view name) const override;
   std::string virtual_ip(std::string_view name) const override;
+  std::shared_ptr<const model::node>
+  imported_node(std::string_view peer, std::string_view name) const override;
+  std::shared_ptr<const dns::service_entries>
+  imported_service(std::string_view peer, std::string_view name) const override;
+  std::string imported_virtual_ip(std::string_view peer,
+                                  std::string_view name) const override;
   std::vector<std::shared_ptr<const model::node>>
   nodes_at(std::string_view ip) const override;
   std::vector<std::string> services_at(std::string_view ip) const override;

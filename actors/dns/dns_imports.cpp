@@ -1,0 +1,23 @@
+// The DNS lookups of records that were imported from peers.
+
+#include "actors/dns/dns_responder.hpp"
+#include "storage/state/peering/table.hpp"
+
+namespace praetor::actors {
+
+std::shared_ptr<const model::node>
+dns_view::imported_node(std::string_view peer, std::string_view name) const {
+  return storage::catalog_of(*state_, peer).node(name);
+}
+
+std::shared_ptr<const dns::service_entries>
+dns_view::imported_service(std::string_view peer, std::string_view name) const {
+  return memory_.instances(*state_, name, peer);
+}
+
+std::string dns_view::imported_virtual_ip(std::string_view peer,
+                                          std::string_view name) const {
+  return virtual_ip(model::imported_name(peer, name));
+}
+
+} // namespace praetor::actors
