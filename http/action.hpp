@@ -89,6 +89,7 @@ enum class read_form : std::uint8_t {
   mesh_gateways,     // these alone, by datacenter
   events,            // of changes, one after the other
   topology,          // who calls whom in the mesh
+  imported_services, // of all peerings
 };
 
 /// A read of the replicated state. `cache_key` names the answer: equal keys
@@ -148,6 +149,18 @@ struct key_restore_action {
   model::key_restore_request asked;
   read_options options = {};
   bool pretty = false;
+};
+
+/// Creates or deletes a cluster peering.
+struct peering_action {
+  enum class verb_of : std::uint8_t { generate_token, establish, remove };
+  verb_of verb = verb_of::generate_token;
+  std::string name = {};
+  model::string_map meta = {};
+  std::vector<std::string> external_addresses = {}; // for `generate_token`
+  std::string peering_token = {};                   // for `establish`
+  bool pretty = false;
+  std::string token = {};
 };
 
 /// What only this agent knows or does.
@@ -305,10 +318,9 @@ struct set_token {
   kind which = kind::user;
   std::string secret;
 };
-/// A fixed response that needs `agent:read`, `agent:write`, `operator:read` or
-/// `peering:read`.
+/// A fixed response that needs `agent:read`, `agent:write` or `operator:read`.
 struct told {
-  enum class to : std::uint8_t { readers, writers, operators, peering };
+  enum class to : std::uint8_t { readers, writers, operators };
   rendered_ptr answer;
   to whom = to::readers;
 };
@@ -492,7 +504,7 @@ struct acl_action {
 using any_action =
     std::variant<reply_action, read_action, transaction_read, write_action,
                  agent_action, monitor_action, query_action, snapshot_action,
-                 forward_action, acl_action, key_restore_action,
+                 forward_action, acl_action, key_restore_action, peering_action,
                  migration_action>;
 struct action : any_action {
   using any_action::any_action;

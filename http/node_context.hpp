@@ -64,6 +64,7 @@ struct node_context {
   /// Whether a connection that no intention matches is denied.
   bool intentions_deny_by_default = false;
   bool validates_kv_keys = false;
+  bool peering = true; // peering.enabled
   /// True on servers that federate through mesh gateways.
   bool stores_federation_states = false;
 };

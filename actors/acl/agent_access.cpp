@@ -130,8 +130,6 @@ public:
     using to = http::agent::told::to;
     if (x.whom == to::operators)
       return operators(access::read);
-    if (x.whom == to::peering)
-      return require(who_, resource::peering, access::read);
     return agent(x.whom == to::writers ? access::write : access::read);
   }
   status operator()(const http::agent::force_leave&) const {

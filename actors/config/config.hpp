@@ -411,6 +411,7 @@ struct agent_config {
   bool disable_coordinates = false;
   bool disable_remote_exec = true; // programs sent by others are a risk
   bool disable_http_unprintable_char_filter = false;
+  bool peering_enabled = true;
   bool disable_kv_key_validation = true; // stored keys must stay readable
   bool auto_reload_config = false;
   /// A client tells others when it goes; a server comes back. Hence the

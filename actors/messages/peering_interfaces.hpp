@@ -3,6 +3,7 @@
 // The handle of the actor that runs cluster peerings. All messages are local.
 
 #include "actors/messages/atoms.hpp"
+#include "http/action.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/model/records.hpp"
 
@@ -15,7 +16,7 @@ namespace praetor::actors {
 /// An operator's request. The sender has authorized it, and has validated the
 /// name and the metadata.
 struct peering_request {
-  enum class verb_of : std::uint8_t { generate_token, establish, remove };
+  using verb_of = http::peering_action::verb_of;
   verb_of verb = verb_of::generate_token;
   std::string name;
   model::string_map meta;

@@ -57,8 +57,6 @@ void renew_session(const open_request& to, const serving_parts& with,
 bool is_of_servers(const http::agent::request& asked) {
   if (auto* proxies = std::get_if<http::agent::list_proxies>(&asked))
     return proxies->of_all;
-  if (auto* fixed = std::get_if<http::agent::told>(&asked))
-    return fixed->whom == http::agent::told::to::peering;
   return std::holds_alternative<http::agent::datacenter_coordinates>(asked) ||
          std::holds_alternative<http::agent::order>(asked) ||
          std::holds_alternative<http::agent::list_watchers>(asked) ||

@@ -4,6 +4,7 @@
 #include "actors/serving/execute.hpp"
 
 #include "actors/serving/execution.hpp"
+#include "actors/serving/peering/requests.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -60,6 +61,8 @@ bool is_for_leader(const http::action& what) {
 }
 
 bool is_known_elsewhere(const http::action& what, const shared_state& source) {
+  if (needs_peering_streams(what))
+    return source.raft.current_leadership()->has_remote_leader();
   if (std::holds_alternative<http::migration_action>(what))
     return source.raft.current_leadership()->has_remote_leader();
   auto* asked = std::get_if<http::snapshot_action>(&what);

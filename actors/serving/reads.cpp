@@ -7,6 +7,7 @@
 #include "actors/serving/execution.hpp"
 #include "actors/serving/global_usage.hpp"
 #include "actors/serving/home.hpp"
+#include "actors/serving/peering/requests.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -25,6 +26,8 @@ void show(const open_request& to, const serving_parts& with,
 
 void answer_here(const open_request& to, const serving_parts& with,
                  http::read_action&& asked) {
+  if (asked.query.kind == model::query_kind::peerings)
+    return read_peerings(to, with, std::move(asked));
   auto newest = with.readers->newest();
   if (newest->migration && send_home(to, with, asked))
     return;

@@ -1,6 +1,5 @@
-// The service mesh: its certificates (/v1/connect/ca/, /v1/agent/connect/), how
-// services are discovered (/v1/discovery-chain/), and peerings, of which there
-// are none yet.
+// The service mesh: its certificates (/v1/connect/ca/, /v1/agent/connect/) and
+// how services are discovered (/v1/discovery-chain/).
 
 #include "http/records/decode_mesh.hpp"
 #include "http/routes/default_intention.hpp"
@@ -21,10 +20,6 @@ namespace {
 constexpr auto connect_off =
     "Connect must be enabled in order to use this endpoint";
 constexpr read_rules quiet_reads = {.tells_consistency = false};
-
-action missing(const char* feature) {
-  return refuse(501, std::string("praetor does not support ") + feature);
-}
 
 // The read, unless there is no mesh here to ask about.
 action read_of_mesh(const call& c, query_kind kind, const read_rules& rules) {
@@ -218,47 +213,6 @@ action discovery_chain(const call& c) {
       wanted->cache_key += '\0' + value;
   }
   return asked;
-}
-
-// -- peerings ----------------------------------------------------------------
-
-namespace {
-
-// Refuses bad options, and hands what is of another datacenter over to it.
-std::optional<action> answered_early(const call& c) {
-  auto options = parse_options(c.from, c.node);
-  if (auto* refused = std::get_if<rendered_ptr>(&options))
-    return reply(*refused);
-  if (auto other = other_datacenter(
-          std::get<parsed_options>(options).datacenter, c.node))
-    return *other;
-  return std::nullopt;
-}
-
-action for_peering_readers(rendered_ptr response) {
-  return agent_action{
-      agent::told{std::move(response), agent::told::to::peering}};
-}
-
-} // namespace
-
-action peerings(const call& c) {
-  if (auto early = answered_early(c))
-    return *early;
-  return for_peering_readers(json_reply("[]", pretty(c)));
-}
-
-action peering(const call& c) {
-  if (c.from.verb == method::delete_)
-    return missing("cluster peering");
-  if (auto early = answered_early(c))
-    return *early;
-  return for_peering_readers(error_reply(404, "Peering not found for \"" +
-                                                  std::string(c.rest) + "\""));
-}
-
-action peering_establish(const call&) {
-  return missing("cluster peering");
 }
 
 } // namespace praetor::http::routes

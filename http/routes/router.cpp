@@ -148,6 +148,7 @@ struct token_stamp {
     if (!std::holds_alternative<agent::datacenter_coordinates>(x.request))
       x.token = token;
   }
+  void operator()(peering_action& x) const { x.token = token; }
   void operator()(monitor_action& x) const { x.token = token; }
   void operator()(migration_action& x) const { x.token = token; }
 };

@@ -137,9 +137,9 @@ action connect_agent_proxies(const call& c);
 action connect_proxies(const call& c);
 action connect_topology(const call& c);
 action discovery_chain(const call& c);
-action peerings(const call& c);
-action peering(const call& c);
-action peering_establish(const call& c);
+
+// peering.cpp
+std::span<const route> peering_routes();
 
 // intentions.cpp
 action intentions(const call& c);

@@ -366,24 +366,6 @@ constexpr route route_table[] = {
      operator_watchers,
      {{"GET", "List the blocking queries on a key or a service, by server",
        "array", "dc,key,service,local-only"}}},
-    {"/v1/peering/",
-     peering,
-     {{"GET", "Read a peering (always 404: peering is not supported)", "object",
-       "dc", "", "404"},
-      {"DELETE", "Delete a peering (not supported)", "nothing", "", "", "501"}},
-     "name"},
-    {"/v1/peering/establish",
-     peering_establish,
-     {{"POST", "Establish a peering (not supported)", "object", "", "object",
-       "501"}}},
-    {"/v1/peering/token",
-     peering_establish,
-     {{"POST", "Generate a peering token (not supported)", "object", "",
-       "object", "501"}}},
-    {"/v1/peerings",
-     peerings,
-     {{"GET", "List peerings (always empty: peering is not supported)", "array",
-       "dc"}}},
     {"/v1/query",
      queries,
      {{"GET", "List prepared queries", "array:PreparedQuery", "+read"},
@@ -452,8 +434,8 @@ constexpr route route_table[] = {
 std::span<const route> all_routes() {
   static const auto all = [] {
     std::vector<route> out;
-    for (auto part :
-         {std::span<const route>(route_table), acl_routes(), internal_routes()})
+    for (auto part : {std::span<const route>(route_table), acl_routes(),
+                      internal_routes(), peering_routes()})
       out.insert(out.end(), part.begin(), part.end());
     std::ranges::sort(out, {}, &route::pattern);
     return out;

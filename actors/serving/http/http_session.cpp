@@ -16,6 +16,7 @@
 #include "actors/serving/http/log_follower.hpp"
 #include "actors/serving/http/session_deadline.hpp"
 #include "actors/serving/http/view_requests.hpp"
+#include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/server_client.hpp"
@@ -443,6 +444,9 @@ void on_watch_answer(http_session_ptr self, const watch_answer& update) {
   if (!blocked || update.number != state.request_id)
     return;
   come_back(active_handle(self), *state.services);
+  if (resume_peering_read(active_handle(self), *state.services, *blocked->query,
+                          *update.answer))
+    return;
   auto source = source_of(*state.services, *blocked->query, *update.answer);
   send_response(self, update.answer, &source);
   delay_next_event_query(self) ? flush(self) : pump(self);

@@ -3,6 +3,7 @@
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/agent_rpc.hpp"
 #include "actors/serving/views/view_protocol.hpp"
@@ -360,7 +361,11 @@ void on_watch_answer(rpc_server_ptr self, const watch_answer& given) {
   auto found = state.calls.find(given.number);
   if (found == state.calls.end() || !found->second.asked)
     return;
-  come_back({state.answers.get(), given.number}, *state.with);
+  open_request call{state.answers.get(), given.number};
+  come_back(call, *state.with);
+  if (resume_peering_read(call, *state.with, *found->second.asked,
+                          *given.answer))
+    return;
   auto source = source_of(*state.with, *found->second.asked, *given.answer);
   finish(self, given.number, given.answer, &source);
 }

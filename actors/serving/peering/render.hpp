@@ -1,0 +1,16 @@
+#pragma once
+
+// The JSON of peerings and imported services.
+
+#include "actors/messages/peering_interfaces.hpp"
+#include "http/action.hpp"
+#include "storage/state/store.hpp"
+
+namespace praetor::actors {
+
+/// Renders an authorized read of `query_kind::peerings`.
+http::rendered_ptr render_peerings(const http::read_action& read,
+                                   const storage::state& state,
+                                   const peering_streams& streams);
+
+} // namespace praetor::actors
