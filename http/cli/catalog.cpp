@@ -15,7 +15,10 @@ namespace {
 
 using metadata = std::map<std::string, std::string>;
 
-void add_metadata(client::request& ask, const metadata& wanted) {
+void add_selectors(client::request& ask, const metadata& wanted,
+                   const std::string& peer) {
+  if (!peer.empty())
+    ask.query.emplace_back("peer", peer);
   for (const auto& [name, value] : wanted)
     ask.query.emplace_back("node-meta", name + ":" + value);
 }
@@ -119,6 +122,8 @@ int catalog_nodes(call& c) {
   c.flags.pairs("node-meta", wanted, "List only nodes with this metadata.");
   c.flags.text("service", service,
                "List only nodes that provide this service.");
+  std::string peer;
+  c.flags.text("peer", peer, "List the nodes imported from this peer.");
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
@@ -128,7 +133,7 @@ int catalog_nodes(call& c) {
     ask.query.emplace_back("near", near);
   if (!filter.empty())
     ask.query.emplace_back("filter", filter);
-  add_metadata(ask, wanted);
+  add_selectors(ask, wanted, peer);
   auto got = fetch(*api, ask);
   if (!got)
     return c.refuse("Error listing nodes: " + got.failure().text);
@@ -151,12 +156,14 @@ int catalog_services(call& c) {
   c.flags.pairs("node-meta", wanted,
                 "List only the services of nodes with this metadata.");
   c.flags.boolean("tags", with_tags, "Print the tags of each service.");
+  std::string peer;
+  c.flags.text("peer", peer, "List the services imported from this peer.");
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
   auto ask = api->read(node.empty() ? "/v1/catalog/services"
                                     : "/v1/catalog/node/" + node);
-  add_metadata(ask, wanted);
+  add_selectors(ask, wanted, peer);
   auto got = fetch(*api, ask);
   if (!got)
     return c.refuse((node.empty() ? "Error listing services: "

@@ -2,6 +2,10 @@
 
 #include "http/cli/commands.hpp"
 
+#include "http/cli/peering/commands.hpp"
+
+#include <algorithm>
+
 namespace praetor::http::cli {
 namespace {
 
@@ -479,7 +483,15 @@ const command command_table[] = {
 } // namespace
 
 std::span<const command> all_commands() {
-  return command_table;
+  static const auto all = [] {
+    std::vector<command> rows;
+    for (auto part :
+         {std::span<const command>(command_table), peering_commands()})
+      rows.insert(rows.end(), part.begin(), part.end());
+    std::ranges::sort(rows, std::less<std::string_view>(), &command::path);
+    return rows;
+  }();
+  return all;
 }
 
 } // namespace praetor::http::cli

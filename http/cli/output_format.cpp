@@ -14,8 +14,8 @@ constexpr auto commands_without_records = std::to_array<std::string_view>(
      "connect redirect-traffic", "force-leave", "intention create",
      "intention delete", "join", "kv delete", "kv import", "kv put", "leave",
      "logout", "operator autopilot set-config", "operator raft remove-peer",
-     "operator raft transfer-leader", "reload", "services deregister",
-     "services register",
+     "operator raft transfer-leader", "peering delete", "peering establish",
+     "reload", "services deregister", "services export", "services register",
      // Their result is a file, or text for a file or a reader.
      "acl translate-rules", "debug", "help", "keygen", "login", "snapshot save",
      "tls ca create", "tls cert create",

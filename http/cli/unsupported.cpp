@@ -12,9 +12,6 @@ struct unsupported_usage {
 };
 
 constexpr const char* enterprise_reason = "it is a Consul Enterprise feature";
-constexpr const char* peering_reason =
-    "cluster peering is not implemented; federate datacenters with "
-    "retry_join_wan instead";
 
 constexpr unsupported_usage unsupported_usages[] = {
     {"acl auth-method", "namespace-rule-bind-namespace namespace-rule-selector",
@@ -33,10 +30,9 @@ constexpr unsupported_usage unsupported_usages[] = {
     {"operator area", "", enterprise_reason},
     {"operator utilization", "", enterprise_reason},
     {"partition", "", enterprise_reason},
-    {"peering", "", peering_reason},
     {"resource", "",
      "the v2 resource API is not implemented; use the config commands"},
-    {"services export", "", peering_reason},
+    {"services export", "consumer-partitions", enterprise_reason},
     {"snapshot agent", "aws-* azure-blob-* gcs-bucket local-scratch-path",
      "snapshots are saved only to a directory; use -local-path"},
     {"snapshot agent", "config-dir", "use -config-file"},
