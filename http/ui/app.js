@@ -20,6 +20,7 @@ import { mesh } from './mesh.js';
 import { moved, section_of } from './moved.js';
 import { node, nodes } from './nodes.js';
 import { overview } from './overview.js';
+import { peers_view } from './peers.js';
 import { freshness_badge, stale_banner, watch_quorum } from './quorum.js';
 import { search } from './search.js';
 import { service } from './service.js';
@@ -44,6 +45,7 @@ const sections = [
   { at: 'lookup', key: 'l', title: 'Look up', view: () => lookup },
   { at: 'coordination', key: 'o', title: 'Coordination', view: () => coordination },
   { at: 'mesh', key: 'm', title: 'Mesh', view: () => mesh },
+  { at: 'peers', key: 'p', title: 'Peers', view: peers_view },
   { at: 'config', key: 'f', title: 'Config', view: () => config },
   { at: 'access', key: 'a', title: 'Access', view: () => access_view },
   { at: 'cluster', key: 'c', title: 'Cluster', view: () => cluster },
@@ -66,9 +68,9 @@ function decoded(text) {
 function parse(location) {
   const parts = location.pathname.slice(root.length).split('/').map(decoded);
   const is_section = part => sections.some(one => one.at === part);
-  // These two are also likely names of datacenters.
+  // These are also likely names of datacenters.
   const has_datacenter = !is_section(parts[0])
-    || (['overview', 'config'].includes(parts[0]) && is_section(parts[1]));
+    || (['overview', 'config', 'peers'].includes(parts[0]) && is_section(parts[1]));
   const datacenter = (has_datacenter && parts.shift()) || place.own;
   if (datacenter !== place.datacenter) quorum.set_lost(false);
   place.datacenter = datacenter;

@@ -14,6 +14,7 @@ export function section_of(at, name) {
   if (at === 'overview' && name) return { at: 'cluster', name: '' };
   if (at === 'access' && /^configuration(\/|$)/.test(name))
     return { at: 'config', name: name.slice('configuration/'.length) };
+  if (at === 'peers') return { at, name: name.split('/')[0] };
   if (at === 'intentions') return { at: 'access', name: 'intentions' };
   if (at !== 'acls') return { at, name };
   return { at: 'access', name: name.replace(/\/create$/, ''), is_new: name.endsWith('/create') };

@@ -31,7 +31,8 @@ function ask_to_run(view, query) {
     submit_row('Run', close))));
 }
 
-const instance = ({ Node, Service }, i) => h('li', { key: i }, link_to('nodes', Node.Node), ' ',
+const instance = ({ Node, Service }, i) => h('li', { key: i },
+  Node.PeerName ? shown(Node.Node) : link_to('nodes', Node.Node), ' ',
   h('span', { class: 'mono' }, shown(Service.Address || Node.Address), ':', Service.Port));
 
 function result_box({ title, answer, problem }) {
@@ -40,6 +41,7 @@ function result_box({ title, answer, problem }) {
   return h('section', { class: 'card', 'aria-label': title },
     h('h3', null, shown(title)),
     facts(['Service', shown(answer.Service)], ['Datacenter', answer.Datacenter],
+      ['Peer', answer.PeerName && link_to('peers', answer.PeerName)],
       ['Failovers', String(answer.Failovers)], ['DNS TTL', answer.DNS?.TTL || 'as configured']),
     answer.Nodes?.length ? h('ul', null, answer.Nodes.map(instance))
       : quiet(none('No instances'), '.'));
