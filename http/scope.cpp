@@ -42,10 +42,9 @@ constexpr std::pair<std::string_view, scoping> scoping_by_prefix[] = {
     {"/v1/status/", scoping::global},
 };
 
-// The routes that list the instances imported from a peer.
+// The routes that can read the catalog of a peer.
 constexpr std::string_view peer_prefixes[] = {
-    "/v1/catalog/connect/", "/v1/catalog/service/", "/v1/health/connect/",
-    "/v1/health/ingress/", "/v1/health/service/"};
+"/v1/catalog/connect/", "/v1/catalog/node", "/v1/catalog/service", "/v1/changes", "/v1/health/", "/v1/internal/ui/node", "/v1/internal/ui/services"};
 
 scoping scoping_of(const request& from) {
   for (auto& [prefix, kind] : scoping_by_prefix)
@@ -84,7 +83,7 @@ std::string_view scope_parameter_fault(const request& from,
         return from.path.starts_with(prefix);
       }))
     return "This endpoint does not support cluster peering";
-  return from.has_query("delta") ? "Cannot be combined with \"delta\"" : "";
+  return {};
 }
 
 std::string invalid_scope(std::string_view place, std::string_view name,

@@ -6,6 +6,7 @@
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/later_json.hpp"
 #include "protocol/model/record_fields.hpp"
+#include "protocol/model/peering/peering.hpp"
 
 namespace praetor::http {
 namespace {
@@ -269,7 +270,12 @@ void write_catalog_service(json_writer& json, const model::node& node,
   fields.field("ServiceProxy", *service.proxy, blank::shown);
   fields.field("ServiceConnect", model::connect_options{service.connect_native},
                blank::shown);
-  write_members(json, service.later_json, "Service");
+  auto later_json = service.later_json;
+  if (auto peer = peer_of(service); !peer.empty()) {
+    json.field("PeerName", peer);
+    model::set_later_member(later_json, "PeerName", "");
+  }
+  write_members(json, later_json, "Service");
   indexes(json, service.created, service.modified);
   json.end_object();
 }

@@ -1,6 +1,7 @@
 #include "http/records/encode_operator.hpp"
 
 #include "protocol/base/duration.hpp"
+#include "protocol/model/peering/peering.hpp"
 
 #include <map>
 #include <set>
@@ -39,6 +40,7 @@ struct tally {
 // What is shown of all instances of one name.
 struct summary {
   std::string kind;
+  std::string peer;
   std::set<std::string> tags;
   std::multiset<std::string> nodes; // once for each instance
   std::set<std::string> proxy_for;
@@ -48,6 +50,7 @@ struct summary {
   void add(const model::service_entry& entry) {
     auto& service = *entry.service;
     kind = service.kind;
+    peer = peer_of(service);
     tags.insert(service.tags.begin(), service.tags.end());
     nodes.insert(entry.node->name);
     if (service.kind == "connect-proxy")
@@ -67,6 +70,8 @@ void write(json_writer& json, const std::string& name, const summary& one,
   if (!one.kind.empty())
     json.field("Kind", one.kind);
   json.field("Name", name);
+  if (!one.peer.empty())
+    json.field("PeerName", one.peer);
   json.key("Tags");
   strings_or_null(json, one.tags);
   json.key("Nodes");
@@ -156,6 +161,8 @@ void write(json_writer& json, const model::node_info& info) {
   json.begin_object();
   json.field("ID", node.id);
   json.field("Node", node.name);
+  if (auto peer = peer_of(node); !peer.empty())
+    json.field("PeerName", peer);
   json.field("Address", node.address);
   json.key("TaggedAddresses");
   map_or_null(node.tagged_addresses);

@@ -5,6 +5,7 @@
 
 #include "http/json/read.hpp"
 #include "protocol/model/command.hpp"
+#include "protocol/model/peering/peering_change.hpp"
 
 #include <string>
 
@@ -21,6 +22,9 @@ bool take_later(json_field& f, later_record of, std::string& kept);
 /// Checks the names and types in a command that another agent has encoded.
 /// Responses repeat these members, so an unknown one could override any field.
 status check_later_fields(const model::catalog_register& command);
+
+/// The same for the instances that a peer has sent.
+status check_imported_json(const model::peering_import& batch);
 
 /// Of a service with several ports, the default one is what DNS answers.
 void settle_port(model::service& service);

@@ -65,6 +65,7 @@ void write_intention_upstreams(
   for (const auto& upstream : upstreams) {
     json.begin_object();
     json.field("Name", upstream.name);
+    fields.field("Peer", upstream.peer, model::blank::left_out);
     fields.field("VirtualIPs", upstream.virtual_ips, model::blank::shown);
     json.field("Protocol", upstream.protocol);
     json.field("DialedDirectly", upstream.is_dialed_directly);

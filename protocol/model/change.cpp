@@ -1,6 +1,7 @@
 #include "protocol/model/change.hpp"
 
 #include "protocol/model/change_types.hpp"
+#include "protocol/model/peering/peering.hpp"
 
 #include <algorithm>
 #include <array>
@@ -63,6 +64,19 @@ std::string name_of(const autopilot_config&) {
   return "";
 }
 
+std::string_view peer_of_change(const change& update) {
+  switch (update.kind) {
+  case change_kind::node:
+    return peer_of(update.any<node>());
+  case change_kind::service:
+    return peer_of(update.any<service>());
+  case change_kind::check:
+    return peer_of(update.any<check>());
+  default:
+    return {};
+  }
+}
+
 } // namespace
 
 const char* name_of(change_kind kind) {
@@ -85,6 +99,7 @@ std::string change_kinds() {
 
 change_filter filter_of(const read_query& query) {
   change_filter out;
+  out.peer = fold(query.option(peer_option));
   for (auto& [name, value] : query.options) {
     if (name == "since" && value == "now")
       out.is_new = true;
@@ -152,6 +167,8 @@ bool matches(const change_filter& by, const change& one) {
     return one.kind == change_kind::key && one.any<kv_entry>().key == *by.key;
   if (one.kind == change_kind::restore)
     return true; // whatever is followed has changed
+  if (by.peer && *by.peer != peer_of_change(one))
+    return false;
   if (!by.kinds.empty() &&
       std::find(by.kinds.begin(), by.kinds.end(), one.kind) == by.kinds.end())
     return false;

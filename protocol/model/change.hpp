@@ -75,6 +75,8 @@ struct change_filter {
   bool hides_check_output = false;  // applied by the journal, not by `matches`
   /// Selects the changes of exactly this key, in place of all other selectors.
   std::optional<std::string> key;
+  /// Selects the records imported from this peer, or local ones if it is empty.
+  std::optional<std::string> peer;
 
   bool has_names() const {
     return !prefixes.empty() || !services.empty() || !nodes.empty();

@@ -273,6 +273,8 @@ struct command_limits {
     for (auto& rule : x.all)
       checker.record(rule);
   }
+  // The leader calls `check_import` on what it receives.
+  void operator()(const peering_command&) {}
   // The virtual IP table enforces `manual_virtual_ips_max`.
   void operator()(const manual_virtual_ips_set&) {}
   // `decode_federation` enforces `federation_bytes_max`.
@@ -306,6 +308,13 @@ status check_limits(const command& proposed,
   command_limits visitor{checker, find_service};
   std::visit(visitor, static_cast<const any_command&>(proposed));
   checker.size(limit_on::copied_tag_bytes, "Checks", visitor.copied_tag_bytes);
+  return std::move(checker).outcome();
+}
+
+status check_limits(const node& host, const service& instance) {
+  limit_checker checker;
+  checker.record(host);
+  checker.record(instance);
   return std::move(checker).outcome();
 }
 

@@ -19,6 +19,8 @@ using service_finder = std::function<std::shared_ptr<const service>(
 status check_limits(const command& proposed,
                     const service_finder& find_service);
 
+status check_limits(const node& host, const service& instance);
+
 /// Does not look into the sidecar, which is a definition of its own.
 status check_limits(const service_definition& definition);
 status check_limits(const check_definition& definition);

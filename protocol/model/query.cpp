@@ -3,6 +3,7 @@
 #include "protocol/base/ascii.hpp"
 #include "protocol/model/change.hpp"
 #include "protocol/model/mesh/gateway_status.hpp"
+#include "protocol/model/peering/peering.hpp"
 
 #include <algorithm>
 
@@ -52,8 +53,18 @@ std::vector<std::string> topics_of_others(const read_query& query) {
   case query_kind::key_history:
   case query_kind::keys_at:
     return {topic::changes};
-  default:
+  case query_kind::peerings:
+  case query_kind::trust_bundles:
+    return {topic::peerings};
+  case query_kind::imported_upstreams:
+    return {topic::all_virtual_ips};
+  case query_kind::intention:
+  case query_kind::intentions:
+  case query_kind::intention_match:
     return {topic::intentions};
+  default:
+    PRAETOR_ASSERT(!"every kind of query has its topics");
+    return {};
   }
 }
 
@@ -105,28 +116,9 @@ std::vector<std::string> topics_of(const read_query& query) {
   case query_kind::gateway_dump:
     return {topic::gateways, topic::all_nodes, topic::all_services,
             topic::all_checks};
-  case query_kind::coordinate_list:
-  case query_kind::coordinate_node:
-  case query_kind::acl_record:
-  case query_kind::acl_list:
-  case query_kind::config_entry:
-  case query_kind::config_entries:
-  case query_kind::discovery_chain:
-  case query_kind::intention:
-  case query_kind::intentions:
-  case query_kind::intention_match:
-  case query_kind::mesh_authority:
-  case query_kind::exported_services:
-  case query_kind::changes:
-  case query_kind::key_history:
-  case query_kind::keys_at:
-  case query_kind::intention_upstreams:
-  case query_kind::federation_states:
-  case query_kind::autopilot:
+  default:
     return topics_of_others(query);
   }
-  PRAETOR_ASSERT(!"every kind of query has its topics");
-  return {};
 }
 
 } // namespace
@@ -159,14 +151,20 @@ interest watched_by(const read_query& query) {
     break;
   }
   auto topics = topics_of(query);
+  if (auto peer = fold(query.option(peer_option)); !peer.empty()) {
+    for (auto& name : topics)
+      name = topic::imported(peer, name);
+    topics.emplace_back(topic::peerings);
+  }
   if (merges_central_config(query))
     topics.emplace_back(topic::all_config);
   return {interest::shape::topics, {}, std::move(topics)};
 }
 
 bool merges_central_config(const read_query& query) {
+  // Local config entries do not apply to imported proxies.
   return std::ranges::any_of(
-      query.options, [](auto& option) { return option.first == merge_option; });
+      query.options, [](auto& option) { return option.first == merge_option; }) && query.option(peer_option).empty();
 }
 
 bool reads_key(const read_query& query, std::string_view key) {
@@ -180,6 +178,8 @@ bool reads_key(const read_query& query, std::string_view key) {
 }
 
 bool reads_service(const read_query& query, std::string_view service) {
+  if (!query.option(peer_option).empty())
+    return false;
   switch (query.kind) {
   case query_kind::changes:
     return std::ranges::any_of(query.options, [&](auto& one) {

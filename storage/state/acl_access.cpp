@@ -236,6 +236,7 @@ public:
   status operator()(const model::session_renew&) const { return all(); }
   status operator()(const model::end_overdue&) const { return all(); }
   status operator()(const model::journal_note&) const { return all(); }
+  status operator()(const model::peering_command&) const { return all(); }
   status operator()(const model::migration_command&) const { return all(); }
 
   // -- operations of transactions --------------------------------------------

@@ -463,6 +463,11 @@ void catalog_table::touch(modify_index at,
   }
 }
 
+void catalog_table::prune_connect_index(std::string_view target) {
+  if (auto name = fold(target); !by_connect_.has_prefix(joined({name})))
+    connect_changed_.erase(name);
+}
+
 std::optional<model::session>
 catalog_table::apply(modify_index at, const model::session_destroy& command,
                      model::change_set& changes) {

@@ -104,6 +104,8 @@ public:
   /// change of the data that reads add to them.
   void touch(modify_index at, const std::vector<service_ptr>& instances,
              model::change_set& changes);
+  /// Drops the mesh index of a service, unless it has instances in the mesh.
+  void prune_connect_index(std::string_view target);
   /// Unknown nodes are skipped.
   void apply(modify_index at, const model::coordinate_update& command,
              model::change_set& changes);

@@ -1,6 +1,7 @@
 #include "storage/state/changes.hpp"
 
 #include "storage/state/mesh_table.hpp"
+#include "storage/state/peering/table.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -45,7 +46,7 @@ public:
         evaluate(from_, {.kind = query_kind::kv_list, .name = common_prefix()});
     for (auto& one : std::get<model::kv_list>(keys.records))
       add(change_kind::key, one);
-    auto catalog = from_.catalog.records();
+    auto catalog = catalog_of(from_, by_.peer.value_or("")).records();
     add_all(change_kind::node, catalog.nodes);
     add_all(change_kind::service, catalog.services);
     add_all(change_kind::check, catalog.checks);

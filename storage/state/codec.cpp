@@ -5,6 +5,8 @@
 #include "storage/state/codec_fields.hpp"
 #include "storage/state/mesh_codec.hpp"
 #include "storage/state/migration/record.hpp"
+#include "storage/state/peering/snapshot.hpp"
+#include "storage/state/key_reads.hpp"
 
 #include <algorithm>
 
@@ -12,25 +14,6 @@ namespace praetor::storage {
 namespace {
 
 constexpr std::size_t size_bytes = 4; // the u32 before each record
-
-modify_index newest_change(const state& of) {
-  modify_index newest = 0;
-  for (auto& shard : of.shards)
-    newest = std::max(newest, shard.last_changed());
-  return newest;
-}
-
-std::uint32_t size_at(std::string_view bytes) {
-  PRAETOR_ASSERT(bytes.size() >= size_bytes);
-  return byte_reader(bytes).u32();
-}
-
-// The position of a kind in the stream; past the end for an unknown kind.
-std::size_t rank_of(state_record kind) {
-  auto found =
-      std::find(state_record_order.begin(), state_record_order.end(), kind);
-  return static_cast<std::size_t>(found - state_record_order.begin());
-}
 
 template <class T>
 result<T> decode(std::string_view body) {
@@ -52,7 +35,8 @@ std::string state_encoder::next() {
   if (!is_full() && stage_) {
     ready_.erase(0, given_);
     given_ = 0;
-    fill();
+    while (stage_ && !is_full())
+      continue_stage();
   }
   auto size = std::min(ready_.size() - given_, state_chunk_bytes_max);
   auto chunk = ready_.substr(given_, size);
@@ -117,7 +101,7 @@ void state_encoder::add_begin() {
       std::ranges::all_of(what_.shards, lasts))
     begin.version = released_stream_version;
   begin.applied = what_.applied;
-  begin.keys_changed = newest_change(what_);
+  begin.keys_changed = kv_changed(what_);
   begin.catalog = what_.catalog.indexes();
   begin.queries_changed = what_.queries.changed();
   begin.ahead = what_.ahead;
@@ -210,26 +194,21 @@ void state_encoder::add_journal() {
   }
 }
 
-void state_encoder::fill() {
-  while (stage_ && !is_full()) {
+void state_encoder::continue_stage() {
     switch (*stage_) {
     case state_record::begin:
-      add_begin();
-      break;
+      return add_begin();
     case state_record::kv_entry:
-      add_some(
+      return add_some(
           *stage_,
           [&](auto& f, auto v) { what_.shards[shard_].each_from(f, v); },
           [](auto& out, auto&, auto& value) { fields(out, *value); });
-      break;
     case state_record::key_limit:
-      add_limits(what_.shards[shard_].limits());
-      break;
+      return add_limits(what_.shards[shard_].limits());
     case state_record::session_limit:
-      add_limits(what_.session_limits);
-      break;
+      return add_limits(what_.session_limits);
     case state_record::tombstone:
-      add_some(
+      return add_some(
           *stage_,
           [&](auto& f, auto v) {
             what_.shards[shard_].each_tombstone_from(f, v);
@@ -238,34 +217,30 @@ void state_encoder::fill() {
             const named_index pair{key, at};
             fields(out, pair);
           });
-      break;
     case state_record::prepared_query:
-      add_some(
+      return add_some(
           *stage_, [&](auto& f, auto v) { what_.queries.each_from(f, v); },
           [](auto& out, auto&, auto& value) { fields(out, *value); });
-      break;
     case state_record::acl:
-      add_some(
+      return add_some(
           *stage_, [&](auto& f, auto v) { what_.acl.each_record_from(f, v); },
           [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
-      break;
+    case state_record::peering:
+      return add_some(
+          *stage_, [&](auto& f, auto v) { each_peering_record_from(what_, f, v); },
+          [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
     case state_record::mesh:
-      add_some(
+      return add_some(
           *stage_, [&](auto& f, auto v) { each_mesh_record_from(what_, f, v); },
           [](auto& out, auto&, auto& bytes) { out.text(bytes); });
-      break;
     case state_record::journal:
-      add_journal();
-      break;
+      return add_journal();
     case state_record::restore_part:
-      add_parts();
-      break;
+      return add_parts();
     case state_record::autopilot:
-      add_autopilot();
-      break;
+      return add_autopilot();
     case state_record::migration:
-      add_migration();
-      break;
+      return add_migration();
     case state_record::end: {
       auto before = records_;
       add(state_record::end, [&](archive::writer& out) { out.number(before); });
@@ -275,7 +250,6 @@ void state_encoder::fill() {
     default:
       add_catalog();
     }
-  }
 }
 
 status state_decoder::feed(std::string_view bytes) {
@@ -284,7 +258,7 @@ status state_decoder::feed(std::string_view bytes) {
   pending_.append(bytes);
   std::string_view left = pending_;
   while (left.size() >= size_bytes) {
-    auto size = size_at(left);
+    auto size = byte_reader(left).u32();
     if (size > state_record_bytes_max)
       failure_ =
           fail(errc::corrupt, "state: a record has " + std::to_string(size) +
@@ -342,6 +316,8 @@ status state_decoder::take(std::string_view record) {
     return take_record<model::prepared_query>(body);
   case state_record::acl:
     return made_.acl.restore(body, newest_index(made_));
+  case state_record::peering:
+    return restore_peering_record(made_, body);
   case state_record::journal:
     return journal_.take(made_, body);
   case state_record::restore_part:

@@ -9,6 +9,7 @@
 #include "storage/state/journal_codec.hpp"
 #include "storage/state/store.hpp"
 
+#include <algorithm>
 #include <array>
 #include <optional>
 #include <string>
@@ -44,6 +45,7 @@ enum class state_record : std::uint8_t {
   journal = 30,       // what it begins after, older versions of keys, changes
   key_limit = 40,     // of a key that ends by itself
   session_limit = 41, // of a session that ends exactly
+  peering = 43,
   migration = 45,
 };
 
@@ -57,9 +59,14 @@ inline constexpr std::array state_record_order = {
     state_record::session_limit, state_record::coordinate,
     state_record::autopilot,     state_record::prepared_query,
     state_record::acl,           state_record::mesh,
-    state_record::journal,       state_record::restore_part,
+    state_record::peering, state_record::journal,       state_record::restore_part,
     state_record::migration,     state_record::end,
 };
+
+/// The position of a kind in the stream; past the end for an unknown kind.
+inline std::size_t rank_of(state_record kind) {
+  return static_cast<std::size_t>(std::ranges::find(state_record_order, kind) - state_record_order.begin());
+}
 
 class state_encoder {
 public:
@@ -83,7 +90,7 @@ private:
   void add_migration();
   void advance();
   bool is_full() const;
-  void fill();
+  void continue_stage();
 
   state what_;
   journal_encoder journal_;

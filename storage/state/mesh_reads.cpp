@@ -2,6 +2,7 @@
 
 #include "protocol/base/duration.hpp"
 #include "storage/state/virtual_ips/reads.hpp"
+#include "storage/state/peering/table.hpp"
 
 #include <algorithm>
 #include <set>
@@ -194,7 +195,7 @@ model::config_entry_list find_config_entries(const state& from,
 
 // A wildcard stands for the usual services, and a service that is named several
 // times has the consumers of all its mentions.
-model::exported_services find_exports(const state& from) {
+model::exported_services find_exports(const state& from, const std::string& consumer) {
   auto entry = mesh_of(from).find(entry_kind::exported_services,
                                   model::default_partition);
   if (!entry)
@@ -203,7 +204,7 @@ model::exported_services find_exports(const state& from) {
   auto add = [&](const std::string& service,
                  const model::exported_service& by) {
     for (auto& one : by.consumers)
-      if (service != consul_service && !one.peer.empty())
+      if (service != consul_service && !one.peer.empty() && (consumer.empty() || one.peer == consumer))
         peers[service].insert(one.peer);
   };
   for (auto& one : std::get<model::exported_services>(entry->body).services) {
@@ -309,7 +310,7 @@ modify_index links_index(const state& from, bool any) {
 
 bool is_of_mesh(query_kind kind) {
   return kind == query_kind::gateway_services ||
-         kind == query_kind::intention_upstreams ||
+         kind == query_kind::intention_upstreams || (kind >= query_kind::peerings && kind <= query_kind::imported_upstreams) ||
          kind == query_kind::federation_states ||
          (kind >= query_kind::config_entry &&
           kind <= query_kind::exported_services &&
@@ -344,7 +345,7 @@ model::mesh_answer_ptr mesh_records(const state& from,
     made->what = mesh.authority();
     break;
   case query_kind::exported_services:
-    made->what = find_exports(from);
+    made->what = find_exports(from, query.option("consumer"));
     break;
   case query_kind::federation_states:
     made->what = mesh.federation.states();
@@ -352,6 +353,11 @@ model::mesh_answer_ptr mesh_records(const state& from,
   case query_kind::intention_upstreams:
     made->what = intention_upstreams(mesh, query.name,
                                      query.option("default") == "allow");
+    break;
+  case query_kind::imported_upstreams:
+    made->what = imported_upstreams(from);
+    break;
+  case query_kind::peerings:
     break;
   default:
     made->what = find_links(from, query);
@@ -385,6 +391,11 @@ modify_index mesh_index(const state& from, const read_query& query) {
     return mesh.intentions_changed();
   case query_kind::mesh_authority:
     return mesh.roots_changed();
+  case query_kind::peerings:
+  case query_kind::trust_bundles:
+    return peerings_of(from).changed;
+  case query_kind::imported_upstreams:
+    return mesh.virtual_ips.changed();
   case query_kind::exported_services:
     return exports_all(mesh)
                ? std::max(mesh.entries_changed(), catalog.services_changed())

@@ -3,6 +3,7 @@
 #include "storage/state/changes.hpp"
 #include "storage/state/deltas.hpp"
 #include "storage/state/mesh_table.hpp"
+#include "storage/state/peering/table.hpp"
 
 namespace praetor::storage {
 namespace {
@@ -60,7 +61,7 @@ bool has_many_changes(const journal& in, modify_index after) {
 
 bool takes_long(const state& from, const model::read_query& query) {
   using model::query_kind;
-  auto& catalog = from.catalog;
+  auto& catalog = catalog_of(from, query.option(model::peer_option));
   if (has_delta(from, query)) {
     bool is_far = has_many_changes(from.journal, *query.delta_after);
     if (is_far || query.kind == query_kind::kv_list)
@@ -111,6 +112,7 @@ bool takes_long(const state& from, const model::read_query& query) {
     return has_many(
         [&](auto visit) { mesh_of(from).each_intention_from("", visit); });
   case query_kind::intention_upstreams:
+  case query_kind::imported_upstreams:
     return mesh_of(from).virtual_ips.records().size() +
                mesh_of(from).intention_records().size() >
            quick_records_max;

@@ -1,4 +1,4 @@
-// Evaluates queries on the whole state.
+#include "storage/state/reads.hpp"
 
 #include "storage/state/changes.hpp"
 #include "storage/state/deltas.hpp"
@@ -44,8 +44,6 @@ bool all_pass(const model::service_entry& entry) {
 // which proxies reach it.
 std::vector<catalog_table::service_ptr>
 find_instances(const state& from, const read_query& query) {
-  if (!query.option("peer").empty())
-    return {}; // no service is imported from a peer
   switch (query.kind) {
   case query_kind::catalog_connect:
   case query_kind::health_connect: {
@@ -345,7 +343,7 @@ modify_index other_index(const state& from, const read_query& query) {
 
 } // namespace
 
-modify_index index_of(const state& from, const read_query& query) {
+modify_index local_index(const state& from, const read_query& query) {
   auto& catalog = from.catalog;
   modify_index index = 0;
   switch (query.kind) {
@@ -413,7 +411,7 @@ modify_index index_of(const state& from, const read_query& query) {
   return at_least(from, std::max(index, defaults_changed(from, query)));
 }
 
-modify_index version_of(const state& of, const read_query& query) {
+modify_index local_version(const state& of, const read_query& query) {
   if (query.delta_after)
     return newest_index(of);
   auto& catalog = of.catalog;
@@ -447,7 +445,7 @@ modify_index version_of(const state& of, const read_query& query) {
   case query_kind::keys_at:
     return newest_index(of); // the answer tells how far it reaches
   default:
-    return std::max(index_of(of, query), nearest);
+    return std::max(local_index(of, query), nearest);
   }
 }
 
@@ -476,13 +474,13 @@ read_answer whole_answer(const state& from, const read_query& query) {
     answer.limits = limits_of(from, *sessions);
   if (!query.near.empty())
     std::visit(by_distance{from.catalog, query.near}, answer.records);
-  answer.index = index_of(from, query);
+  answer.index = local_index(from, query);
   return answer;
 }
 
 } // namespace
 
-read_answer evaluate(const state& from, const read_query& query) {
+read_answer evaluate_local(const state& from, const read_query& query) {
   if (!query.delta_after)
     return whole_answer(from, query);
   bool is_part = has_delta(from, query);

@@ -8,6 +8,7 @@
 #include "storage/state/changes.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "storage/state/virtual_ips/reads.hpp"
+#include "storage/state/peering/table.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -51,6 +52,21 @@ http::rendered_ptr with_flag(const http::rendered_ptr& answer,
                              const char* header) {
   auto out = std::make_shared<http::rendered>(*answer);
   out->headers.push_back({header, "true"});
+  return out;
+}
+
+// Imported services stay readable while the link is down, so the response shows
+// their age. It has a time instead of a duration, because it is cached.
+http::rendered_ptr with_peer_status(const http::rendered_ptr& answer,
+                                    const storage::peer_data_ptr& peer,
+                                    const std::optional<reader_rights>& from) {
+  if (!peer || (from && !may_read_imports(**from->who, model::resource::service)))
+    return answer;
+  auto& peering = *peer->peering;
+  auto out = std::make_shared<http::rendered>(*answer);
+  out->headers.push_back({"X-Praetor-Peer-State", peering_state_name(peering.state)});
+  if (peering.state != model::peering_state::active && peering.last_contact > 0)
+    out->headers.push_back({"X-Praetor-Peer-Last-Contact", format_rfc3339(peering.last_contact)});
   return out;
 }
 
@@ -111,6 +127,8 @@ http::rendered_ptr encode_read(const http::read_action& asked,
   auto answer = asked.form == http::read_form::topology
                     ? render_topology(asked, state, *wanted)
                     : http::render(asked, *wanted);
+  if (auto& peer = asked.query.option(model::peer_option); !peer.empty())
+    answer = with_peer_status(answer, storage::find_peer(state, peer), from);
   if (is_truncated(*wanted))
     return with_flag(answer, model::truncated_header);
   // An empty list may also mean that a token does not do.

@@ -3,6 +3,7 @@
 #include "protocol/base/assert.hpp"
 #include "protocol/model/change_types.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
+#include "protocol/model/peering/peering.hpp"
 
 #include <algorithm>
 
@@ -13,8 +14,12 @@ bool reads(const authorizer& who, resource what, const std::string& name) {
   return who.allows(what, name, access::read);
 }
 
-bool sees_service(const authorizer& who, const std::string& name) {
-  return name.empty() || reads(who, resource::service, name);
+bool sees_service(const authorizer& who, const std::string& name, std::string_view peer = {}) {
+  return peer.empty() ? name.empty() || reads(who, resource::service, name) : may_read_imports(who, resource::service);
+}
+
+bool sees_node(const authorizer& who, const std::string& name, std::string_view peer) {
+  return peer.empty() ? reads(who, resource::node, name) : may_read_imports(who, resource::node);
 }
 
 // Who may see each kind of record. The endpoints and the journal both use
@@ -23,11 +28,11 @@ bool may_see(const authorizer& who, const kv_entry& entry) {
   return reads(who, resource::key, entry.key);
 }
 bool may_see(const authorizer& who, const node& record) {
-  return reads(who, resource::node, record.name);
+  return sees_node(who, record.name, peer_of(record));
 }
 bool may_see(const authorizer& who, const service& record) {
-  return reads(who, resource::node, record.node) &&
-         sees_service(who, record.name);
+  auto peer = peer_of(record);
+  return sees_node(who, record.node, peer) && sees_service(who, record.name, peer);
 }
 bool may_see(const authorizer& who, const session& record) {
   return reads(who, resource::session, record.node);
@@ -92,6 +97,14 @@ status may_list_prefixes(const authorizer& who, const read_query& query,
   return {};
 }
 
+status may_ask_acl(const authorizer& who, const read_query& query) {
+  bool is_legacy = query.acl == acl_kind::legacy_token;
+  if (query.kind == query_kind::acl_record &&
+      (is_legacy || query.acl == acl_kind::token_of_secret))
+    return {}; // the secret itself is the permission
+  return require(who, resource::acl, is_legacy ? access::write : access::read);
+}
+
 struct by_rights {
   const authorizer& who;
   const read_query& query;
@@ -104,7 +117,7 @@ struct by_rights {
   void operator()(node_list& list) const { erase_hidden(who, list); }
   void operator()(tags_by_service& services) const {
     std::erase_if(services,
-                  [&](auto& one) { return !sees_service(who, one.first); });
+                  [&](auto& one) { return !sees_service(who, one.first, query.option(peer_option)); });
   }
   void operator()(entry_list& list) const { permitted(who, list); }
   void operator()(node_services& found) const {
@@ -161,8 +174,13 @@ error token_not_found() {
 }
 
 bool may_see(const authorizer& who, const check& one) {
-  return reads(who, resource::node, one.node) &&
-         sees_service(who, one.service_name);
+  auto peer = peer_of(one);
+  return sees_node(who, one.node, peer) && sees_service(who, one.service_name, peer);
+}
+
+bool may_read_imports(const authorizer& who, resource what) {
+  PRAETOR_ASSERT(what == resource::node || what == resource::service);
+  return who.allows_any_service_write() || who.allows_reading_all(what);
 }
 
 bool hide_unreadable(const authorizer& who, change& one,
@@ -183,7 +201,7 @@ bool hide_unreadable(const authorizer& who, change& one,
 void permitted(const authorizer& who, std::vector<service_entry>& entries) {
   std::erase_if(entries, [&](auto& one) {
     PRAETOR_ASSERT(one.node && one.service);
-    return !may_see(who, *one.node) || !sees_service(who, one.service->name);
+    return !may_see(who, *one.node) || !sees_service(who, one.service->name, peer_of(*one.service));
   });
 }
 
@@ -243,18 +261,15 @@ status may_ask(const authorizer& who, const read_query& query,
   case query_kind::mesh_authority:
   case query_kind::exported_services:
   case query_kind::intention_upstreams:
+  case query_kind::peerings:
+  case query_kind::trust_bundles:
+  case query_kind::imported_upstreams:
     return may_ask_mesh(who, query);
   case query_kind::coordinate_node:
     return require(who, resource::node, query.name, access::read);
   case query_kind::acl_record:
-    if (query.acl == acl_kind::token_of_secret ||
-        query.acl == acl_kind::legacy_token)
-      return {}; // the secret itself is the permission
-    return require(who, resource::acl, access::read);
   case query_kind::acl_list:
-    return require(who, resource::acl,
-                   query.acl == acl_kind::legacy_token ? access::write
-                                                       : access::read);
+    return may_ask_acl(who, query);
   case query_kind::catalog_nodes:
   case query_kind::catalog_services:
   case query_kind::catalog_service:
@@ -287,7 +302,7 @@ result<read_answer> permitted(const authorizer& who, read_answer answer,
                     query.kind == query_kind::ingress_service;
   // The proxies found have other names, so check the service that was asked
   // for.
-  if (is_connect && !reads(who, resource::service, query.name))
+  if (is_connect && !sees_service(who, query.name, query.option(peer_option)))
     std::get<entry_list>(answer.records).clear();
   if (query.kind == query_kind::prepared_get)
     for (auto& one : std::get<prepared_list>(answer.records))

@@ -32,6 +32,9 @@ result<read_answer> permitted(const authorizer& who, read_answer answer,
 
 void permitted(const authorizer& who, std::vector<service_entry>& entries);
 bool may_see(const authorizer& who, const check& one);
+/// Rules name only local nodes and services. As in Consul, imported ones need
+/// write access to any service, or read access to all local ones.
+bool may_read_imports(const authorizer& who, resource what);
 
 struct change;
 /// Removes each version of the record that the token could not read from that

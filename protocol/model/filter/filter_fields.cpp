@@ -3,6 +3,7 @@
 #include "protocol/base/assert.hpp"
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/peering/peering.hpp"
 
 #include <cstdlib>
 
@@ -65,7 +66,7 @@ const service_address* address_of(const service& x, const std::string& key) {
 }
 
 constexpr record_field<node> of_nodes[] = {
-    {"PeerName", text, [](auto&, auto& j) { return j.text(""); }},
+    {"PeerName", text, [](auto& x, auto& j) { return j.text(peer_of(x)); }},
     {"ID", text, [](auto& x, auto& j) { return j.text(x.id); }},
     {"Node", text, [](auto& x, auto& j) { return j.text(x.name); }},
     {"Address", text, [](auto& x, auto& j) { return j.text(x.address); }},
@@ -115,7 +116,7 @@ constexpr record_field<service> of_services[] = {
      [](auto& x, auto& j) { return j.text(x.proxy->local_address); }},
     {"Proxy.LocalServicePort", number,
      [](auto& x, auto& j) { return j.number(x.proxy->local_port); }},
-    {"PeerName", text, [](auto&, auto& j) { return j.text(""); }},
+    {"PeerName", text, [](auto& x, auto& j) { return j.text(peer_of(x)); }},
     {"SocketPath", text,
      [](auto& x, auto& j) { return j.text(x.socket_path); }},
     {"Proxy.Mode", text,
@@ -206,7 +207,7 @@ constexpr record_field<service> of_services[] = {
 };
 
 constexpr record_field<check> of_checks[] = {
-    {"PeerName", text, [](auto&, auto& j) { return j.text(""); }},
+    {"PeerName", text, [](auto& x, auto& j) { return j.text(peer_of(x)); }},
     {"Node", text, [](auto& x, auto& j) { return j.text(x.node); }},
     {"CheckID", text, [](auto& x, auto& j) { return j.text(x.id); }},
     {"Name", text, [](auto& x, auto& j) { return j.text(x.name); }},

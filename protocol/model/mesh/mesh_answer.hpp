@@ -6,7 +6,6 @@
 #include "protocol/model/mesh/gateway_status.hpp"
 #include "protocol/model/mesh/intention.hpp"
 #include "protocol/model/mesh/mesh_authority.hpp"
-#include "protocol/model/peering/peering.hpp"
 #include "protocol/model/query.hpp"
 
 #include <variant>
@@ -51,7 +50,7 @@ struct mesh_answer {
   std::variant<config_entry_list, gateway_link_list, intention_list,
                intention_matches, result<compiled_chain>, mesh_authority_ptr,
                exported_services, intention_upstream_list,
-               federation_state_list, trust_bundles>
+               federation_state_list>
       what;
   /// The status of the API gateways and routes in a list of config entries.
   std::map<config_entry_ptr, condition_list> conditions = {};

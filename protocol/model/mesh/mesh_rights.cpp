@@ -116,7 +116,7 @@ struct by_mesh_rights {
   }
   void operator()(intention_upstream_list& list) const {
     std::erase_if(list, [&](auto& upstream) {
-      return !may_read_name(who, resource::service, upstream.name);
+      return upstream.peer.empty() && !may_read_name(who, resource::service, upstream.name);
     });
   }
   void operator()(federation_state_list& states) const {
@@ -168,6 +168,11 @@ status may_ask_mesh(const authorizer& who, const read_query& query) {
     return query.name == authority_settings
                ? require(who, resource::operators, access::write)
                : status();
+  case query_kind::trust_bundles:
+  case query_kind::imported_upstreams:
+    if (who.allows_any_service_write())
+      return {};
+    return lacks_permission(who, resource::service, access::write, "any service");
   case query_kind::exported_services:
     return require(who, resource::mesh, access::read);
   default:

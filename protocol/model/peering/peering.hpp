@@ -58,15 +58,14 @@ struct trust_bundle {
 };
 using trust_bundle_ptr = std::shared_ptr<const trust_bundle>;
 
-/// The result of `query_kind::trust_bundles`, by peer name.
-using trust_bundles = std::map<std::string, trust_bundle_ptr>;
-
 /// Requires a DNS label in lower case, as Consul does.
 status check_peer_name(std::string_view name);
 
 /// The option, and query parameter, that selects the catalog of a peer.
 inline constexpr const char* peer_option = "peer";
 
+/// Marks a record as imported, by the member `PeerName` of its `later_json`.
+void set_peer_name(std::string& later_json, const std::string& peer);
 /// The peer from which a record was imported; empty for a local record.
 std::string_view peer_of(const node& record);
 std::string_view peer_of(const service& record);
@@ -74,5 +73,6 @@ std::string_view peer_of(const check& record);
 
 /// The name of an imported service in the table of virtual IPs.
 std::string imported_name(std::string_view peer, std::string_view service);
+bool is_imported_name(std::string_view name);
 
 } // namespace praetor::model

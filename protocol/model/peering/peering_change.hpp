@@ -61,6 +61,7 @@ result<peering_change> decode_peering_change(std::string_view bytes);
 
 /// Checks a peer's input against the limits, before it is proposed.
 status check_import(const peering_import& batch);
+status check_imported_instance(const imported_instance& instance);
 
 /// The records as they are stored: linked to each other, and with `PeerName`.
 imported_instance as_imported(imported_instance instance,

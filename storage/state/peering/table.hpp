@@ -15,16 +15,17 @@ struct peer_data {
   std::shared_ptr<const std::vector<std::string>> service_names =
       std::make_shared<const std::vector<std::string>>();
   catalog_table catalog;
-  std::uint64_t catalog_bytes = 0; // encoded, for the quota
+  std::uint64_t catalog_bytes = 0; // for the quota
 };
 using peer_data_ptr = std::shared_ptr<const peer_data>;
 
 struct peering_table {
   radix_tree<peer_data_ptr> peers; // by name
-  modify_index changed = 0;        // a peering or its `service_names`
-  modify_index bundles_changed = 0;
-  modify_index last_removal = 0;
+  modify_index changed = 0;        // anything but the catalogs
 };
+
+/// An empty table if the state has none.
+const peering_table& peerings_of(const state& from);
 
 // Both return null if there is no such peering. Names ignore letter case.
 peer_data_ptr find_peer(const state& from, std::string_view name);

@@ -1,6 +1,7 @@
 #include "storage/state/virtual_ips/assignment.hpp"
 
 #include "storage/state/mesh_table.hpp"
+#include "protocol/model/peering/peering.hpp"
 
 #include <algorithm>
 
@@ -116,6 +117,9 @@ void virtual_ip_assigner::update(state& after, modify_index at,
   names.compare(services_, after.catalog.records().services);
   names.compare(before.entry_records(), after.mesh->entry_records());
   names.compare(before.intention_records(), after.mesh->intention_records());
+  // A local record must not affect the address of an imported service.
+  std::erase_if(names.written, model::is_imported_name);
+  std::erase_if(names.removed, model::is_imported_name);
   auto table = after.mesh->virtual_ips;
   for (const auto& name : names.written) {
     auto old = table.find(name);

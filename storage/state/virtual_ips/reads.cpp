@@ -1,6 +1,6 @@
 #include "storage/state/virtual_ips/reads.hpp"
 
-#include "storage/state/catalog_table.hpp"
+#include "storage/state/peering/table.hpp"
 
 #include <algorithm>
 
@@ -33,10 +33,12 @@ void tag_with_virtual_ips(catalog_table::service_ptr& instance,
                           const mesh_table& mesh) {
   PRAETOR_ASSERT(instance);
   std::map<std::string, model::service_address> tagged;
+  auto peer = peer_of(*instance);
   if (is_connect(*instance)) {
-    if (auto record = mesh.virtual_ips.find(connect_target(*instance)))
+    const auto& target = connect_target(*instance);
+    if (auto record = mesh.virtual_ips.find(peer.empty() ? target : model::imported_name(peer, target)))
       tagged[model::virtual_ip_tag] = {record->automatic, instance->port};
-  } else if (instance->kind == "terminating-gateway") {
+  } else if (peer.empty() && instance->kind == "terminating-gateway") {
     auto entry =
         mesh.find(model::entry_kind::terminating_gateway, instance->name);
     if (!entry)
@@ -73,6 +75,8 @@ model::intention_upstream_list intention_upstreams(const mesh_table& mesh,
                     [](auto& a, auto& b) { return comes_before(*a, *b); });
   model::intention_upstream_list upstreams;
   mesh.virtual_ips.records().each("", [&](auto&, auto& addresses) {
+    if (model::is_imported_name(addresses->service))
+      return true;
     model::intention_end target{model::default_namespace, addresses->service};
     auto rule = std::ranges::find_if(rules, [&](auto& candidate) {
       return matches(candidate->destination, target);
@@ -83,6 +87,20 @@ model::intention_upstream_list intention_upstreams(const mesh_table& mesh,
       upstreams.push_back(describe_upstream(mesh, *addresses));
     return true;
   });
+  return upstreams;
+}
+
+model::intention_upstream_list imported_upstreams(const state& from) {
+  model::intention_upstream_list upstreams;
+  for (const auto& peer : all_peers(from)) {
+    auto prefix = model::imported_name(peer->peering->name, "");
+    mesh_of(from).virtual_ips.records().each(prefix, [&](auto&, auto& record) {
+      upstreams.push_back({.name = record->service.substr(prefix.size()),
+                           .virtual_ips = {record->automatic},
+                           .peer = peer->peering->name});
+      return true;
+    });
+  }
   return upstreams;
 }
 

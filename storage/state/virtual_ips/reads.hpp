@@ -12,6 +12,10 @@ model::intention_upstream_list intention_upstreams(const mesh_table& mesh,
                                                    const std::string& source,
                                                    bool allows_by_default);
 
+struct state;
+/// The imported services that have virtual IPs. Their intentions are the peer's.
+model::intention_upstream_list imported_upstreams(const state& from);
+
 /// Adds the `consul-virtual` tagged addresses to the instances in a result.
 /// They are not stored with the instances, because anti-entropy would then see
 /// a difference from the agent's definition.
