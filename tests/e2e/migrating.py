@@ -54,10 +54,10 @@ def install_consul():
     return str(program)
 
 
-def healthy_nodes(agent, service):
+def healthy_nodes(agent, service, options=""):
     """The nodes on which `agent` finds the service passing; None on errors."""
-    response = agent.http("GET", f"/v1/health/service/{service}?passing",
-                          headers=AS_ADMIN)
+    path = f"/v1/health/service/{service}?passing{options}"
+    response = agent.http("GET", path, headers=AS_ADMIN)
     if response.status != 200:
         return None
     return sorted(entry["Node"]["Node"] for entry in response.json())
