@@ -358,6 +358,28 @@ void judge_proxies(const std::vector<proxy_facts>& failing, findings& out) {
                    "Correct or remove that setting."});
 }
 
+void judge_peering(const peering_facts& peering, findings& out) {
+  auto subject = "The peering with " + peering.name;
+  auto removal = "praetor peering delete -name=" + peering.name;
+  if (peering.state == "TERMINATED") {
+    out.push_back({severity::warning, "peering",
+                   subject + " was deleted by the peer.",
+                   "Delete it here too: " + removal});
+  } else if (peering.state == "PENDING") {
+    out.push_back({severity::note, "peering",
+                   subject + " is not established yet.",
+                   "Use its token in the peer, or revoke it: " + removal});
+  } else if (peering.state == "FAILING" || !peering.failure.empty()) {
+    subject += " is down";
+    if (!peering.last_contact.empty())
+      subject += ", and imported services are as of " + peering.last_contact;
+    subject += peering.failure.empty() ? "." : ": " + peering.failure;
+    out.push_back({severity::error, "peering", subject,
+                   "Check that both clusters have a leader, and that the "
+                   "dialer can reach the acceptor's grpc_tls port."});
+  }
+}
+
 } // namespace
 
 const char* to_text(severity level) {
@@ -387,6 +409,8 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   judge_federation(facts.federation, out);
   judge_releases(facts, out);
   judge_proxies(facts.failing_proxies, out);
+  for (auto& peering : facts.peerings)
+    judge_peering(peering, out);
   if (facts.has_leader)
     judge_backups(facts.backups, out);
   judge_certificate("The root certificate of the Connect CA",

@@ -74,6 +74,13 @@ struct proxy_facts {
   std::string reason;
 };
 
+struct peering_facts {
+  std::string name;
+  std::string state;        // as in the API, such as "ACTIVE"
+  std::string last_contact; // a time; empty: never
+  std::string failure;
+};
+
 /// The DNS interface of the agent that was asked.
 struct dns_facts {
   std::string token;   // "dns", "default" or "anonymous"
@@ -89,6 +96,7 @@ struct cluster_facts {
   dns_facts dns;
   federation_facts federation;
   std::vector<proxy_facts> failing_proxies;
+  std::vector<peering_facts> peerings;
   std::optional<std::int64_t> mesh_root_seconds; // until the active root ends
   /// Until features are used that older releases cannot read; absent: they are.
   std::optional<std::int64_t> upgrade_seconds;

@@ -202,6 +202,20 @@ void add_proxies(const api_reader& api, cluster_facts& facts) {
                                          printable(text_of(proxy, "Error"))});
 }
 
+void add_peerings(const api_reader& api, cluster_facts& facts) {
+  auto peerings = fetch_path(api, "/v1/peerings");
+  if (!peerings)
+    return; // a token that is meant for doctor may deny peering:read
+  for (const auto& peering : items_of(*peerings)) {
+    const auto& stream = member_of(peering, "StreamStatus");
+    auto contact = parse_rfc3339(text_of(stream, "LastReceive"));
+    facts.peerings.push_back(
+        {text_of(peering, "Name"), text_of(peering, "State"),
+         contact ? format_time(*contact / 1'000'000'000) : "",
+         printable(text_of(stream, "LastError"))});
+  }
+}
+
 void add_leader_facts(const api_reader& api, const json::value& members,
                       cluster_facts& facts) {
   auto autopilot = read(api, "autopilot", autopilot_path, facts);
@@ -224,6 +238,7 @@ void add_leader_facts(const api_reader& api, const json::value& members,
   facts.backups = backups_from(backups);
   facts.backups.are_made |= !backups.is_object(); // nothing is known
   add_proxies(api, facts);
+  add_peerings(api, facts);
   facts.federation = gather_federation(api, members, [&] {
     return read(api, "federation states", "/v1/internal/federation-states",
                 facts);
