@@ -106,6 +106,7 @@ http::node_context make_node_context(const agent_config& config) {
   made.debug = [enabled = config.enable_debug] { return enabled; };
   made.stores_federation_states =
       config.connect.enable_mesh_gateway_wan_federation;
+  made.peering = config.peering_enabled;
   made.validates_kv_keys = !config.disable_kv_key_validation;
   made.command_line = read_command_line();
   made.kv_value_bytes_max = config.limits.kv_max_value_size;

@@ -78,8 +78,8 @@ constexpr setting idle_table[] = {
          "log_level applies to all subsystems"),
     rows::idle_section("cloud", "HashiCorp Cloud Platform is not supported"),
     rows::idle_section("consul", built_in),
-    rows::idle_section("peering", "cluster peering is not supported; use "
-                                  "retry_join_wan to federate datacenters"),
+    IDLE("peering.test_allow_peer_registrations", false,
+         "imported services are always read-only"),
     rows::idle_section("raft_logstore", "there is only one Raft log store"),
     rows::idle_section("raft_boltdb", "the Raft log is not stored in BoltDB"),
     IDLE("raft_prevote_disabled", false, "elections always use pre-vote"),

@@ -171,6 +171,9 @@ constexpr setting service_table[] = {
     FIXED("http_config.idle_timeout", config.http.timeouts.idle,
           "Time after which an idle HTTP connection is closed. 0s means no "
           "limit."),
+    FIXED("peering.enabled", config.peering_enabled,
+          "If false, this server neither creates cluster peerings nor connects "
+          "to peers."),
     FIXED("disable_kv_key_validation", config.disable_kv_key_validation,
           "If false, /v1/kv rejects keys that begin or end with a space or "
           "have a \"..\" segment."),

@@ -226,7 +226,7 @@ std::vector<std::string> wanted_order(const datacenter_router_state& state,
   if (wanted.datacenters)
     for (auto& name : *wanted.datacenters)
       add(name);
-  // No service is imported from a peer, so such a target has no instances.
+  // Peer targets are served from the local state, before this actor is asked.
   for (auto& target : wanted.targets)
     if (target.peer.empty())
       add(target.datacenter);

@@ -96,6 +96,7 @@ void add_identity(settings& fields, const agent_info& info) {
       .set("NodeMeta", config.node_meta)
       .set("NodeName", info.node.name)
       .set("NonVotingServer", config.non_voting_server)
+      .set("PeeringEnabled", config.peering_enabled)
       .set("PidFile", config.pid_file)
       .set("PrimaryDatacenter", config.primary_datacenter)
       .set("Revision", "")
