@@ -18,6 +18,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   storage::virtual_ip_table addresses;
   if (addresses.restore_counters(bytes.substr(0, 2), UINT64_MAX))
     (void)addresses.restore_record(bytes.substr(2));
+  if (auto states = model::decode_federation(bytes))
+    PRAETOR_ASSERT(model::decode_federation(encode_federation(*states)));
+  (void)storage::federation_table().restore(bytes, UINT64_MAX);
   auto change = model::decode_change(bytes);
   if (!change)
     return 0;
