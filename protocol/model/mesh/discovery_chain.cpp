@@ -3,6 +3,7 @@
 #include "protocol/base/assert.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/chain_hash.hpp"
+#include "protocol/model/mesh/chain_place.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -31,20 +32,9 @@ const std::string& or_else(const std::string& text, const std::string& other) {
   return text.empty() ? other : text;
 }
 
-// The four names that identify a target.
-struct place {
-  std::string service;
-  std::string subset;
-  std::string name_space;
-  std::string datacenter;
-
-  std::string id() const {
-    return (subset.empty() ? "" : subset + ".") + service + "." + name_space +
-           "." + datacenter;
-  }
-};
-
 class compiler {
+  using place = chain_place;
+
 public:
   compiler(const chain_request& asked, const entry_source& entries)
       : asked_(asked), entries_(entries),
@@ -90,20 +80,6 @@ private:
                  std::string name_space = {}) const {
     return {std::move(service), std::move(subset),
             or_else(name_space, default_namespace), asked_.datacenter};
-  }
-
-  // The place, changed by every argument that is not empty.
-  static place moved(place from, const std::string& service,
-                     const std::string& subset, const std::string& name_space,
-                     const std::string& datacenter) {
-    if (!service.empty() && service != from.service) {
-      from.service = service;
-      from.subset.clear();
-    }
-    from.subset = or_else(subset, from.subset);
-    from.name_space = or_else(name_space, from.name_space);
-    from.datacenter = or_else(datacenter, from.datacenter);
-    return from;
   }
 
   status note_protocol(const std::string& service) {
@@ -216,7 +192,7 @@ private:
   result<std::pair<place, config_entry_ptr>> settle(place where) {
     std::vector<std::string> way;
     while (true) {
-      if (out_.nodes.contains("resolver:" + where.id()))
+      if (!where.peer.empty() || out_.nodes.contains("resolver:" + where.id()))
         return std::pair(where, config_entry_ptr());
       if (auto ok = note_protocol(where.service); !ok)
         return ok.failure();
@@ -228,11 +204,13 @@ private:
         return bad_input("detected circular resolver redirect: [" +
                          joined(way) + "]");
       auto* body = entry ? &std::get<service_resolver>(entry->body) : nullptr;
-      // There are no peers here, and their services are not ours of that name.
-      if (body && body->redirect && body->redirect->peer.empty()) {
+      if (body && body->redirect &&
+          (asked_.follows_peers || body->redirect->peer.empty())) {
         auto& to = *body->redirect;
-        auto next =
-            moved(where, to.service, to.subset, to.name_space, to.datacenter);
+        auto next = where.moved(
+            {to.service, to.subset, to.name_space, to.datacenter, to.peer});
+        if (!next.peer.empty()) // the redirecting entry sets the timeout
+          return std::pair(next, entry);
         if (next.id() != where.id()) {
           where = std::move(next);
           continue;
@@ -267,7 +245,7 @@ private:
   result<std::vector<std::string>> fail_over(const place& where,
                                              const config_entry_ptr& entry) {
     std::vector<std::string> targets;
-    if (!entry)
+    if (!entry || !where.peer.empty())
       return targets;
     auto& all = std::get<service_resolver>(entry->body).failover;
     auto found = all.find(where.subset);
@@ -281,7 +259,7 @@ private:
       datacenters.emplace_back(); // the same one
     PRAETOR_ASSERT(!datacenters.empty());
     for (auto& one : datacenters) {
-      auto next = moved(where, to.service, to.subset, to.name_space, one);
+      auto next = where.moved({to.service, to.subset, to.name_space, one});
       if (next.id() == where.id())
         continue;
       if (auto ok = add_failover(next, targets); !ok)
@@ -290,8 +268,9 @@ private:
     // A target that does not resolve is skipped. Failing would reject log
     // entries that servers of earlier releases apply.
     for (auto& [service, subset, name_space, datacenter, peer] : to.targets)
-      if (auto next = moved(where, service, subset, name_space, datacenter);
-          peer.empty() && next.id() != where.id())
+      if (auto next =
+              where.moved({service, subset, name_space, datacenter, peer});
+          (asked_.follows_peers || peer.empty()) && next.id() != where.id())
         (void)add_failover(next, targets);
     return targets;
   }
@@ -333,7 +312,12 @@ private:
     auto defaults = entries_.find(entry_kind::service_defaults, where.service);
     auto* own =
         defaults ? &std::get<service_defaults>(defaults->body) : nullptr;
-    if (own && !own->external_sni.empty()) {
+    if (!where.peer.empty()) {
+      target.peer = where.peer;
+      target.sni.clear(); // the peer chooses it
+      target.name = where.service + ".default." + where.peer + ".external." +
+                    asked_.trust_domain;
+    } else if (own && !own->external_sni.empty()) {
       target.sni = own->external_sni;
       target.external = true;
       if (auto ok = check_external(where.service, body); !ok)

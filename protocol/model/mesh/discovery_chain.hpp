@@ -44,6 +44,9 @@ struct chain_request {
   std::string protocol;
   std::string mesh_gateway_mode;
   span connect_timeout{};
+  /// False while the log is applied, because earlier releases skip the targets
+  /// in peers, and all servers must accept the same entries.
+  bool follows_peers = false;
 };
 
 /// A set of instances at an end of the chain.
@@ -58,6 +61,7 @@ struct chain_target {
   bool external = false;
   std::string sni;
   std::string name;
+  std::string peer = {}; // if set, there is no datacenter and no SNI
   friend bool operator==(const chain_target&, const chain_target&) = default;
 };
 

@@ -15,6 +15,8 @@ namespace {
 // Consul's limit.
 constexpr std::size_t description_bytes_max = 512;
 
+constexpr std::string_view peer_namespace_prefix = "peer:";
+
 // How exact an end is: 2 with a name, 1 with only a namespace, else 0.
 int exactness(const intention_end& end) {
   if (end.name_space == any_service)
@@ -38,6 +40,20 @@ void check_end(const intention_end& end, const std::string& side,
 }
 
 } // namespace
+
+std::string peer_namespace(std::string_view peer) {
+  return std::string(peer_namespace_prefix).append(peer);
+}
+
+std::string peer_of(const intention_end& end) {
+  return end.name_space.starts_with(peer_namespace_prefix)
+             ? end.name_space.substr(peer_namespace_prefix.size())
+             : std::string();
+}
+
+std::string shown_namespace(const intention_end& end) {
+  return peer_of(end).empty() ? end.name_space : default_namespace;
+}
 
 void normalize(intention& what) {
   for (auto* end : {&what.source, &what.destination})
@@ -100,7 +116,7 @@ bool comes_before(const intention& a, const intention& b) {
 
 bool matches(const intention_end& end, const intention_end& service) {
   if (end.name_space == any_service)
-    return true;
+    return peer_of(service).empty();
   return equal_folded(end.name_space, service.name_space) &&
          (end.name == any_service || equal_folded(end.name, service.name));
 }

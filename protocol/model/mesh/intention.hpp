@@ -20,6 +20,14 @@ struct intention_end {
   friend bool operator==(const intention_end&, const intention_end&) = default;
 };
 
+/// A source in a cluster peer is stored with the namespace "peer:NAME", so it
+/// never matches a local service.
+std::string peer_namespace(std::string_view peer);
+/// Empty for a local service.
+std::string peer_of(const intention_end& end);
+/// The namespace that the API shows.
+std::string shown_namespace(const intention_end& end);
+
 struct intention {
   std::string id;
   std::string description;
@@ -63,7 +71,7 @@ bool matches(const intention_end& end, const intention_end& service);
 /// "ALLOW default/web => default/db (ID: ..., Precedence: 9)".
 std::string describe(const intention& what);
 
-/// Parses "namespace/name" or "name".
+/// Parses "name", "namespace/name" or "peer:PEER/name".
 intention_end parse_end(std::string_view text);
 
 } // namespace praetor::model
