@@ -1,7 +1,7 @@
 #include "storage/state/peering/mesh_exports.hpp"
 
 #include "storage/state/mesh_reads.hpp"
-#include "storage/state/peering/table.hpp"
+#include "storage/state/peering/addresses.hpp"
 
 #include <algorithm>
 
@@ -13,31 +13,6 @@ using model::entry_kind;
 
 // Maps folded service names to their spelling.
 using service_names = std::map<std::string, std::string>;
-
-struct export_list {
-  service_names named;
-  bool has_wildcard = false;
-};
-
-export_list exports_to(const mesh_table& mesh, const std::string& peer) {
-  PRAETOR_ASSERT(!peer.empty());
-  export_list exports;
-  const auto* entry = mesh.body<model::exported_services>(
-      entry_kind::exported_services, model::default_partition);
-  if (entry == nullptr)
-    return exports;
-  for (const auto& service : entry->services) {
-    if (std::ranges::none_of(service.consumers, [&](auto& consumer) {
-          return model::equal_folded(consumer.peer, peer);
-        }))
-      continue;
-    if (service.name == model::any_service)
-      exports.has_wildcard = true;
-    else
-      exports.named.emplace(model::fold(service.name), service.name);
-  }
-  return exports;
-}
 
 // The wildcard stands for the services in the mesh, which have virtual IPs.
 service_names expanded(const mesh_table& mesh, const export_list& exports) {
@@ -190,6 +165,26 @@ void add_service_entrances(model::mesh_peers& found, const mesh_table& mesh,
 } // namespace
 } // namespace mesh_export
 
+export_list exports_to(const mesh_table& mesh, const std::string& peer) {
+  PRAETOR_ASSERT(!peer.empty());
+  export_list exports;
+  const auto* entry = mesh.body<model::exported_services>(
+      model::entry_kind::exported_services, model::default_partition);
+  if (entry == nullptr)
+    return exports;
+  for (const auto& service : entry->services) {
+    if (std::ranges::none_of(service.consumers, [&](auto& consumer) {
+          return model::equal_folded(consumer.peer, peer);
+        }))
+      continue;
+    if (service.name == model::any_service)
+      exports.has_wildcard = true;
+    else
+      exports.named.emplace(model::fold(service.name), service.name);
+  }
+  return exports;
+}
+
 model::entry_list mesh_exports(const state& from, const std::string& peer,
                                const std::string& datacenter) {
   using namespace mesh_export;
@@ -203,12 +198,7 @@ model::entry_list mesh_exports(const state& from, const std::string& peer,
   });
   if (services.empty() || !mesh.authority())
     return {};
-  model::entry_list gateways;
-  from.catalog.each_service_from("", [&](auto&, auto& instance) {
-    if (instance->kind == "mesh-gateway")
-      gateways.push_back(from.catalog.entry_of(instance));
-    return true;
-  });
+  auto gateways = mesh_gateway_entries(from.catalog);
   if (gateways.empty())
     return {};
   model::entry_list proxies;

@@ -8,6 +8,14 @@
 
 namespace praetor::storage {
 
+/// What `exported-services` lists for one peer.
+struct export_list {
+  std::map<std::string, std::string> named; // folded name -> spelling
+  bool has_wildcard = false;
+  bool operator==(const export_list&) const = default;
+};
+export_list exports_to(const mesh_table& mesh, const std::string& peer);
+
 /// For each mesh service that is exported to the peer, an instance of
 /// NAME-sidecar-proxy with the address and the checks of each mesh gateway.
 model::entry_list mesh_exports(const state& from, const std::string& peer,

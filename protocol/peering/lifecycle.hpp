@@ -1,0 +1,33 @@
+#pragma once
+
+// How tokens, handshakes and streams change the record of a peering.
+
+#include "protocol/peering/stream.hpp"
+#include "protocol/peering/token.hpp"
+
+namespace praetor::peering {
+
+/// Checks the dialer's secret against the acceptor's record. Returns the record
+/// that must be stored before the dialer is welcomed.
+result<model::peering> admit(model::peering record, const hello& greeting);
+
+/// The dialer's record for a token, without a new secret.
+model::peering with_token(model::peering record, const token& source);
+
+/// The record after the peer has deleted the peering.
+model::peering terminated(model::peering record);
+
+struct link_observation {
+  const stream* open_stream = nullptr;
+  const model::trust_bundle* bundle = nullptr; // the stored one
+  bool has_failed = false;  // since the stream was last in sync
+  wall_ns last_receive = 0; // 0: nothing since this server became the leader
+};
+
+/// The record that reflects the leader's observation.
+model::peering observed(model::peering record, const link_observation& link);
+
+/// The pause before a dial, after `failures` failed ones at `addresses` places.
+span redial_delay(std::size_t failures, std::size_t addresses);
+
+} // namespace praetor::peering

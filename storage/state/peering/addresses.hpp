@@ -1,0 +1,28 @@
+#pragma once
+
+// The addresses, as "host:port", at which peers connect to each other.
+
+#include "storage/state/peering/table.hpp"
+
+namespace praetor::storage {
+
+inline constexpr int default_peering_port = 8503;
+
+/// The `mesh` entry's `PeerThroughMeshGateways`.
+bool peers_through_gateways(const state& from);
+
+model::entry_list mesh_gateway_entries(const catalog_table& catalog);
+
+/// Empty if the node is not a server.
+std::string server_peering_address(const catalog_table& catalog,
+                                   const std::string& node);
+
+/// Where peers should dial this cluster: its servers or its mesh gateways.
+std::vector<std::string> advertised_peering_addresses(const state& from);
+
+/// The addresses that this cluster tries in turn. As in Consul, the peer's own
+/// addresses are the fallback for the local mesh gateways.
+std::vector<std::string> dial_addresses(const state& from,
+                                        const model::peering& record);
+
+} // namespace praetor::storage
