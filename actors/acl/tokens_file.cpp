@@ -75,6 +75,8 @@ own_tokens with_persisted_tokens(own_tokens out, const agent_config& config) {
   }
   for (auto& [name, token] : kept_tokens) {
     auto* found = all->if_contains(name);
+    if (!found && token == &own_tokens::agent_master)
+      found = all->if_contains("agent_recovery"); // written by Consul 1.11+
     auto* text = found ? found->if_string() : nullptr;
     if (text && !text->empty())
       out.*token = *text;

@@ -194,7 +194,7 @@ status local_files::remove(const std::string& directory,
 }
 
 local_store_actor::behavior_type
-local_store(local_store_ptr self, std::shared_ptr<local_files> files) {
+local_store(local_store_ptr self, std::shared_ptr<local_persistence> files) {
   self->state.files = std::move(files);
   auto* on = self->state.files.get();
   return {

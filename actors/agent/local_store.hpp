@@ -23,21 +23,34 @@ inline constexpr std::size_t local_file_bytes_max = 32u << 20;
 /// people can read and a directory can hold, and a hash of all of it.
 std::string local_file_name(std::string_view id);
 
-class local_files {
+/// Where the agent persists its services and checks.
+class local_persistence {
 public:
-  local_files(std::shared_ptr<storage::disk> on, std::string directory);
+  virtual ~local_persistence() = default;
 
   /// What is kept. A damaged file is named in the log and left alone; an
   /// error means that the directories themselves cannot be read.
-  result<model::kept_local> load();
+  virtual result<model::kept_local> load() = 0;
 
   /// Each is durable when it returns.
-  status save(const model::service_definition& what);
-  status save(const model::kept_check& what);
-  status save(const model::kept_expiries& what);
+  virtual status save(const model::service_definition& definition) = 0;
+  virtual status save(const model::kept_check& check) = 0;
+  virtual status save(const model::kept_expiries& expiries) = 0;
   /// No error when there is no such file.
-  status remove_service(const std::string& id);
-  status remove_check(const std::string& id);
+  virtual status remove_service(const std::string& id) = 0;
+  virtual status remove_check(const std::string& id) = 0;
+};
+
+class local_files final : public local_persistence {
+public:
+  local_files(std::shared_ptr<storage::disk> on, std::string directory);
+
+  result<model::kept_local> load() override;
+  status save(const model::service_definition& what) override;
+  status save(const model::kept_check& what) override;
+  status save(const model::kept_expiries& what) override;
+  status remove_service(const std::string& id) override;
+  status remove_check(const std::string& id) override;
 
 private:
   template <class T, class Decode>
@@ -57,7 +70,7 @@ private:
 struct local_store_state {
   local_store_state() = default;
   static inline const char* name = "local_store";
-  std::shared_ptr<local_files> files;
+  std::shared_ptr<local_persistence> files;
 };
 
 using local_store_ptr = local_store_actor::stateful_pointer<local_store_state>;
@@ -65,8 +78,9 @@ using local_store_ptr = local_store_actor::stateful_pointer<local_store_state>;
 /// Carries out one request after the other. Blocks, so it is spawned
 /// detached.
 local_store_actor::behavior_type
-local_store(local_store_ptr self, std::shared_ptr<local_files> files);
+local_store(local_store_ptr self, std::shared_ptr<local_persistence> files);
 
 } // namespace praetor::actors
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(std::shared_ptr<praetor::actors::local_files>)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(
+    std::shared_ptr<praetor::actors::local_persistence>)

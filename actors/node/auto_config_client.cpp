@@ -119,7 +119,7 @@ result<auto_config_response> retry_auto_config(const agent_config& config,
 } // namespace
 
 status fetch_auto_config(const agent_config& config, agent_events& events) {
-  if (auto ok = check_is_ours(config.data_dir); !ok)
+  if (auto ok = claim_data_dir(config.data_dir); !ok)
     return ok;
   auto lock = storage::directory_lock::take(config.data_dir);
   if (!lock)

@@ -1,5 +1,6 @@
 #include "actors/node/identity.hpp"
 
+#include "actors/agent/consul_local_files.hpp"
 #include "actors/base/own_disk.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/host_node_id.hpp"
@@ -33,9 +34,13 @@ result<std::string> find_node_id(const agent_config& config) {
   return id;
 }
 
-std::shared_ptr<local_files> open_local_files(const agent_config& config) {
+std::shared_ptr<local_persistence>
+open_local_files(const agent_config& config) {
   if (config.dev_mode || config.data_dir.empty())
     return nullptr;
+  if (has_consul_format(config.data_dir))
+    return std::make_shared<consul_local_files>(
+        make_own_disk(), config.data_dir, config.node_name);
   return std::make_shared<local_files>(make_own_disk(), config.data_dir);
 }
 

@@ -13,6 +13,6 @@ namespace praetor::actors {
 result<std::string> find_node_id(const agent_config& config);
 
 /// The files of services and checks, in a data directory; null in -dev.
-std::shared_ptr<local_files> open_local_files(const agent_config& config);
+std::shared_ptr<local_persistence> open_local_files(const agent_config& config);
 
 } // namespace praetor::actors

@@ -311,7 +311,7 @@ result<std::unique_ptr<node>> node::make(agent_config config,
   auto made = std::make_unique<parts>(std::move(config));
   made->log = std::move(log);
   if (!made->config.dev_mode) {
-    if (auto ok = check_is_ours(made->config.data_dir); !ok)
+    if (auto ok = claim_data_dir(made->config.data_dir); !ok)
       return ok.failure();
     auto lock = storage::directory_lock::take(made->config.data_dir);
     if (!lock)

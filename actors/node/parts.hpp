@@ -39,7 +39,7 @@ public:
   std::optional<storage::directory_lock> lock;
   recovered_server recovered;
   bool has_history = false;
-  std::shared_ptr<local_files> kept_files;
+  std::shared_ptr<local_persistence> kept_files;
   std::shared_ptr<audit_files> audited; // null: there is no audit log
   model::kept_local kept;               // taken by the agent when it starts
   http_service http;

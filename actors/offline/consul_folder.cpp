@@ -1,5 +1,7 @@
 #include "actors/offline/consul_folder.hpp"
 
+#include "actors/agent/consul_local_files.hpp"
+#include "actors/config/host_node_id.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
 #include "storage/consul/replay.hpp"
@@ -194,37 +196,39 @@ std::vector<snapshot> list_snapshots(const std::string& folder,
   return out;
 }
 
-bool has_files_of_consul(const fs::path& folder) {
-  constexpr std::size_t md5_digits = 32; // releases from 1.10 on have 64
-  std::error_code ignored;
-  for (auto& one : fs::directory_iterator(folder, ignored)) {
-    auto name = one.path().filename().string();
-    if (name.size() >= md5_digits &&
-        name.find_first_not_of("0123456789abcdef") == name.npos)
-      return true;
-  }
-  return false;
-}
-
 } // namespace
 
-status check_is_ours(const std::string& data_dir) {
+status claim_data_dir(const std::string& data_dir) {
   std::error_code ignored;
   // Every agent of ours locks this file, and Consul has none of that name.
   if (fs::exists(data_dir + "/lock", ignored))
     return {};
-  bool serves = is_consul_server(data_dir);
-  if (!serves && !has_files_of_consul(data_dir + "/services") &&
-      !has_files_of_consul(data_dir + "/checks"))
-    return {};
+  if (!is_consul_server(data_dir))
+    return adopt_consul_format(data_dir);
   return fail(errc::conflict,
-              "data_dir " + data_dir + " belongs to a Consul " +
-                  (serves ? "server" : "client") +
-                  ", and praetor does not modify it. To import its data, run "
+              "data_dir " + data_dir +
+                  " belongs to a Consul server, and praetor does not modify "
+                  "it. To import its data, run "
                   "`praetor migrate " +
                   data_dir + " " + data_dir +
                   "-praetor` and set data_dir to the new directory. To start "
                   "without that data, use an empty directory");
+}
+
+result<consul_agent> read_consul_agent(const std::string& folder) {
+  consul_agent agent;
+  auto id = read_node_id(folder);
+  if (!id && id.failure().code != errc::not_found)
+    return id.failure();
+  if (id)
+    agent.node_id = *id;
+  storage::posix_disk disk;
+  auto local = read_consul_files(disk, folder, agent.damaged);
+  if (!local)
+    return local.failure();
+  agent.services = std::move(local->services);
+  agent.checks = std::move(local->checks);
+  return agent;
 }
 
 bool is_consul_server(const std::string& folder) {

@@ -14,9 +14,9 @@
 
 namespace praetor::actors {
 
-/// `errc::conflict` for a folder that Consul has filled and praetor has never
-/// used. An agent that started there would begin without any of it.
-status check_is_ours(const std::string& data_dir);
+/// Takes over the directory of a Consul client agent. Fails for that of a
+/// Consul server, because the agent would start without its replicated state.
+status claim_data_dir(const std::string& data_dir);
 
 /// Whether it has a part in the cluster's state, as servers do.
 bool is_consul_server(const std::string& folder);

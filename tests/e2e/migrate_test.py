@@ -33,7 +33,7 @@ def server(binary, data):
                 data_dir=data)
 
 
-@test("an agent does not start on the data of Consul, and says what to do")
+@test("an agent does not start on a Consul server's data, and says what to do")
 def _(binary, home):
     folder = unpack(home)
     before = content_of(folder)
@@ -41,10 +41,6 @@ def _(binary, home):
     equal(agent.wait(), 1, "exit code")
     contains(agent.log(), f"praetor migrate {folder}")
     equal(content_of(folder), before, "the folder")
-    (folder / "raft" / "raft.db").unlink()
-    client = Node(binary, data_dir=folder).launch()
-    equal(client.wait(), 1, "exit code of a client agent")
-    contains(client.log(), "belongs to a Consul client")
 
 
 @test("without a new folder, migrate says what is there and writes nothing")

@@ -5,6 +5,7 @@
 #include "http/auth/service_accounts.hpp"
 #include "http/json/read.hpp"
 #include "http/json/write.hpp"
+#include "http/records/consul_files.hpp"
 #include "http/records/decode.hpp"
 #include "http/records/decode_mesh.hpp"
 #include "http/records/mesh_checks.hpp"
@@ -86,6 +87,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   }
   (void)http::read_service_intentions(body);
   (void)http::read_agent_check(body);
+  if (auto service = http::decode_service_file(body))
+    (void)http::encode_service_file(*service);
+  if (auto check = http::decode_check_file(body))
+    (void)http::encode_check_file(*check, "node");
+  (void)http::decode_check_state_file(body);
   (void)http::read_check_update(body);
   (void)http::read_catalog_deregistration(body);
   (void)http::read_session(body);
