@@ -41,6 +41,12 @@ enum class consul_kind : std::uint8_t {
   acl_auth_method_removal = 28,
   chunking = 29,
   federation_state = 30,
+  system_metadata = 31,
+  virtual_ip = 32,
+  free_virtual_ip = 33,
+  service_kind = 34,
+  log_checkpoint = 41, // only in the log
+  census = 44,
 };
 
 /// Rules that say what a login may do, by a method that is not there.
@@ -50,6 +56,15 @@ inline constexpr const char* lone_rules =
 /// Those with conditions on single requests, on peers, or on JSON Web Tokens.
 inline constexpr const char* intricate_intentions =
     "intentions that depend on more than service names";
+
+inline constexpr const char* records_of_peers =
+    "nodes, services and checks of peered clusters";
+inline constexpr const char* records_of_tenants =
+    "records in other namespaces or partitions";
+
+/// Whether such records only hold Consul's own bookkeeping, so that operators
+/// lose nothing with them.
+bool is_consul_bookkeeping(consul_kind kind);
 
 /// Records that one of both programs has no place for, by what operators know
 /// them as.

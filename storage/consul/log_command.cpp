@@ -220,6 +220,9 @@ maybe_command intentions_command(const value& record, bool removes,
 
 maybe_command entry_command(const value& record, left_out_counts& left_out) {
   auto what = consul_entry_operation(record);
+  // The index of a status update counts for the next check-and-set.
+  if (what == "upsert-with-status-cas")
+    what = "upsert-cas";
   bool removes = what == "delete" || what == "delete-cas";
   if (!removes && what != "upsert" && what != "upsert-cas")
     return std::nullopt;

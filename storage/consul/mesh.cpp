@@ -1,6 +1,7 @@
 #include "storage/consul/mesh.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/ip_address.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/model/mesh/config_fields.hpp"
 #include "storage/consul/fields.hpp"
@@ -153,6 +154,11 @@ intention_of(const value& entry, const value& source, std::size_t position) {
 
 } // namespace
 
+std::optional<value> consul_entry_fields(const value& from) {
+  auto record = entry_record_of(from);
+  return record ? record->entry() : std::nullopt;
+}
+
 std::string consul_entry_kind(const value& from) {
   auto record = entry_record_of(from);
   return record ? record->kind : std::string();
@@ -168,8 +174,7 @@ std::string consul_entry_operation(const value& from) {
 
 std::vector<std::optional<model::intention>>
 consul_service_intentions(const value& from) {
-  auto record = entry_record_of(from);
-  auto entry = record ? record->entry() : std::nullopt;
+  auto entry = consul_entry_fields(from);
   if (!entry)
     return {std::nullopt};
   std::vector<std::optional<model::intention>> out;
@@ -179,8 +184,7 @@ consul_service_intentions(const value& from) {
 }
 
 model::intention_end consul_intentions_destination(const value& from) {
-  auto record = entry_record_of(from);
-  auto entry = record ? record->entry() : std::nullopt;
+  auto entry = consul_entry_fields(from);
   model::intention made;
   if (entry)
     made.destination = {entry->text("Namespace"), entry->text("Name")};
@@ -224,6 +228,28 @@ model::intention consul_intention(const value& from) {
   take_indexes(made, from);
   normalize(made);
   return made;
+}
+
+std::optional<model::service_virtual_ips>
+consul_virtual_ips(const value& from) {
+  // Consul stores an offset into 240.0.0.0/4, usually in Go's 16-byte form.
+  const auto v4_mapped_prefix = std::string(10, '\0') + "\xff\xff";
+  auto offset = from.text("IP");
+  if (offset.starts_with(v4_mapped_prefix))
+    offset.erase(0, v4_mapped_prefix.size());
+  const auto& service = part(from, "Service");
+  // Consul 1.13 moved the name one level down.
+  auto name = service.text("Name") + part(service, "ServiceName").text("Name");
+  if (offset.size() != ip_address::v4_size || name.empty() ||
+      !service.text("Peer").empty())
+    return std::nullopt;
+  ip_address address;
+  std::ranges::copy(offset, address.bytes.begin());
+  address.bytes[0] |= model::virtual_ip_first_octet;
+  auto manual = texts(from, "ManualIPs");
+  std::ranges::sort(manual);
+  return model::service_virtual_ips{name, format_address(address), manual,
+                                    from.number("ModifyIndex")};
 }
 
 void consul_authority::take_root(const value& from) {

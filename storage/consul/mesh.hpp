@@ -5,6 +5,7 @@
 #include "protocol/model/mesh/config_entry.hpp"
 #include "protocol/model/mesh/intention.hpp"
 #include "protocol/model/mesh/mesh_authority.hpp"
+#include "protocol/model/mesh/virtual_ip.hpp"
 #include "storage/consul/msgpack.hpp"
 
 #include <optional>
@@ -16,6 +17,8 @@ namespace praetor::storage {
 /// Nothing when the kind is unknown or the bytes cannot be read.
 std::optional<model::config_entry>
 consul_config_entry(const msgpack_value& from);
+/// The undecoded fields of such an entry.
+std::optional<msgpack_value> consul_entry_fields(const msgpack_value& from);
 /// What a command of the log does with the entry: "upsert", "upsert-cas",
 /// "delete" or "delete-cas".
 std::string consul_entry_operation(const msgpack_value& from);
@@ -29,6 +32,10 @@ consul_service_intentions(const msgpack_value& from);
 /// The service that such an entry is about.
 model::intention_end consul_intentions_destination(const msgpack_value& from);
 model::intention consul_intention(const msgpack_value& from);
+
+/// Nothing for the service of a peer, or if the address is not IPv4.
+std::optional<model::service_virtual_ips>
+consul_virtual_ips(const msgpack_value& from);
 
 /// The authority is spread over records of three kinds.
 class consul_authority {

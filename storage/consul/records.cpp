@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/wall_time.hpp"
+#include "protocol/model/later_json.hpp"
 #include "protocol/model/query_fields.hpp"
 #include "storage/consul/map_fields.hpp"
 
@@ -112,6 +113,35 @@ std::string json_object(const value& from,
   return out + "}";
 }
 
+// Whether each is omitted when it is empty.
+constexpr std::pair<const char*, bool> upstream_members[] = {
+    {"DestinationType", false},
+    {"DestinationNamespace", true},
+    {"DestinationPartition", true},
+    {"DestinationPeer", true},
+    {"DestinationName", false},
+    {"Datacenter", false},
+    {"LocalBindAddress", true},
+    {"LocalBindPort", false},
+    {"LocalBindSocketPath", true},
+    {"LocalBindSocketMode", true},
+    {"Config", false}};
+
+// The `later_json` of a catalog record. Lists are copied whole, because an
+// empty value can matter in the arguments of an Envoy extension.
+std::string later_members(const value& from,
+                          std::initializer_list<const char*> names) {
+  std::string object;
+  for (const auto* name : names) {
+    const auto& member = part(from, name);
+    auto json = member.elements().empty() ? consul_lean_json(member)
+                                          : consul_json(member);
+    if (!json.empty() && json != "{}")
+      model::set_later_member(object, name, json);
+  }
+  return object;
+}
+
 } // namespace
 
 std::string consul_json(const value& from) {
@@ -131,12 +161,8 @@ std::string consul_upstreams(const value& proxy) {
   std::string out;
   for (auto& one : proxy.items("Upstreams")) {
     out += out.empty() ? "[{" : ",{";
-    for (auto* name :
-         {"DestinationType", "DestinationNamespace", "DestinationName",
-          "Datacenter", "LocalBindAddress", "LocalBindPort", "Config"}) {
+    for (auto [name, may_lack] : upstream_members) {
       auto& member = part(one, name);
-      bool may_lack = std::string_view(name) == "DestinationNamespace" ||
-                      std::string_view(name) == "LocalBindAddress";
       if (may_lack && is_empty(member))
         continue;
       quote(out, name);
@@ -216,17 +242,31 @@ model::node consul_node(const value& from) {
   auto out = consul_record<model::node>(from);
   // The archive has the request that made the node.
   map_fields{from}.field("NodeMeta", out.meta, model::blank::shown);
+  out.later_json = later_members(from, {"Locality"});
   return out;
 }
 
 model::service consul_service(const std::string& node, const value& from) {
   auto out = consul_record<model::service>(from);
   out.node = node;
+  out.later_json = later_members(from, {"Locality", "Ports"});
+  auto proxy_json = later_members(part(from, "Proxy"),
+                                  {"EnvoyExtensions", "LocalServiceSocketPath",
+                                   "Mode", "TransparentProxy", "AccessLogs"});
+  if (!proxy_json.empty())
+    out.proxy.edit()->later_json = std::move(proxy_json);
   return out;
 }
 
 model::check consul_check(const value& from) {
-  return consul_record<model::check>(from);
+  auto check = consul_record<model::check>(from);
+  auto probe_json = later_members(part(from, "Definition"),
+                                  {"TCPUseTLS", "UDP", "OSService",
+                                   "TLSServerName", "DisableRedirects", "GRPC",
+                                   "GRPCUseTLS", "H2PING", "H2PingUseTLS"});
+  if (!probe_json.empty())
+    check.definition.edit()->later_json = std::move(probe_json);
+  return check;
 }
 
 // Older sessions have their checks in another field, `Checks`. Ids are not told

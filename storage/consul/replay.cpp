@@ -1,7 +1,9 @@
 #include "storage/consul/replay.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "storage/consul/fields.hpp"
 #include "storage/consul/log_command.hpp"
+#include "storage/consul/scope.hpp"
 #include "storage/state/mesh_table.hpp"
 
 namespace praetor::storage {
@@ -36,10 +38,22 @@ status consul_replay::apply(log_index at, std::string_view command) {
   auto number = static_cast<unsigned char>(command[0]) & ~may_be_ignored;
   auto kind = static_cast<consul_kind>(number);
   command.remove_prefix(1);
+  // Many of the later kinds are Protobuf messages.
+  if (kind >= consul_kind::federation_state || is_consul_bookkeeping(kind)) {
+    if (!is_consul_bookkeeping(kind))
+      leave_out(number);
+    state.applied = at.value;
+    return {};
+  }
   auto request = read_msgpack(command);
   if (!request)
     return named(request.failure().text);
-  if (kind == consul_kind::intention && request->find("Mutation"))
+  if (const auto* scope = foreign_scope(kind, *request)) {
+    ++made_.left_out[scope];
+    state.applied = at.value;
+    return {};
+  }
+  if (kind == consul_kind::intention && is_there(*request, "Mutation"))
     return fail(errc::unsupported,
                 "entry " + std::to_string(at.value) +
                     " changes intentions in a format newer than Consul 1.8; "
@@ -53,8 +67,7 @@ status consul_replay::apply(log_index at, std::string_view command) {
     model::change_set changes;
     // What is refused here was refused there.
     (void)storage::apply(state, at.value, *ours, changes);
-  } else if (!access_.apply(at.value, kind, *request) &&
-             kind != consul_kind::leaf_count) {
+  } else if (!access_.apply(at.value, kind, *request)) {
     leave_out(number);
   }
   state.applied = at.value;

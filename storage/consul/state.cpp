@@ -4,6 +4,7 @@
 #include "storage/consul/mesh.hpp"
 #include "storage/consul/msgpack.hpp"
 #include "storage/consul/records.hpp"
+#include "storage/consul/scope.hpp"
 #include "storage/state/mesh_table.hpp"
 
 #include <algorithm>
@@ -31,7 +32,10 @@ public:
       if (!record)
         return corrupt_archive("a record of kind " + std::to_string(kind) +
                                ": " + record.failure().text);
-      take(kind, *record);
+      if (const auto* scope = foreign_scope(consul_kind{kind}, *record))
+        leave_out(scope);
+      else if (!is_consul_bookkeeping(consul_kind{kind}))
+        take(kind, *record);
     }
     return {};
   }
@@ -102,6 +106,10 @@ private:
     case consul_kind::index:
       take_index(record.text("Key"), record.number("Value"));
       return;
+    case consul_kind::virtual_ip:
+      if (auto addresses = consul_virtual_ips(record))
+        return virtual_ips_.push_back(*std::move(addresses));
+      break;
     case consul_kind::chunking:
       if (record.members("ChunkMap").empty())
         return;
@@ -120,6 +128,8 @@ private:
 
   void take_config_entry(const msgpack_value& record) {
     auto kind = consul_entry_kind(record);
+    if (kind == "bound-api-gateway") // derived from the gateway and its routes
+      return;
     if (kind == "service-intentions") {
       for (auto& one : consul_service_intentions(record))
         if (one && fault_of(*one).empty())
@@ -170,11 +180,6 @@ private:
     auto* service = record.find("Service");
     auto* check = record.find("Check");
     auto node = record.text("Node");
-    // Such nodes may have the names of our own.
-    if (!record.text("PeerName").empty()) {
-      leave_out("nodes, services and checks of peered clusters");
-      return;
-    }
     if (service && !service->is_null()) {
       services_.push_back(consul_service(node, *service));
       raise(indexes_.services, services_.back().modified);
@@ -196,9 +201,10 @@ private:
   void take_index(std::string key, modify_index value) {
     static const std::string of_service = "service.";
     // How releases with peerings name the indexes of the cluster itself.
-    static const std::string own = "peer.internal:";
-    if (key.starts_with(own))
-      key.erase(0, own.size());
+    for (std::string_view own : {"partition.default:", "peer.internal:",
+                                 "peer.~:", "namespace.default:"})
+      if (key.starts_with(own))
+        key.erase(0, own.size());
     raise(newest_, value);
     if (key == "nodes")
       raise(indexes_.nodes, value);
@@ -340,12 +346,27 @@ private:
     return fill_mesh();
   }
 
+  // Applications may have cached these addresses from DNS.
+  void fill_virtual_ips(virtual_ip_table& table) {
+    model::change_set changes;
+    for (const auto& addresses : virtual_ips_) {
+      auto extended = table;
+      extended.enable(newest_, changes);
+      if (extended.restore_record(virtual_ip_table::encode_record(addresses)))
+        table = std::move(extended);
+      else
+        leave_out("invalid virtual IPs");
+    }
+  }
+
   status fill_mesh() {
     auto authority = std::move(authority_).finish();
-    if (entries_.empty() && intentions_.empty() && !authority)
+    if (entries_.empty() && intentions_.empty() && virtual_ips_.empty() &&
+        !authority)
       return {};
     auto mesh = std::make_shared<mesh_table>();
     mesh->restore(mesh_);
+    fill_virtual_ips(mesh->virtual_ips);
     for (auto& one : entries_) {
       one.linked = one.modified;
       if (auto ok = mesh->restore(std::move(one)); !ok)
@@ -384,6 +405,7 @@ private:
   mesh_table::table_indexes mesh_;
   std::vector<model::config_entry> entries_;
   std::vector<model::intention> intentions_;
+  std::vector<model::service_virtual_ips> virtual_ips_;
   consul_authority authority_;
 };
 

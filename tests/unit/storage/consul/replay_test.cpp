@@ -187,6 +187,29 @@ TEST_CASE("intentions of later releases are replaced by those that come over") {
   CHECK(all[0]->action == "deny");
 }
 
+TEST_CASE("the registrations of a peer leave the local catalog unchanged") {
+  story on;
+  const members imported{
+      {"Node", "n"}, {"Address", "10.9.9.9"}, {"PeerName", "east"}};
+  on(consul_kind::registration,
+     object({{"Node", "n"}, {"Address", "10.0.0.1"}}));
+  SUBCASE("registration") {
+    on(consul_kind::registration, object(imported));
+  }
+  SUBCASE("deregistration") {
+    on(consul_kind::deregistration, object(imported));
+  }
+  SUBCASE("transaction") {
+    auto removal = object({{"Verb", "delete"}}, {{"Node", object(imported)}});
+    on(consul_kind::transaction,
+       object({}, {{"Ops", list({object({}, {{"Node", removal}})})}}));
+  }
+  auto found = on.end();
+  REQUIRE(found.made.catalog.node("n"));
+  CHECK(found.made.catalog.node("n")->address == "10.0.0.1");
+  CHECK(found.left_out == left_out_counts{{records_of_peers, 1}});
+}
+
 TEST_CASE("a change that only later releases write is refused with a way out") {
   consul_replay replay{consul_state()};
   auto refused = replay.apply(
@@ -200,7 +223,7 @@ TEST_CASE("a change that only later releases write is refused with a way out") {
 TEST_CASE("what no state of ours has a place for is counted") {
   story on;
   on(consul_kind::federation_state, object({{"Op", "upsert"}}));
-  on(static_cast<consul_kind>(35), object({}));
+  on(static_cast<consul_kind>(35), "\xc1 is not MessagePack");
   auto found = on.end();
   CHECK(found.left_out.at("federation states") == 1);
   CHECK(found.left_out.at("peerings") == 1);

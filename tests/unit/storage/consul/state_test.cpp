@@ -511,14 +511,12 @@ TEST_CASE("an archive of a later release keeps all that both have") {
                   {"SecretID", text("s")},
                   {"CreateTime", time},
                   {"ModifyIndex", number(40)}}) +
-      record(16,
-             {{"Key", text("peer.internal:nodes")}, {"Value", number(90)}}) +
+      record(16, {{"Key", text("peer.~:nodes")}, {"Value", number(90)}}) +
       record(2, {{"Key", text("k")}, {"ModifyIndex", number(50)}}));
   REQUIRE(found);
   using counts = std::map<std::string, std::uint64_t>;
   CHECK(found->left_out ==
-        counts{{"free virtual IPs", 1},
-               {"nodes, services and checks of peered clusters", 1},
+        counts{{"nodes, services and checks of peered clusters", 1},
                {"peerings", 1},
                {"resources", 1},
                {"virtual IPs of services", 1}});
@@ -563,6 +561,46 @@ TEST_CASE("intentions that a later release keeps as entries come over") {
   CHECK(all[1]->modified == 70);
   CHECK(all[2]->id == "an-id");
   CHECK(all[2]->action == "deny");
+}
+
+TEST_CASE("services retain the fields and virtual IPs of current Consul") {
+  auto upstream =
+      map({{"DestinationName", text("db")}, {"DestinationPeer", text("east")}});
+  auto proxy = map({{"Mode", text("transparent")},
+                    {"AccessLogs", map({{"Path", text("")}})},
+                    {"Upstreams", list({upstream})}});
+  auto service = map({{"ID", text("web")},
+                      {"Service", text("web")},
+                      {"Locality", map({{"Region", text("eu")}})},
+                      {"Proxy", proxy}});
+  auto found = read_consul_state(
+      header() + a_node() +
+      record(0, {{"Node", text("ext")}, {"Service", service}}) +
+      record(32,
+             {{"Service", map({{"ServiceName", map({{"Name", text("web")}})}})},
+              {"IP", text({0, 0, 1, 7})}}));
+  REQUIRE(found);
+  auto web = found->made.catalog.service("ext", "web");
+  CHECK(web->later_json == R"({"Locality":{"Region":"eu"}})");
+  CHECK(web->proxy->later_json == R"({"Mode":"transparent"})");
+  CHECK(web->proxy->upstreams_json.find(R"("DestinationPeer":"east")") !=
+        std::string::npos);
+  auto addresses = mesh_of(found->made).virtual_ips.find("web");
+  REQUIRE(addresses);
+  CHECK(addresses->automatic == "240.0.1.7");
+}
+
+TEST_CASE("records of other namespaces do not enter the default one") {
+  auto found = read_consul_state(
+      header() +
+      record(2, {{"Key", text("k")}, {"Namespace", text("default")}}) +
+      record(2, {{"Key", text("k")}, {"Namespace", text("team")}}) +
+      record(17, {{"SecretID", text("s")}, {"Partition", text("team")}}) +
+      entry_record("service-defaults",
+                   {{"Name", text("web")}, {"Namespace", text("team")}}));
+  REQUIRE(found);
+  CHECK(found->left_out == left_out_counts{{records_of_tenants, 3}});
+  CHECK(!found->made.acl.token_of_secret("s"));
 }
 
 TEST_CASE("config entries keep the kinds and fields of current Consul") {
