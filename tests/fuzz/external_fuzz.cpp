@@ -2,6 +2,7 @@
 // the content of every file and of every response. Nothing is sent.
 
 #include "http/ca/providers.hpp"
+#include "http/cli/migrate/assessment.hpp"
 #include "http/cloud/discover.hpp"
 
 #include <cstddef>
@@ -24,5 +25,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   update.command.provider = "vault";
   update.command.config_json = setting;
   (void)http::ca::providers(io, setting).plan_update(update);
+  (void)http::cli::assess_consul([&](auto&) { return io.send({}); });
   return 0;
 }
