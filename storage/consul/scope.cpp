@@ -14,7 +14,7 @@ constexpr std::array<std::string_view, 15> scoped_members = {
     "KV",          "Node",         "Ops",         "Policies", "Query",
     "Roles",       "Service",      "ServiceName", "Session",  "Tokens"};
 
-// NOLINTNEXTLINE(misc-no-recursion): the decoder limits the depth
+// The decoder limits the depth of this recursion.
 const char* scope_within(const msgpack_value& record) {
   for (const auto& element : record.elements())
     if (const auto* scope = scope_within(element))
