@@ -1,0 +1,245 @@
+#include "actors/migration/consul_client.hpp"
+
+#include "actors/base/sender.hpp"
+#include "actors/migration/consul_socket.hpp"
+#include "protocol/base/public_text.hpp"
+
+#include <caf/typed_response_promise.hpp>
+
+#include <list>
+
+namespace praetor::actors {
+namespace {
+
+constexpr span consul_sweep_interval = std::chrono::milliseconds(250);
+// Shorter than the idle timeouts of Consul and of common load balancers, which
+// could otherwise close a connection just as a write is sent.
+constexpr span consul_idle_max = std::chrono::seconds(20);
+constexpr std::size_t consul_queue_max = 16'384; // requests per pool
+
+struct consul_job {
+  consul_request request;
+  caf::typed_response_promise<consul_response> promise;
+  instant deadline;
+  std::size_t attempts = 0;
+};
+
+struct pooled_socket {
+  std::unique_ptr<consul_socket> socket;
+  model::consul_connection settings;
+  std::string address;
+  std::unique_ptr<consul_job> job; // null while idle
+  instant idle_since;
+};
+
+struct socket_pool {
+  std::list<consul_job> queue;
+  std::map<std::uint64_t, pooled_socket> sockets;
+};
+
+struct consul_client_state {
+  consul_client_state() = default;
+  static inline const char* name = "consul_client";
+
+  io::loop* loop = nullptr;
+  std::shared_ptr<const published_state> published;
+  std::array<socket_pool, consul_pool_sizes.size()> pools;
+  std::uint64_t last_socket = 0;
+  std::size_t failovers = 0; // selects the address
+  bool is_sweeping = false;
+
+  const std::string& address_in(const model::consul_connection& consul) const {
+    return consul.addresses[failovers % consul.addresses.size()];
+  }
+};
+
+using consul_client_self = io::pinned_ptr<
+    consul_client_actor::extend<
+        caf::reacts_to<at::received, std::uint64_t, consul_response>,
+        caf::reacts_to<at::tick>>,
+    consul_client_state>;
+
+void fail_consul_job(consul_job& job, bool was_sent, const std::string& cause) {
+  bool is_in_doubt = was_sent && job.request.method != "GET";
+  job.promise.deliver(consul_response{
+      .failure = {
+          is_in_doubt ? errc::in_doubt : errc::unavailable,
+          "failed to reach Consul: " + cause +
+              (is_in_doubt ? "; the write may have been applied" : "")}});
+}
+
+// Returns an idle or a new connection, or null if the pool is exhausted.
+pooled_socket* acquire_socket(consul_client_self self, socket_pool& pool,
+                              const consul_request& next) {
+  auto& state = self->state;
+  const auto& settings = *next.connection;
+  const auto& address = state.address_in(settings);
+  for (auto& [id, pooled] : pool.sockets)
+    if (!pooled.job && pooled.address == address && pooled.settings == settings)
+      return &pooled;
+  std::erase_if(pool.sockets, [](auto& entry) { return !entry.second.job; });
+  if (pool.sockets.size() >=
+      consul_pool_sizes[static_cast<std::size_t>(next.pool)])
+    return nullptr;
+  auto id = ++state.last_socket;
+  auto receive = [send = sender_to(self), id,
+                  loop = state.loop](consul_response response) {
+    send(at::received::value, id, std::move(response));
+    loop->drain();
+  };
+  auto& pooled = pool.sockets[id];
+  pooled.socket =
+      std::make_unique<consul_socket>(*state.loop, settings, address, receive);
+  pooled.settings = settings;
+  pooled.address = address;
+  return &pooled;
+}
+
+void start_queued_jobs(consul_client_self self, socket_pool& pool) {
+  while (!pool.queue.empty()) {
+    auto* pooled = acquire_socket(self, pool, pool.queue.front().request);
+    if (!pooled)
+      break;
+    pooled->job = std::make_unique<consul_job>(std::move(pool.queue.front()));
+    pool.queue.pop_front();
+    auto token = pooled->job->request.token.value_or(pooled->settings.token);
+    // Without a token, Consul would use its agent's default token.
+    pooled->socket->submit(pooled->job->request,
+                           token.empty() ? model::anonymous_secret : token);
+  }
+  if (!pool.sockets.empty() && !std::exchange(self->state.is_sweeping, true))
+    self->state.loop->remind(self, consul_sweep_interval, at::tick::value);
+}
+
+void avoid_address(consul_client_state& state, const pooled_socket& failed) {
+  if (state.address_in(failed.settings) == failed.address)
+    ++state.failovers;
+}
+
+void on_socket_response(consul_client_state& state, socket_pool& pool,
+                        std::uint64_t id, const consul_response& response) {
+  auto& pooled = pool.sockets.at(id);
+  auto job = std::move(pooled.job);
+  if (response.failure.code == errc::ok) {
+    PRAETOR_ASSERT(job);
+    // The server may be cut off from the rest of its cluster.
+    if (response.status >= 500 && response.body->ends_with("No cluster leader"))
+      avoid_address(state, pooled);
+    pooled.idle_since = state.loop->now();
+    job->promise.deliver(response);
+    return;
+  }
+  if (job) {
+    avoid_address(state, pooled);
+    bool was_sent = pooled.socket->has_sent();
+    if ((!was_sent || job->request.method == "GET") &&
+        ++job->attempts <= pooled.settings.addresses.size())
+      pool.queue.push_front(std::move(*job));
+    else
+      fail_consul_job(*job, was_sent,
+                      pooled.address + ": " + response.failure.text);
+  }
+  pool.sockets.erase(id);
+}
+
+void abort_consul_jobs(consul_client_self self, const std::string& cause,
+                       const std::function<bool(const consul_job&)>& selects) {
+  for (auto& pool : self->state.pools) {
+    pool.queue.remove_if([&](consul_job& job) {
+      if (!selects(job))
+        return false;
+      fail_consul_job(job, false, cause + " while waiting for a connection");
+      return true;
+    });
+    std::erase_if(pool.sockets, [&](const auto& entry) {
+      const auto& pooled = entry.second;
+      if (!pooled.job || !selects(*pooled.job))
+        return false;
+      fail_consul_job(*pooled.job, pooled.socket->has_sent(),
+                      pooled.address + ": " + cause);
+      return true;
+    });
+    start_queued_jobs(self, pool);
+  }
+}
+
+void sweep_sockets(consul_client_self self) {
+  auto& state = self->state;
+  auto now = state.loop->now();
+  state.is_sweeping = false;
+  for (auto& pool : state.pools)
+    std::erase_if(pool.sockets, [&](const auto& entry) {
+      const auto& pooled = entry.second;
+      if (pooled.job && pooled.job->deadline <= now)
+        avoid_address(state, pooled);
+      return !pooled.job && now - pooled.idle_since > consul_idle_max;
+    });
+  abort_consul_jobs(self, "timed out",
+                    [&](const consul_job& job) { return job.deadline <= now; });
+}
+
+void enqueue_consul_job(consul_client_self self, consul_job job) {
+  auto& pool = self->state.pools[static_cast<std::size_t>(job.request.pool)];
+  auto record = self->state.published->newest().shared()->migration;
+  if (!job.request.connection && !record)
+    return fail_consul_job(job, false, "no migration is in progress");
+  if (!job.request.connection)
+    job.request.connection = {record, &record->consul};
+  if (pool.queue.size() >= consul_queue_max)
+    return fail_consul_job(job, false,
+                           "the limit of " + std::to_string(consul_queue_max) +
+                               " queued requests is reached");
+  job.deadline = self->state.loop->now() + job.request.timeout;
+  pool.queue.push_back(std::move(job));
+  start_queued_jobs(self, pool);
+}
+
+std::remove_pointer_t<consul_client_self>::behavior_type
+consul_client(consul_client_self self, io::loop* loop,
+              std::shared_ptr<const published_state> published) {
+  self->state.loop = loop;
+  self->state.published = std::move(published);
+  return {
+      [=](at::call, consul_request& next) {
+        auto promise = self->make_response_promise<consul_response>();
+        enqueue_consul_job(self, {std::move(next), promise});
+        return promise;
+      },
+      [=](at::unwatch, std::uint64_t ticket) {
+        abort_consul_jobs(self, "canceled", [&](const consul_job& job) {
+          return ticket != 0 && job.request.ticket == ticket;
+        });
+      },
+      [=](at::retire) {
+        abort_consul_jobs(self, "canceled", [](const consul_job& job) {
+          return job.request.pool <= consul_pool::replica;
+        });
+      },
+      [=](at::received, std::uint64_t id, const consul_response& response) {
+        for (auto& pool : self->state.pools)
+          if (pool.sockets.contains(id)) {
+            on_socket_response(self->state, pool, id, response);
+            start_queued_jobs(self, pool);
+          }
+      },
+      [=](at::tick) { sweep_sockets(self); },
+  };
+}
+
+} // namespace
+
+std::string consul_response::error_text() const {
+  constexpr std::size_t excerpt_bytes = 200;
+  if (failure.code != errc::ok)
+    return failure.text;
+  return "Consul responded with status " + std::to_string(status) + ": " +
+         printable(body->substr(0, excerpt_bytes));
+}
+
+consul_client_actor
+spawn_consul_client(caf::actor_system& system, io::loop& loop,
+                    std::shared_ptr<const published_state> state) {
+  return io::spawn_on(system, &loop, consul_client, &loop, std::move(state));
+}
+
+} // namespace praetor::actors
