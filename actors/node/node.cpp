@@ -194,6 +194,7 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
     return io::spawn_on(system, loops.front().get(), http_session, services);
   };
   made->dns_responder = [this] { return dns.responder; };
+  made->rpc_server = [this] { return rpc_server; };
   made->on_leave = std::move(on_leave);
   made->on_reload = std::move(on_reload);
   own = io::spawn_main(system, loops.front().get(), agent, std::move(made));
@@ -399,6 +400,7 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
   parts.spawn_acl_copier();
   parts.spawn_agent(std::move(on_leave), std::move(on_reload));
   parts.spawn_lanes();
+  parts.spawn_migration();
   parts.spawn_agent_cache();
   parts.watches.start(parts.system, *parts.loops.front(),
                       parts.per_loop.front()->services);

@@ -61,9 +61,7 @@ void read_from_consul(const open_request& to, const serving_parts& with,
         remaining > span{})
       return read_from_consul(to, with, std::move(read));
     auto source = source_of(with, read, *response);
-    // `rendered::compressed` is not thread-safe, and other loops may share it.
-    to.answer(with.readers->count(std::make_shared<http::rendered>(*response)),
-              &source);
+    to.answer(with.readers->count(response), &source);
   };
   ask_forwarder(to, with, std::move(call), std::move(done));
 }

@@ -2,6 +2,7 @@
 
 #include "http/cli/commands.hpp"
 
+#include "http/cli/migrate/live.hpp"
 #include "http/cli/peering/commands.hpp"
 
 #include <algorithm>
@@ -327,9 +328,11 @@ const command command_table[] = {
     {"members", "List cluster members", "[options]",
      "Lists the cluster members that the agent knows through gossip.",
      connection::agent, members},
-    {"migrate", "Convert a Consul data directory",
+    {"migrate", "Migrate from Consul, live or offline",
      "[options] CONSUL-DIR [NEW-DIR]",
-     "Converts the data directory of a stopped Consul agent into a new praetor "
+     "The subcommands check, start, status, cutover, rollback and finish "
+     "migrate a running cluster.\nWithout a subcommand, "
+     "converts the data directory of a stopped Consul agent into a new praetor "
      "data directory. It migrates keys, the catalog, sessions, ACLs, prepared "
      "queries, config entries, intentions and certificates with their indexes, "
      "and the agent's node ID, services, checks, gossip keys and tokens. "
@@ -485,8 +488,8 @@ const command command_table[] = {
 std::span<const command> all_commands() {
   static const auto all = [] {
     std::vector<command> rows;
-    for (auto part :
-         {std::span<const command>(command_table), peering_commands()})
+    for (auto part : {std::span<const command>(command_table),
+                      peering_commands(), migrate_commands()})
       rows.insert(rows.end(), part.begin(), part.end());
     std::ranges::sort(rows, std::less<std::string_view>(), &command::path);
     return rows;

@@ -50,6 +50,7 @@ constexpr parameter parameters[] = {
     {"flags", "integer",
      "An unsigned 64-bit integer that is stored with the key for the client's "
      "use"},
+    {"force", "flag", "Continue even if data may be lost"},
     {"format", "string",
      "The response format: text for agent health, prometheus for metrics, "
      "consul for snapshots"},

@@ -2,6 +2,7 @@
 // pattern.
 
 #include "http/routes/acl_row.hpp"
+#include "http/routes/migration.hpp"
 #include "http/routes/routes.hpp"
 
 namespace praetor::http {
@@ -435,7 +436,7 @@ std::span<const route> all_routes() {
   static const auto all = [] {
     std::vector<route> out;
     for (auto part : {std::span<const route>(route_table), acl_routes(),
-                      internal_routes(), peering_routes()})
+                      internal_routes(), peering_routes(), migration_routes()})
       out.insert(out.end(), part.begin(), part.end());
     std::ranges::sort(out, {}, &route::pattern);
     return out;

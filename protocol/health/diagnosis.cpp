@@ -409,6 +409,7 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   judge_federation(facts.federation, out);
   judge_releases(facts, out);
   judge_proxies(facts.failing_proxies, out);
+  out.insert(out.end(), facts.migration.begin(), facts.migration.end());
   for (auto& peering : facts.peerings)
     judge_peering(peering, out);
   if (facts.has_leader)

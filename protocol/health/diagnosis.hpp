@@ -87,6 +87,8 @@ struct dns_facts {
   std::string problem; // such as "cannot read any node"; empty: none
 };
 
+struct finding;
+
 struct cluster_facts {
   bool has_leader = false;
   std::vector<voter_facts> voters; // as the leader sees them
@@ -97,6 +99,7 @@ struct cluster_facts {
   federation_facts federation;
   std::vector<proxy_facts> failing_proxies;
   std::vector<peering_facts> peerings;
+  std::vector<finding> migration; // about a live migration from Consul
   std::optional<std::int64_t> mesh_root_seconds; // until the active root ends
   /// Until features are used that older releases cannot read; absent: they are.
   std::optional<std::int64_t> upgrade_seconds;

@@ -4,6 +4,7 @@
 #include "http/cli/operator/doctor.hpp"
 
 #include "http/cli/commands.hpp"
+#include "http/cli/migrate/live.hpp"
 #include "http/cli/operator/doctor_federation.hpp"
 #include "http/cli/operator/features.hpp"
 #include "http/cli/text.hpp"
@@ -238,6 +239,8 @@ void add_leader_facts(const api_reader& api, const json::value& members,
   facts.backups = backups_from(backups);
   facts.backups.are_made |= !backups.is_object(); // nothing is known
   add_proxies(api, facts);
+  if (auto report = fetch_path(api, migration_path))
+    facts.migration = migration_findings(*report);
   add_peerings(api, facts);
   facts.federation = gather_federation(api, members, [&] {
     return read(api, "federation states", "/v1/internal/federation-states",

@@ -1,0 +1,279 @@
+#include "http/cli/migrate/live.hpp"
+
+#include "http/cli/text.hpp"
+#include "protocol/base/duration.hpp"
+
+#include <boost/json.hpp>
+
+#include <array>
+#include <thread>
+
+namespace praetor::http::cli {
+namespace json = boost::json;
+namespace {
+
+constexpr auto migration_poll_interval = std::chrono::milliseconds(100);
+// Long enough for the election of another leader, which resumes the step.
+constexpr auto migration_outage_max = std::chrono::seconds(30);
+// A working copy confirms itself every few seconds.
+constexpr auto migration_lag_max = std::chrono::seconds(30);
+
+constexpr std::array<std::pair<const char*, const char*>, 3> migration_copies =
+    {{{"FromConsul", "Catalog from Consul"},
+      {"ToConsul", "Catalog to Consul"},
+      {"Replica", "ACLs and configuration"}}};
+
+std::vector<std::string> printable_items(const json::value& report,
+                                         const char* member) {
+  std::vector<std::string> texts;
+  for (const auto& item : items_of(member_of(report, member)))
+    if (item.is_string())
+      texts.push_back(printable(item.get_string()));
+  return texts;
+}
+
+// "2 (a, b)". The JSON format has the complete list.
+std::string summarize_hosts(const json::value& report, const char* member) {
+  constexpr std::size_t names_max = 10;
+  auto names = printable_items(report, member);
+  auto text = std::to_string(names.size());
+  for (std::size_t i = 0; i < names.size() && i <= names_max; ++i)
+    text += (i == 0 ? " (" : ", ") + (i < names_max ? names[i] : "...");
+  return names.empty() ? text : text + ")";
+}
+
+span duration_in(const json::value& object, const char* member) {
+  const auto* fraction = member_of(object, member).if_double();
+  std::chrono::duration<double> seconds(
+      fraction ? *fraction : static_cast<double>(number_of(object, member)));
+  return std::chrono::round<std::chrono::milliseconds>(seconds);
+}
+
+std::string describe_copy(const json::value& copy) {
+  auto text = "current " + format_duration(duration_in(copy, "LagSeconds")) +
+              " ago, " + std::to_string(number_of(copy, "Errors")) + " errors";
+  auto failure = printable(text_of(copy, "Error"));
+  return failure.empty() ? text : text + ", failing: " + failure;
+}
+
+int print_migration(call& c, const json::value& report) {
+  c.report(report);
+  if (text_of(report, "Phase") == "none")
+    return c.say("No migration is in progress.");
+  std::vector<row> rows = {
+      {"Phase:", text_of(report, "Phase")},
+      {"Keys, sessions and ACLs:",
+       text_of(report, "Home") == "consul" ? "in Consul" : "in praetor"},
+      {"Hosts on Consul:", summarize_hosts(report, "ConsulHosts")},
+      {"Hosts on praetor:", summarize_hosts(report, "PraetorHosts")},
+      {"Consul servers:", summarize_hosts(report, "ConsulServers")},
+      {"praetor servers:", summarize_hosts(report, "PraetorServers")}};
+  for (const auto& [member, label] : migration_copies)
+    rows.push_back(
+        {std::string(label) + ":", describe_copy(member_of(report, member))});
+  if (auto pause = duration_in(report, "PauseSeconds"); pause > span{})
+    rows.push_back({"Last pause of writes:", format_duration(pause)});
+  if (auto failure = text_of(report, "Failure"); !failure.empty())
+    rows.push_back({"Last failure:", printable(failure)});
+  for (const auto& warning : printable_items(report, "Warnings"))
+    rows.push_back({"Warning:", warning});
+  return c.say(columns(rows));
+}
+
+result<json::value> send_migration_step(const client::client& api,
+                                        const std::string& step, bool force,
+                                        std::string body = {}) {
+  auto put = api.write("PUT", migration_path + ("/" + step));
+  put.body = std::move(body);
+  if (force)
+    put.query.emplace_back("force", "");
+  return fetch(api, put);
+}
+
+result<json::value> await_stable_phase(const client::client& api,
+                                       json::value report) {
+  auto last_contact = std::chrono::steady_clock::now();
+  for (;;) {
+    auto phase = text_of(report, "Phase");
+    if (phase == "coexisting" || phase == "cut-over" || phase == "none")
+      return report;
+    std::this_thread::sleep_for(migration_poll_interval);
+    auto now = std::chrono::steady_clock::now();
+    if (auto next = fetch(api, api.read(migration_path))) {
+      report = *std::move(next);
+      last_contact = now;
+    } else if (now - last_contact > migration_outage_max) {
+      return fail(errc::in_doubt,
+                  next.failure().text + "; run the command again to resume");
+    }
+  }
+}
+
+int move_home(call& c, const char* step, const char* goal,
+              const std::string& error_prefix) {
+  bool force = false;
+  c.flags.boolean("force", force,
+                  "Continue even if the data that a refusal names is lost.");
+  auto api = c.begin([&] { return c.excess(0); });
+  if (!api)
+    return api.exit_code();
+  auto report = send_migration_step(*api, step, force);
+  if (report)
+    report = await_stable_phase(*api, *report);
+  if (!report)
+    return c.refuse(error_prefix + report.failure().text);
+  if (text_of(*report, "Phase") != goal)
+    return c.refuse(error_prefix + printable(text_of(*report, "Failure")));
+  return print_migration(c, *report);
+}
+
+int migrate_cutover(call& c) {
+  return move_home(c, "cutover", "cut-over", "Failed to cut over: ");
+}
+
+int migrate_rollback(call& c) {
+  return move_home(c, "rollback", "coexisting", "Failed to roll back: ");
+}
+
+int migrate_finish(call& c) {
+  bool force = false;
+  c.flags.boolean("force", force,
+                  "Finish even if Consul is unreachable or hosts remain on the "
+                  "side that does not have the state.");
+  auto api = c.begin([&] { return c.excess(0); });
+  if (!api)
+    return api.exit_code();
+  auto report = send_migration_step(*api, "finish", force);
+  if (!report)
+    return c.refuse("Failed to finish the migration: " + report.failure().text);
+  c.report(*report);
+  return c.say("The migration has ended. The two clusters are independent.");
+}
+
+int migrate_status(call& c) {
+  auto api = c.begin([&] { return c.excess(0); });
+  if (!api)
+    return api.exit_code();
+  auto report = fetch(*api, api->read(migration_path));
+  return report ? print_migration(c, *report)
+                : c.refuse("Failed to read the migration status: " +
+                           report.failure().text);
+}
+
+int migrate_start(call& c) {
+  const std::string error_prefix = "Failed to start the migration: ";
+  std::string token;
+  std::string server_name;
+  std::map<std::string, std::string> files; // by member of the request
+  bool force = false;
+  c.flags.text("consul-token", token,
+               "A Consul token with the global-management policy. Defaults to "
+               "the token for praetor.");
+  c.flags.text("consul-token-file", files["Token"],
+               "A file that contains the Consul token.");
+  c.flags.text("consul-ca-file", files["CAPem"],
+               "The CA certificate that verifies Consul's servers.");
+  c.flags.text("consul-client-cert", files["CertPem"],
+               "The client certificate to present to Consul.");
+  c.flags.text("consul-client-key", files["KeyPem"],
+               "The private key of the client certificate.");
+  c.flags.text("consul-tls-server-name", server_name,
+               "The name in the certificates of Consul's servers.");
+  c.flags.boolean("force", force,
+                  "Start even if Consul's data replaces data of this cluster.");
+  auto api = c.begin([&] {
+    if (!token.empty() && !files["Token"].empty())
+      return "Cannot specify both -consul-token and -consul-token-file";
+    return c.arguments().empty() ? "Missing ADDRESS argument" : "";
+  });
+  if (!api)
+    return api.exit_code();
+  json::object body{{"Addresses", json::value_from(c.arguments())},
+                    {"Token", token.empty() ? api->how().token : token},
+                    {"TLSServerName", server_name}};
+  for (const auto& [member, path] : files) {
+    if (path.empty())
+      continue;
+    auto content = argument_word("@" + path, c.to.in);
+    if (!content)
+      return c.refuse(error_prefix + content.failure().text);
+    body[member] = *content;
+  }
+  auto report =
+      send_migration_step(*api, "start", force, json::serialize(body));
+  return report ? print_migration(c, *report)
+                : c.refuse(error_prefix + report.failure().text);
+}
+
+constexpr auto migrate_table = std::to_array<command>({
+    {"migrate cutover", "Move the state from Consul to praetor", "[options]",
+     "Makes praetor the home of keys, sessions, ACLs and configuration, and "
+     "verifies the copy. Writes pause briefly. The command refuses while hosts "
+     "still run Consul. If it is interrupted, run it again.",
+     connection::agent, migrate_cutover},
+    {"migrate finish", "End a live migration", "[options]",
+     "Disconnects the two clusters. After a cut-over, you can then stop "
+     "Consul's servers, and can no longer roll back. Before a cut-over, this "
+     "abandons the migration once all hosts are back on Consul.",
+     connection::agent, migrate_finish},
+    {"migrate rollback", "Move the state back to Consul", "[options]",
+     "Makes Consul the home of keys, sessions, ACLs and configuration again, "
+     "with the writes since the cut-over. Hosts can then return to Consul.",
+     connection::agent, migrate_rollback},
+    {"migrate start", "Start a live migration from Consul",
+     "[options] ADDRESS...",
+     "Connects new praetor servers to the HTTP addresses of Consul's servers. "
+     "Both clusters then share their catalogs, and praetor forwards requests "
+     "for keys and sessions to Consul, so hosts can move one at a time.\nRun "
+     "it again to change the addresses or the credentials.",
+     connection::agent, migrate_start},
+    {"migrate status", "Show the progress of a live migration", "[options]",
+     "Prints the phase, the hosts on each side, and the lag and errors of the "
+     "bridge between the clusters.",
+     connection::agent, migrate_status},
+});
+
+} // namespace
+
+std::span<const command> migrate_commands() {
+  return migrate_table;
+}
+
+std::vector<health::finding> migration_findings(const json::value& report) {
+  using health::severity;
+  auto phase = text_of(report, "Phase");
+  if (phase.empty() || phase == "none")
+    return {};
+  std::vector<health::finding> findings;
+  auto add = [&](severity level, std::string problem, const char* advice) {
+    findings.push_back({level, "migration", std::move(problem), advice});
+  };
+  const auto* see_status = "See: praetor migrate status";
+  auto hosts = summarize_hosts(report, "ConsulHosts");
+  add(severity::note,
+      "A migration from Consul is in the phase " + phase +
+          ". Hosts on Consul: " + hosts +
+          ", on praetor: " + summarize_hosts(report, "PraetorHosts"),
+      see_status);
+  if (phase == "cut-over" && hosts != "0")
+    add(severity::error,
+        "Hosts on Consul no longer share keys and locks with praetor: " + hosts,
+        "Move them to praetor, or run: praetor migrate rollback");
+  for (const auto& [member, label] : migration_copies) {
+    const auto& copy = member_of(report, member);
+    if (!text_of(copy, "Error").empty() ||
+        duration_in(copy, "LagSeconds") > migration_lag_max)
+      add(severity::error, label + (": " + describe_copy(copy)),
+          "Check Consul's servers. To change their addresses or the token, "
+          "run 'praetor migrate start' again.");
+  }
+  if (auto failure = text_of(report, "Failure"); !failure.empty())
+    add(severity::warning,
+        "The last cut-over or rollback failed: " + printable(failure),
+        "Remove the cause and run the command again.");
+  for (const auto& warning : printable_items(report, "Warnings"))
+    add(severity::warning, warning, see_status);
+  return findings;
+}
+
+} // namespace praetor::http::cli

@@ -1,0 +1,192 @@
+#include "http/records/migration/operator_records.hpp"
+
+#include "http/json/members.hpp"
+#include "http/options.hpp"
+#include "http/records/decode_parts.hpp"
+#include "http/replies.hpp"
+#include "protocol/health/wording.hpp"
+
+namespace praetor::http {
+namespace {
+
+constexpr std::size_t consul_addresses_max = 16;
+
+status normalize_consul_address(std::string& address, bool has_tls_settings) {
+  if (address.find("://") == std::string::npos)
+    address.insert(0, has_tls_settings ? "https://" : "http://");
+  auto authority = address.substr(address.find("://") + 3);
+  if (authority.ends_with('/')) {
+    authority.pop_back();
+    address.pop_back();
+  }
+  bool is_plain = address.starts_with("http://");
+  auto parts = health::split_host_port(authority);
+  if ((!is_plain && !address.starts_with("https://")) || !parts ||
+      parts->host.empty() || !consists_of(parts->host, ".-_:") ||
+      !parse_uint(parts->port))
+    return fail(errc::bad_input,
+                "Addresses: expected [http://|https://]HOST:PORT, got " +
+                    health::quote(address));
+  if (is_plain && has_tls_settings)
+    return fail(errc::bad_input,
+                "Addresses: the TLS settings have no effect on " + address);
+  return {};
+}
+
+std::string describe_acl_mode(const std::string& default_policy) {
+  return default_policy.empty()
+             ? "ACLs disabled"
+             : "acl.default_policy " + health::quote(default_policy);
+}
+
+span lag_of(const migration_report& report, const model::sync_progress& copy) {
+  // The replica has nothing to copy while praetor is the home.
+  if (&copy == &report.progress.replica && !report.record.is_consul_home())
+    return {};
+  return report.now - copy.current_at.value_or(report.bridge_started);
+}
+
+std::uint64_t whole_milliseconds(span length) {
+  return static_cast<std::uint64_t>(length / std::chrono::milliseconds(1));
+}
+
+} // namespace
+
+result<model::consul_connection> read_consul_connection(std::string_view body) {
+  model::consul_connection consul;
+  auto decoded = parts::read_body(
+      body, "Migration",
+      [&](const boost::json::value& value, decode_errors& errors) {
+        read_object(value, {}, errors, unknown::refused, [&](json_field& f) {
+          return f.strings("Addresses", consul.addresses) ||
+                 f.string("Token", consul.token) ||
+                 f.string("CAPem", consul.ca_pem) ||
+                 f.string("CertPem", consul.cert_pem) ||
+                 f.string("KeyPem", consul.key_pem) ||
+                 f.string("TLSServerName", consul.server_name);
+        });
+      });
+  if (!decoded)
+    return decoded.failure();
+  if (consul.addresses.empty() ||
+      consul.addresses.size() > consul_addresses_max)
+    return fail(errc::bad_input, "Addresses: expected 1 to " +
+                                     std::to_string(consul_addresses_max) +
+                                     " addresses of Consul servers");
+  if (consul.cert_pem.empty() != consul.key_pem.empty())
+    return fail(errc::bad_input, "CertPem and KeyPem must be given together");
+  bool has_tls_settings = !consul.ca_pem.empty() || !consul.cert_pem.empty() ||
+                          !consul.server_name.empty();
+  for (auto& address : consul.addresses)
+    if (auto valid = normalize_consul_address(address, has_tls_settings);
+        !valid)
+      return valid.failure();
+  return consul;
+}
+
+status check_consul_server(std::string_view self, const std::string& datacenter,
+                           const std::string& default_policy) {
+  auto agent = parse_json(self);
+  const auto* config =
+      agent ? member_of(*agent, "DebugConfig").if_object() : nullptr;
+  if (!config)
+    return fail(errc::bad_input, "it is not a Consul agent");
+  if (member_of(member_of(member_of(*agent, "Stats"), "build"), "praetor")
+          .is_string())
+    return fail(errc::bad_input, "it runs praetor, not Consul");
+  const auto& settings = member_of(*agent, "DebugConfig");
+  if (member_of(settings, "ServerMode") != true)
+    return fail(errc::bad_input, "it is a client agent, which will be "
+                                 "migrated; specify Consul's servers");
+  if (auto name = text_at(*config, "Datacenter"); name != datacenter)
+    return fail(errc::bad_input, "its datacenter is " + health::quote(name) +
+                                     ", but this cluster's is " +
+                                     health::quote(datacenter));
+  // Later releases of Consul have moved the policy into this object.
+  const auto* resolver = member_of(settings, "ACLResolverSettings").if_object();
+  auto policy =
+      member_of(settings, "ACLsEnabled") == true
+          ? text_at(resolver ? *resolver : *config, "ACLDefaultPolicy")
+          : "";
+  if (policy != default_policy)
+    return fail(errc::bad_input, "it has " + describe_acl_mode(policy) +
+                                     ", but this cluster has " +
+                                     describe_acl_mode(default_policy));
+  return {};
+}
+
+status check_management_token(std::string_view token) {
+  auto record = parse_json(token);
+  if (!record)
+    return record.failure();
+  for (const auto& policy : items_of(member_of(*record, "Policies")))
+    if (policy.is_object() &&
+        text_at(policy.get_object(), "ID") == model::management_policy_id)
+      return {};
+  return fail(errc::bad_input,
+              "the token for Consul lacks the policy global-management");
+}
+
+rendered_ptr render_migration(const migration_report& report, bool pretty) {
+  const auto& [record, progress, started, now] = report;
+  std::string body;
+  json_writer json(body, pretty);
+  auto write_seconds = [&](std::string_view name, span length) {
+    json.key_text(name);
+    json.number(static_cast<double>(whole_milliseconds(length)) / 1000);
+  };
+  json.begin_object();
+  json.field("Phase", phase_name(record.phase));
+  json.field("Home", record.is_consul_home() ? "consul" : "praetor");
+  json.field("Failure", record.failure);
+  write_seconds("PauseSeconds", record.pause);
+  for (auto [name, list] : {std::pair{"Addresses", &record.consul.addresses},
+                            {"ConsulHosts", &progress.consul_hosts},
+                            {"ConsulServers", &progress.consul_servers},
+                            {"PraetorHosts", &progress.praetor_hosts},
+                            {"PraetorServers", &progress.praetor_servers},
+                            {"Warnings", &progress.warnings}}) {
+    json.key_text(name);
+    json.begin_array();
+    for (const auto& item : *list)
+      json.string(item);
+    json.end_array();
+  }
+  for (auto [name, copy] : {std::pair{"FromConsul", &progress.from_consul},
+                            {"ToConsul", &progress.to_consul},
+                            {"Replica", &progress.replica}}) {
+    json.key_text(name);
+    json.begin_object();
+    write_seconds("LagSeconds", lag_of(report, *copy));
+    json.field("Error", copy->error);
+    json.field("Errors", copy->error_count);
+    json.end_object();
+  }
+  json.end_object();
+  return json_reply(std::move(body), pretty);
+}
+
+rendered_ptr render_no_migration(bool pretty) {
+  std::string body;
+  json_writer(body, pretty).raw(R"({"Phase":"none","Home":"praetor"})");
+  return json_reply(std::move(body), pretty);
+}
+
+std::map<std::string, std::uint64_t>
+migration_gauges(const migration_report& report) {
+  const auto& progress = report.progress;
+  auto lag = [&](const model::sync_progress& copy) {
+    return whole_milliseconds(lag_of(report, copy));
+  };
+  return {{"migration.cut_over", report.record.is_consul_home() ? 0 : 1},
+          {"migration.hosts.consul", progress.consul_hosts.size()},
+          {"migration.hosts.praetor", progress.praetor_hosts.size()},
+          {"migration.lag_ms.from_consul", lag(progress.from_consul)},
+          {"migration.lag_ms.to_consul", lag(progress.to_consul)},
+          {"migration.lag_ms.replica", lag(progress.replica)},
+          {"migration.errors", progress.from_consul.error_count +
+                                   progress.to_consul.error_count +
+                                   progress.replica.error_count}};
+}
+
+} // namespace praetor::http

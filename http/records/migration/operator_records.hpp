@@ -1,0 +1,33 @@
+#pragma once
+
+// The JSON of /v1/operator/migration, and the checks of Consul's servers that
+// precede a migration.
+
+#include "http/action.hpp"
+#include "protocol/model/migration/migration.hpp"
+#include "protocol/model/migration/progress.hpp"
+
+namespace praetor::http {
+
+result<model::consul_connection> read_consul_connection(std::string_view body);
+
+/// Compares Consul's /v1/agent/self with this cluster. `default_policy` is
+/// empty if ACLs are disabled.
+status check_consul_server(std::string_view self, const std::string& datacenter,
+                           const std::string& default_policy);
+/// Checks Consul's /v1/acl/token/self.
+status check_management_token(std::string_view token);
+
+struct migration_report {
+  const model::migration& record;
+  const model::migration_progress& progress;
+  instant bridge_started;
+  instant now;
+};
+
+rendered_ptr render_migration(const migration_report& report, bool pretty);
+rendered_ptr render_no_migration(bool pretty);
+std::map<std::string, std::uint64_t>
+migration_gauges(const migration_report& report);
+
+} // namespace praetor::http
