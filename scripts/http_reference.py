@@ -69,7 +69,7 @@ TOPICS = {
     "ACLs": ["acl"],
     "Configuration entries": ["config"],
     "Service mesh": ["connect", "discovery-chain", "exported-services"],
-    "Cluster peering": ["peering", "peerings"],
+    "Cluster peering": ["imported-services", "peering", "peerings"],
     "Operator and status": ["operator", "status"],
     "Snapshots": ["snapshot"],
     "Profiling and miscellaneous": ["openapi", "other"],
