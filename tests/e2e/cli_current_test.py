@@ -17,7 +17,7 @@ def words_of(result):
 @test("unsupported commands and flags are rejected with the reason")
 def unsupported(binary):
     node = Node(binary).start()
-    for line in ("peering list", "resource read -h", "services export -name=a",
+    for line in ("resource read -h", "services export -consumer-partitions=a",
                  "operator utilization",
                  "connect envoy pipe-bootstrap", "connect envoy -node-name=a",
                  "debug -since 1h",

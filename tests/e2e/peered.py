@@ -16,8 +16,7 @@ class Side(Cluster):
         self.home = home / name
         self.name = name
         self.token = f"{name}-management" if acl else ""
-        self.settings = {"datacenter": name, "connect": {"enabled": True},
-                         **(config or {})}
+        self.settings = {"datacenter": name, **(config or {})}
         if acl:
             self.settings["acl"] = {
                 "enabled": True, "default_policy": "deny",

@@ -305,6 +305,7 @@ rows(("GET /v1/config/proxy-defaults/global", VALID),
       "intention:read"),
      ("GET /v1/connect/intentions/check?source=web&destination=guarded",
       "service:read"),
+     ("GET /v1/imported-services", "mesh:read"),
      ("GET /v1/peerings", "peering:read"))
 rows(("GET /v1/config/service-defaults", "service:read"),
      ("GET /v1/config/service-intentions", "intention:read"),
@@ -346,12 +347,12 @@ rows(("POST /v1/connect/intentions", "intention:write",
 rows(("PUT /v1/connect/ca/configuration?dc=dc1", "operator:write",
       {"Provider": "consul", "Config": {"LeafCertTTL": "72h${n}s"}}),
      scope=PRIMARY, witness="/v1/connect/ca/configuration")
-# Peering is not implemented, so its writes are rejected for every token.
 rows(("GET /v1/peering/other", "peering:read"), allowed=(404,))
-rows(("DELETE /v1/peering/other", OPEN),
-     ("POST /v1/peering/token", OPEN, {"PeerName": "other"}),
-     ("POST /v1/peering/establish", OPEN, {"PeerName": "other"}),
-     scope=AGENT, allowed=(403, 501))
+rows(("DELETE /v1/peering/other", "peering:write"))
+rows(("POST /v1/peering/token", "peering:write", {"PeerName": "peer-$n"}),
+     witness="/v1/peerings")
+rows(("POST /v1/peering/establish", "peering:write",
+      {"PeerName": "other", "PeeringToken": "invalid"}), allowed=(400,))
 
 # -- operators
 

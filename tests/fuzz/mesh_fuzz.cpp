@@ -1,6 +1,7 @@
 // Any bytes as a change of what the mesh is told to do: what is read is the
 // same after another way through bytes, and a state takes it.
 
+#include "http/records/peering_requests.hpp"
 #include "http/records/virtual_ips.hpp"
 #include "protocol/base/assert.hpp"
 #include "storage/state/mesh_reads.hpp"
@@ -15,6 +16,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   std::string_view bytes(reinterpret_cast<const char*>(data), size);
   (void)http::read_manual_virtual_ips(bytes);
+  (void)http::read_peering_token_request(bytes);
+  (void)http::read_peering_establish_request(bytes);
   storage::virtual_ip_table addresses;
   if (addresses.restore_counters(bytes.substr(0, 2), UINT64_MAX))
     (void)addresses.restore_record(bytes.substr(2));

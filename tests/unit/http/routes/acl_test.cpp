@@ -29,8 +29,7 @@ struct guarded_site : site {
 
 // Answers that are the same for everybody: nothing in them is anybody's.
 const std::set<std::string_view> open_to_all = {
-    "/robots.txt", "/v1/openapi.json", "/v1/acl/replication",
-    "/v1/peerings"}; // there is nothing behind these yet
+    "/robots.txt", "/v1/openapi.json", "/v1/acl/replication"};
 
 template <class Change>
 Change change_of(const write_action& asked) {

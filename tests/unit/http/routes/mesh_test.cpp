@@ -351,17 +351,6 @@ TEST_CASE("a configuration entry is removed on condition that nobody changed "
   CHECK(set.index == 7);
 }
 
-TEST_CASE("there are no peerings, and none can be made yet") {
-  site at;
-  CHECK(at.reply("GET", "/v1/peerings") == "200 []");
-  CHECK(at.reply("GET", "/v1/peering/x") == "404 Peering not found for \"x\"");
-  for (auto* path : {"/v1/peering/token", "/v1/peering/establish"})
-    CHECK(at.reply("POST", path, "{}") ==
-          "501 praetor does not support cluster peering");
-  CHECK(at.reply("DELETE", "/v1/peering/x") ==
-        "501 praetor does not support cluster peering");
-}
-
 TEST_CASE("exported services are an entry of their own kind") {
   mesh_site at;
   auto put = at.change<model::config_put>("PUT", "/v1/config", R"({
