@@ -25,12 +25,13 @@ function parse(text) {
   const kind = dns.findLastIndex(part => /^(service|query|connect|ingress)$/i.test(part));
   if (kind < 1) return { name, kind: '',
     problem: 'This DNS name is neither a service lookup nor a prepared query lookup.' };
-  const datacenter = dns[kind + 1];
+  const peer = /^peer$/i.test(dns[kind + 2]) && dns[kind + 1].toLowerCase();
+  const datacenter = !peer && dns[kind + 1];
   const left = dns.slice(0, kind);
   if (/^query$/i.test(dns[kind])) return { name: left.join('.'), kind: 'query', datacenter };
   const [service, tag] = left[0].startsWith('_') ? left.map(part => part.slice(1))
     : [left.at(-1), left.slice(0, -1).join('.')];
-  return { name: service, kind: 'service', datacenter,
+  return { name: service, kind: 'service', datacenter, peer,
            route: /^(connect|ingress)$/i.exec(dns[kind])?.[0].toLowerCase(),
            tag: /^tcp$|^udp$/.test(tag) ? '' : tag };
 }
@@ -47,17 +48,21 @@ async function definition_of({ name }, signal) {
 
 const health_path = (asked, wanted) => path_of('health', asked.route || 'service', wanted.Service);
 
+const catalog_scope = ({ datacenter }, { Peer }) =>
+  ({ ...(datacenter && { dc: datacenter }), ...(Peer && { peer: Peer }) });
+
 async function read_answer(asked, wanted, signal) {
   const dc = asked.datacenter;
   if (asked.kind === 'query')
     return get(path_of('query', asked.name, 'execute'), dc ? { dc } : {}, signal);
-  const query = { passing: '', ...(dc && { dc }), ...(asked.tag && { tag: asked.tag }) };
+  const query = { passing: '', ...catalog_scope(asked, wanted), ...(asked.tag && { tag: asked.tag }) };
   return { Nodes: await get(health_path(asked, wanted), query, signal) };
 }
 
 async function allowed(view, wanted, signal) {
   const source = view.query.get('from');
-  return source ? (await get('/v1/connect/intentions/check',
+  // The intentions for an imported service are in the peer's cluster.
+  return source && !wanted.Peer ? (await get('/v1/connect/intentions/check',
     { source, destination: wanted.Service }, signal)).Allowed : null;
 }
 
@@ -78,7 +83,8 @@ async function start(view, text) {
   await place.learnt;
   const asked = view.asked = parse(text);
   const dc = asked.datacenter ? { dc: asked.datacenter } : {};
-  let wanted = { Service: asked.name, Tags: asked.tag ? [asked.tag] : [], OnlyPassing: true };
+  let wanted = { Service: asked.name, Tags: asked.tag ? [asked.tag] : [], OnlyPassing: true,
+                 Peer: asked.peer };
   const is_service = asked.kind === 'service' || (!asked.kind
     && (await get(path_of('catalog', 'service', asked.name), dc, view.signal)).length > 0);
   const definition = is_service ? null : await definition_of(asked, view.signal);
@@ -88,7 +94,7 @@ async function start(view, text) {
     asked.kind = 'query';
     wanted = definition;
   }
-  view.follow(health_path(asked, wanted), dc, async (all, index, signal) => {
+  view.follow(health_path(asked, wanted), catalog_scope(asked, wanted), async (all, _, signal) => {
     if (view.data) refresh_dns();
     const [answer, may_connect] = await Promise.all(
       [read_answer(asked, wanted, signal), allowed(view, wanted, signal).catch(explain)]);
@@ -130,7 +136,7 @@ const columns = is_query => [
     cell: one => yes_or_no(one.dns.yes) },
   { title: 'Reason', class: 'reason', cell: one => shown(reason(one)) },
   { title: 'Node', class: 'second address', sort: one => one.Node.Node,
-    cell: one => link_to('nodes', one.Node.Node) },
+    cell: one => one.Node.PeerName ? shown(one.Node.Node) : link_to('nodes', one.Node.Node) },
 ];
 
 function intention({ may_connect, wanted }, from) {
@@ -157,13 +163,15 @@ function result(view) {
   return [
     dns.error ? notice('care', 'DNS was not tested', dns.error) : dns_notice(dns),
     facts(['Kind', is_query ? 'prepared query' : 'service'],
-      ['Service', link_to('services', wanted.Service)],
+      ['Service', wanted.Peer ? shown(wanted.Service) : link_to('services', wanted.Service)],
+      ['Peer', wanted.Peer && link_to('peers', wanted.Peer)],
       ['Tag', (wanted.Tags || []).join(', ')],
       ['Returned over HTTP', `${answer.Nodes.length} of ${count(instances.length, 'instance')}`],
       dns.Code && ['DNS response', !dns.Enabled ? 'DNS is disabled on this agent'
         : `${dns.Code}, ${count(dns.Records.length, 'SRV record')}`],
       ['DNS token', dns.Token && `the ${dns.Token} token`],
-      ['Answered by', answer.Failovers ? `${answer.Datacenter}, after a failover` : null]),
+      ['Answered by',
+        answer.Failovers ? `${answer.PeerName || answer.Datacenter}, after a failover` : null]),
     intention(view.data, view.query.get('from')),
     limit > 0 && by_dns > limit && notice('care',
       `A DNS response over UDP contains only ${limit} of these instances`,

@@ -190,6 +190,8 @@ def dns(binary, home):
     for name in ("db.service.east.peer", "host.node.east.peer",
                  "db.virtual.east.peer", "remote.query"):
         equal(server.dns(f"{name}.consul").code, NXDOMAIN, name)
+    explanation = west.get("/v1/agent/dns?name=db.service.east.peer")
+    contains(explanation["MissingPermission"], "all services")
 
 
 @test("prepared queries try peers and datacenters in the order of the targets")

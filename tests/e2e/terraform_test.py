@@ -28,6 +28,8 @@ resource "consul_prepared_query" "web" {
     targets { datacenter = "dc2" }
   }
 }
+resource "consul_peering_token" "west" { peer_name = "west" }
+data "consul_peerings" "all" { depends_on = [consul_peering_token.west] }
 resource "consul_config_entry" "defaults" {
   kind        = "proxy-defaults"
   name        = "global"

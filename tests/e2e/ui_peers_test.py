@@ -47,6 +47,8 @@ def lifecycle(binary, home):
     tab.until_text("billing-1")
     tab.until_text("may be out of date")
     look_at(tab, "peer-service")
+    see(west.nodes[0], "lookup?ask=billing.service.east.peer.consul",
+        "1 of 1 instance")
     tab = see(west.nodes[0], "west/peers/east/imported-services", "billing")
     tab.click_text("Delete …")
     tab.call("POST", "/alert/accept")

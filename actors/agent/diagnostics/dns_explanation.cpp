@@ -3,6 +3,7 @@
 #include "dns/query.hpp"
 #include "dns/recursion.hpp"
 #include "http/json/write.hpp"
+#include "protocol/model/acl/permitted.hpp"
 
 #include <caf/send.hpp>
 
@@ -80,9 +81,8 @@ private:
   reply_callback respond_;
 };
 
-// `service` is empty unless the name is a service lookup.
 void assess_dns_token(const result<model::rights>& rights,
-                      const std::string& service,
+                      const dns::asked& question,
                       dns_explanation& explanation) {
   using model::resource;
   if (!rights) {
@@ -94,21 +94,28 @@ void assess_dns_token(const result<model::rights>& rights,
     explanation.token_problem = "cannot read any service";
   else if (!token.allows_reading_any(resource::node))
     explanation.token_problem = "cannot read any node";
-  if (!service.empty() &&
+  if (!question.peer.empty()) {
+    if (!may_read_imports(token, resource::service) ||
+        !may_read_imports(token, resource::node))
+      explanation.missing_permission = "read access to all services and nodes";
+    return;
+  }
+  const auto& service = question.name;
+  bool is_service = question.what == dns::asked::kind::service ||
+                    question.what == dns::asked::kind::connect;
+  if (is_service &&
       !token.allows(resource::service, service, model::access::read))
     explanation.missing_permission = "service:read on \"" + service + "\"";
   else if (!token.allows_reading_all(resource::node))
     explanation.missing_permission = "node:read on some nodes";
 }
 
-std::string queried_service(std::string_view packet, const dns::zones& zones) {
+dns::asked question_in_packet(std::string_view packet,
+                              const dns::zones& zones) {
   dns::query_message query;
   if (dns::decode_query(packet, query) != dns::decoded::query)
     return {};
-  auto question = dns::parse_question(query.name, query.type, zones);
-  bool is_service = question.what == dns::asked::kind::service ||
-                    question.what == dns::asked::kind::connect;
-  return is_service ? question.name : "";
+  return dns::parse_question(query.name, query.type, zones);
 }
 
 void query_responder(const agent_context& context, const std::string& packet,
@@ -154,10 +161,11 @@ void explain_dns(caf::scheduled_actor* self, const agent_context_ptr& context,
   if (secret.empty())
     explanation.token_source = "anonymous";
   ask_rights(self, {context->access, context->cluster, context->datacenters},
-             secret, [=, service = queried_service(packet, zones)]() mutable {
+             secret,
+             [=, question = question_in_packet(packet, zones)]() mutable {
                auto state = context->published->state.newest();
                assess_dns_token(context->access->rights_of(secret, *state),
-                                service, explanation);
+                                question, explanation);
                query_responder(*context, packet, explanation, respond);
              });
 }
