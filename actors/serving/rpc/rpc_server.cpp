@@ -28,16 +28,24 @@ remote_reply packed(const http::rendered& what,
   return out;
 }
 
+// A member can send the message of a timer too, which must not leave two.
+void clear_timer(rpc_server_ptr self, std::optional<timer_id>& timer) {
+  if (auto running = std::exchange(timer, std::nullopt))
+    self->state.with->time->cancel(*running);
+}
+
 void expire_later(rpc_server_ptr self) {
   auto& state = self->state;
-  if (!std::exchange(state.expires_rests, true))
-    state.with->time->remind(self, rest_kept_for, at::expire::value);
+  if (!state.rests_timer)
+    state.rests_timer =
+        state.with->time->remind(self, rest_kept_for, at::expire::value);
 }
 
 void check_views_later(rpc_server_ptr self) {
   auto& state = self->state;
-  if (state.views->needs_checks() && !std::exchange(state.checks_views, true))
-    state.with->time->remind(self, stamp_check_interval, at::tick::value);
+  if (state.views->needs_checks() && !state.views_timer)
+    state.views_timer =
+        state.with->time->remind(self, stamp_check_interval, at::tick::value);
 }
 
 // Takes the call out: it is answered, or nobody waits for it.
@@ -346,7 +354,7 @@ void unwatch(rpc_server_ptr self, std::uint64_t ticket) {
 
 void reset_outdated_views(rpc_server_ptr self) {
   auto& state = self->state;
-  state.checks_views = false;
+  clear_timer(self, state.views_timer);
   for (auto number : state.views->check()) {
     self->send(state.with->watches, at::unwatch::value, watcher_actor{self},
                number);
@@ -457,7 +465,7 @@ rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts) {
       [=](at::tick) { reset_outdated_views(self); },
       [=](at::expire) {
         auto& state = self->state;
-        state.expires_rests = false;
+        clear_timer(self, state.rests_timer);
         if (state.rests.expire(state.with->time->now()))
           expire_later(self);
       },

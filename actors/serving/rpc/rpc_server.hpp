@@ -46,9 +46,9 @@ struct rpc_server_state : rpc_server_parts {
   std::map<std::uint64_t, std::uint64_t> numbers; // by ticket
   std::uint64_t next_number = 1;
   reply_rests rests{1};
-  bool expires_rests = false; // a timer runs
+  std::optional<timer_id> rests_timer;
   std::unique_ptr<view_publisher> views;
-  bool checks_views = false; // a timer runs
+  std::optional<timer_id> views_timer;
   /// By the node's name, and whether it is shown addresses for outside.
   std::map<std::pair<std::string, bool>, http::node_context> contexts;
 };
