@@ -127,14 +127,17 @@ foreach unit : units
     elif is_instrumented
       # One process for all files would finish long after the other tests.
       foreach file : unit_sources
-        test('sim_' + fs.stem(file), unit_exe,
-          args: '--source-file=*/' + fs.name(file), env: actors_environment,
+        # The hunts choose their own number of seeds under sanitizers.
+        sweeps = file.endswith('_hunt_test.cpp') ? [] : ['--short-sweeps']
+        test('sim_' + fs.stem(file), unit_exe, env: actors_environment,
+          args: ['--source-file=*/' + fs.name(file)] + sweeps,
           suite: ['unit', 'sim'], priority: 1, timeout: 2400)
       endforeach
     else
       test(unit[0], unit_exe, args: '--short-sweeps', suite: ['unit', 'sim'],
         priority: 1, timeout: 2400)
-      test('sim_full_sweeps', unit_exe, args: '--source-file=*_hunt_test.cpp',
+      test('sim_full_sweeps', unit_exe,
+        args: '--source-file=*_hunt_test.cpp,*/play_test.cpp',
         suite: ['sim', 'extended'], is_parallel: false, priority: -2,
         timeout: 2400)
     endif

@@ -52,7 +52,7 @@ std::string random_faults(prng& chance) {
 }
 
 TEST_CASE("a cluster recovers from any story once all is mended") {
-  for (std::uint64_t i = 0; i < 200; ++i) {
+  for (std::uint64_t i = 0; i < tests::sweep_size(200); ++i) {
     prng chance(tests::seed() + i);
     auto text = "wait leader\nput x 1\n" + random_faults(chance) +
                 "heal\ndisk a ok\ndisk b ok\ndisk c ok\n"
@@ -94,7 +94,7 @@ TEST_CASE("the faults of a storm are recorded when they happen") {
 
 TEST_CASE("the story of a seed is the same run as the seed") {
   auto chosen = tests::short_runs().each;
-  for (std::uint64_t i = 0; i < 100; ++i) {
+  for (std::uint64_t i = 0; i < tests::sweep_size(100); ++i) {
     chosen.world.seed = tests::seed() + i;
     CAPTURE(chosen.world.seed);
     auto story = parse_script(story_of(chosen));
