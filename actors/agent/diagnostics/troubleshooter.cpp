@@ -54,9 +54,10 @@ void continue_doctor(troubleshooter_ptr self,
         missing.insert(path);
         return fail(errc::not_found, "the response is pending");
       });
+  if (missing.empty() && !report)
+    return run->respond(http::error_reply(500, report.failure().text));
   if (missing.empty())
-    return run->respond(report ? http::json_reply(std::move(*report), true)
-                               : http::error_reply(500, report.failure().text));
+    return run->respond(http::json_reply(std::move(*report), true));
   auto& state = self->state;
   if (state.reads.size() + missing.size() > doctor_reads_max)
     return run->respond(

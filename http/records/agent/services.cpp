@@ -200,9 +200,9 @@ rendered_ptr render_local_health(const model::local_state& local,
     code = 404;
     reason = "ServiceName " + query.name + " Not Found";
   }
-  return with_reason(query.text ? text_reply(reason, code)
-                                : json_reply(std::move(body), pretty, code),
-                     reason);
+  if (query.text)
+    return with_reason(text_reply(reason, code), reason);
+  return with_reason(json_reply(std::move(body), pretty, code), reason);
 }
 
 } // namespace praetor::http
