@@ -3,6 +3,7 @@
 #include "storage/consul/kinds.hpp"
 #include "storage/consul/map_writer.hpp"
 #include "storage/consul/msgpack.hpp"
+#include "storage/consul/state.hpp"
 #include "storage/state/mesh_table.hpp"
 
 namespace praetor::storage {
@@ -33,15 +34,11 @@ public:
   }
 
   consul_archive run() && {
-    map_writer header(tools_);
-    header.add("LastIndex", newest_index(from_));
-    out_.bytes = header.finish();
+    add_header();
     add_catalog();
     add_acl();
     add_keys();
-    from_.queries.each_from("", [&](auto&, auto& one) {
-      return add(consul_kind::prepared_query, *one);
-    });
+    add_all(consul_kind::prepared_query, from_.queries.all());
     add_autopilot();
     add_mesh();
     add_indexes();
@@ -49,7 +46,56 @@ public:
     return std::move(out_);
   }
 
+  result<std::string> run_on(const rollback_base& base) && {
+    add_header();
+    if (auto passed = pass_through(base); !passed)
+      return named("failed to read Consul's state", passed.failure());
+    add_all(consul_kind::session, base.sessions);
+    add_acl();
+    add_keys();
+    add_all(consul_kind::prepared_query, from_.queries.all());
+    if (!base.keeps_intentions)
+      for (auto& intention : mesh_of(from_).intentions())
+        add_intention(*intention);
+    add_index("acl-token-bootstrap", from_.acl.indexes().bootstrap);
+    add_index(rollback_marker_index, newest_index(from_));
+    return std::move(out_.bytes);
+  }
+
 private:
+  void add_header() {
+    map_writer header(tools_);
+    header.add("LastIndex", newest_index(from_));
+    out_.bytes = header.finish();
+  }
+
+  status pass_through(const rollback_base& base) {
+    using enum consul_kind;
+    std::set replaced{
+        kv,         tombstone, session,          prepared_query, acl_token,
+        acl_policy, acl_role,  acl_binding_rule, acl_auth_method};
+    if (!base.keeps_intentions)
+      replaced.insert(intention);
+    auto rest = base.state;
+    if (auto header = read_msgpack(rest); !header)
+      return header.failure();
+    while (!rest.empty()) {
+      auto start = rest;
+      auto kind = static_cast<consul_kind>(rest[0]);
+      rest.remove_prefix(1);
+      auto record = read_msgpack(rest);
+      if (!record)
+        return record.failure();
+      // Watchers may have seen changes after `base`, so the indexes advance.
+      // Those of the CA are also serial numbers and conditions of its updates.
+      if (kind == index && !record->text("Key").starts_with("connect-ca"))
+        add_index(record->text("Key"), newest_index(from_));
+      else if (!replaced.contains(kind))
+        out_.bytes += start.substr(0, start.size() - rest.size());
+    }
+    return {};
+  }
+
   bool add(consul_kind kind, const map_writer& record) {
     PRAETOR_ASSERT(!record.is_empty());
     out_.bytes += static_cast<char>(kind);
@@ -203,6 +249,11 @@ private:
 
   void add_intention(const model::intention& one) {
     PRAETOR_ASSERT(!one.id.empty());
+    // Consul 1.8 would apply it to the local service with that name.
+    if (!peer_of(one.source).empty()) {
+      ++out_.left_out[intricate_intentions];
+      return;
+    }
     map_writer record(tools_);
     record.add("ID", one.id);
     record.add("Description", one.description);
@@ -211,8 +262,7 @@ private:
     record.add("DestinationNS", one.destination.name_space);
     record.add("DestinationName", one.destination.name);
     record.add("SourceType", one.source_type);
-    bool is_intricate =
-        !one.permissions_json.empty() || !one.token_json.empty();
+    bool is_intricate = !fits_consul_1_8(one);
     if (is_intricate)
       ++out_.left_out[intricate_intentions];
     // What some requests may do, Consul 1.8 can only allow to all or to none.
@@ -329,6 +379,18 @@ private:
 consul_archive write_consul_state(const state& from,
                                   const consul_tools& tools) {
   return exporter(from, tools).run();
+}
+
+bool fits_consul_1_8(const model::intention& intention) {
+  return intention.permissions_json.empty() && intention.token_json.empty() &&
+         peer_of(intention.source).empty();
+}
+
+result<std::string> write_rollback_state(state from, const rollback_base& base,
+                                         const consul_tools& tools) {
+  for (auto& shard : from.shards)
+    shard.clear_limits();
+  return exporter(from, tools).run_on(base);
 }
 
 } // namespace praetor::storage

@@ -3,6 +3,7 @@
 // Writes a state as the `state.bin` of a snapshot that Consul 1.8 restores: the
 // way back.
 
+#include "protocol/model/mesh/intention.hpp"
 #include "storage/consul/kinds.hpp"
 #include "storage/state/store.hpp"
 
@@ -28,5 +29,20 @@ struct consul_archive {
 };
 
 consul_archive write_consul_state(const state& from, const consul_tools& tools);
+
+/// Whether the intention depends only on the names of local services.
+bool fits_consul_1_8(const model::intention& intention);
+
+struct rollback_base {
+  std::string_view state;       // the `state.bin` of the running Consul
+  model::session_list sessions; // valid in its catalog
+  bool keeps_intentions = false;
+};
+
+/// Replaces the keys, sessions, ACLs and prepared queries of `base`. Its other
+/// records stay as they are, so that any release restores the result. Keys lose
+/// their TTL.
+result<std::string> write_rollback_state(state from, const rollback_base& base,
+                                         const consul_tools& tools);
 
 } // namespace praetor::storage

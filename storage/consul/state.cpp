@@ -32,6 +32,9 @@ public:
       if (!record)
         return corrupt_archive("a record of kind " + std::to_string(kind) +
                                ": " + record.failure().text);
+      if (consul_kind{kind} == consul_kind::system_metadata &&
+          record->text("Key") == "intention-format")
+        out_.has_intention_entries = record->text("Value") == "config-entry";
       if (const auto* scope = foreign_scope(consul_kind{kind}, *record))
         leave_out(scope);
       else if (!is_consul_bookkeeping(consul_kind{kind}))
@@ -218,6 +221,8 @@ private:
       raise(indexes_.coordinates, value);
     else if (key == "acl-token-bootstrap")
       raise(acl_.bootstrap, value);
+    else if (key == rollback_marker_index)
+      out_.rollback_marker = value;
     else if (key == "acl-tokens")
       raise(acl_.tokens, value);
     else if (key == "prepared-queries")

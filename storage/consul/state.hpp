@@ -10,10 +10,18 @@
 
 namespace praetor::storage {
 
+/// A rollback adds this entry to Consul's table of indexes. Clients cannot see
+/// it, and Consul retains it in its snapshots.
+inline constexpr const char* rollback_marker_index = "praetor-rollback";
+
 struct consul_state {
   state made;
   /// Kinds of records that were left out, and how many there were of each.
   left_out_counts left_out;
+  /// The index of the last rollback archive that Consul has restored, or 0.
+  modify_index rollback_marker = 0;
+  /// Whether intentions are config entries, as they are from Consul 1.9 on.
+  bool has_intention_entries = false;
 };
 
 result<consul_state> read_consul_state(std::string_view bytes);
