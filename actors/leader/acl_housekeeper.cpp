@@ -3,6 +3,7 @@
 #include "actors/base/random.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
+#include "storage/state/migration/record.hpp"
 
 #include "actors/base/log_line.hpp"
 
@@ -43,6 +44,9 @@ void look(acl_housekeeper_ptr self) {
   if (!state.leads || state.proposes)
     return;
   auto newest = state.readers->state.newest();
+  // During a migration, Consul maintains the ACLs.
+  if (storage::is_fenced(*newest))
+    return;
   auto now = state.wall();
   if (!has_begun(state, newest->acl)) {
     log::info("agent.server: initializing acls");

@@ -6,6 +6,7 @@
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/duration.hpp"
+#include "storage/state/migration/record.hpp"
 #include "storage/state/reaping.hpp"
 
 #include <algorithm>
@@ -193,6 +194,12 @@ void expire(session_expirer_ptr self, const session_id& id) {
   // A timer that a renewal has cancelled may have been in the mailbox already.
   if (auto left = found->second.due - state.time->now(); left > span{})
     return expire_after(self, id, left);
+  // A rollback of a migration holds the renewals, and then Consul gets them.
+  if (auto newest = state.readers->state.newest();
+      storage::is_fenced(*newest)) {
+    auto session = newest->catalog.session(id);
+    return session ? arm(self, *newest, *session) : disarm(state, id);
+  }
   disarm(state, id);
   if (state.expiring.insert(id).second)
     log::info("agent.sessions: session expired: id={}", id);

@@ -120,6 +120,12 @@ public:
   status restore(model::acl_role record);
   status restore(model::acl_binding_rule record);
   status restore(model::acl_auth_method record);
+  /// Removes a stored record, without those that depend on it.
+  void drop(const model::acl_token& record);
+  void drop(const model::acl_policy& record);
+  void drop(const model::acl_role& record);
+  void drop(const model::acl_binding_rule& record);
+  void drop(const model::acl_auth_method& record);
 
   void check_invariants() const;
 
@@ -131,11 +137,6 @@ private:
   void put(model::acl_role_ptr record);
   void put(model::acl_binding_rule_ptr record);
   void put(model::acl_auth_method_ptr record);
-  void drop(const model::acl_token& record);
-  void drop(const model::acl_policy& record);
-  void drop(const model::acl_role& record);
-  void drop(const model::acl_binding_rule& record);
-  void drop(const model::acl_auth_method& record);
 
   acl_records_of<model::acl_token> tokens_; // also by secret
   acl_records_of<model::acl_policy> policies_;

@@ -283,6 +283,22 @@ status kv_table::restore_limit(const std::string& key,
   return limits_.restore(key, limit, newest);
 }
 
+void kv_table::raise_last_changed(modify_index at) {
+  last_changed_ = std::max(last_changed_, at);
+}
+
+void kv_table::erase(const std::string& key) {
+  if (auto old = get(key); old && old->session)
+    held_.erase(held_key(*old->session, key));
+  entries_.erase(key);
+  limits_.erase(key);
+}
+
+status kv_table::replace_tombstone(const std::string& key, modify_index at) {
+  tombstones_.erase(key);
+  return restore_tombstone(key, at);
+}
+
 void kv_table::check_invariants() const {
   limits_.check_invariants();
   limits_.each("", [&](const std::string& key, const model::time_limit&) {

@@ -98,6 +98,13 @@ public:
   status restore_limit(const std::string& key, const model::time_limit& limit,
                        modify_index newest);
 
+  // -- for copying Consul's keys; nothing is reported as a change -------------
+  void raise_last_changed(modify_index at);
+  /// Leaves no tombstone.
+  void erase(const std::string& key);
+  status replace_tombstone(const std::string& key, modify_index at);
+  void clear_limits() { limits_ = {}; }
+
   void check_invariants() const;
 
 private:

@@ -395,6 +395,10 @@ void mesh_table::insert(const model::intention_ptr& record) {
   by_ends_.put(ends_key(*record), record);
 }
 
+void mesh_table::erase(const model::config_entry& record) {
+  entries_.erase(key_of(kind_of(record), record.name));
+}
+
 void mesh_table::erase(const model::intention& record) {
   by_ends_.erase(ends_key(record));
   intentions_.erase(fold(record.id));

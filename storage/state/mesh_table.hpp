@@ -76,6 +76,9 @@ public:
   status restore(model::mesh_authority record, modify_index newest);
   /// The same check for one that takes the place of another, or for none.
   status replace(const model::mesh_authority_ptr& record, modify_index newest);
+  /// Removes a record without checking the others.
+  void erase(const model::config_entry& record);
+  void erase(const model::intention& record);
 
   void check_invariants() const;
 
@@ -86,7 +89,6 @@ private:
   struct step; // one change being applied
 
   void insert(const model::intention_ptr& record);
-  void erase(const model::intention& record);
 
   radix_tree<model::config_entry_ptr> entries_; // kind / folded name
   radix_tree<model::intention_ptr> intentions_; // folded id

@@ -8,12 +8,14 @@
 namespace praetor::storage {
 namespace {
 
-// Commands that change no record but keys, which tell by themselves.
+// Commands that change no record but keys, which tell by themselves. Copies of
+// records from Consul are not local changes.
 bool changes_keys_only(const model::command& command) {
   return std::holds_alternative<model::kv_operation>(command) ||
          std::holds_alternative<model::keys_restore>(command) ||
          std::holds_alternative<model::reap_tombstones>(command) ||
          std::holds_alternative<model::coordinate_update>(command) ||
+         std::holds_alternative<model::migration_command>(command) ||
          std::holds_alternative<model::restore_part>(command) ||
          std::holds_alternative<model::restore_abort>(command);
 }

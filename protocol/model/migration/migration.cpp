@@ -9,8 +9,8 @@ namespace {
 
 template <class Archive, archive::is_a<migration> T>
 void migration_fields(Archive& a, T& record) {
-  auto& [consul, phase, failure, consul_index, pause, epoch, created,
-         modified] = record;
+  auto& [consul, phase, failure, consul_index, pause, force, warnings, own_acls,
+         pending_restore, epoch, created, modified] = record;
   auto& [addresses, token, ca_pem, cert_pem, key_pem, server_name] = consul;
   a.list(addresses, archive::as_text);
   for (auto* text : {&token, &ca_pem, &cert_pem, &key_pem, &server_name})
@@ -18,7 +18,12 @@ void migration_fields(Archive& a, T& record) {
   a.small(phase, migration_phase::rolling_back);
   a.text(failure);
   a.time(pause);
-  for (auto* number : {&consul_index, &epoch, &created, &modified})
+  a.flag(force);
+  a.list(warnings, archive::as_text);
+  a.maybe(own_acls,
+          [](auto& to, auto& ids) { to.list(ids, archive::as_text); });
+  for (auto* number :
+       {&consul_index, &pending_restore, &epoch, &created, &modified})
     a.number(*number);
 }
 

@@ -39,6 +39,16 @@ struct migration {
   modify_index consul_index = 0;
   /// How long the last cut-over or rollback paused writes.
   span pause{};
+  /// Whether this cut-over or rollback may lose what it would otherwise name
+  /// in `failure`.
+  bool force = false;
+  /// What the last rollback could not take back.
+  std::vector<std::string> warnings;
+  /// The IDs of the tokens, policies and roles that only this cluster has. It
+  /// has no value until Consul's ACLs are first copied.
+  std::optional<std::vector<std::string>> own_acls;
+  /// The index of the last archive that an unfinished rollback sent to Consul.
+  modify_index pending_restore = 0;
 
   // Applying the log sets the remaining fields.
   std::uint64_t epoch = 0; // the number of times that the home has changed

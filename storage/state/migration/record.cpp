@@ -1,6 +1,7 @@
 #include "storage/state/migration/record.hpp"
 
 #include "protocol/model/mesh/mesh_change.hpp"
+#include "storage/state/migration/import.hpp"
 
 #include <algorithm>
 
@@ -12,11 +13,12 @@ bool is_one_of_kinds(const auto& variant) {
   return (std::holds_alternative<Kinds>(variant) || ...);
 }
 
-status store_migration(state& on, modify_index at, std::string_view bytes) {
+status store_migration(state& on, modify_index at, std::string_view bytes,
+                       model::change_set& changes) {
   auto next = model::decode_migration(bytes);
   if (!next)
     return next.failure();
-  const auto& old = on.migration;
+  auto old = on.migration;
   next->epoch = old ? old->epoch : 0;
   if (old && old->is_consul_home() != next->is_consul_home())
     ++next->epoch;
@@ -24,7 +26,24 @@ status store_migration(state& on, modify_index at, std::string_view bytes) {
   next->modified = at;
   PRAETOR_ASSERT(next->created <= next->modified);
   on.migration = std::make_shared<const model::migration>(*std::move(next));
+  if (old && old->epoch != on.migration->epoch)
+    apply_home_change(on, at, changes);
   return {};
+}
+
+// A copy also advances the index of the record, which makes the remaining
+// commands of any other leader fail.
+status copy_from_consul(state& on, modify_index at, std::string_view bytes,
+                        model::change_set& changes) {
+  auto batch = decode_import(bytes);
+  if (!batch)
+    return batch.failure();
+  if (!on.migration)
+    return fail(errc::conflict, "no migration is in progress");
+  if (batch->migration.empty())
+    batch->migration = encode_migration(*on.migration);
+  auto applied = apply_import(on, at, *batch, changes);
+  return applied ? store_migration(on, at, batch->migration, changes) : applied;
 }
 
 } // namespace
@@ -36,9 +55,10 @@ result<bool> apply_migration(state& on, modify_index at,
   PRAETOR_ASSERT(at > 0);
   if (command.expected != (on.migration ? on.migration->modified : 0))
     return false;
+  auto* store = command.verb == verb::copy ? copy_from_consul : store_migration;
   if (command.verb == verb::remove)
     on.migration = nullptr;
-  else if (auto stored = store_migration(on, at, command.payload); !stored)
+  else if (auto stored = store(on, at, command.payload, changes); !stored)
     return stored.failure();
   changes.topics.emplace_back(model::topic::migration);
   return true;
