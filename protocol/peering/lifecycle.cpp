@@ -11,8 +11,9 @@ namespace {
 constexpr std::size_t stream_secret_bytes_min = 32;
 
 // A new leader knows only the stored time of the last contact, so the age of
-// imports is overstated by this much at most.
-constexpr span contact_precision = std::chrono::minutes(1);
+// imports is overstated by this much at most. Storing it wakes the blocking
+// queries on the peer's catalog.
+constexpr span contact_precision = std::chrono::minutes(5);
 
 // Compares digests, so that the time taken reveals nothing about the secret.
 bool matches_secret(const std::string& stored, const std::string& offered) {
