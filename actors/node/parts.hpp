@@ -110,6 +110,7 @@ public:
   void spawn_rpc_server();
   void spawn_migration();
   void spawn_acl_copier();
+  void spawn_peering_manager();
   void spawn_signer();
   void spawn_auto_config_server(const certificate_signer_parts& signing);
   void spawn_certificate_keeper();

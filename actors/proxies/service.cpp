@@ -28,7 +28,10 @@ status proxy_service::open(const agent_config& config, http_service& https) {
 status proxy_service::open_some(const agent_config& config, bool is_secure) {
   auto port = is_secure ? config.ports.grpc_tls : config.ports.grpc;
   auto accept = [this, is_secure](int socket, std::string peer) {
-    on_socket(socket, std::move(peer), is_secure);
+    if (!is_secure || !guest_.take)
+      return on_socket(socket, std::move(peer), is_secure);
+    guest_.take(socket,
+                [this, peer](int same) { on_socket(same, peer, true); });
   };
   for (auto& where : in_bind_order(is_secure ? config.addresses.grpc_tls
                                              : config.addresses.grpc)) {
@@ -78,6 +81,8 @@ void proxy_service::start(caf::actor_system& system,
 }
 
 void proxy_service::stop() {
+  if (guest_.stop)
+    std::exchange(guest_, {}).stop();
   for (auto& one : listeners_)
     one->stop();
   for (std::size_t i = 0; i < loops_.size(); ++i)

@@ -9,6 +9,14 @@ namespace praetor::actors {
 
 struct proxy_session_parts;
 
+/// Another service on `ports.grpc_tls`. Both functions run on the first loop.
+struct tls_port_guest {
+  /// Takes each new socket, and gives back those of proxies.
+  std::function<void(int socket, const std::function<void(int)>& give_back)>
+      take;
+  std::function<void()> stop;
+};
+
 class proxy_service {
 public:
   /// Binds the addresses, if there is a port.
@@ -16,6 +24,9 @@ public:
   status open(const agent_config& config, http_service& https);
 
   const std::shared_ptr<proxy_board>& board() const { return board_; }
+
+  /// Must be called before `start`.
+  void share_tls_port(tls_port_guest guest) { guest_ = std::move(guest); }
 
   /// Deals the proxies out over the loops.
   void start(caf::actor_system& system, std::vector<http_loop> loops);
@@ -34,6 +45,7 @@ private:
              bool is_secure);
 
   http_service* https_ = nullptr;
+  tls_port_guest guest_;
   std::shared_ptr<proxy_board> board_ = std::make_shared<proxy_board>();
   caf::actor_system* system_ = nullptr;
   std::vector<http_loop> loops_;

@@ -33,6 +33,7 @@ public:
   /// True once it is done; until then it waits for the socket.
   result<bool> shake_hands();
   std::string peer_uri() const;
+  bool has_ended_output() const { return output_ended_; }
 
   /// Moves what can be moved in both directions, and waits for more. False once
   /// both have ended, or one has failed.

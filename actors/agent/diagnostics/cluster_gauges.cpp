@@ -1,7 +1,9 @@
 #include "actors/agent/diagnostics/cluster_gauges.hpp"
 
+#include "actors/serving/peering/render.hpp"
 #include "http/pki/certificates.hpp"
 #include "storage/state/mesh_table.hpp"
+#include "storage/state/peering/table.hpp"
 
 #include <algorithm>
 
@@ -36,6 +38,23 @@ void add_config_entry_gauges(const storage::mesh_table& mesh,
         {"state.config_entries", count, {{"kind", std::string(kind)}}});
 }
 
+void add_peering_gauges(const storage::state& state, gauge_list& gauges) {
+  auto peers = storage::all_peers(state);
+  gauges.push_back({"state.peerings", peers.size()});
+  for (auto& peer : peers) {
+    auto& record = *peer->peering;
+    metric_labels labels{{"peer_id", record.id}, {"peer_name", record.name}};
+    gauges.push_back({"peering.exported_services",
+                      listed_exports(state, record.name).size(), labels});
+    gauges.push_back({"peering.imported_instances",
+                      peer->catalog.records().services.size(), labels});
+    // An unused token is not a failure.
+    if (record.state != model::peering_state::pending)
+      gauges.push_back({"peering.healthy",
+                        record.state == model::peering_state::active, labels});
+  }
+}
+
 } // namespace
 
 std::uint64_t seconds_until(std::int64_t expiry, std::int64_t unix_seconds) {
@@ -64,6 +83,8 @@ void add_state_gauges(const storage::state& state, std::int64_t unix_seconds,
   gauges.push_back({"raft.applied_index", state.applied});
   for (auto& [kind, count] : usage.mesh_instances)
     gauges.push_back({"state.connect_instances", count, {{"kind", kind}}});
+  if (state.peerings)
+    add_peering_gauges(state, gauges);
   if (!state.mesh)
     return;
   add_config_entry_gauges(*state.mesh, gauges);

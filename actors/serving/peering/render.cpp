@@ -20,20 +20,6 @@ std::vector<std::string> listed_imports(const storage::peer_data& peer) {
   return names;
 }
 
-std::vector<std::string> listed_exports(const storage::state& state,
-                                        const std::string& peer) {
-  model::read_query query;
-  query.kind = model::query_kind::exported_services;
-  query.options.emplace_back("consumer", peer);
-  auto answer =
-      std::get<model::mesh_answer_ptr>(storage::evaluate(state, query).records);
-  std::vector<std::string> names;
-  for (const auto& service :
-       std::get<model::exported_services>(answer->what).services)
-    names.push_back(service.name);
-  return names;
-}
-
 void write_stream_time(http::json_writer& json, const char* name,
                        wall_ns time) {
   json.key_text(name);
@@ -107,6 +93,20 @@ void write_imported_services(http::json_writer& json,
 }
 
 } // namespace
+
+std::vector<std::string> listed_exports(const storage::state& state,
+                                        const std::string& peer) {
+  model::read_query query;
+  query.kind = model::query_kind::exported_services;
+  query.options.emplace_back("consumer", peer);
+  auto answer =
+      std::get<model::mesh_answer_ptr>(storage::evaluate(state, query).records);
+  std::vector<std::string> names;
+  for (const auto& service :
+       std::get<model::exported_services>(answer->what).services)
+    names.push_back(service.name);
+  return names;
+}
 
 http::rendered_ptr render_peerings(const http::read_action& read,
                                    const storage::state& state,

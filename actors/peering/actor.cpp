@@ -1,0 +1,89 @@
+// The mailbox of `peering_manager`.
+
+#include "actors/peering/manager.hpp"
+#include "actors/runtime/caf/tell.hpp"
+
+namespace praetor::actors {
+
+/// A socket's event, to be handled within the actor.
+struct peering_event {
+  std::function<void()> handle;
+};
+
+} // namespace praetor::actors
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::peering_event)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(std::shared_ptr<praetor::actors::peering_manager>)
+
+namespace praetor::actors {
+namespace {
+
+using peering_manager_actor =
+    peering_actor::extend<caf::reacts_to<at::lead, bool>,
+                          /// The state has changed; true if it was replaced.
+                          caf::reacts_to<at::update, bool>,
+                          caf::reacts_to<at::execute, peering_event>,
+                          caf::reacts_to<at::tick>>;
+
+struct peering_manager_state {
+  peering_manager_state() = default;
+  static inline const char* name = "peering_manager";
+};
+
+peering_manager_actor::behavior_type peering_behavior(
+    io::pinned_ptr<peering_manager_actor, peering_manager_state> self,
+    const std::shared_ptr<peering_manager>& manager) {
+  manager->start(self);
+  return {
+      [=](at::call, const peering_request& call) {
+        auto promise = self->make_response_promise<peering_reply>();
+        manager->execute(call, [promise](const auto& token) mutable {
+          promise.deliver(token ? peering_reply{.token = *token}
+                                : peering_reply{token.failure(), {}});
+        });
+        return promise;
+      },
+      [=](at::report) { return manager->report(); },
+      [=](at::lead, bool) { manager->on_leadership(); },
+      [=](at::update, bool is_restored) { manager->on_state(is_restored); },
+      [](at::execute, const peering_event& event) { event.handle(); },
+      [=](at::tick) { manager->on_tick(); },
+  };
+}
+
+struct peering_filter_state {
+  peering_filter_state() = default;
+  static inline const char* name = "peering_filter";
+};
+
+// Runs beside the state applier, so that KV writes and clusters without
+// peerings do not wake another thread.
+state_listener_actor::behavior_type
+peering_filter(io::pinned_ptr<state_listener_actor, peering_filter_state>,
+               const peering_manager_actor& manager) {
+  return {[=](at::publish, const state_update& update) {
+    auto& changes = *update.changes;
+    if (changes.everything ||
+        (update.state->peerings && !changes.topics.empty()))
+      io::tell(manager, at::update::value, changes.everything);
+  }};
+}
+
+} // namespace
+
+void peering_manager::post(std::function<void()> work) {
+  io::tell(self_, at::execute::value, peering_event{std::move(work)});
+}
+
+peering_actor spawn_peering(caf::actor_system& system, io::loop& on,
+                            io::loop& core_loop, const server& core,
+                            std::shared_ptr<peering_manager> manager) {
+  auto actor = io::spawn_on(system, &on, peering_behavior, std::move(manager));
+  io::tell(core.keeper, at::watch::value,
+           io::spawn_on(system, &core_loop, peering_filter, actor));
+  io::tell(core.raft, at::subscribe::value,
+           caf::actor_cast<leadership_listener_actor>(actor));
+  return actor;
+}
+
+} // namespace praetor::actors

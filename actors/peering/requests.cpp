@@ -1,0 +1,191 @@
+// The operator's requests: generate a token, establish and delete a peering.
+
+#include "actors/base/random.hpp"
+#include "actors/config/node_settings.hpp"
+#include "actors/peering/manager.hpp"
+#include "http/records/peering/token.hpp"
+#include "storage/state/peering/addresses.hpp"
+#include "storage/state/peering/trust.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// A new cluster needs a moment to elect a leader and to create its CA.
+constexpr span peering_startup_wait = std::chrono::seconds(5);
+// Long enough for a mesh gateway to learn its route, or for an election.
+constexpr span establishment_timeout = std::chrono::seconds(8);
+
+// The stored or a new record, if the peering has the role that is required.
+result<model::peering> requested_peering(const model::peering_ptr& stored,
+                                         const peering_request& call,
+                                         bool is_dialer) {
+  if (stored && stored->is_dialer() != is_dialer)
+    return bad_input("cannot create peering with name: \"" + call.name +
+                     "\"; there is " +
+                     (is_dialer ? "an existing peering expecting to be dialed"
+                                : "already an established peering"));
+  auto record = stored ? *stored : model::peering{make_uuid(), call.name};
+  if (!call.meta.empty())
+    record.meta = call.meta;
+  return record;
+}
+
+peering_manager::write_handler
+reply_when_written(const peering_manager::reply_handler& reply,
+                   const std::string& token = {}) {
+  return [=](const status& written) {
+    if (written)
+      reply(token);
+    else
+      reply(named("failed to write the peering", written.failure()));
+  };
+}
+
+} // namespace
+
+void peering_manager::execute(const peering_request& request,
+                              reply_handler reply) {
+  waiting_.push_back(
+      {request, std::move(reply), loop_.now() + peering_startup_wait});
+  on_leadership();
+  refresh();
+}
+
+void peering_manager::start_requests() {
+  using verb = peering_request::verb_of;
+  for (auto& call : std::exchange(waiting_, {})) {
+    bool is_starting = is_leader_ ? config_.connect.enabled &&
+                                        !storage::own_trust_bundle(*newest())
+                                  : leader_address().empty();
+    if (is_starting && loop_.now() < call.deadline)
+      waiting_.push_back(std::move(call));
+    else if (!is_leader_)
+      call.reply(fail(errc::no_leader, "No cluster leader"));
+    else
+      enqueue(model::fold(call.request.name), [this, call](peer& remote) {
+        if (remote.establishing)
+          call.reply(fail(errc::conflict, "the peering \"" + remote.name +
+                                              "\" is being established"));
+        else if (call.request.verb == verb::generate_token)
+          generate_token(remote, call);
+        else if (call.request.verb == verb::establish)
+          establish(remote, call);
+        else
+          remove(remote, call.reply);
+      });
+  }
+}
+
+// The new secret revokes an unused token, and leaves a stream alone.
+void peering_manager::generate_token(peer& remote,
+                                     const waiting_request& call) {
+  auto state = newest();
+  auto bundle = storage::own_trust_bundle(*state);
+  if (!bundle)
+    return call.reply(
+        fail(errc::unavailable, "CA has not finished initializing"));
+  auto record = requested_peering(record_of(remote), call.request, false);
+  if (!record)
+    return call.reply(record.failure());
+  auto& manual = call.request.external_addresses;
+  auto ready = peering::check_addresses("ServerExternalAddresses", manual);
+  if (ready)
+    ready = port_.open();
+  if (!ready)
+    return call.reply(ready.failure());
+  auto addresses = storage::advertised_peering_addresses(*state);
+  if (addresses.empty() && !storage::peers_through_gateways(*state))
+    addresses = {host_and_port(config_.addresses.advertise, port_.number())};
+  if (addresses.empty() && manual.empty())
+    return call.reply(bad_input("PeerThroughMeshGateways is set, but no mesh "
+                                "gateway is registered"));
+  record->secrets.establishment = make_uuid();
+  if (record->state == model::peering_state::terminated)
+    record->state = model::peering_state::pending;
+  auto token = http::encode_peering_token(
+      {bundle->roots, manual, addresses,
+       peering::server_name(config_.datacenter, bundle->trust_domain),
+       record->id, record->secrets.establishment, config_.datacenter});
+  put(remote, *record, reply_when_written(call.reply, token));
+}
+
+void peering_manager::establish(peer& remote, const waiting_request& call) {
+  auto token = http::decode_peering_token(call.request.token);
+  if (!token)
+    return call.reply(token.failure());
+  auto state = newest();
+  if (auto own = storage::own_trust_bundle(*state);
+      own && token->server_name ==
+                 peering::server_name(config_.datacenter, own->trust_domain))
+    return call.reply(
+        bad_input("cannot create a peering within the same cluster \"" +
+                  token->server_name + "\""));
+  auto previous = record_of(remote);
+  auto record = requested_peering(previous, call.request, true);
+  if (!record)
+    return call.reply(record.failure());
+  auto dialer = peering::with_token(*record, *token);
+  // Local mesh gateways route only to the peers in the state.
+  bool writes_ahead =
+      storage::peers_through_gateways(*state) && !remote.status.is_connected;
+  remote.establishing = std::make_unique<establishment>(
+      establishment{dialer, token->secret, previous, writes_ahead, call.reply,
+                    loop_.now() + establishment_timeout});
+  remote.establishing->record.secrets.active = make_uuid();
+  remote.failures = 0;
+  remote.next_dial = {};
+  if (writes_ahead)
+    put(remote, dialer, log_failure(remote));
+}
+
+void peering_manager::finish_establishment(peer& remote,
+                                           const status& exchanged) {
+  std::shared_ptr exchange = std::move(remote.establishing);
+  PRAETOR_ASSERT(exchange);
+  auto replaced = fail(errc::unavailable, "the peering was established again");
+  close(exchange->attempt, replaced);
+  enqueue(remote.name, [=, this](peer& same) {
+    auto stored = record_of(same);
+    auto overwrite = [&](model::peering record, const write_handler& done) {
+      record.modified = stored ? stored->modified : 0;
+      put(same, std::move(record), done);
+    };
+    if (exchanged) {
+      close(std::exchange(same.link, 0), replaced);
+      same.status = {};
+      same.failures = 0;
+      return overwrite(exchange->record, [=, this, &same](auto& written) {
+        // Consul's clients expect to see the state ESTABLISHING first.
+        same.next_dial = loop_.now() + peering::redial_delay(0, 1);
+        reply_when_written(exchange->reply)(written);
+      });
+    }
+    auto report = [=, &same](const status& undone) {
+      log_failure(same)(undone);
+      exchange->reply(
+          named("failed to establish the peering", exchanged.failure()));
+    };
+    if (!exchange->is_written_ahead || !stored)
+      report({});
+    else if (exchange->previous)
+      overwrite(*exchange->previous, report);
+    else
+      write(same, model::peering_remove{stored->id}, report);
+  });
+}
+
+void peering_manager::remove(peer& remote, const reply_handler& reply) {
+  auto record = record_of(remote);
+  if (!record)
+    return reply(std::string());
+  write(remote, model::peering_remove{record->id},
+        [this, &remote, reply](const status& written) {
+          if (written) {
+            close_with(std::exchange(remote.link, 0), peering::deleted());
+            remote.status = {};
+          }
+          reply_when_written(reply)(written);
+        });
+}
+
+} // namespace praetor::actors
