@@ -1,5 +1,7 @@
 #include "storage/state/member_catalog.hpp"
 
+#include "protocol/model/migration/mirror_plan.hpp"
+
 #include <algorithm>
 #include <unordered_set>
 
@@ -90,10 +92,19 @@ catalog_table::service_ptr live_server(const catalog_table& in,
   return is_alive ? in.service(node, server_service) : nullptr;
 }
 
+// Whether the node is a live migration's copy of a host that runs Consul again.
+bool has_returned_to_consul(const catalog_table& in, const std::string& name) {
+  return in.check(name, model::consul_health_check) &&
+         !in.check(name, alive_check);
+}
+
 } // namespace
 
 std::vector<model::command> to_show(const catalog_table& in,
                                     const member_view& member) {
+  if (member.state != presence::alive &&
+      has_returned_to_consul(in, member.name))
+    return {};
   if (!member.id.empty() && has_external_id(in, member)) {
     auto without_id = member;
     without_id.id.clear();

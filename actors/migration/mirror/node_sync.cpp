@@ -1,0 +1,342 @@
+// Syncs one node: reads it from both sides, plans, and executes the writes.
+
+#include "actors/config/config.hpp"
+#include "actors/migration/mirror/mirror_state.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "http/uri.hpp"
+#include "storage/state/member_catalog.hpp"
+
+namespace praetor::actors::mirror {
+namespace {
+
+using model::mirror_side;
+
+constexpr std::size_t syncs_max = 8;
+constexpr std::size_t unknown_fields_max = 64;
+// Long enough for gossip to bring a new member to its leader.
+constexpr span agent_grace_time = std::chrono::seconds(2);
+constexpr span postpone_interval = std::chrono::milliseconds(200);
+
+std::optional<model::node_records>
+local_records(const storage::catalog_table& catalog, const std::string& name) {
+  auto node = catalog.node(name);
+  if (!node)
+    return std::nullopt;
+  model::node_records records{*node, {}, {}};
+  for (const auto& service : catalog.services_of_node(name))
+    records.services.emplace(service->id, *service);
+  for (const auto& check : catalog.checks_of_node(name))
+    records.checks.emplace(check->id, *check);
+  return records;
+}
+
+class node_sync : public std::enable_shared_from_this<node_sync> {
+public:
+  node_sync(mirror_ptr self, const std::string& name)
+      : self_(self), state_(self->state), name_(name),
+        tracked_(state_.nodes.at(name)), started_(state_.loop->now()),
+        waiters_(std::exchange(tracked_.waiters, {})) {}
+
+  void start() {
+    tracked_.is_syncing = true;
+    tracked_.due.reset();
+    ++state_.syncs_in_flight;
+    if (is_connected(state_))
+      return get(node_services_path(name_), &node_sync::on_services);
+    // `migrate finish` must also work after Consul was shut down.
+    plan_ = model::plan_mirror_cleanup(gather_input(std::nullopt));
+    write_next();
+  }
+
+private:
+  void get(std::string path, void (node_sync::*next)(const std::string&)) {
+    read_consul(self_, std::move(path),
+                [sync = shared_from_this(), next](const auto& response) {
+                  if (!response.is_ok())
+                    return sync->abort(mirror_side::praetor,
+                                       response.error_text());
+                  std::invoke(next, *sync, *response.body);
+                });
+  }
+
+  void put(std::string path, std::string body,
+           void (node_sync::*next)(const consul_response&)) {
+    consul_request call;
+    call.method = "PUT";
+    call.target = std::move(path);
+    call.body = std::move(body);
+    call_consul(self_, std::move(call),
+                std::bind_front(next, shared_from_this()));
+  }
+
+  on_status if_successful(void (node_sync::*next)()) {
+    return [sync = shared_from_this(), next](const status& ok) {
+      if (!ok)
+        return sync->abort(mirror_side::praetor, ok.failure().text);
+      std::invoke(next, *sync);
+    };
+  }
+
+  void on_services(const std::string& body) {
+    services_body_ = body;
+    get("/v1/health/node/" + http::encode_path(name_), &node_sync::on_checks);
+  }
+
+  // The services are read before and after the checks. Otherwise, a service
+  // that comes or goes in between would lack its checks, and look healthy.
+  void on_checks(const std::string& body) {
+    checks_body_ = body;
+    get(node_services_path(name_), &node_sync::on_services_again);
+  }
+
+  void on_services_again(const std::string& body) {
+    auto before = http::read_consul_node(name_, services_body_, checks_body_);
+    auto after = body == services_body_
+                     ? before
+                     : http::read_consul_node(name_, body, checks_body_);
+    if (!before || !after)
+      return abort(mirror_side::praetor,
+                   (before ? after : before).failure().text);
+    tracked_.services_hash = std::hash<std::string>()(body);
+    const auto& earlier = *before;
+    auto& records = *after;
+    if (body != services_body_) {
+      if (!earlier || !records)
+        return postpone({});
+      // New services follow with the next sync.
+      std::erase_if(records->services,
+                    [&known = earlier->services](const auto& entry) {
+                      return !known.contains(entry.first);
+                    });
+      queue_node(state_, name_);
+    }
+    // The list of nodes tells a deregistration from the loss of the catalog.
+    if (!records && state_.node_list.versions.contains(name_) &&
+        !state_.is_cleaning_up())
+      return postpone({});
+    decide(gather_input(std::move(records)));
+  }
+
+  model::mirror_input gather_input(std::optional<model::node_records> consul) {
+    auto newest = state_.shared->state.newest();
+    model::mirror_input input;
+    input.consul = std::move(consul);
+    input.praetor = local_records(newest->catalog, name_);
+    input.base = tracked_.base;
+    input.unknown_fields = state_.unknown_fields;
+    if (newest->migration && !newest->migration->is_consul_home())
+      input.home = mirror_side::praetor;
+    if (input.consul) {
+      auto owner = newest->catalog.node_by_id(input.consul->node.id);
+      input.is_id_taken = owner && model::fold(owner->name) != name_ &&
+                          !is_copy_from(mirror_side::consul, *owner);
+    }
+    if (input.praetor) {
+      const auto& ids = state_.consul_node_ids;
+      auto owner = ids.find(model::fold(input.praetor->node.id));
+      input.is_id_taken |= owner != ids.end() && owner->second != name_;
+      auto& checks = input.praetor->checks;
+      if (model::equal_folded(name_, state_.config->node_name) &&
+          checks.contains(storage::alive_check))
+        checks.at(storage::alive_check).output = state_.heartbeat;
+    }
+    is_gone_ = !input.consul && !input.praetor;
+    return input;
+  }
+
+  void decide(const model::mirror_input& input) {
+    plan_ = state_.is_cleaning_up() ? model::plan_mirror_cleanup(input)
+                                    : model::plan_mirror(input);
+    if (plan_.has_two_agents)
+      return abort(mirror_side::praetor,
+                   "an agent with this name is alive on both sides");
+    // The restore would undo our writes, which would look like a user's change.
+    if (state_.phase == model::migration_phase::rolling_back &&
+        (plan_.merged || input.base) && !plan_.writes.empty())
+      return postpone(postpone_interval);
+    if (plan_.may_overwrite_agent) {
+      auto end = tracked_.grace_end.value_or(started_ + agent_grace_time);
+      tracked_.grace_end = end;
+      if (started_ < end)
+        return postpone(postpone_interval);
+    } else {
+      tracked_.grace_end.reset();
+    }
+    if (plan_.replaces_consul_member)
+      return refresh_consul_members(self_,
+                                    if_successful(&node_sync::prune_member));
+    // Consul omits records that the token may not read, without an error.
+    if (std::ranges::any_of(plan_.writes, is_local_removal))
+      return verify_access(self_, if_successful(&node_sync::write_next));
+    write_next();
+  }
+
+  static bool is_local_removal(const model::mirror_write& step) {
+    return step.target == mirror_side::praetor &&
+           std::holds_alternative<model::catalog_deregister>(step.change);
+  }
+
+  void prune_member() {
+    auto found = state_.consul_members.find(name_);
+    if (found == state_.consul_members.end())
+      return write_next();
+    const auto& member = found->second;
+    // A live member that is pruned stays out until it restarts.
+    if (member.status == gossip::member_status::alive ||
+        member.status == gossip::member_status::leaving)
+      return postpone(postpone_interval);
+    put("/v1/agent/force-leave/" + http::encode_path(member.name) + "?prune",
+        "", &node_sync::on_pruned);
+  }
+
+  void on_pruned(const consul_response& response) {
+    if (!response.is_ok())
+      return abort(mirror_side::consul, response.error_text());
+    // Consul's leader deregisters the node when gossip brings it the news.
+    postpone(postpone_interval);
+  }
+
+  // A record that one side rejects does not hold back the others.
+  void write_next() {
+    if (next_write_ == plan_.writes.size())
+      return complete();
+    const auto& [target, change] = plan_.writes[next_write_++];
+    if (target == mirror_side::praetor)
+      return write_locally(
+          self_, change, [sync = shared_from_this()](const status& ok) {
+            if (!ok)
+              sync->record_error(mirror_side::praetor, ok.failure().text);
+            sync->write_next();
+          });
+    if (const auto* removal = std::get_if<model::catalog_deregister>(&change))
+      return put("/v1/catalog/deregister", http::consul_request_body(*removal),
+                 &node_sync::on_written);
+    put("/v1/catalog/register",
+        http::consul_request_body(std::get<model::catalog_register>(change)),
+        &node_sync::on_written);
+  }
+
+  void on_written(const consul_response& response) {
+    if (response.is_ok())
+      return write_next();
+    auto field = http::read_rejected_field(*response.body);
+    if (!field.empty() && !fields_at_start_.contains(field) &&
+        state_.unknown_fields.size() < unknown_fields_max) {
+      state_.unknown_fields.insert(field);
+      return postpone({});
+    }
+    if (response.failure.code != errc::ok)
+      return abort(mirror_side::consul, response.error_text());
+    record_error(mirror_side::consul, response.error_text());
+    write_next();
+  }
+
+  void record_error(mirror_side target, const std::string& cause) {
+    error_ = "failed to mirror node \"" + name_ + "\": " + cause;
+    tracked_.error_target = target;
+    auto& progress = *state_.progress;
+    ++(target == mirror_side::consul ? progress.to_consul
+                                     : progress.from_consul)
+          .error_count;
+  }
+
+  void abort(mirror_side target, const std::string& cause) {
+    record_error(target, cause);
+    complete();
+  }
+
+  void complete() {
+    tracked_.error = error_;
+    if (error_.empty()) {
+      tracked_.base = std::move(plan_.merged);
+      tracked_.outdated_since =
+          tracked_.due ? std::optional(started_) : std::nullopt;
+    } else if (!tracked_.due) {
+      tracked_.due = state_.loop->now() + retry_interval;
+    }
+    // A record that Consul rejects is safe in praetor, and must not prevent the
+    // cut-over.
+    bool has_failed =
+        !error_.empty() && tracked_.error_target == mirror_side::praetor;
+    release();
+    for (const auto& waiter : waiters_)
+      waiter(has_failed ? fail(errc::unavailable, error_) : status());
+    self_->send(self_, at::flush::value);
+  }
+
+  void postpone(span delay) {
+    tracked_.due = state_.loop->now() + delay;
+    tracked_.waiters.insert(tracked_.waiters.end(), waiters_.begin(),
+                            waiters_.end());
+    release();
+  }
+
+  void release() {
+    tracked_.is_syncing = false;
+    --state_.syncs_in_flight;
+    if (is_gone_ && !tracked_.due)
+      state_.nodes.erase(name_);
+  }
+
+  mirror_ptr self_;
+  mirror_state& state_;
+  std::string name_;
+  tracked_node& tracked_; // invalid after `release`
+  instant started_;
+  std::vector<on_status> waiters_;
+  std::set<std::string> fields_at_start_ = state_.unknown_fields;
+  std::string services_body_;
+  std::string checks_body_;
+  bool is_gone_ = false;
+  model::mirror_plan plan_;
+  std::size_t next_write_ = 0;
+  std::string error_;
+};
+
+} // namespace
+
+void queue_node(mirror_state& state, const std::string& name) {
+  auto& tracked = state.nodes[model::fold(name)];
+  auto now = state.loop->now();
+  tracked.due = now;
+  tracked.outdated_since = tracked.outdated_since.value_or(now);
+}
+
+// Nodes take turns, so that busy ones cannot starve the rest.
+void start_due_syncs(mirror_ptr self) {
+  auto& state = self->state;
+  if (!is_connected(state) && !state.is_cleaning_up())
+    return;
+  auto now = state.loop->now();
+  std::vector<std::string> names;
+  auto next = state.nodes.lower_bound(state.next_turn);
+  for (auto left = state.nodes.size(); left > 0; --left, ++next) {
+    if (next == state.nodes.end())
+      next = state.nodes.begin();
+    if (state.syncs_in_flight + names.size() == syncs_max) {
+      state.next_turn = next->first;
+      break;
+    }
+    const auto& tracked = next->second;
+    if (!tracked.is_syncing && tracked.due && *tracked.due <= now)
+      names.push_back(next->first);
+  }
+  for (const auto& name : names)
+    std::make_shared<node_sync>(self, name)->start();
+}
+
+void write_locally(mirror_ptr self, const model::command& change,
+                   const on_status& done) {
+  auto bytes = std::make_shared<const std::string>(model::encode(change));
+  request(self, self->state.cluster, at::propose::value,
+          proposal{std::move(bytes)})
+      .then(
+          [=](const model::outcome& outcome) {
+            done(outcome.failure.code == errc::ok ? status() : outcome.failure);
+          },
+          [=](caf::error& why) {
+            done(fail(errc::in_doubt, self->system().render(why)));
+          });
+}
+
+} // namespace praetor::actors::mirror

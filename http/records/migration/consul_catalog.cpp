@@ -1,0 +1,221 @@
+#include "http/records/migration/consul_catalog.hpp"
+
+#include "http/json/field_writer.hpp"
+#include "http/records/decode_parts.hpp"
+#include "http/records/later_records.hpp"
+#include "http/xds/read_json.hpp"
+#include "protocol/model/mesh/virtual_ip.hpp"
+#include "protocol/model/query.hpp"
+
+namespace praetor::http {
+namespace {
+
+namespace bj = boost::json;
+
+// The lists of a large cluster exceed the size limit of `parse_json`.
+result<bj::array> parse_catalog_list(std::string_view body) {
+  boost::system::error_code failure;
+  auto json = bj::parse(body, failure);
+  if (failure || !json.is_array())
+    return bad_input("the response is not a JSON array");
+  return std::move(json.get_array());
+}
+
+result<model::node> decode_mirrored_node(const bj::value& json) {
+  model::node node;
+  decode_errors errors;
+  read_object(json, {}, errors, unknown::ignored, [&](json_field& field) {
+    return field.string("ID", node.id) || field.string("Node", node.name) ||
+           field.string("Address", node.address) ||
+           field.string("Datacenter", node.datacenter) ||
+           field.string_map("TaggedAddresses", node.tagged_addresses) ||
+           field.string_map("Meta", node.meta) ||
+           take_later(field, later_record::node, node.later_json);
+  });
+  if (node.name.empty() || node.name.find('\0') != std::string::npos)
+    errors.save("Node must be a name without NUL characters");
+  if (errors.failed())
+    return bad_input(errors.text());
+  return node;
+}
+
+bj::object select_json_members(const bj::value& json,
+                               std::initializer_list<std::string_view> names) {
+  bj::object selected;
+  for (auto name : names)
+    if (const auto& member = member_of(json, name); !member.is_null())
+      selected.emplace(name, member);
+  return selected;
+}
+
+bj::value discovery_fields(const bj::value& json) {
+  auto fields = select_json_members(
+      json, {"Kind", "ID", "Service", "Tags", "Address", "TaggedAddresses",
+             "Meta", "Port", "Ports", "SocketPath", "Weights", "Connect",
+             "CheckID", "Name", "Status", "Notes", "Output", "ServiceID"});
+  if (const auto& proxy = member_of(json, "Proxy"); proxy.is_object())
+    fields.emplace("Proxy",
+                   select_json_members(proxy, {"DestinationServiceName",
+                                               "DestinationServiceID"}));
+  return fields;
+}
+
+template <class Record, class Decoder>
+status add_mirrored_record(const bj::value& json, Decoder decode,
+                           std::map<std::string, Record>& records) {
+  Record record;
+  decode_errors errors;
+  decode(json, {}, errors, parts::dialect::catalog, record);
+  if (errors.failed()) {
+    record = {};
+    errors = {};
+    decode(discovery_fields(json), {}, errors, parts::dialect::catalog, record);
+  }
+  if (record.id.empty())
+    errors.save("a service or check has no ID");
+  if (errors.failed())
+    return bad_input(errors.text());
+  records[record.id] = record;
+  return {};
+}
+
+// Serf's numbers.
+gossip::member_status serf_member_status(std::uint64_t number) {
+  switch (number) {
+  case 2:
+    return gossip::member_status::leaving;
+  case 3:
+    return gossip::member_status::left;
+  case 4:
+    return gossip::member_status::failed;
+  default:
+    return gossip::member_status::alive;
+  }
+}
+
+} // namespace
+
+result<std::vector<model::node>> read_consul_nodes(std::string_view body) {
+  auto list = parse_catalog_list(body);
+  if (!list)
+    return list.failure();
+  std::vector<model::node> nodes;
+  // `read_consul_node` reports an invalid node, which must not stop the others.
+  for (const auto& json : *list)
+    if (auto node = decode_mirrored_node(json))
+      nodes.push_back(*std::move(node));
+  return nodes;
+}
+
+result<node_versions> read_node_versions(std::string_view body) {
+  auto list = parse_catalog_list(body);
+  if (!list)
+    return list.failure();
+  node_versions versions;
+  for (const auto& json : *list)
+    versions[model::fold(xds::text_of(json, "Node"))] +=
+        std::to_string(xds::number_of(json, "ModifyIndex")) + ' ';
+  return versions;
+}
+
+result<std::optional<model::node_records>>
+read_consul_node(std::string_view name, std::string_view node_body,
+                 std::string_view checks_body) {
+  const std::optional<model::node_records> absent;
+  auto json = parse_json(node_body);
+  auto checks = parse_catalog_list(checks_body);
+  if (!json || !checks)
+    return json ? checks.failure() : json.failure();
+  if (json->is_null())
+    return absent;
+  auto node = decode_mirrored_node(member_of(*json, "Node"));
+  if (!node)
+    return node.failure();
+  // Consul takes an unknown name, such as "db", for the prefix of a node ID.
+  if (!model::equal_folded(node->name, name))
+    return absent;
+  model::node_records records{*std::move(node), {}, {}};
+  if (const auto* services = member_of(*json, "Services").if_object())
+    for (const auto& member : *services)
+      if (auto ok = add_mirrored_record(member.value(), parts::node_service,
+                                        records.services);
+          !ok)
+        return ok.failure();
+  for (const auto& check : *checks)
+    if (auto ok =
+            add_mirrored_record(check, parts::health_check, records.checks);
+        !ok)
+      return ok.failure();
+  // Each side assigns its own virtual IPs.
+  for (auto& entry : records.services)
+    if (auto& addresses = entry.second.tagged_addresses)
+      std::erase_if(*addresses, [](const auto& address) {
+        return address.first.starts_with(model::virtual_ip_tag);
+      });
+  return std::optional(std::move(records));
+}
+
+result<consul_member_map> read_consul_members(std::string_view body) {
+  auto list = parse_catalog_list(body);
+  if (!list)
+    return list.failure();
+  consul_member_map members;
+  for (const auto& json : *list) {
+    auto name = xds::text_of(json, "Name");
+    members[model::fold(name)] = {
+        name,
+        {xds::text_of(json, "Addr"),
+         static_cast<std::uint16_t>(xds::number_of(json, "Port"))},
+        serf_member_status(xds::number_of(json, "Status")),
+        xds::text_of(member_of(json, "Tags"), "role") == "consul"};
+  }
+  return members;
+}
+
+std::string read_rejected_field(std::string_view body) {
+  constexpr std::string_view prefix = "json: unknown field \"";
+  auto start = body.find(prefix);
+  if (start == std::string_view::npos)
+    return {};
+  body.remove_prefix(start + prefix.size());
+  return std::string(body.substr(0, body.find_first_of("\"\\")));
+}
+
+std::string consul_request_body(const model::catalog_register& registration) {
+  const auto& node = registration.node;
+  std::string body;
+  json_writer json(body);
+  field_writer fields{json};
+  json.begin_object();
+  json.field("ID", node.id);
+  json.field("Node", node.name);
+  json.field("Address", node.address);
+  fields.field("TaggedAddresses", node.tagged_addresses, model::blank::shown);
+  fields.field("NodeMeta", node.meta, model::blank::shown);
+  fields.members(node.later_json);
+  json.field("SkipNodeUpdate", registration.skip_node_update);
+  if (auto service = registration.service) {
+    // Consul rejects a service that has both Port and Ports.
+    if (service->later_json.find("\"Ports\":") != std::string::npos)
+      service->port = 0;
+    json.key("Service");
+    write_node_service(json, *service);
+  }
+  json.key("Checks");
+  json.begin_array();
+  for (auto check : registration.checks) {
+    check.node = node.name;
+    write(json, check);
+  }
+  json.end_array();
+  json.end_object();
+  return body;
+}
+
+std::string consul_request_body(const model::catalog_deregister& removal) {
+  return bj::serialize(bj::object{{"Node", removal.node},
+                                  {"ServiceID", removal.service_id},
+                                  {"CheckID", removal.check_id}});
+}
+
+} // namespace praetor::http

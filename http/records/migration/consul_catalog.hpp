@@ -1,0 +1,42 @@
+#pragma once
+
+// The bodies that the catalog mirror exchanges with Consul's HTTP API.
+
+#include "protocol/gossip/member.hpp"
+#include "protocol/model/migration/mirror_plan.hpp"
+
+namespace praetor::http {
+
+/// Decodes `/v1/catalog/nodes`.
+result<std::vector<model::node>> read_consul_nodes(std::string_view body);
+
+/// By node name in lower case, a value that changes with the node's records.
+using node_versions = std::map<std::string, std::string>;
+
+/// Decodes `/v1/catalog/nodes` or `/v1/health/state/any`.
+result<node_versions> read_node_versions(std::string_view body);
+
+/// Decodes `/v1/catalog/node/NAME` and `/v1/health/node/NAME`. A record with
+/// fields that praetor rejects is reduced to those that discovery needs.
+result<std::optional<model::node_records>>
+read_consul_node(std::string_view name, std::string_view node_body,
+                 std::string_view checks_body);
+
+struct consul_member {
+  std::string name;
+  gossip::endpoint address;
+  gossip::member_status status = gossip::member_status::alive;
+  bool is_server = false;
+};
+using consul_member_map = std::map<std::string, consul_member>;
+
+/// Decodes `/v1/agent/members`. The keys are the names in lower case.
+result<consul_member_map> read_consul_members(std::string_view body);
+
+/// The field that Consul's error message rejects as unknown; empty if none.
+std::string read_rejected_field(std::string_view body);
+
+std::string consul_request_body(const model::catalog_register& registration);
+std::string consul_request_body(const model::catalog_deregister& removal);
+
+} // namespace praetor::http
