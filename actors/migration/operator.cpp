@@ -17,6 +17,24 @@ constexpr span migration_tick = std::chrono::seconds(1);
 // The replica's writes also change the record, and can win the check-and-set.
 constexpr int record_write_attempts = 10;
 
+std::map<std::string, std::uint64_t>
+migration_gauges(const http::migration_report& report) {
+  const auto& progress = report.progress;
+  auto lag = [&](const model::sync_progress& copy) {
+    return static_cast<std::uint64_t>(report.lag(copy) /
+                                      std::chrono::milliseconds(1));
+  };
+  return {{"migration.cut_over", report.record.is_consul_home() ? 0 : 1},
+          {"migration.hosts.consul", progress.consul_hosts.size()},
+          {"migration.hosts.praetor", progress.praetor_hosts.size()},
+          {"migration.lag_ms.from_consul", lag(progress.from_consul)},
+          {"migration.lag_ms.to_consul", lag(progress.to_consul)},
+          {"migration.lag_ms.replica", lag(progress.replica)},
+          {"migration.errors", progress.from_consul.error_count +
+                                   progress.to_consul.error_count +
+                                   progress.replica.error_count}};
+}
+
 struct migration_order {
   http::migration_action action;
   caf::typed_response_promise<http::rendered_ptr> promise;
@@ -157,8 +175,8 @@ void migration_operator::tick() {
   if (!mirror_ || !record)
     return;
   for (const auto& [gauge, value] :
-       http::migration_gauges({*record, *context_.progress, bridge_started_,
-                               context_.loop->now()}))
+       migration_gauges({*record, *context_.progress, bridge_started_,
+                         context_.loop->now()}))
     context_.metrics->hold(gauge, value);
   schedule_tick();
 }

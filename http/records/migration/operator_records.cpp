@@ -39,18 +39,14 @@ std::string describe_acl_mode(const std::string& default_policy) {
              : "acl.default_policy " + health::quote(default_policy);
 }
 
-span lag_of(const migration_report& report, const model::sync_progress& copy) {
-  // The replica has nothing to copy while praetor is the home.
-  if (&copy == &report.progress.replica && !report.record.is_consul_home())
-    return {};
-  return report.now - copy.current_at.value_or(report.bridge_started);
-}
-
-std::uint64_t whole_milliseconds(span length) {
-  return static_cast<std::uint64_t>(length / std::chrono::milliseconds(1));
-}
-
 } // namespace
+
+span migration_report::lag(const model::sync_progress& copy) const {
+  // The replica has nothing to copy while praetor is the home.
+  if (&copy == &progress.replica && !record.is_consul_home())
+    return {};
+  return now - copy.current_at.value_or(bridge_started);
+}
 
 result<model::consul_connection> read_consul_connection(std::string_view body) {
   model::consul_connection consul;
@@ -133,7 +129,7 @@ rendered_ptr render_migration(const migration_report& report, bool pretty) {
   json_writer json(body, pretty);
   auto write_seconds = [&](std::string_view name, span length) {
     json.key_text(name);
-    json.number(static_cast<double>(whole_milliseconds(length)) / 1000);
+    json.number(std::chrono::duration<double>(length).count());
   };
   json.begin_object();
   json.field("Phase", phase_name(record.phase));
@@ -157,7 +153,7 @@ rendered_ptr render_migration(const migration_report& report, bool pretty) {
                             {"Replica", &progress.replica}}) {
     json.key_text(name);
     json.begin_object();
-    write_seconds("LagSeconds", lag_of(report, *copy));
+    write_seconds("LagSeconds", report.lag(*copy));
     json.field("Error", copy->error);
     json.field("Errors", copy->error_count);
     json.end_object();
@@ -170,23 +166,6 @@ rendered_ptr render_no_migration(bool pretty) {
   std::string body;
   json_writer(body, pretty).raw(R"({"Phase":"none","Home":"praetor"})");
   return json_reply(std::move(body), pretty);
-}
-
-std::map<std::string, std::uint64_t>
-migration_gauges(const migration_report& report) {
-  const auto& progress = report.progress;
-  auto lag = [&](const model::sync_progress& copy) {
-    return whole_milliseconds(lag_of(report, copy));
-  };
-  return {{"migration.cut_over", report.record.is_consul_home() ? 0 : 1},
-          {"migration.hosts.consul", progress.consul_hosts.size()},
-          {"migration.hosts.praetor", progress.praetor_hosts.size()},
-          {"migration.lag_ms.from_consul", lag(progress.from_consul)},
-          {"migration.lag_ms.to_consul", lag(progress.to_consul)},
-          {"migration.lag_ms.replica", lag(progress.replica)},
-          {"migration.errors", progress.from_consul.error_count +
-                                   progress.to_consul.error_count +
-                                   progress.replica.error_count}};
 }
 
 } // namespace praetor::http

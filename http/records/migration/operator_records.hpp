@@ -23,11 +23,12 @@ struct migration_report {
   const model::migration_progress& progress;
   instant bridge_started;
   instant now;
+
+  /// The time since this member of `progress` was known to be current.
+  span lag(const model::sync_progress& copy) const;
 };
 
 rendered_ptr render_migration(const migration_report& report, bool pretty);
 rendered_ptr render_no_migration(bool pretty);
-std::map<std::string, std::uint64_t>
-migration_gauges(const migration_report& report);
 
 } // namespace praetor::http
