@@ -4,6 +4,7 @@
 #include "http/ca/providers.hpp"
 #include "http/cli/migrate/assessment.hpp"
 #include "http/cloud/discover.hpp"
+#include "http/records/migration/operator_records.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -26,5 +27,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   update.command.config_json = setting;
   (void)http::ca::providers(io, setting).plan_update(update);
   (void)http::cli::assess_consul([&](auto&) { return io.send({}); });
+  (void)http::read_consul_connection(setting);
+  (void)http::check_consul_server(rest, "dc1", "deny");
+  (void)http::check_management_token(rest);
   return 0;
 }
