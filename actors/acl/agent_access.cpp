@@ -3,6 +3,7 @@
 #include "http/records/escape_hatches.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/acl/permitted.hpp"
+#include "protocol/model/peering/mesh_peers.hpp"
 #include "storage/state/member_catalog.hpp"
 
 namespace praetor::actors {
@@ -150,6 +151,9 @@ public:
   // -- the mesh ---------------------------------------------------------------
 
   status operator()(const http::agent::leaf_certificate& x) const {
+    // Proxies believe what a mesh gateway says about a peer's client.
+    if (x.service == model::mesh_gateway_leaf)
+      return may(resource::mesh, "", access::write);
     return may(resource::service, x.service, access::write);
   }
   status operator()(const http::agent::authorize& x) const {

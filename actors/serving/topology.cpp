@@ -39,6 +39,8 @@ std::set<mesh_call> calls_of(const storage::state& state,
     auto text = [&](auto* name) {
       return http::text_at(one.get_object(), name);
     };
+    if (!text("DestinationPeer").empty())
+      continue; // only the peer knows its intentions
     auto name = text("DestinationName");
     if (text("DestinationType") == "prepared_query")
       for (auto& query : state.queries.all())

@@ -29,7 +29,6 @@ constexpr auto unsupported_members = std::to_array<unsupported_member>({
     {"SamenessGroup", no_sameness_groups},
     {"SourceSamenessGroup", no_sameness_groups},
     {"PeerName", lacks_peering},
-    {"SourcePeer", lacks_peering},
     {"DestinationPort", lacks_mesh_ports},
     {"LocalServicePorts", lacks_mesh_ports},
     {"CentrallyConfigured",

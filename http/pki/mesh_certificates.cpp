@@ -8,6 +8,7 @@
 #include "protocol/base/assert.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/wall_time.hpp"
+#include "protocol/model/peering/mesh_peers.hpp"
 #include "protocol/model/query.hpp"
 
 #include <openssl/err.h>
@@ -356,6 +357,9 @@ subject_names leaf_names(const leaf_request& request) {
   names.uri = "spiffe://" + request.authority.trust_domain() +
               "/ns/default/dc/" + request.datacenter + "/svc/" +
               encode_path(request.service);
+  if (request.service == model::mesh_gateway_leaf)
+    names.uri = model::mesh_gateway_uri(request.authority.trust_domain(),
+                                        request.datacenter);
   if (!request.uri.empty())
     names.uri = request.uri;
   names.dns = request.hosts;

@@ -129,7 +129,8 @@ void fill_upstream(bj::object& one, const std::string& mesh_gateway_mode,
       !mesh_gateway_mode.empty())
     gateway.get_object()["Mode"] = mesh_gateway_mode;
   auto protocol = protocol_of(text_at(one, "DestinationName"), entries);
-  if (says_nothing(protocol))
+  // A peer decides the protocol of its services.
+  if (says_nothing(protocol) || !text_at(one, "DestinationPeer").empty())
     return;
   auto& config = one["Config"];
   if (!config.is_object())

@@ -3,7 +3,7 @@
 
 #include "http/records/decode_parts.hpp"
 #include "http/records/definition_fields.hpp"
-#include "http/records/proxies.hpp"
+#include "http/scope.hpp"
 
 #include <array>
 #include <utility>
@@ -85,6 +85,8 @@ void encode_upstream(json_writer& json, const schema::upstream& upstream,
     json.field("DestinationNamespace", upstream.destination_namespace);
   if (!upstream.destination_partition.empty())
     json.field("DestinationPartition", upstream.destination_partition);
+  if (!upstream.destination_peer.empty())
+    json.field("DestinationPeer", upstream.destination_peer);
   json.field("DestinationName", upstream.destination_name);
   json.field("Datacenter", upstream.datacenter);
   if (!upstream.local_bind_address.empty())
@@ -250,8 +252,8 @@ struct member_decoder {
       schema::upstream upstream;
       decode_opaque(member, item, "structs.Upstream",
                     upstream_fields(upstream));
-      if (auto fault = upstream_scope_fault(upstream.destination_peer,
-                                            upstream.destination_partition);
+      if (auto fault = partition_fault("DestinationPartition",
+                                       upstream.destination_partition);
           !fault.empty())
         member.errors().end(std::move(fault));
       encode_upstream(json, upstream, context.default_upstream_type);

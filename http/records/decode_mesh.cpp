@@ -107,6 +107,7 @@ namespace {
 result<model::intention> decode_intention_body(std::string_view body,
                                                std::string& fault) {
   model::intention made;
+  std::string peer;
   std::optional<model::string_map> meta;
   auto ok = parts::read_body(
       body, intention_type, [&](const bj::value& value, decode_errors& errors) {
@@ -116,6 +117,7 @@ result<model::intention> decode_intention_body(std::string_view body,
                  f.string("Description", made.description) ||
                  f.string("SourceNS", made.source.name_space) ||
                  f.string("SourceName", made.source.name) ||
+                 f.string("SourcePeer", peer) ||
                  f.string("DestinationNS", made.destination.name_space) ||
                  f.string("DestinationName", made.destination.name) ||
                  f.string("SourceType", made.source_type,
@@ -135,6 +137,7 @@ result<model::intention> decode_intention_body(std::string_view body,
     return ok.failure();
   if (meta)
     made.meta = *std::move(meta);
+  entries::set_source_peer(made, peer);
   return made;
 }
 

@@ -138,7 +138,10 @@ void write(json_writer& json, const model::chain_target& target) {
   if (!target.subset.empty())
     json.field("ServiceSubset", target.subset);
   json.field("Namespace", target.name_space);
-  json.field("Datacenter", target.datacenter);
+  if (target.peer.empty())
+    json.field("Datacenter", target.datacenter);
+  else
+    json.field("Peer", target.peer);
   json.key("MeshGateway");
   field_writer{json}.value(
       model::mesh_gateway_choice{target.mesh_gateway_mode});
@@ -227,7 +230,8 @@ void write(json_writer& json, const model::intention& what) {
   json.begin_object();
   json.field("ID", what.id);
   json.field("Description", what.description);
-  json.field("SourceNS", what.source.name_space);
+  field_writer{json}.field("SourcePeer", peer_of(what.source), blank::left_out);
+  json.field("SourceNS", shown_namespace(what.source));
   json.field("SourceName", what.source.name);
   json.field("DestinationNS", what.destination.name_space);
   json.field("DestinationName", what.destination.name);
@@ -267,6 +271,7 @@ void write_intentions_entry(json_writer& json,
     modified = std::max(modified, one->modified);
     json.begin_object();
     json.field("Name", one->source.name);
+    field_writer{json}.field("Peer", peer_of(one->source), blank::left_out);
     if (!one->action.empty())
       json.field("Action", one->action);
     write_permissions(json, *one);

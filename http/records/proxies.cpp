@@ -3,6 +3,7 @@
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/records/entries/proxy_values.hpp"
+#include "http/records/entries/rules.hpp"
 #include "http/records/mesh_checks.hpp"
 #include "http/scope.hpp"
 #include "protocol/model/local_state.hpp"
@@ -33,8 +34,17 @@ std::string fault_of_upstream(const bj::object& one) {
   if (number_at(one, "LocalBindPort") == 0 &&
       text_at(one, "LocalBindSocketPath").empty())
     return "upstream local bind port cannot be zero";
-  return upstream_scope_fault(text_at(one, "DestinationPeer"),
-                              text_at(one, "DestinationPartition"));
+  if (auto peer = text_at(one, "DestinationPeer"); !peer.empty()) {
+    if (!text_at(one, "Datacenter").empty())
+      return "upstream cannot specify both destination peer and datacenter";
+    if (type == "prepared_query")
+      return "DestinationPeer: cannot be set for a prepared query";
+    if (auto fault = entries::peer_fault("DestinationPeer", peer);
+        !fault.empty())
+      return fault;
+  }
+  return partition_fault("DestinationPartition",
+                         text_at(one, "DestinationPartition"));
 }
 
 void check_upstreams(const bj::array& all, faults& found) {
@@ -49,10 +59,12 @@ void check_upstreams(const bj::array& all, faults& found) {
       continue;
     }
     auto type = text_at(*one, "DestinationType");
+    auto peer = text_at(*one, "DestinationPeer");
     auto key =
         "[type=" + double_quoted(type.empty() ? "service" : type) +
         ", name=" + double_quoted(text_at(*one, "DestinationName")) +
         ", namespace=" + double_quoted(text_at(*one, "DestinationNamespace")) +
+        (peer.empty() ? "" : ", peer=" + double_quoted(peer)) +
         ", datacenter=" + double_quoted(text_at(*one, "Datacenter")) + "]";
     if (!keys.insert(key).second) {
       found.push_back("upstreams cannot contain duplicates of " + key);
@@ -106,14 +118,6 @@ void check_paths(const bj::array& all, faults& found) {
 }
 
 } // namespace
-
-std::string upstream_scope_fault(std::string_view peer,
-                                 std::string_view partition) {
-  if (!peer.empty())
-    return "Invalid field: \"DestinationPeer\" - praetor does not support "
-           "cluster peering";
-  return partition_fault("DestinationPartition", partition);
-}
 
 std::string proxy_fault(const model::service& what) {
   if (auto fault = configured_proxy_fault(what); !fault.empty())

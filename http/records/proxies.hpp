@@ -18,8 +18,4 @@ std::string configured_proxy_fault(const model::service& what);
 /// that cannot be enforced is kept, and its proxy fails closed.
 std::string stored_proxy_fault(const model::service& what);
 
-/// The error for an upstream in a peer or in another partition, or "".
-std::string upstream_scope_fault(std::string_view peer,
-                                 std::string_view partition);
-
 } // namespace praetor::http

@@ -4,6 +4,7 @@
 #include "http/records/decode_mesh.hpp"
 #include "http/records/encode_federation.hpp"
 #include "http/records/encode_mesh.hpp"
+#include "http/records/peering/mesh_peers.hpp"
 #include "http/records/permissions.hpp"
 #include "http/records/render.hpp"
 #include "http/records/virtual_ips.hpp"
@@ -111,7 +112,9 @@ struct mesh_writer {
   void operator()(const model::intention_matches& found) const {
     json.begin_object();
     if (asked.form == read_form::decision) {
-      json.field("Allowed", is_allowed(found));
+      json.field(
+          "Allowed",
+          is_allowed(found, model::parse_end(asked.query.option("source"))));
     } else {
       for (auto& [name, all] : found) {
         json.key_text(name);
@@ -141,6 +144,9 @@ struct mesh_writer {
   void operator()(const model::federation_state_list& states) const {
     write_federation(json, asked, states, index);
   }
+  void operator()(const model::mesh_peers& found) const {
+    write_mesh_peers(json, found);
+  }
   void operator()(const model::mesh_authority_ptr& authority) const {
     if (asked.form == read_form::settings)
       write_authority(json, *authority);
@@ -149,12 +155,16 @@ struct mesh_writer {
   }
 
   // The first that counts decides; they are in that order.
-  bool is_allowed(const model::intention_matches& found) const {
-    auto source = model::parse_end(asked.query.option("source"));
+  bool is_allowed(const model::intention_matches& found,
+                  const model::intention_end& source) const {
     for (auto& [name, all] : found)
       for (auto& one : all)
         if (matches(one->source, source))
           return one->action == "allow" && !requires_jwt(one->token_json);
+    // A local wildcard cannot allow a peer's service, but it can deny it.
+    if (!peer_of(source).empty() &&
+        !is_allowed(found, model::parse_end(model::any_service)))
+      return false;
     return asked.query.option("default") == "allow";
   }
 };

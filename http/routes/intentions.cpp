@@ -31,6 +31,9 @@ action put(const call& c, model::intention given, bool must_exist) {
     return bad_request(fault);
   if (auto other = other_place(c))
     return *other;
+  if (!peer_of(given.source).empty())
+    return bad_request("SourcePeer: is not supported by this endpoint; write a "
+                       "service-intentions entry");
   if (!given.permissions_json.empty())
     return refuse(500,
                   "Permissions must not be set when using the legacy APIs");
@@ -149,6 +152,10 @@ action intention_exact(const call& c) {
     auto given = read_intention(c.from.body);
     if (!given)
       return bad_request("Request decode failed: " + given.failure().text);
+    if (auto peer = peer_of(given->source);
+        !peer.empty() && peer != peer_of(*change.source))
+      return bad_request("SourcePeer: requires a source parameter of the form "
+                         "peer:PEER/SERVICE");
     given->source = *change.source;
     given->destination = change.destination;
     change.all = {*std::move(given)};
@@ -213,6 +220,13 @@ action intention_match(const call& c) {
   }
   if (wanted)
     wanted->query.options.emplace_back("by", by);
+  // Agents of earlier releases configure proxies from this blocking query, and
+  // would take a peer's service for the local one of that name.
+  if (wanted && by == "destination" && c.from.has_query("index") &&
+      !c.from.has_query("peers")) {
+    wanted->query.options.emplace_back("sources", "local");
+    wanted->cache_key += '\0' + std::string("local");
+  }
   return with_default_intention(c, std::move(asked));
 }
 

@@ -158,6 +158,8 @@ std::span<const route> internal_routes();
 
 // virtual_ips.cpp
 action internal_intention_upstreams(const call& c);
+action internal_imported_upstreams(const call& c);
+action internal_mesh_peers(const call& c);
 action internal_service_virtual_ip(const call& c);
 
 // operator.cpp

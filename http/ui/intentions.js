@@ -9,7 +9,9 @@ import { table } from './table.js';
 const MATRIX_MAX = 16; // services on each side
 const EXACT = '/v1/connect/intentions/exact';
 
-const pair = one => ({ source: one.SourceName, destination: one.DestinationName });
+const peer_prefix = one => one.SourcePeer ? `peer:${one.SourcePeer}/` : '';
+const source_of = one => peer_prefix(one) + one.SourceName;
+const pair = one => ({ source: source_of(one), destination: one.DestinationName });
 
 async function act(view, what, done) {
   try {
@@ -26,25 +28,25 @@ async function set(view, of) {
   const { source, destination, action } = of.elements;
   const query = { source: source.value.trim(), destination: destination.value.trim() };
   const known = view.data.some(one =>
-    one.SourceName === query.source && one.DestinationName === query.destination);
+    source_of(one) === query.source && one.DestinationName === query.destination);
   if (known && !confirm('An intention between these services already exists. Replace it?')) return;
   if (await act(view, put(EXACT, query, JSON.stringify({ Action: action.value })), 'Saved.'))
     settle(of);
 }
 
-const remove = (view, one) => confirm(`Delete the intention from “${one.SourceName}” to “${
+const remove = (view, one) => confirm(`Delete the intention from “${source_of(one)}” to “${
   one.DestinationName}”?`) && act(view, send('DELETE', EXACT, pair(one)), 'Deleted.');
 
 const decision = one => one.Permissions?.length ? 'per request (L7)'
   : allowed(one.Action === 'allow');
 
 const columns = view => [
-  { title: 'Connection', class: 'name two', sort: one => one.SourceName, cell: one => [
-    h('div', null, shown(one.SourceName)), h('div', null, '→ ', shown(one.DestinationName))] },
+  { title: 'Connection', class: 'name two', sort: source_of, cell: one => [
+    h('div', null, shown(source_of(one))), h('div', null, '→ ', shown(one.DestinationName))] },
   { title: 'Decision', class: 'number', sort: one => one.Action, cell: decision },
   { title: 'Description', class: 'second', cell: one => shown(one.Description || '') },
   { title: 'Action', class: 'action', cell: one => button('Delete …', () => remove(view, one),
-    { 'aria-label': `Delete ${one.SourceName} to ${one.DestinationName}` }) },
+    { 'aria-label': `Delete ${source_of(one)} to ${one.DestinationName}` }) },
 ];
 
 // The most exact intention decides, the destination before the source; without
@@ -82,6 +84,7 @@ export const intentions_tab = view => [
     (access.intention_policy || access.policy) === 'deny' ? 'denied' : 'allowed', '.'),
   view.data.length
     ? [table(view, 'intentions', 'Intentions', columns(view), view.data, one =>
-        `${one.SourceName}\n${one.DestinationName}`), h('h2', null, 'Intention matrix'),
-      quiet('Rows are sources, and columns are destinations.'), matrix(view.data)]
+        `${source_of(one)}\n${one.DestinationName}`), h('h2', null, 'Intention matrix'),
+      quiet('Rows are sources, and columns are destinations.'),
+      matrix(view.data.filter(one => !one.SourcePeer))]
     : notice('quiet', none('No intentions'))];

@@ -56,6 +56,21 @@ message client_named(const std::string& trust_domain,
       message().embed(envoy::authenticated::principal_name, name));
 }
 
+// Matches a header with exactly one identity. The service reads the header too,
+// so a peer must not be able to add another identity to it.
+message client_in_header(const std::string& trust_domain,
+                         const std::string& service) {
+  const std::string segment = R"([^/;,="\s]+)";
+  auto pattern =
+      "By=[^;,]*;Hash=[0-9a-f]*;URI=spiffe://" + regex_escaped(trust_domain) +
+      "/ns/default/dc/" + segment + "/svc/" +
+      (service == "*" ? segment : regex_escaped(encode_path(service)));
+  return message().embed(
+      envoy::principal::header,
+      header_matcher(
+          {client_certificate_header, {text_pattern::form::regex, pattern}}));
+}
+
 message request_like(const request_pattern& what) {
   std::vector<message> all = {whatever()};
   if (what.path.how != text_pattern::form::any)
@@ -161,8 +176,13 @@ message access_rules(const access& given) {
                     policy.embed(envoy::rbac_policy::principals, who));
   };
   std::vector<message> named;
+  if (given.reads_header) {
+    named.push_back(none_of({client_in_header(given.trust_domain, "*")}));
+    add({.source = "an invalid/unknown identity"}, named.back());
+  }
+  auto* client = given.reads_header ? client_in_header : client_named;
   for (auto* one : exact) {
-    named.push_back(client_named(given.trust_domain, one->source));
+    named.push_back(client(given.trust_domain, one->source));
     add(*one, named.back());
   }
   if (for_all && for_all->depends_on_request())

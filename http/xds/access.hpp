@@ -15,6 +15,8 @@ struct access {
   /// Whether the proxy sees requests. If not, who is permitted some requests
   /// is permitted nothing.
   bool sees_requests = false;
+  /// Whether `client_certificate_header` identifies the clients.
+  bool reads_header = false;
 };
 
 /// config.rbac.v3.RBAC.

@@ -2,6 +2,7 @@
 
 #include "http/xds/envoy/cluster.hpp"
 #include "http/xds/from_json.hpp"
+#include "http/xds/peering/peering.hpp"
 #include "http/xds/plan.hpp"
 #include "protocol/base/ip_address.hpp"
 
@@ -213,7 +214,8 @@ void add_clusters(plan& to, const upstream& of, const std::string& protocol) {
     auto ways = to.mesh.ways_of(of, *end, to.own);
     // Gateways go by the name in TLS, of which a cluster has one: so we choose
     // the destination, and not Envoy.
-    if (std::ranges::any_of(ways, &way::has_gateway)) {
+    if (std::ranges::any_of(
+            ways, [](auto& path) { return path.peer || path.has_gateway(); })) {
       auto up = std::ranges::find_if(ways, &way::is_up);
       ways = {up == ways.end() ? ways.front() : *up};
     }
@@ -229,10 +231,11 @@ void add_clusters(plan& to, const upstream& of, const std::string& protocol) {
     std::vector<std::string> uris;
     for (auto& one : ways) {
       made.places.push_back(&one.places);
-      uris.push_back(one.uri);
+      uris.insert(uris.end(), one.uris.begin(), one.uris.end());
     }
-    made.tls =
-        mutual_tls_client(to.safeguards.outgoing, ways.front().sni, uris);
+    auto& peer = ways.front().peer;
+    made.tls = mutual_tls_client(to.safeguards.outgoing, ways.front().sni, uris,
+                                 peer ? add_peer_roots(to, *peer) : own_roots);
     if (auto given = to.hatch(of.how, "envoy_cluster_json", "Cluster")) {
       add_given_cluster(to, made, *std::move(given));
       continue;

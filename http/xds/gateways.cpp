@@ -7,8 +7,10 @@
 #include "http/xds/envoy/gateway.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/route.hpp"
+#include "http/xds/gateway/by_name.hpp"
 #include "http/xds/gateway/federation.hpp"
 #include "http/xds/gateway/public_listener.hpp"
+#include "http/xds/peering/peering.hpp"
 #include "http/xds/routes.hpp"
 #include "http/xds/stats.hpp"
 #include "http/xds/transparent/transparent.hpp"
@@ -18,14 +20,6 @@ namespace praetor::http::xds {
 using protobuf::message;
 
 namespace {
-
-message for_server_name(const std::string& name, message chain) {
-  return message().embed(
-      envoy::listener::filter_chains,
-      chain.embed(
-          envoy::filter_chain::filter_chain_match,
-          message().string(envoy::filter_chain_match::server_names, name)));
-}
 
 // A connection for any other name meets a chain without filters, and is closed.
 void listen_by_names(plan& to, message chains) {
@@ -66,43 +60,9 @@ std::vector<destination> destinations_of(plan& to, const std::string& service,
       auto part = std::string(key) + "." + name;
       out.push_back({part, part, service, here, text_of(how, "Filter"),
                      truth_of(how, "OnlyPassing")});
+      out.back().subset = key;
     }
   return out;
-}
-
-// A resolver's ConnectTimeout overrides the gateway's connect_timeout_ms. The
-// limits are the UpstreamConfig.Defaults of the gateway's service-defaults.
-cluster gateway_cluster(plan& to, const std::string& name,
-                        const instances& places,
-                        const settings& resolver = {}) {
-  cluster wanted{name, {&places}};
-  wanted.connect_ms = resolver.milliseconds("ConnectTimeout");
-  if (wanted.connect_ms == 0)
-    wanted.connect_ms = to.own.number("connect_timeout_ms").value_or(0);
-  wanted.how = to.own.part("UpstreamConfig").part("Defaults");
-  for (auto* limits : to.own.values("limits"))
-    wanted.how.add(*limits);
-  wanted.balancer = resolver.part("LoadBalancer");
-  return wanted;
-}
-
-// The cluster fields for connections that leave the datacenter or the mesh.
-message remote_keepalive(const plan& to) {
-  const std::string prefix = "envoy_gateway_remote_tcp_";
-  if (!to.own.flag(prefix + "enable_keepalive"))
-    return {};
-  message keepalive;
-  for (auto [key, field] :
-       {std::pair("keepalive_probes", envoy::tcp_keepalive::keepalive_probes),
-        std::pair("keepalive_time", envoy::tcp_keepalive::keepalive_time),
-        std::pair("keepalive_interval",
-                  envoy::tcp_keepalive::keepalive_interval)})
-    if (auto number = to.own.number(prefix + key).value_or(0))
-      keepalive.wrapper(field, number);
-  return message().embed(
-      envoy::cluster::upstream_connection_options,
-      message().embed(envoy::upstream_connection_options::tcp_keepalive,
-                      keepalive));
 }
 
 // The endpoints of a linked service by cluster name, which is also the SNI.
@@ -165,11 +125,15 @@ message terminate(plan& to, const boost::json::value& link) {
         is_server_name(text_of(link, "SNI")))
       made.tls = outside_tls_client({&link});
     add_cluster(to, made);
-    chains.merge(for_server_name(
-        name, guard_service(to, {name, name, certificate, *permissions, how,
-                                 safeguards.requests, action,
-                                 upstream_stat_prefix(
-                                     service, to.mesh.agent.datacenter)})));
+    guarded_service guarded{
+        name,        name,
+        certificate, *permissions,
+        how,         safeguards.requests,
+        action,      upstream_stat_prefix(service, to.mesh.agent.datacenter)};
+    chains.merge(for_server_name(name, guard_service(to, guarded)));
+    for (auto& target : destinations_of(to, service, resolver))
+      if (target.name == name)
+        chains.merge(guard_peers(to, service, guarded, target.subset));
   }
   return chains;
 }
@@ -238,14 +202,9 @@ void plan_mesh_gateway(plan& to) {
       std::string service(each.key());
       auto resolver = listed_service(resolvers, service);
       for (auto& one : destinations_of(to, service, resolver))
-        if (auto& proxies = to.mesh.proxies_of(one); !proxies.empty()) {
-          auto wanted = gateway_cluster(to, one.name, proxies, resolver);
-          // The gateway cannot read the requests that it would have to hash.
-          if (auto policy = wanted.balancer.text("Policy");
-              policy == "ring_hash" || policy == "maglev")
-            wanted.balancer = {};
-          add_cluster(to, wanted);
-        }
+        if (auto& proxies = to.mesh.proxies_of(one); !proxies.empty())
+          add_cluster(
+              to, passthrough_gateway_cluster(to, one.name, proxies, resolver));
     }
   // The name chooses the cluster, so a new service changes no listener.
   auto by_name =
@@ -255,7 +214,8 @@ void plan_mesh_gateway(plan& to) {
                         "filters.network.sni_cluster.v3.SniCluster", message()))
           .merge(forward_connections(to, "", "mesh_gateway_local.default"));
   auto chains = for_server_name("*." + to.mesh.sni_of(here), by_name);
-  chains.merge(federation_chains(to, by_name));
+  chains.merge(federation_chains(to, by_name))
+      .merge(peering_gateway_chains(to));
   listen_by_names(to, chains);
 }
 

@@ -131,10 +131,14 @@ bool has_path_rule(const std::vector<permission>& permissions) {
 
 // The fields of an HttpConnectionManager that prepare a request for intentions
 // and for the service.
-message normalization_of(const request_rules& rules, bool merges) {
+message normalization_of(const request_rules& rules, bool merges,
+                         const client_rules& clients = {}) {
   message fields;
   // The service learns who calls, and believes no header of the client.
-  if (!rules.removes_client_certificate)
+  if (clients.is_forwarded)
+    fields.varint(envoy::http_connection_manager::forward_client_cert_details,
+                  envoy::forward_client_cert_details::forward_only);
+  else if (!rules.removes_client_certificate || !clients.peer_domain.empty())
     fields
         .varint(envoy::http_connection_manager::forward_client_cert_details,
                 envoy::forward_client_cert_details::sanitize_set)
@@ -164,11 +168,16 @@ message guard_requests(plan& to, const guarded_service& wanted) {
               wanted.how.number("local_request_timeout_ms"));
   if (auto idle = wanted.how.number("local_idle_timeout_ms"))
     action.duration_ms(envoy::route_action::idle_timeout, *idle);
-  auto rules =
-      message().embed(envoy::rbac_per_route::rbac,
-                      message().embed(envoy::http_rbac_filter::rules,
-                                      rules_of(to, wanted.permissions, true)));
+  auto rules = message().embed(
+      envoy::rbac_per_route::rbac,
+      message().embed(envoy::http_rbac_filter::rules,
+                      rules_of(to, wanted.permissions, true, wanted.clients)));
   message host;
+  // The intentions for a peer need the header, so it is removed after them.
+  if (wanted.requests.removes_client_certificate &&
+      !wanted.clients.peer_domain.empty())
+    host.string(envoy::virtual_host::request_headers_to_remove,
+                client_certificate_header);
   // Routes change at once, while connections stay with their old listener,
   // which may not merge slashes yet.
   if (merges_slashes(wanted))
@@ -191,7 +200,7 @@ message guard_requests(plan& to, const guarded_service& wanted) {
       protobuf::pack_any(type_name("filters.http.rbac.v3.RBACPerRoute"),
                          rules.bytes()));
   auto normalization =
-      normalization_of(wanted.requests, merges_slashes(wanted));
+      normalization_of(wanted.requests, merges_slashes(wanted), wanted.clients);
   to.listener_guard += wanted.name + normalization.bytes();
   message manager;
   manager
@@ -211,9 +220,12 @@ message guard_requests(plan& to, const guarded_service& wanted) {
 } // namespace
 
 message rules_of(plan& to, const std::vector<permission>& permissions,
-                 bool sees_requests) {
-  return access_rules({to.mesh.trust()->trust_domain, &permissions,
-                       to.mesh.agent.allows_by_default, sees_requests});
+                 bool sees_requests, const client_rules& clients) {
+  bool is_peer = !clients.peer_domain.empty();
+  return access_rules(
+      {is_peer ? clients.peer_domain : to.mesh.trust()->trust_domain,
+       &permissions, to.mesh.agent.allows_by_default, sees_requests,
+       is_peer && sees_requests});
 }
 
 bool merges_slashes(const guarded_service& wanted) {
@@ -290,13 +302,13 @@ message forward_external_requests(plan& to, const std::string& name,
       {}, listener);
 }
 
-message guard_connections(plan& to,
-                          const std::vector<permission>& permissions) {
+message guard_connections(plan& to, const std::vector<permission>& permissions,
+                          const client_rules& clients) {
   for (auto& intention : permissions)
     if (intention.requires_jwt)
       to.fail_closed("JWT: requires an HTTP protocol",
                      "connections from " + intention.source + " are denied");
-  auto rules = rules_of(to, permissions, false);
+  auto rules = rules_of(to, permissions, false, clients);
   to.listener_guard += rules.bytes();
   return message().embed(
       envoy::filter_chain::filters,
@@ -323,10 +335,10 @@ message guard_service(plan& to, const guarded_service& wanted) {
   if (has_requests(wanted.how.text("protocol")))
     chain.merge(guard_requests(to, wanted));
   else
-    chain.merge(guard_connections(to, wanted.permissions))
+    chain.merge(guard_connections(to, wanted.permissions, wanted.clients))
         .merge(forward_connections(to, wanted.cluster, wanted.stat_prefix));
   return chain.embed(envoy::filter_chain::transport_socket,
-                     mutual_tls_server(to, wanted.certificate));
+                     mutual_tls_server(to, wanted.certificate, wanted.clients));
 }
 
 } // namespace praetor::http::xds

@@ -21,6 +21,11 @@ std::string health_question(const char* path, const destination& of) {
          (of.filter.empty() ? "" : "&filter=" + encode_query(of.filter));
 }
 
+std::string intentions_question(const std::string& service) {
+  return "/v1/connect/intentions/match?by=destination&name=" +
+         encode_query(service);
+}
+
 } // namespace
 
 std::string identity_question(const std::string& service) {
@@ -91,12 +96,18 @@ const identity* mesh::identity_of(const std::string& service, need how) {
 
 const std::vector<permission>* mesh::permissions_of(const std::string& service,
                                                     need how) {
-  auto question = "/v1/connect/intentions/match?by=destination&name=" +
-                  encode_query(service);
-  auto& matches = known_.ask(question, how);
+  auto& matches = known_.ask(intentions_question(service), how);
   if (matches.denies_by_default())
     agent.allows_by_default = false;
-  return matches.as<std::vector<permission>>(as_record, read_permissions);
+  return matches.as<std::vector<permission>>(
+      as_record, [](auto& body) { return read_permissions(body); });
+}
+
+const std::vector<permission>*
+mesh::permissions_with_peers(const std::string& service) {
+  return known_.ask(intentions_question(service) + "&peers")
+      .as<std::vector<permission>>(
+          as_record, [](auto& body) { return read_permissions(body, true); });
 }
 
 const chain* mesh::chain_of(const std::string& service,
@@ -132,17 +143,14 @@ const instances& mesh::places(const std::string& question,
   return found ? *found : none;
 }
 
-// The chain of a service that is redirected to a peer ends at the local service
-// of that name, which must not get the traffic.
+// Servers of earlier releases end the chain of a service that is redirected to
+// a peer at the local service of that name, which must not get the traffic.
 const instances& mesh::health(const char* path, const destination& where) {
   static const instances none;
   auto& redirect =
       member_of(entry("service-resolver", where.service), "Redirect");
-  if (text_of(redirect, "Peer").empty())
+  if (where.peer.empty() && text_of(redirect, "Peer").empty())
     return places(health_question(path, where), where);
-  ignored_setting =
-      "Redirect.Peer: praetor does not support cluster peering; " +
-      where.service + " is unavailable";
   return none;
 }
 
@@ -187,14 +195,20 @@ upstream mesh::upstream_of(const boost::json::value& given,
                            const settings& own) {
   auto service = text_of(given, "DestinationName");
   auto datacenter = text_of(given, "Datacenter");
+  auto peer = text_of(given, "DestinationPeer");
   upstream out;
   out.name = service + (datacenter.empty() ? "" : "?dc=" + datacenter);
   out.how = {&member_of(given, "Config"), &given};
   auto& central = own.value("UpstreamConfig");
   for (auto& one : elements_of(member_of(central, "Overrides")))
-    if (text_of(one, "Name") == service && text_of(one, "Peer").empty())
+    if (text_of(one, "Name") == service && text_of(one, "Peer") == peer)
       out.how.add(one);
   out.how.add(member_of(central, "Defaults"));
+  if (!peer.empty()) {
+    out.name = service + "?peer=" + peer;
+    out.chain = chain_to_peer(service, peer);
+    return out;
+  }
   if (text_of(given, "DestinationType") != "prepared_query") {
     out.chain = chain_of(service, datacenter, out.how);
     return out;
@@ -217,10 +231,15 @@ std::vector<way> mesh::ways_of(const upstream& from, const resolver& to,
   for (auto& id : ids) {
     auto& where = from.chain->destinations.at(id);
     auto& one = out.emplace_back();
-    one.sni = from.found ? sni_of(where.datacenter, where.service) : where.sni;
-    one.uri = uri_of(where.datacenter, where.service);
-    one.places = from.found ? *from.found : proxies_of(where);
-    if (where.datacenter == agent.datacenter)
+    if (where.peer.empty()) {
+      one.sni =
+          from.found ? sni_of(where.datacenter, where.service) : where.sni;
+      one.uris = {uri_of(where.datacenter, where.service)};
+      one.places = from.found ? *from.found : proxies_of(where);
+    } else {
+      one = way_to_peer(where);
+    }
+    if (where.peer.empty() ? where.datacenter == agent.datacenter : !one.peer)
       continue;
     auto mode =
         from.how.part("MeshGateway")
@@ -228,7 +247,7 @@ std::vector<way> mesh::ways_of(const upstream& from, const resolver& to,
                   own.part("MeshGateway").text("Mode", where.gateway_mode));
     if (!model::is_gateway_mode(mode))
       ignored_setting = "MeshGateway.Mode: must be none, local or remote";
-    if (mode != "local" && mode != "remote")
+    if (mode != "local" && (mode != "remote" || one.peer))
       continue;
     auto& gateways =
         gateways_of(mode == "local" ? agent.datacenter : where.datacenter);

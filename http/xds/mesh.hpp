@@ -8,6 +8,8 @@
 #include "http/xds/proxy.hpp"
 #include "http/xds/safeguards.hpp"
 
+#include <forward_list>
+
 namespace praetor::http::xds {
 
 /// The time to connect where nobody names another, as in Consul.
@@ -44,8 +46,9 @@ struct upstream {
 /// One destination of a resolver, as the proxy reaches it.
 struct way {
   std::string sni;
-  std::string uri; // that the other end has to prove
+  std::vector<std::string> uris; // the other end has to prove one of them
   instances places;
+  std::optional<peer_authority> peer; // replaces the local CA
   bool is_up() const;
   bool has_gateway() const;
 };
@@ -54,6 +57,17 @@ struct way {
 std::string identity_question(const std::string& service);
 /// The question for its discovery chain, which needs `service:read`.
 std::string chain_question(const std::string& service);
+
+/// The question for the mesh services that peers export to this cluster.
+inline constexpr const char* imported_upstreams_question =
+    "/v1/internal/imported-upstreams";
+
+/// Finds a peer with a CA in a result of `mesh::peers_of`.
+std::optional<peer_authority> trusted_peer(const boost::json::value& peers,
+                                           const std::string& name);
+/// Whether an address from a peer is an IP address or a host name, and so not
+/// the path of a local socket.
+bool is_network_host(const std::string& address);
 
 class mesh {
 public:
@@ -79,6 +93,9 @@ public:
   /// Also makes `agent` deny by default if the servers do.
   const std::vector<permission>* permissions_of(const std::string& service,
                                                 need how);
+  /// Includes the intentions whose source is in a peer.
+  const std::vector<permission>*
+  permissions_with_peers(const std::string& service);
   /// `overrides` are the settings of an upstream.
   const chain* chain_of(const std::string& service,
                         const std::string& datacenter = {},
@@ -98,6 +115,13 @@ public:
   std::vector<way> ways_of(const upstream& from, const resolver& to,
                            const settings& own);
 
+  /// The peers and, unless `service` is empty, their entrances to it.
+  const boost::json::value& peers_of(const std::string& service,
+                                     bool is_gateway = false);
+  /// Leads to the peer's mesh gateways. Without a usable export, it has no
+  /// endpoints and no `peer`.
+  way way_to_peer(const destination& where);
+
   /// The name in TLS of a datacenter, and of a service there.
   std::string sni_of(const std::string& datacenter);
   std::string sni_of(const std::string& datacenter, const std::string& service);
@@ -111,8 +135,11 @@ public:
 private:
   const instances& health(const char* path, const destination& where);
   const instances& places(const std::string& question, const destination& of);
+  const chain* chain_to_peer(const std::string& service,
+                             const std::string& peer);
 
   inquiry& known_;
+  std::forward_list<chain> peer_chains_;
 };
 
 /// The parts of the traffic that end at each resolver. Shares of shares

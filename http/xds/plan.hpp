@@ -50,6 +50,15 @@ void plan_mesh_gateway(plan& to);
 // -- secrets.cpp: certificates, and transport sockets that use them -----------
 
 inline constexpr const char* own_certificate = "leaf";
+inline constexpr const char* own_roots = "roots";
+
+/// Which clients a filter chain accepts, and how it identifies them.
+struct client_rules {
+  std::string roots = own_roots; // the secret with the trusted CA
+  text_pattern uri = {};         // of their certificates
+  std::string peer_domain = {};  // the trust domain, if they are in a peer
+  bool is_forwarded = false;     // a mesh gateway names them in a header
+};
 
 /// A TransportSocket; `context` is "UpstreamTlsContext" or its counterpart.
 protobuf::message tls_socket(const char* context, const protobuf::message& how);
@@ -59,15 +68,18 @@ protobuf::message subject_named(unsigned kind, const std::string& name);
 void add_roots(plan& to, const authority& trust);
 void add_certificate(plan& to, const std::string& name, const identity& own);
 /// Takes clients with a certificate of the mesh.
-protobuf::message mutual_tls_server(plan& to, const std::string& certificate);
+protobuf::message mutual_tls_server(plan& to, const std::string& certificate,
+                                    const client_rules& clients);
 /// Takes any client. `certificates` are fields of a CommonTlsContext.
 protobuf::message public_tls_server(const tls_rules& rules,
                                     std::string_view protocol,
                                     const protobuf::message& certificates);
 /// The server has to prove one of these names.
-protobuf::message mutual_tls_client(const tls_rules& rules,
-                                    const std::string& sni,
-                                    const std::vector<std::string>& uris);
+protobuf::message
+mutual_tls_client(const tls_rules& rules, const std::string& sni,
+                  const std::vector<std::string>& uris,
+                  const std::string& roots = own_roots,
+                  const std::string& certificate = own_certificate);
 /// To a service outside the mesh, by the files that its link names.
 protobuf::message outside_tls_client(const settings& link);
 
@@ -118,7 +130,8 @@ protobuf::message forward_external_requests(plan& to, const std::string& name,
                                             const settings& listener);
 /// Lets in whom intentions allow every connection, and leads nowhere yet.
 protobuf::message guard_connections(plan& to,
-                                    const std::vector<permission>& permissions);
+                                    const std::vector<permission>& permissions,
+                                    const client_rules& clients = {});
 
 /// The intentions of a service, or `deny_everybody` if there is a `fault`.
 const std::vector<permission>&
@@ -135,12 +148,14 @@ struct guarded_service {
   const request_rules& requests;
   protobuf::message action = {}; // more of the route's
   std::string stat_prefix = name;
+  client_rules clients = {};
 };
 /// Whether "//" in a path becomes "/" before intentions decide.
 bool merges_slashes(const guarded_service& wanted);
 /// The intentions as an envoy.config.rbac.v3.RBAC.
 protobuf::message rules_of(plan& to, const std::vector<permission>& permissions,
-                           bool sees_requests);
+                           bool sees_requests,
+                           const client_rules& clients = {});
 /// Ends mutual TLS, keeps intentions, and leads to the cluster.
 protobuf::message guard_service(plan& to, const guarded_service& wanted);
 

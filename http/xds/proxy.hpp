@@ -21,6 +21,17 @@ struct authority {
   std::string certificates; // PEM
 };
 
+/// The CA of a cluster peer.
+struct peer_authority {
+  std::string name; // of the peering
+  std::string trust_domain;
+  std::string certificates; // PEM
+};
+
+/// Names the client to the service.
+inline constexpr const char* client_certificate_header =
+    "x-forwarded-client-cert";
+
 /// What the proxy proves its service's name with.
 struct identity {
   std::string certificate; // PEM, with those that vouch for it
@@ -73,6 +84,7 @@ struct permission {
   std::vector<request_rule> rules;
   std::vector<accepted_jwt> tokens = {}; // if any, a request needs one of them
   bool requires_jwt = false;             // it or one of its rules has `tokens`
+  std::string peer = {};                 // of the source
 
   bool depends_on_request() const { return requires_jwt || !rules.empty(); }
 };
@@ -103,6 +115,8 @@ struct destination {
   std::string filter; // that instances must match
   bool only_passing = false;
   std::string gateway_mode = {}; // of the way to another datacenter
+  std::string subset = {};
+  std::string peer = {};
 };
 
 /// A destination, and those that are used if all before them are down.
@@ -155,7 +169,8 @@ inline bool has_requests(std::string_view protocol) {
 
 result<authority> read_authority(std::string_view body);
 result<identity> read_identity(std::string_view body);
-result<std::vector<permission>> read_permissions(std::string_view body);
+result<std::vector<permission>> read_permissions(std::string_view body,
+                                                 bool with_peers = false);
 result<chain> read_chain(std::string_view body);
 /// The result of a prepared query: a chain to its one destination.
 result<chain> read_query(const std::string& name, std::string_view body);

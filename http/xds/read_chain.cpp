@@ -52,6 +52,7 @@ request_pattern read_request_pattern(const json::value& http) {
 permission read_permission(const json::value& given) {
   permission out;
   out.source = text_of(given, "SourceName");
+  out.peer = text_of(given, "SourcePeer");
   out.tokens = jwt::read_requirement(member_of(given, "JWT"));
   out.requires_jwt = !out.tokens.empty();
   out.is_allowed = text_of(given, "Action") == "allow";
@@ -130,7 +131,9 @@ destination read_destination(const json::value& given) {
           text_of(given, "Datacenter"),
           text_of(subset, "Filter"),
           truth_of(subset, "OnlyPassing"),
-          text_of(member_of(given, "MeshGateway"), "Mode")};
+          text_of(member_of(given, "MeshGateway"), "Mode"),
+          text_of(given, "ServiceSubset"),
+          text_of(given, "Peer")};
 }
 
 // Whether what a node names is there.
@@ -149,7 +152,8 @@ bool leads_on(const chain& in, const chain_node& from) {
 
 } // namespace
 
-result<std::vector<permission>> read_permissions(std::string_view body) {
+result<std::vector<permission>> read_permissions(std::string_view body,
+                                                 bool with_peers) {
   auto given = parse_json(body);
   if (!given)
     return given.failure();
@@ -161,6 +165,8 @@ result<std::vector<permission>> read_permissions(std::string_view body) {
         if (auto space = text_of(one, "SourceNS");
             space.empty() || space == "default" || space == "*")
           out.push_back(read_permission(one));
+  if (!with_peers)
+    std::erase_if(out, [](auto& rule) { return !rule.peer.empty(); });
   return out;
 }
 
@@ -200,7 +206,9 @@ result<chain> read_query(const std::string& name, std::string_view body) {
   destination to;
   to.service = text_of(*given, "Service");
   to.datacenter = text_of(*given, "Datacenter");
-  to.name = name + ".default." + to.datacenter + ".query";
+  to.peer = text_of(*given, "PeerName");
+  to.name = name + ".default." + (to.peer.empty() ? to.datacenter : to.peer) +
+            ".query";
   chain out;
   out.protocol = "tcp";
   out.start = name;

@@ -12,8 +12,6 @@ using protobuf::message;
 
 namespace {
 
-constexpr const char* trusted_roots = "roots";
-
 message secret_named(const std::string& name) {
   return message()
       .string(envoy::sds_secret_config::name, name)
@@ -37,6 +35,18 @@ message context_with(const tls_rules& rules) {
   return message().embed(envoy::common_tls_context::tls_params, parameters);
 }
 
+// The field of a CommonTlsContext that checks the CA and the subject's names.
+message validation_by(const std::string& roots, const message& names) {
+  return message().embed(
+      envoy::common_tls_context::combined_validation_context,
+      message()
+          .embed(envoy::combined_validation_context::default_validation_context,
+                 names)
+          .embed(envoy::combined_validation_context::
+                     validation_context_sds_secret_config,
+                 secret_named(roots)));
+}
+
 } // namespace
 
 message subject_named(unsigned kind, const std::string& name) {
@@ -57,9 +67,9 @@ void add_roots(plan& to, const authority& trust) {
   auto roots = message().embed(
       envoy::certificate_validation_context::trusted_ca,
       message().string(envoy::data_source::inline_string, trust.certificates));
-  to.add(kind::secret, trusted_roots,
+  to.add(kind::secret, own_roots,
          message()
-             .string(envoy::secret::name, trusted_roots)
+             .string(envoy::secret::name, own_roots)
              .embed(envoy::secret::validation_context, roots));
 }
 
@@ -77,14 +87,27 @@ void add_certificate(plan& to, const std::string& name, const identity& own) {
              .embed(envoy::secret::tls_certificate, pair));
 }
 
-message mutual_tls_server(plan& to, const std::string& certificate) {
+message mutual_tls_server(plan& to, const std::string& certificate,
+                          const client_rules& clients) {
   auto common =
       context_with(to.safeguards.incoming)
           .embed(envoy::common_tls_context::tls_certificate_sds_secret_configs,
-                 secret_named(certificate))
-          .embed(
-              envoy::common_tls_context::validation_context_sds_secret_config,
-              secret_named(trusted_roots));
+                 secret_named(certificate));
+  if (clients.uri.how == text_pattern::form::any) {
+    common.embed(
+        envoy::common_tls_context::validation_context_sds_secret_config,
+        secret_named(clients.roots));
+  } else {
+    auto uri = message()
+                   .varint(envoy::subject_alt_name_matcher::san_type,
+                           envoy::san_type::uri)
+                   .embed(envoy::subject_alt_name_matcher::matcher,
+                          matcher(clients.uri));
+    common.merge(validation_by(
+        clients.roots, message().embed(envoy::certificate_validation_context::
+                                           match_typed_subject_alt_names,
+                                       uri)));
+  }
   to.listener_guard += common.bytes();
   return tls_socket(
       "DownstreamTlsContext",
@@ -108,7 +131,9 @@ message public_tls_server(const tls_rules& rules, std::string_view protocol,
 }
 
 message mutual_tls_client(const tls_rules& rules, const std::string& sni,
-                          const std::vector<std::string>& uris) {
+                          const std::vector<std::string>& uris,
+                          const std::string& roots,
+                          const std::string& certificate) {
   PRAETOR_ASSERT(!uris.empty());
   message named;
   for (auto& one : uris)
@@ -118,15 +143,8 @@ message mutual_tls_client(const tls_rules& rules, const std::string& sni,
   auto common =
       context_with(rules)
           .embed(envoy::common_tls_context::tls_certificate_sds_secret_configs,
-                 secret_named(own_certificate))
-          .embed(envoy::common_tls_context::combined_validation_context,
-                 message()
-                     .embed(envoy::combined_validation_context::
-                                default_validation_context,
-                            named)
-                     .embed(envoy::combined_validation_context::
-                                validation_context_sds_secret_config,
-                            secret_named(trusted_roots)));
+                 secret_named(certificate))
+          .merge(validation_by(roots, named));
   return tls_socket(
       "UpstreamTlsContext",
       message()

@@ -7,6 +7,8 @@
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/from_json.hpp"
+#include "http/xds/gateway/public_listener.hpp"
+#include "http/xds/peering/peering.hpp"
 #include "http/xds/plan.hpp"
 #include "http/xds/rate_limits.hpp"
 #include "http/xds/routes.hpp"
@@ -54,7 +56,13 @@ void add_inbound(plan& to, const std::vector<permission>& intentions) {
                       own.text("protocol"));
   guarded_service service{public_name, local_cluster, own_certificate,
                           permissions, own,           to.safeguards.requests};
+  service.clients = local_clients(to, to.service);
+  auto peer_chains = guard_peers(to, to.service, service);
   if (auto given = to.hatch(own, "envoy_public_listener_json", "Listener")) {
+    if (!peer_chains.bytes().empty())
+      to.fail_closed("envoy_public_listener_json: cannot be combined with "
+                     "exported-services",
+                     "peers cannot call " + to.service);
     if (has_instance_limits(own))
       to.complain(
           "RateLimits: cannot be combined with envoy_public_listener_json");
@@ -65,8 +73,16 @@ void add_inbound(plan& to, const std::vector<permission>& intentions) {
   if (port == 0)
     port = settings{&to.registration}.port("Port");
   auto fields = message().embed(envoy::listener::filter_chains, chain);
+  message permissive;
   if (&permissions != &deny_everybody)
-    fields.merge(permissive_listener_fields(to, local_cluster, port));
+    permissive = permissive_listener_fields(to, local_cluster, port);
+  fields.merge(permissive);
+  if (!peer_chains.bytes().empty())
+    fields.merge(peer_chains)
+        .merge(permissive.bytes().empty()
+                   ? sni_inspection()
+                   : message().embed(envoy::listener::listener_filters,
+                                     tls_inspector_for_port(port)));
   add_listener(to, public_name, public_address(to), port, direction::inbound,
                with_balance(fields, own, "balance_inbound_connections"));
 }
@@ -168,6 +184,8 @@ message add_upstream(plan& to, const upstream& target) {
   auto statistics = target.found
                         ? "upstream." + target.name
                         : upstream_stat_prefix(chain.service, chain.datacenter);
+  if (auto peer = target.how.text("DestinationPeer"); !peer.empty())
+    statistics = "upstream_peered." + chain.service + ".default." + peer;
   return only && !has_requests(protocol)
              ? forward_connections(to, chain.destinations.at(only->target).name,
                                    statistics)

@@ -38,7 +38,7 @@ void add_targets(tunnel_listener& to, way by, double share) {
   for (auto& one : by.places)
     to.targets.push_back({one.address, one.port,
                           share * static_cast<double>(one.weight) / whole,
-                          by.sni, by.uri});
+                          by.sni, by.uris.front()});
 }
 
 tunnel_listener outbound(mesh& all, const upstream& one, const settings& own) {
@@ -49,6 +49,8 @@ tunnel_listener outbound(mesh& all, const upstream& one, const settings& own) {
   for (auto [end, share] :
        shares_of(*one.chain, one.chain->nodes.at(one.chain->start))) {
     auto ways = all.ways_of(one, *end, own);
+    // This proxy trusts only the local CA.
+    std::erase_if(ways, [](auto& path) { return path.peer.has_value(); });
     if (auto up = std::ranges::find_if(ways, &way::is_up);
         up != ways.end() && share > 0)
       add_targets(out, *up, share);
@@ -82,6 +84,9 @@ result<tunnel_plan> plan_tunnels(mesh& all,
   if (service.empty())
     return bad_input("the service " + text_of(registration, "ID") +
                      " is not a sidecar proxy; gateways require Envoy");
+  for (auto& listed : elements_of(member_of(proxy, "Upstreams")))
+    if (!text_of(listed, "DestinationPeer").empty())
+      return bad_input("DestinationPeer: upstreams in peers require Envoy");
   auto* trust = all.trust();
   auto* identity = all.identity_of(service, mesh::need::vital);
   auto* permissions = all.permissions_of(service, mesh::need::vital);

@@ -3,6 +3,7 @@
 #include "protocol/base/ascii.hpp"
 #include "protocol/model/change.hpp"
 #include "protocol/model/mesh/gateway_status.hpp"
+#include "protocol/model/peering/mesh_peers.hpp"
 #include "protocol/model/peering/peering.hpp"
 
 #include <algorithm>
@@ -54,8 +55,11 @@ std::vector<std::string> topics_of_others(const read_query& query) {
   case query_kind::keys_at:
     return {topic::changes};
   case query_kind::peerings:
-  case query_kind::trust_bundles:
     return {topic::peerings};
+  case query_kind::mesh_peers:
+    if (query.option(gateway_option).empty())
+      return {topic::peerings, topic::all_config};
+    return {topic::peerings, topic::all_config, topic::all_virtual_ips};
   case query_kind::imported_upstreams:
     return {topic::all_virtual_ips};
   case query_kind::intention:
@@ -164,7 +168,9 @@ interest watched_by(const read_query& query) {
 bool merges_central_config(const read_query& query) {
   // Local config entries do not apply to imported proxies.
   return std::ranges::any_of(
-      query.options, [](auto& option) { return option.first == merge_option; }) && query.option(peer_option).empty();
+             query.options,
+             [](auto& option) { return option.first == merge_option; }) &&
+         query.option(peer_option).empty();
 }
 
 bool reads_key(const read_query& query, std::string_view key) {

@@ -69,7 +69,7 @@ enum class query_kind : std::uint8_t {
   intention_upstreams,
   // Cluster peering (mesh_answer.hpp):
   peerings,           // only an index; callers read the state
-  trust_bundles,      // of all peers
+  mesh_peers,         // `options`: "datacenter" and "gateway"
   imported_upstreams, // the imported services that have virtual IPs
 };
 inline constexpr auto query_kind_last = query_kind::imported_upstreams;

@@ -1,8 +1,9 @@
 #include "storage/state/mesh_reads.hpp"
 
 #include "protocol/base/duration.hpp"
-#include "storage/state/virtual_ips/reads.hpp"
+#include "storage/state/peering/mesh_exports.hpp"
 #include "storage/state/peering/table.hpp"
+#include "storage/state/virtual_ips/reads.hpp"
 
 #include <algorithm>
 #include <set>
@@ -195,7 +196,8 @@ model::config_entry_list find_config_entries(const state& from,
 
 // A wildcard stands for the usual services, and a service that is named several
 // times has the consumers of all its mentions.
-model::exported_services find_exports(const state& from, const std::string& consumer) {
+model::exported_services find_exports(const state& from,
+                                      const std::string& consumer) {
   auto entry = mesh_of(from).find(entry_kind::exported_services,
                                   model::default_partition);
   if (!entry)
@@ -204,7 +206,8 @@ model::exported_services find_exports(const state& from, const std::string& cons
   auto add = [&](const std::string& service,
                  const model::exported_service& by) {
     for (auto& one : by.consumers)
-      if (service != consul_service && !one.peer.empty() && (consumer.empty() || one.peer == consumer))
+      if (service != consul_service && !one.peer.empty() &&
+          (consumer.empty() || one.peer == consumer))
         peers[service].insert(one.peer);
   };
   for (auto& one : std::get<model::exported_services>(entry->body).services) {
@@ -267,6 +270,9 @@ model::intention_matches find_matches(const state& from,
     for (auto& one : all)
       if (matches(one->source, end))
         matching.push_back(one);
+    if (query.option("sources") == "local")
+      std::erase_if(matching,
+                    [](auto& rule) { return !peer_of(rule->source).empty(); });
   }
   return found;
 }
@@ -278,6 +284,7 @@ result<model::compiled_chain> find_chain(const state& from,
     return fail(errc::unavailable, "no cluster ca config setup");
   model::chain_request asked;
   asked.service = query.name;
+  asked.follows_peers = true;
   asked.datacenter = query.option("datacenter");
   asked.own_datacenter = query.option("own_datacenter");
   asked.trust_domain = mesh.authority()->trust_domain();
@@ -310,7 +317,9 @@ modify_index links_index(const state& from, bool any) {
 
 bool is_of_mesh(query_kind kind) {
   return kind == query_kind::gateway_services ||
-         kind == query_kind::intention_upstreams || (kind >= query_kind::peerings && kind <= query_kind::imported_upstreams) ||
+         kind == query_kind::intention_upstreams ||
+         (kind >= query_kind::peerings &&
+          kind <= query_kind::imported_upstreams) ||
          kind == query_kind::federation_states ||
          (kind >= query_kind::config_entry &&
           kind <= query_kind::exported_services &&
@@ -357,6 +366,9 @@ model::mesh_answer_ptr mesh_records(const state& from,
   case query_kind::imported_upstreams:
     made->what = imported_upstreams(from);
     break;
+  case query_kind::mesh_peers:
+    made->what = find_mesh_peers(from, query);
+    break;
   case query_kind::peerings:
     break;
   default:
@@ -392,8 +404,9 @@ modify_index mesh_index(const state& from, const read_query& query) {
   case query_kind::mesh_authority:
     return mesh.roots_changed();
   case query_kind::peerings:
-  case query_kind::trust_bundles:
     return peerings_of(from).changed;
+  case query_kind::mesh_peers:
+    return mesh_peers_index(from, query);
   case query_kind::imported_upstreams:
     return mesh.virtual_ips.changed();
   case query_kind::exported_services:

@@ -116,6 +116,8 @@ bool takes_long(const state& from, const model::read_query& query) {
     return mesh_of(from).virtual_ips.records().size() +
                mesh_of(from).intention_records().size() >
            quick_records_max;
+  case query_kind::mesh_peers:
+    return from.peerings != nullptr; // it compiles the exported chains
   case query_kind::acl_list:
     return from.acl.size() > quick_records_max;
   default:

@@ -2,6 +2,7 @@
 
 #include "http/ca/providers.hpp"
 #include "http/pki/intermediate.hpp"
+#include "protocol/model/peering/mesh_peers.hpp"
 #include "storage/state/mesh_reads.hpp"
 
 namespace praetor::actors {
@@ -53,7 +54,7 @@ result<leaf_cache::lookup> leaf_cache::get(const std::string& service,
   if (!root)
     return fail(errc::unavailable, "CA is uninitialized and unable to sign "
                                    "certificates yet: no root certificate");
-  if (service.find('/') != service.npos)
+  if (service.find('/') != service.npos && service != model::mesh_gateway_leaf)
     return fail(errc::bad_input,
                 "SPIFFE ID is not in the expected format: spiffe://" +
                     ca->trust_domain() + "/ns/default/dc/" + config.datacenter +

@@ -164,6 +164,10 @@ int connect_explain(call& c) {
   });
   if (!api)
     return api.exit_code() == 0 ? 0 : not_explained;
+  if (c.arguments()[0].starts_with("peer:")) {
+    c.refuse("Error: a source in a peer is not supported; use intention check");
+    return not_explained;
+  }
   auto& target = c.arguments()[1];
   auto ask = api->read("/v1/connect/intentions/match");
   ask.query.insert(ask.query.end(), {{"by", "destination"}, {"name", target}});
@@ -176,7 +180,8 @@ int connect_explain(call& c) {
   auto rules = items_of(member_of(*found, target));
   std::erase_if(rules, [&](auto& one) {
     auto source = text_of(one, "SourceName");
-    return source != "*" && source != c.arguments()[0];
+    return !text_of(one, "SourcePeer").empty() ||
+           (source != "*" && source != c.arguments()[0]);
   });
   auto refusing = refusing_proxies(c, *api);
   auto [fault, sees_requests] = inspect_proxies(*api, target);

@@ -56,6 +56,9 @@ read_intentions(const std::vector<std::string>& files) {
     if (!items_of(member_of(*parsed, "Permissions")).empty())
       return bad_input(file + ": Permissions is not supported: write a "
                               "service-intentions entry with config write");
+    if (!text_of(*parsed, "SourcePeer").empty())
+      return bad_input(file + ": SourcePeer is not supported: write a "
+                              "service-intentions entry with config write");
     out.emplace_back(*std::move(one));
   }
   return out;
@@ -174,6 +177,8 @@ result<intention_target> parse_target(const std::string& text) {
 
 std::string side_of(const json::value& intention, const std::string& side) {
   auto space = text_of(intention, side + "NS");
+  if (auto peer = text_of(intention, side + "Peer"); !peer.empty())
+    space = "peer:" + peer;
   return (space.empty() || space == usual_space ? "" : space + "/") +
          text_of(intention, side + "Name");
 }
@@ -322,7 +327,10 @@ int intention_list(call& c) {
   std::vector<row> rows{
       {"ID", "Source", "Action", "Destination", "Precedence"}};
   for (const auto& intention : items_of(*intentions))
-    rows.push_back({text_of(intention, "ID"), text_of(intention, "SourceName"),
+    rows.push_back({text_of(intention, "ID"),
+                    text_of(intention, "SourcePeer").empty()
+                        ? text_of(intention, "SourceName")
+                        : side_of(intention, "Source"),
                     text_of(intention, "Action"),
                     text_of(intention, "DestinationName"),
                     std::to_string(number_of(intention, "Precedence"))});

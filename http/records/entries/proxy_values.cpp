@@ -218,9 +218,6 @@ std::string proxy_values_fault(const model::service_proxy& proxy) {
 
 std::string proxy_values_fault(const model::config_entry& entry) {
   using namespace proxy_values;
-  if (auto* mesh = std::get_if<model::mesh_config>(&entry.body);
-      mesh && mesh->peering && mesh->peering->peer_through_mesh_gateways)
-    return std::string("Peering.PeerThroughMeshGateways: ") + no_peering;
   if (kind_of(entry) != model::entry_kind::service_defaults &&
       kind_of(entry) != model::entry_kind::proxy_defaults)
     return {};
@@ -231,6 +228,8 @@ std::string proxy_values_fault(const model::config_entry& entry) {
   if (!xds::is_server_name(text_of(fields, "ExternalSNI")))
     return "ExternalSNI: must be a name of at most 255 bytes";
   auto& upstreams = member_of(fields, "UpstreamConfig");
+  if (!text_of(member_of(upstreams, "Defaults"), "Peer").empty())
+    return "UpstreamConfig.Defaults.Peer: is valid only in Overrides";
   return first_fault(
       {keys_fault(fields, proxy_config_keys), extension_list_fault(fields),
        shared_fault(member_of(fields, "Config"), member_of(fields, "Expose"),

@@ -5,6 +5,7 @@
 // stored entries. Errors are worded as in Consul.
 
 #include "protocol/model/mesh/config_entry.hpp"
+#include "protocol/model/peering/peering.hpp"
 
 #include <algorithm>
 #include <span>
@@ -31,12 +32,10 @@ std::string
 headers_fault(const std::optional<model::header_modifiers>& changes);
 std::string upper_case(std::string text);
 
-inline constexpr const char* no_peering =
-    "praetor does not support cluster peering";
-
 inline std::string peer_fault(const std::string& field,
                               const std::string& peer) {
-  return peer.empty() ? "" : field + ": " + no_peering;
+  auto ok = peer.empty() ? status() : model::check_peer_name(peer);
+  return ok ? "" : field + ": " + ok.failure().text;
 }
 
 inline bool is_one_of(std::string_view text,

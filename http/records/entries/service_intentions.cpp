@@ -8,6 +8,7 @@
 #include "protocol/model/request_limits.hpp"
 
 #include <set>
+#include <utility>
 
 namespace praetor::http::entries {
 namespace {
@@ -15,6 +16,7 @@ namespace {
 struct source_input {
   model::intention intention;
   std::vector<intention_permission> permissions;
+  std::string peer;
 };
 
 void describe(lenient_reader& reader, source_input& source) {
@@ -30,7 +32,7 @@ void describe(lenient_reader& reader, source_input& source) {
        {"Precedence", "LegacyID", "LegacyCreateTime", "LegacyUpdateTime"})
     reader.ignore(name);
   reader.unsupported("LegacyMeta", "use the Meta of the entry");
-  reader.unsupported("Peer", "praetor does not support cluster peering");
+  reader.field("Peer", source.peer, blank::left_out);
   reader.unsupported("SamenessGroup", model::no_sameness_groups);
 }
 
@@ -69,15 +71,24 @@ std::string sources_fault(const service_intentions_entry& entry) {
 
 } // namespace
 
+void set_source_peer(model::intention& intention, const std::string& peer) {
+  auto& name_space = intention.source.name_space;
+  if (!peer.empty() &&
+      (name_space == model::any_service || is_default_scope(name_space)))
+    name_space = model::peer_namespace(peer);
+}
+
 std::string foreign_namespace(const model::intention& intention) {
-  for (auto [field, end] : {std::pair("SourceNS", &intention.source),
+  auto source = intention.source;
+  source.name_space = shown_namespace(source);
+  for (auto [field, end] : {std::pair("SourceNS", &std::as_const(source)),
                             std::pair("DestinationNS", &intention.destination)})
     if (end->name_space != model::any_service &&
         !is_default_scope(end->name_space))
       // The Terraform provider's tests match Consul's wording.
       return "Invalid " + std::string(field) + "(" + end->name_space +
              "): Namespaces is a Consul Enterprise feature";
-  return {};
+  return peer_fault("SourcePeer", peer_of(intention.source));
 }
 
 result<service_intentions_entry> read_sources(lenient_reader& reader,
@@ -96,7 +107,8 @@ result<service_intentions_entry> read_sources(lenient_reader& reader,
       !ok)
     return ok.failure();
   service_intentions_entry entry{name, {}, {}};
-  for (auto& [intention, permissions] : sources) {
+  for (auto& [intention, permissions, peer] : sources) {
+    set_source_peer(intention, peer);
     intention.destination = model::parse_end(name);
     intention.meta = meta;
     intention.token_json = requirement_json;

@@ -15,6 +15,10 @@ namespace praetor::http::entries {
 /// empty string. Those that are already stored can still be read and deleted.
 std::string foreign_namespace(const model::intention& intention);
 
+/// Moves the source into the peer, unless `peer` is empty. A foreign namespace
+/// stays, so that it is still rejected.
+void set_source_peer(model::intention& intention, const std::string& peer);
+
 /// Reads Sources and JWT. The caller reports the reader's faults.
 result<service_intentions_entry> read_sources(lenient_reader& reader,
                                               const std::string& name,

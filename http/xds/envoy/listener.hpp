@@ -76,6 +76,7 @@ inline constexpr int path_with_escaped_slashes_action = 45;
 /// Enum envoy.extensions.filters.network.http_connection_manager.v3.
 /// HttpConnectionManager.ForwardClientCertDetails
 namespace forward_client_cert_details {
+inline constexpr unsigned forward_only = 1;
 inline constexpr unsigned sanitize_set = 3;
 } // namespace forward_client_cert_details
 

@@ -46,6 +46,7 @@ inline constexpr int and_ids = 1;
 inline constexpr int or_ids = 2;
 inline constexpr int any = 3;
 inline constexpr int authenticated = 4;
+inline constexpr int header = 6;
 inline constexpr int not_id = 8;
 } // namespace principal
 

@@ -78,7 +78,8 @@ void apply_patch(plan& to, const property_patch& patch) {
       is_inbound = is_inbound_listener(*content.bytes);
     else if (!name.starts_with("exposed_") &&
              !name.starts_with("jwks_cluster_"))
-      is_inbound = name == "local_app" || name == "public_listener";
+      is_inbound = name == "local_app" || name == "public_listener" ||
+                   name.starts_with("public_listener~");
     // Listeners and routes are named SERVICE[?dc=DATACENTER][:ADDRESS:PORT].
     auto stem = name.substr(0, name.find_first_of("?:"));
     if (is_inbound == patch.is_inbound &&

@@ -107,7 +107,7 @@ message guarded_chain(plan& to, json::object chain,
   }
   return guarded.merge(*from_json("FilterChain", chain))
       .embed(envoy::filter_chain::transport_socket,
-             mutual_tls_server(to, service.certificate));
+             mutual_tls_server(to, service.certificate, service.clients));
 }
 
 } // namespace

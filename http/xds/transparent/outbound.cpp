@@ -40,24 +40,6 @@ message match_network(const std::string& address, int bits) {
                              .wrapper(envoy::cidr_range::prefix_len, bits));
 }
 
-// The inspector waits for the client's first bytes. On other ports, that would
-// stall protocols in which the server speaks first.
-message tls_inspector_for_port(int port) {
-  auto is_port =
-      message().embed(envoy::listener_predicate::destination_port_range,
-                      message()
-                          .varint(envoy::int32_range::start, port)
-                          .varint(envoy::int32_range::end, port + 1));
-  return message()
-      .string(envoy::listener_filter::name,
-              "envoy.filters.listener.tls_inspector")
-      .any(envoy::listener_filter::typed_config,
-           type_name("filters.listener.tls_inspector.v3.TlsInspector"),
-           message())
-      .embed(envoy::listener_filter::filter_disabled,
-             message().embed(envoy::listener_predicate::not_match, is_port));
-}
-
 // A cluster that connects to the address that the application has dialed.
 message original_destination_cluster(const std::string& name,
                                      std::uint64_t connect_ms) {
@@ -86,7 +68,8 @@ public:
     claim(local_host, any_port, address_claim::reserved, {});
   }
 
-  /// `service` is an item of /v1/internal/intention-upstreams.
+  /// `service` is an item of /v1/internal/intention-upstreams, or of the
+  /// imported upstreams.
   void add_service(const boost::json::value& service);
   void finish();
 
@@ -147,14 +130,15 @@ message outbound_listener_builder::client_tls(const std::string& sni,
 
 void outbound_listener_builder::add_service(const boost::json::value& service) {
   auto name = text_of(service, "Name");
+  auto peer = text_of(service, "Peer");
   boost::json::value definition =
-      boost::json::object{{"DestinationName", name}};
+      boost::json::object{{"DestinationName", name}, {"DestinationPeer", peer}};
   // A declared upstream has the same settings at its port and its virtual IP.
   for (const auto& declared : elements_of(
            member_of(member_of(plan_.registration, "Proxy"), "Upstreams")))
     if (text_of(declared, "DestinationName") == name &&
         text_of(declared, "Datacenter").empty() &&
-        text_of(declared, "DestinationPeer").empty() &&
+        text_of(declared, "DestinationPeer") == peer &&
         text_of(declared, "DestinationType") != "prepared_query")
       definition = declared;
   auto source = plan_.mesh.upstream_of(definition, plan_.own);
@@ -309,11 +293,34 @@ void outbound_listener_builder::finish() {
 
 } // namespace
 
+// The inspector waits for the client's first bytes. On other ports, that would
+// stall protocols in which the server speaks first.
+message tls_inspector_for_port(int port) {
+  auto is_port =
+      message().embed(envoy::listener_predicate::destination_port_range,
+                      message()
+                          .varint(envoy::int32_range::start, port)
+                          .varint(envoy::int32_range::end, port + 1));
+  return message()
+      .string(envoy::listener_filter::name,
+              "envoy.filters.listener.tls_inspector")
+      .any(envoy::listener_filter::typed_config,
+           type_name("filters.listener.tls_inspector.v3.TlsInspector"),
+           message())
+      .embed(envoy::listener_filter::filter_disabled,
+             message().embed(envoy::listener_predicate::not_match, is_port));
+}
+
 void add_outbound_listener(plan& to) {
   outbound_listener_builder builder(to);
   for (const auto& service : elements_of(to.mesh.json(
            "/v1/internal/intention-upstreams/" + encode_path(to.service))))
     builder.add_service(service);
+  // Only a peer knows which of its services its intentions allow.
+  if (!elements_of(member_of(to.mesh.peers_of(to.service), "Peers")).empty())
+    for (const auto& service :
+         elements_of(to.mesh.json(imported_upstreams_question)))
+      builder.add_service(service);
   builder.finish();
 }
 

@@ -20,6 +20,8 @@ bool is_transparent(plan& to);
 
 /// A listener's field with the filter that restores the dialed address.
 protobuf::message original_destination_filter();
+/// A listener filter that reads the TLS server name only on this port.
+protobuf::message tls_inspector_for_port(int port);
 /// The fields that make the public listener accept plain connections to the
 /// service's port. They are empty unless mutual TLS is permissive.
 protobuf::message permissive_listener_fields(plan& to,

@@ -14,12 +14,16 @@ bool reads(const authorizer& who, resource what, const std::string& name) {
   return who.allows(what, name, access::read);
 }
 
-bool sees_service(const authorizer& who, const std::string& name, std::string_view peer = {}) {
-  return peer.empty() ? name.empty() || reads(who, resource::service, name) : may_read_imports(who, resource::service);
+bool sees_service(const authorizer& who, const std::string& name,
+                  std::string_view peer = {}) {
+  return peer.empty() ? name.empty() || reads(who, resource::service, name)
+                      : may_read_imports(who, resource::service);
 }
 
-bool sees_node(const authorizer& who, const std::string& name, std::string_view peer) {
-  return peer.empty() ? reads(who, resource::node, name) : may_read_imports(who, resource::node);
+bool sees_node(const authorizer& who, const std::string& name,
+               std::string_view peer) {
+  return peer.empty() ? reads(who, resource::node, name)
+                      : may_read_imports(who, resource::node);
 }
 
 // Who may see each kind of record. The endpoints and the journal both use
@@ -32,7 +36,8 @@ bool may_see(const authorizer& who, const node& record) {
 }
 bool may_see(const authorizer& who, const service& record) {
   auto peer = peer_of(record);
-  return sees_node(who, record.node, peer) && sees_service(who, record.name, peer);
+  return sees_node(who, record.node, peer) &&
+         sees_service(who, record.name, peer);
 }
 bool may_see(const authorizer& who, const session& record) {
   return reads(who, resource::session, record.node);
@@ -116,8 +121,9 @@ struct by_rights {
   }
   void operator()(node_list& list) const { erase_hidden(who, list); }
   void operator()(tags_by_service& services) const {
-    std::erase_if(services,
-                  [&](auto& one) { return !sees_service(who, one.first, query.option(peer_option)); });
+    std::erase_if(services, [&](auto& one) {
+      return !sees_service(who, one.first, query.option(peer_option));
+    });
   }
   void operator()(entry_list& list) const { permitted(who, list); }
   void operator()(node_services& found) const {
@@ -175,7 +181,8 @@ error token_not_found() {
 
 bool may_see(const authorizer& who, const check& one) {
   auto peer = peer_of(one);
-  return sees_node(who, one.node, peer) && sees_service(who, one.service_name, peer);
+  return sees_node(who, one.node, peer) &&
+         sees_service(who, one.service_name, peer);
 }
 
 bool may_read_imports(const authorizer& who, resource what) {
@@ -201,7 +208,8 @@ bool hide_unreadable(const authorizer& who, change& one,
 void permitted(const authorizer& who, std::vector<service_entry>& entries) {
   std::erase_if(entries, [&](auto& one) {
     PRAETOR_ASSERT(one.node && one.service);
-    return !may_see(who, *one.node) || !sees_service(who, one.service->name, peer_of(*one.service));
+    return !may_see(who, *one.node) ||
+           !sees_service(who, one.service->name, peer_of(*one.service));
   });
 }
 
@@ -262,7 +270,7 @@ status may_ask(const authorizer& who, const read_query& query,
   case query_kind::exported_services:
   case query_kind::intention_upstreams:
   case query_kind::peerings:
-  case query_kind::trust_bundles:
+  case query_kind::mesh_peers:
   case query_kind::imported_upstreams:
     return may_ask_mesh(who, query);
   case query_kind::coordinate_node:

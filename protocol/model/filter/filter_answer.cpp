@@ -61,7 +61,7 @@ std::optional<record_kind> kind_of_records(query_kind kind) {
   case query_kind::exported_services:
   case query_kind::intention_upstreams:
   case query_kind::peerings:
-  case query_kind::trust_bundles:
+  case query_kind::mesh_peers:
   case query_kind::imported_upstreams:
   case query_kind::federation_states:
   case query_kind::changes:

@@ -6,6 +6,7 @@
 #include "protocol/model/mesh/gateway_status.hpp"
 #include "protocol/model/mesh/intention.hpp"
 #include "protocol/model/mesh/mesh_authority.hpp"
+#include "protocol/model/peering/mesh_peers.hpp"
 #include "protocol/model/query.hpp"
 
 #include <variant>
@@ -50,7 +51,7 @@ struct mesh_answer {
   std::variant<config_entry_list, gateway_link_list, intention_list,
                intention_matches, result<compiled_chain>, mesh_authority_ptr,
                exported_services, intention_upstream_list,
-               federation_state_list>
+               federation_state_list, mesh_peers>
       what;
   /// The status of the API gateways and routes in a list of config entries.
   std::map<config_entry_ptr, condition_list> conditions = {};

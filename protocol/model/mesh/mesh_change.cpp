@@ -223,6 +223,16 @@ result<T> decode_one(std::string_view bytes) {
   return decode_by<T>(bytes, [](reader& r, T& made) { fields(r, made); });
 }
 
+bool has_source_peer(const mesh_change& change) {
+  auto is_from_peer = [](const intention& rule) {
+    return !peer_of(rule.source).empty();
+  };
+  if (auto* put = std::get_if<intention_put>(&change))
+    return is_from_peer(put->what);
+  auto* set = std::get_if<intentions_set>(&change);
+  return set && std::ranges::any_of(set->all, is_from_peer);
+}
+
 } // namespace
 
 PRAETOR_COPIES(mesh_change);
@@ -265,6 +275,11 @@ bool needs_current_api(const mesh_change& change) {
 }
 
 status adapt_to_older_servers(mesh_change& change) {
+  if (has_source_peer(change))
+    return fail(
+        errc::unavailable,
+        "an intention with a source peer requires the current-api feature (see "
+        "'praetor operator features'): upgrade all servers first");
   if (std::holds_alternative<federation_states_set>(change))
     return fail(errc::unavailable,
                 "WAN federation through mesh gateways requires the current-api "

@@ -116,13 +116,22 @@ struct by_mesh_rights {
   }
   void operator()(intention_upstream_list& list) const {
     std::erase_if(list, [&](auto& upstream) {
-      return upstream.peer.empty() && !may_read_name(who, resource::service, upstream.name);
+      return upstream.peer.empty() &&
+             !may_read_name(who, resource::service, upstream.name);
     });
   }
   void operator()(federation_state_list& states) const {
     if (query.option("for") != "operators")
       for (auto& state : states)
         permitted(who, state.gateways);
+  }
+  // A gateway without this permission still serves the other datacenters.
+  void operator()(mesh_peers& found) const {
+    if (!query.option(gateway_option).empty() && !found.peers.empty() &&
+        !require(who, resource::mesh, access::write))
+      found = {
+          .fault =
+              "the gateway's ACL token needs mesh:write for cluster peering"};
   }
   // `may_ask_mesh` has checked the right to see all of these.
   void operator()(intention_matches&) const {}
@@ -139,7 +148,8 @@ bool may_see(const authorizer& who, const config_entry& entry) {
 
 bool may_see(const authorizer& who, const intention& record) {
   return may_read_name(who, resource::intention, record.destination.name) ||
-         may_read_name(who, resource::intention, record.source.name);
+         (peer_of(record.source).empty() &&
+          may_read_name(who, resource::intention, record.source.name));
 }
 
 status may_ask_mesh(const authorizer& who, const read_query& query) {
@@ -168,11 +178,15 @@ status may_ask_mesh(const authorizer& who, const read_query& query) {
     return query.name == authority_settings
                ? require(who, resource::operators, access::write)
                : status();
-  case query_kind::trust_bundles:
+  case query_kind::mesh_peers:
+    if (!query.name.empty())
+      return require(who, resource::service, query.name, access::write);
+    [[fallthrough]];
   case query_kind::imported_upstreams:
     if (who.allows_any_service_write())
       return {};
-    return lacks_permission(who, resource::service, access::write, "any service");
+    return lacks_permission(who, resource::service, access::write,
+                            "any service");
   case query_kind::exported_services:
     return require(who, resource::mesh, access::read);
   default:

@@ -106,6 +106,7 @@ struct proxy_trial {
     answer("/v1/config/proxy-defaults/global", "", "404 Not Found");
     answer("/v1/config/service-defaults/web", "", "404 Not Found");
     answer("/v1/config/mesh/mesh", "", "404 Not Found");
+    answer("/v1/internal/mesh-peers/web", "{}");
   }
 };
 

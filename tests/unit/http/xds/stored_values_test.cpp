@@ -30,7 +30,6 @@ TEST_CASE_FIXTURE(stored, "a redirect to a peer reaches no local instance") {
   bodies["/v1/config/service-resolver/db"] =
       R"({"Redirect":{"Service":"db","Peer":"east"}})";
   CHECK(!mentions(kind::endpoints, "name.db", "10.0.0.1"));
-  CHECK(fault.starts_with("Redirect.Peer"));
 }
 
 TEST_CASE_FIXTURE(stored, "an override for a peer does not apply, and a "

@@ -1,0 +1,24 @@
+// The routes below /v1/internal/ by which proxies learn of cluster peers.
+
+#include "protocol/model/peering/mesh_peers.hpp"
+#include "http/routes/reads.hpp"
+
+namespace praetor::http::routes {
+
+action internal_mesh_peers(const call& c) {
+  auto routed =
+      read(c, model::query_kind::mesh_peers, {.tells_consistency = false});
+  if (auto* wanted = std::get_if<read_action>(&routed)) {
+    wanted->query.options.emplace_back("datacenter", c.node.datacenter);
+    if (c.from.has_query(model::gateway_option))
+      wanted->query.options.emplace_back(model::gateway_option, "true");
+  }
+  return routed;
+}
+
+action internal_imported_upstreams(const call& c) {
+  return read(c, model::query_kind::imported_upstreams,
+              {.tells_consistency = false});
+}
+
+} // namespace praetor::http::routes

@@ -1,0 +1,222 @@
+// What a mesh gateway does for cluster peering.
+
+#include "http/xds/envoy/listener.hpp"
+#include "http/xds/gateway/by_name.hpp"
+#include "http/xds/peering/peering.hpp"
+#include "http/xds/routes.hpp"
+#include "protocol/health/wording.hpp"
+#include "protocol/model/peering/mesh_peers.hpp"
+#include "protocol/model/query.hpp"
+
+#include <charconv>
+
+namespace praetor::http::xds {
+namespace peering_gateway {
+namespace {
+
+using protobuf::message;
+
+// Filter chains by server name. Envoy rejects a listener with duplicates, and
+// peers choose some of the names, so the first use of a name wins.
+using named_chains = std::map<std::string, message>;
+
+constexpr const char* gateway_certificate = "leaf:gateway/mesh";
+constexpr std::uint16_t default_peering_port = 8503;
+
+// The query for a chain may be ahead of the query for the exports.
+const instances& local_proxies(plan& to, const destination& target) {
+  static const instances none;
+  return target.datacenter == to.mesh.agent.datacenter
+             ? to.mesh.proxies_of(target)
+             : none;
+}
+
+// TLS ends at the service's proxy, which authenticates the client.
+message pass_export(plan& to, const chain& exported, const std::string& peer) {
+  const auto* end = std::get_if<resolver>(&exported.nodes.at(exported.start));
+  if (end == nullptr)
+    return {};
+  const auto& target = exported.destinations.at(end->target);
+  auto name = "exported~" + target.name;
+  add_cluster(to, passthrough_gateway_cluster(
+                      to, name, local_proxies(to, target),
+                      {&to.mesh.entry("service-resolver", target.service)}));
+  return forward_connections(to, name,
+                             "mesh_gateway_local_peered." + exported.service +
+                                 ".default." + peer);
+}
+
+// The virtual host sets the header after the routes have made their changes, so
+// a service-router cannot forge it.
+const boost::json::value& client_identity_header() {
+  static const auto modifiers = [] {
+    boost::json::value value;
+    value.emplace_object()["RequestHeaders"]
+        .emplace_object()["Set"]
+        .emplace_object()[client_certificate_header] =
+        "By=%DOWNSTREAM_LOCAL_URI_SAN%;Hash=%DOWNSTREAM_PEER_FINGERPRINT_256%;"
+        "URI=%DOWNSTREAM_PEER_URI_SAN%";
+    return value;
+  }();
+  return modifiers;
+}
+
+// TLS ends here, because the peer does not know our routers and splitters.
+message route_export(plan& to, chain exported, const peer_authority& peer) {
+  const auto* leaf =
+      to.mesh.identity_of(model::mesh_gateway_leaf, mesh::need::optional);
+  auto fault = leaf == nullptr ? "the gateway's ACL token needs mesh:write"
+               : to.safeguards.inbound_fault.empty()
+                   ? to.safeguards.outbound_fault
+                   : to.safeguards.inbound_fault;
+  if (!fault.empty()) {
+    to.fail_closed(fault, "peers cannot call HTTP services");
+    return {};
+  }
+  add_certificate(to, gateway_certificate, *leaf);
+  for (const auto& [key, node] : exported.nodes) {
+    const auto* end = std::get_if<resolver>(&node);
+    if (end == nullptr)
+      continue;
+    auto& target = exported.destinations.at(end->target);
+    auto sni = model::forwarded_sni(target.service, target.subset, peer.name,
+                                    to.mesh.trust()->trust_domain);
+    // The suffix keeps clients from selecting this cluster by their SNI.
+    target.name = "exported~" + sni;
+    auto wanted =
+        gateway_cluster(to, target.name, local_proxies(to, target),
+                        {&to.mesh.entry("service-resolver", target.service)});
+    wanted.protocol = exported.protocol;
+    wanted.tls =
+        mutual_tls_client(to.safeguards.outgoing, sni,
+                          {to.mesh.uri_of(target.datacenter, target.service)},
+                          own_roots, gateway_certificate);
+    add_cluster(to, wanted);
+  }
+  auto name =
+      "mesh_gateway_local_peered." + exported.service + ".default." + peer.name;
+  auto host = virtual_host(
+      name, {"*"}, upstream_routes(to.mesh, exported, exported.protocol),
+      {&client_identity_header()});
+  return forward_external_requests(to, name, host, {})
+      .embed(envoy::filter_chain::transport_socket,
+             mutual_tls_server(to, gateway_certificate,
+                               {.roots = add_peer_roots(to, peer)}));
+}
+
+void add_exports(plan& to, const boost::json::value& peers,
+                 named_chains& chains) {
+  for (const auto& entrance : elements_of(member_of(peers, "Entrances"))) {
+    auto peer = trusted_peer(peers, text_of(entrance, "Peer"));
+    const auto* exported = to.mesh.chain_of(text_of(entrance, "Service"));
+    if (peer && exported != nullptr)
+      chains.emplace(text_of(entrance, "SNI"),
+                     truth_of(entrance, "Forwarded")
+                         ? route_export(to, *exported, *peer)
+                         : pass_export(to, *exported, peer->name));
+  }
+}
+
+void add_exit(plan& to, const std::string& server_name, const std::string& name,
+              const instances& endpoints, named_chains& chains) {
+  auto wanted = gateway_cluster(to, name, endpoints);
+  wanted.extra_fields = remote_keepalive(to);
+  add_cluster(to, wanted);
+  chains.emplace(server_name, forward_connections(to, name, name));
+}
+
+// For sidecars in the mode "local". All services of a peer have the same
+// gateways and the same suffix in their server names.
+void add_imports(plan& to, const std::string& peer, named_chains& chains) {
+  bool has_exit = false;
+  for (const auto& service :
+       elements_of(to.mesh.json(imported_upstreams_question))) {
+    if (text_of(service, "Peer") != peer)
+      continue;
+    // Following all services leaves no gap when the first one is withdrawn.
+    auto path = to.mesh.way_to_peer(
+        {.service = text_of(service, "Name"), .peer = peer});
+    if (has_exit || !path.peer)
+      continue;
+    auto suffix =
+        path.sni.rfind(".default.default.",
+                       path.sni.rfind(".external." + path.peer->trust_domain));
+    has_exit = suffix != std::string::npos;
+    if (has_exit)
+      add_exit(to, "*" + path.sni.substr(suffix),
+               "mesh_gateway_remote_peered." + peer, path.places, chains);
+  }
+}
+
+std::uint16_t port_or(const std::string& text, std::uint16_t port) {
+  std::from_chars(text.data(), text.data() + text.size(), port);
+  return port;
+}
+
+// Any server accepts a peering stream, and relays it to the leader.
+void add_local_servers(plan& to, named_chains& chains) {
+  instances servers;
+  for (const auto& entry :
+       elements_of(to.mesh.json("/v1/health/service/consul?passing")))
+    servers.push_back(
+        {text_of(member_of(entry, "Node"), "Address"),
+         port_or(text_of(member_of(member_of(entry, "Service"), "Meta"),
+                         "grpc_tls_port"),
+                 default_peering_port)});
+  if (servers.empty())
+    to.complain("PeerThroughMeshGateways: found no servers; the gateway's ACL "
+                "token needs service:read on consul, and node:read");
+  auto name = model::fold("server." + to.mesh.agent.datacenter + ".peering." +
+                          to.mesh.trust()->trust_domain);
+  add_cluster(to, gateway_cluster(to, name, servers));
+  chains.emplace(
+      name, forward_connections(to, name, "mesh_gateway_local_peering_server"));
+}
+
+void add_remote_servers(plan& to, const boost::json::value& peer,
+                        named_chains& chains) {
+  auto name = model::fold(text_of(peer, "ServerName"));
+  // A peering token must not attract the gateway's other traffic.
+  if (!model::is_plain_server_name(name) || !name.starts_with("server.") ||
+      name.find(".peering.") != name.find('.', name.find('.') + 1) ||
+      name.find(".peering.") == std::string::npos ||
+      name.ends_with(to.mesh.trust()->trust_domain))
+    return;
+  instances servers;
+  for (const auto& address : elements_of(member_of(peer, "ServerAddresses")))
+    if (address.is_string())
+      if (auto parts = health::split_host_port(address.get_string());
+          parts && is_network_host(parts->host))
+        servers.push_back(
+            {parts->host, port_or(parts->port, default_peering_port)});
+  add_exit(to, name,
+           "mesh_gateway_remote_peering_servers." + text_of(peer, "Name"),
+           servers, chains);
+}
+
+} // namespace
+} // namespace peering_gateway
+
+protobuf::message peering_gateway_chains(plan& to) {
+  using namespace peering_gateway;
+  const auto& peers = to.mesh.peers_of(to.service, true);
+  to.complain(text_of(peers, "Error"));
+  const bool carries_streams =
+      truth_of(member_of(to.mesh.entry("mesh", "mesh"), "Peering"),
+               "PeerThroughMeshGateways");
+  named_chains chains;
+  add_exports(to, peers, chains);
+  if (carries_streams)
+    add_local_servers(to, chains);
+  for (const auto& peer : elements_of(member_of(peers, "Peers"))) {
+    add_imports(to, text_of(peer, "Name"), chains);
+    if (carries_streams)
+      add_remote_servers(to, peer, chains);
+  }
+  protobuf::message fields;
+  for (const auto& [name, filters] : chains)
+    fields.merge(for_server_name(name, filters));
+  return fields;
+}
+
+} // namespace praetor::http::xds
