@@ -205,6 +205,7 @@ e2e_extended = e2e_sanitized + [
   'docker_test', 'failing_disk_test', 'faults_test', 'package_test',
   # Third-party programs, or an earlier release.
   'gateway_federation_test',
+  'peering_mesh_test', 'peering_traffic_test',
   'advisories_mesh_test', 'clients_test', 'envoy_test', 'gateways_test',
   'model_test', 'monitoring_test', 'nomad_test', 'terraform_test',
   'upgrade_test', 'vault_test',

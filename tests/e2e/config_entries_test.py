@@ -131,7 +131,7 @@ def rules(binary):
             ({"JSONWebKeySet": {"Remote": {"URI": "x"}}}, "URI is invalid")],
         "service-intentions": [
             ({"Sources": [source("a"), source("a")]}, "more than once"),
-            ({"Sources": [{**source("a"), "Peer": "b"}]}, "peering"),
+            ({"Sources": [{**source("a"), "Peer": "*"}]}, "SourcePeer"),
             ({"Sources": [{**source("a"), "Partition": "b"}]}, "partitions"),
             ({"Name": "*", "Sources": [
                 {"Name": "a", "Permissions": permissions}]}, "wildcarded")],

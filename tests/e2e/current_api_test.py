@@ -238,9 +238,9 @@ def unsupported(binary, home):
         "Service": {"SamenessGroup": "a"}}), 400, "Enterprise")
     rejected(node.http("PUT", "/v1/catalog/register", {
         "Check": {"Definition": {"SessionName": "a"}}}), 400, "SessionName")
-    for field, reason in (("destination_peer", "peering"),
+    for field, reason in (("destination_peer", "DestinationPeer"),
                           ("destination_partition", "Enterprise")):
-        upstream = {"destination_name": "db", "local_bind_port": 1, field: "x"}
+        upstream = {"destination_name": "db", "local_bind_port": 1, field: "*"}
         service = {"name": "web", "port": 80, "connect": {
             "sidecar_service": {"proxy": {"upstreams": [upstream]}}}}
         rejected(node.http("PUT", "/v1/agent/service/register", service),

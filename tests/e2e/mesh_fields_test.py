@@ -120,10 +120,7 @@ class Fixture(contextlib.ExitStack):
                 envoy_flags=("--drain-time-s", "0")))
 
         def is_current():
-            state = state_of(self.node, proxy)
-            # This error is the agent's own report, not a rejection by Envoy.
-            return (state["Status"] == "up-to-date"
-                    or state["Error"].startswith("Redirect.Peer"))
+            return state_of(self.node, proxy)["Status"] == "up-to-date"
 
         def is_accepted():
             if not is_current():

@@ -33,7 +33,8 @@ ROWS = [
     Adds(f"{SOURCE}.Name", "shop", "svc/shop", DENY),
     Removes(f"{SOURCE}.Action", "allow", "svc/api", DENY),
     *(Rejected(f"{SOURCE}.{field}", "east", given=DENY)
-      for field in ("Namespace", "Peer", "SamenessGroup", "Type")),
+      for field in ("Namespace", "SamenessGroup", "Type")),
+    Removes(f"{SOURCE}.Peer", "east", "svc/api", DENY),
     Rejected(f"{SOURCE}.LegacyMeta", {"a": "b"}, given=DENY),
     NotForEnvoy(f"{SOURCE}.Description", "It is a note for operators."),
     *permission_rows(DENY_GET),

@@ -1,6 +1,6 @@
 """The `mesh` and `exported-services` entries."""
 
-from mesh_fields import Adds, Invalid, NotForEnvoy, Rejected, Removes
+from mesh_fields import Adds, Invalid, NotForEnvoy, Removes
 
 NORMALIZATION = "mesh.HTTP.Incoming.RequestNormalization"
 
@@ -37,7 +37,8 @@ ROWS = [
     Invalid(f"{NORMALIZATION}.PathWithEscapedSlashesAction", "reject"),
     Invalid(f"{NORMALIZATION}.HeadersWithUnderscoresAction", "drop"),
     Adds("mesh.ValidateClusters", True, "validate_clusters:true"),
-    Rejected("mesh.Peering.PeerThroughMeshGateways", True),
+    Adds("mesh.Peering.PeerThroughMeshGateways", True, "server.dc1.peering",
+         proxy="mesh-gateway"),
     NotForEnvoy("exported-services.Services",
-                "It grants access to peers, and a cluster has none."),
+                "It grants access to peers, as peering_mesh_test.py checks."),
 ]

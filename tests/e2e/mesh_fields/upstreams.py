@@ -60,7 +60,9 @@ ROWS = [
     Invalid(f"{UPSTREAM}.DestinationName", "*"),
     Adds(f"{UPSTREAM}.DestinationType", "prepared_query", "dc1.query"),
     *(Rejected(f"{UPSTREAM}.Destination{scope}", "east")
-      for scope in ("Namespace", "Partition", "Peer")),
+      for scope in ("Namespace", "Partition")),
+    Adds(f"{UPSTREAM}.DestinationPeer", "east", "db.default.east.external"),
+    Invalid(f"{UPSTREAM}.DestinationPeer", "*"),
     Adds(f"{UPSTREAM}.LocalBindAddress", "127.0.0.9", "address:127.0.0.9,"),
     Invalid(f"{UPSTREAM}.LocalBindAddress", "db.example"),
     Adds(f"{UPSTREAM}.LocalBindPort", 9192, "port_value:9192"),
@@ -74,7 +76,8 @@ ROWS = [
     Invalid(f"{UPSTREAM}.LocalBindSocketMode", "0600"),
     Adds(f"{OVERRIDE}.Name", "db", "connect_timeout:7s",
          {OVERRIDE: {"Name": "api", "ConnectTimeoutMs": 7000}}),
-    Rejected(f"{OVERRIDE}.Peer", "east", given={f"{OVERRIDE}.Name": "db"}),
+    Removes(f"{OVERRIDE}.Peer", "east", "connect_timeout:7s",
+            {OVERRIDE: {"Name": "db", "ConnectTimeoutMs": 7000}}),
     Rejected(f"{DEFAULTS}.Name", "db"),
     Rejected(f"{DEFAULTS}.Peer", "east"),
     # As in Consul, an upstream that is forced to TCP bypasses the router.
