@@ -366,6 +366,15 @@ rows(("GET /v1/operator/autopilot/configuration", "operator:read"),
      ("GET /v1/operator/watchers?key=guarded", "operator:read"),
      ("GET /v1/snapshot/backups", "operator:read"),
      ("GET /v1/snapshot", "acl:write"))
+rows(("GET /v1/operator/migration", "operator:read"))
+MIGRATE = "operator:write acl:write"
+rows(("PUT /v1/operator/migration/start", MIGRATE,
+      {"Addresses": ["127.0.0.1:1"]}), destructive=True)
+rows(("PUT /v1/operator/migration/cutover", MIGRATE),
+     ("PUT /v1/operator/migration/rollback", MIGRATE),
+     ("PUT /v1/operator/migration/finish", MIGRATE),
+     ("PUT /v1/internal/migration/sync-catalog", MIGRATE),
+     ("PUT /v1/internal/migration/sync-replica", MIGRATE), allowed=(409,))
 rows(("GET /v1/operator/autopilot/health", "operator:read"),
      allowed=(200, 429))
 rows(("PUT /v1/operator/autopilot/configuration", "operator:write",
