@@ -1,5 +1,6 @@
 #include "http/cli/migrate/live.hpp"
 
+#include "http/cli/migrate/check.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/duration.hpp"
 
@@ -206,6 +207,11 @@ int migrate_start(call& c) {
 }
 
 constexpr auto migrate_table = std::to_array<command>({
+    {"migrate check", "Assess a running Consul cluster", "[options] [ADDRESS]",
+     "Reads a Consul cluster without changing it, and reports what praetor "
+     "rejects or treats differently. The exit code is 0 if the cluster can be "
+     "migrated, and 2 if it cannot or was read only in part.",
+     connection::agent, migrate_check},
     {"migrate cutover", "Move the state from Consul to praetor", "[options]",
      "Makes praetor the home of keys, sessions, ACLs and configuration, and "
      "verifies the copy. Writes pause briefly. The command refuses while hosts "
