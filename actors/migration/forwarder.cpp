@@ -294,8 +294,7 @@ void consul_forwarder::fail_call(call_id id, const error& failure) {
   if (!pending)
     return;
   context_.metrics->count("migration.forward.errors", context_.loop->now());
-  // Agents repeat a write whose error is exactly "No cluster leader". Lock
-  // clients tolerate status 500 as a temporary failure, but no other status.
+  // Lock clients tolerate only status 500 as a temporary failure.
   finish(id, http::error_reply(
                  500, pending->is_write() && pending->response
                           ? "failed to confirm the write: " + failure.text +

@@ -55,7 +55,8 @@ void read_from_consul(const open_request& to, const serving_parts& with,
     read.options.wait = std::max<span>(remaining, std::chrono::milliseconds(1));
     if (!response)
       return execute(to, with, std::move(read));
-    if (response->status != 200 && response->status != 404)
+    if (response->index == 0 ||
+        (response->status != 200 && response->status != 404))
       return to.answer(response);
     if (read.options.index > 0 && response->index <= read.options.index &&
         remaining > span{})
