@@ -107,6 +107,8 @@ void on_tick(mirror_ptr self) {
     state.heartbeat_due = now + heartbeat_interval;
     state.heartbeat = "Mirrored from praetor at " + time_ago({});
     queue_node(state, state.config->node_name);
+    if (connection_error(state).empty())
+      refresh_consul_sessions(self, warn_on_failure);
   }
   if (now >= state.members_due) {
     state.members_due = now + survey_interval;
@@ -150,7 +152,8 @@ void sync_all_nodes(mirror_ptr self, const on_status& done) {
 
 void catch_up(mirror_ptr self, const on_status& done, std::size_t step = 0) {
   constexpr std::array steps = {refresh_consul_nodes, sync_all_nodes,
-                                refresh_consul_members, survey_hosts};
+                                refresh_consul_sessions, refresh_consul_members,
+                                survey_hosts};
   if (step == steps.size())
     return done({});
   steps[step](self, [=](const status& ok) {
@@ -158,16 +161,12 @@ void catch_up(mirror_ptr self, const on_status& done, std::size_t step = 0) {
   });
 }
 
-// An unreachable Consul must not keep the operator from ending the migration.
 void clean_up(mirror_ptr self, const on_status& done) {
-  catch_up(self, [=](const status& caught_up) {
-    warn_on_failure(caught_up);
-    self->state.cleanup_end = instant::max();
-    sync_all_nodes(self, [=](const status& ok) {
-      self->state.cleanup_end =
-          self->state.loop->now() + (ok ? record_removal_time : span{});
-      done(ok);
-    });
+  self->state.cleanup_end = instant::max();
+  sync_all_nodes(self, [=](const status& ok) {
+    self->state.cleanup_end =
+        self->state.loop->now() + (ok ? record_removal_time : span{});
+    done(ok);
   });
 }
 

@@ -105,6 +105,14 @@ status accept_members(mirror_state& state, const consul_response& response) {
   return {};
 }
 
+status accept_sessions(mirror_state& state, const consul_response& response) {
+  auto sessions = http::read_node_versions(*response.body);
+  if (!sessions)
+    return sessions.failure();
+  state.consul_sessions = *std::move(sessions);
+  return {};
+}
+
 // Returns the function that ends the read and schedules the next.
 on_status begin_read(mirror_ptr self, repeated_read& read, span pause) {
   read.due = instant::max();
@@ -223,6 +231,11 @@ void verify_access(mirror_ptr self, const on_status& done) {
 void refresh_consul_members(mirror_ptr self, const on_status& done) {
   const std::string path = "/v1/agent/members";
   read_consul(self, path, read_with(self, accept_members, path, done));
+}
+
+void refresh_consul_sessions(mirror_ptr self, const on_status& done) {
+  const std::string path = "/v1/session/list";
+  read_consul(self, path, read_with(self, accept_sessions, path, done));
 }
 
 void refresh_consul_nodes(mirror_ptr self, const on_status& done) {

@@ -80,11 +80,18 @@ void report_hosts(const mirror_state& state, const gossip_members& pool) {
            ? progress.praetor_servers
            : progress.praetor_hosts)
           .push_back(name);
-  // A failed host counts, because it would return to Consul.
-  for (const auto& [name, member] : state.consul_members)
-    if (member.status != member_status::left)
-      (member.is_server ? progress.consul_servers : progress.consul_hosts)
-          .push_back(member.name);
+  auto newest = state.shared->state.newest();
+  for (const auto& [name, member] : state.consul_members) {
+    // A failed host counts, because it would return to Consul.
+    if (member.status == member_status::left)
+      continue;
+    if (member.is_server)
+      progress.consul_servers.push_back(member.name);
+    // Applications on a server would keep using Consul after the cut-over.
+    if (!member.is_server || state.consul_sessions.contains(name) ||
+        !newest->catalog.services_of_node(name).empty())
+      progress.consul_hosts.push_back(member.name);
+  }
 }
 
 } // namespace

@@ -72,6 +72,7 @@ struct mirror_state : bridge_context {
   bool has_marked_stale = false;
   http::consul_member_map consul_members;
   std::map<node_id, std::string> consul_node_ids; // of originals, to names
+  http::node_versions consul_sessions;
   std::set<std::string> unknown_fields;
 
   /// The output of this server's check in Consul, with the time.
@@ -104,6 +105,7 @@ std::string connection_error(const mirror_state& state);
 /// Checks that Consul has a leader, and that ACLs do not hide its catalog.
 void verify_access(mirror_ptr self, const on_status& done);
 void refresh_consul_members(mirror_ptr self, const on_status& done);
+void refresh_consul_sessions(mirror_ptr self, const on_status& done);
 void refresh_consul_nodes(mirror_ptr self, const on_status& done);
 
 // -- node_sync.cpp

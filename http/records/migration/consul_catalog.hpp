@@ -13,7 +13,7 @@ result<std::vector<model::node>> read_consul_nodes(std::string_view body);
 /// By node name in lower case, a value that changes with the node's records.
 using node_versions = std::map<std::string, std::string>;
 
-/// Decodes `/v1/catalog/nodes` or `/v1/health/state/any`.
+/// Decodes a list of nodes, instances, checks or sessions.
 result<node_versions> read_node_versions(std::string_view body);
 
 /// Decodes `/v1/catalog/node/NAME` and `/v1/health/node/NAME`. A record with

@@ -68,8 +68,13 @@ plan_cutover(model::migration record, const model::migration_progress& progress,
   if (record.phase == migration_phase::rolling_back)
     return step_in_progress(record);
   if (record.phase == migration_phase::coexisting) {
-    if (!progress.consul_hosts.empty())
-      return hosts_remain("Consul", progress.consul_hosts);
+    auto hosts = progress.consul_hosts;
+    // A server cannot move, and its services may not use Consul at all.
+    if (force)
+      for (const auto& server : progress.consul_servers)
+        std::erase(hosts, server);
+    if (!hosts.empty())
+      return hosts_remain("Consul", hosts);
     begin_phase(record, migration_phase::copying, force);
   }
   return put_migration(record);
