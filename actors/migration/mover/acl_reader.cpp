@@ -1,0 +1,159 @@
+#include "actors/migration/mover/acl_reader.hpp"
+
+#include "actors/backup/consul_tools.hpp"
+#include "http/json/base64.hpp"
+#include "http/uri.hpp"
+#include "protocol/base/duration.hpp"
+#include "protocol/model/acl/permitted.hpp"
+#include "storage/consul/records.hpp"
+
+namespace praetor::actors {
+namespace {
+
+// With JSON in this form, the readers of snapshot records apply. Unlike the
+// decoders of our API, they keep indexes and accept unknown fields.
+result<storage::msgpack_value> acl_response_value(const consul_response& from) {
+  if (!from.is_ok())
+    return fail(errc::unavailable, from.error_text());
+  auto encoded = consul_tools().from_json(*from.body, true);
+  std::string_view bytes = encoded;
+  auto value = storage::read_msgpack(bytes);
+  if (value && value->is_null())
+    return bad_input("the response is not a JSON object or array");
+  return value;
+}
+
+void read_json_variables(const storage::msgpack_value* json,
+                         std::optional<model::template_variables>& variables) {
+  if (json && variables && variables->name.empty())
+    variables->name = json->text("name");
+}
+
+// Reads the fields that JSON represents differently than a snapshot.
+template <class Record>
+status read_json_fields(const storage::msgpack_value& json, Record& record) {
+  if constexpr (requires { record.hash; }) {
+    auto hash = http::decode_base64(record.hash);
+    if (!hash)
+      return named("Hash", hash.failure());
+    record.hash = *hash;
+  }
+  if constexpr (requires { record.grants; }) {
+    auto link = json.items("TemplatedPolicies").begin();
+    for (auto& policy : record.grants.templates)
+      read_json_variables((link++)->find("TemplateVariables"),
+                          policy.variables);
+  }
+  if constexpr (std::is_same_v<Record, model::acl_binding_rule>)
+    read_json_variables(json.find("BindVars"), record.bind_variables);
+  if constexpr (std::is_same_v<Record, model::acl_auth_method>) {
+    auto text = json.text("MaxTokenTTL");
+    auto ttl = parse_duration(text.empty() ? "0s" : text);
+    if (!ttl)
+      return named("MaxTokenTTL", ttl.failure());
+    record.max_token_ttl = *ttl;
+  }
+  if constexpr (std::is_same_v<Record, model::acl_token>) {
+    if (record.secret == model::hidden_secret)
+      return fail(errc::denied, "the migration's token needs acl = \"write\"");
+    if (!record.rules.empty())
+      record.type = "client";
+    for (auto [field, time] : {std::pair("CreateTime", &record.made),
+                               std::pair("ExpirationTime", &record.expires)}) {
+      auto text = json.text(field);
+      if (text.empty() || text.starts_with("0001-"))
+        continue;
+      auto parsed = parse_rfc3339(text);
+      if (!parsed)
+        return named(field, parsed.failure());
+      *time = *parsed;
+    }
+  }
+  return {};
+}
+
+template <class Record>
+struct consul_acl_endpoint {
+  using record_tree = storage::radix_tree<std::shared_ptr<const Record>>;
+
+  std::string list_path;
+  std::string record_path;
+  std::string id_field;
+  Record (*decode)(const storage::msgpack_value&);
+
+  status update(const mover_round& round, storage::acl_table& table,
+                record_tree outdated) const {
+    auto list = acl_response_value(round.call({.target = list_path}));
+    if (!list)
+      return named("failed to read " + list_path, list.failure());
+    std::vector<std::string> changed_ids;
+    for (const auto& stub : list->elements()) {
+      auto id = stub.text(id_field);
+      const auto* known = outdated.find(model::fold(id));
+      if (known && (*known)->modified == stub.number("ModifyIndex"))
+        outdated.erase(model::fold(id));
+      else if (!id.empty()) // a new legacy token gets its accessor later
+        changed_ids.push_back(id);
+    }
+    outdated.each("", [&](const auto&, const auto& record) {
+      table.drop(*record);
+      return true;
+    });
+    for (const auto& id : changed_ids)
+      if (auto added = add(round, table, id); !added)
+        return named("failed to read " + record_path + id, added.failure());
+    return {};
+  }
+
+  status add(const mover_round& round, storage::acl_table& table,
+             const std::string& id) const {
+    auto response = round.call({.target = record_path + http::encode_path(id)});
+    // The record was deleted after it was listed.
+    if (response.status == 404 ||
+        (response.status == 403 &&
+         response.body->find("ACL not found") != std::string::npos))
+      return {};
+    auto json = acl_response_value(response);
+    if (!json)
+      return json.failure();
+    auto record = decode(*json);
+    if (auto read = read_json_fields(*json, record); !read)
+      return read;
+    auto index = std::max(table.changed(), record.modified);
+    table.restore(storage::acl_table::table_indexes{
+        index, index, index, index, index, table.indexes().bootstrap});
+    return table.restore(std::move(record));
+  }
+};
+
+} // namespace
+
+status read_consul_auth_methods(const mover_round& round,
+                                storage::acl_table& table) {
+  const consul_acl_endpoint<model::acl_auth_method> methods{
+      "/v1/acl/auth-methods", "/v1/acl/auth-method/", "Name",
+      storage::consul_auth_method};
+  const consul_acl_endpoint<model::acl_binding_rule> rules{
+      "/v1/acl/binding-rules", "/v1/acl/binding-rule/", "ID",
+      storage::consul_binding_rule};
+  auto read = methods.update(round, table, table.auth_methods());
+  return read ? rules.update(round, table, table.binding_rules()) : read;
+}
+
+status read_consul_acls(const mover_round& round, storage::acl_table& table) {
+  const consul_acl_endpoint<model::acl_token> tokens{
+      "/v1/acl/tokens", "/v1/acl/token/", "AccessorID", storage::consul_token};
+  const consul_acl_endpoint<model::acl_role> roles{
+      "/v1/acl/roles", "/v1/acl/role/", "ID", storage::consul_role};
+  const consul_acl_endpoint<model::acl_policy> policies{
+      "/v1/acl/policies", "/v1/acl/policy/", "ID", storage::consul_policy};
+  // In this order, a token never arrives without a policy that restricts it.
+  auto read = tokens.update(round, table, table.tokens());
+  if (read)
+    read = roles.update(round, table, table.roles());
+  if (read)
+    read = policies.update(round, table, table.policies());
+  return read ? read_consul_auth_methods(round, table) : read;
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,150 @@
+#include "actors/migration/mover/replica.hpp"
+
+#include "actors/migration/mover/acl_reader.hpp"
+#include "storage/state/migration/difference.hpp"
+
+namespace praetor::actors {
+namespace {
+
+constexpr const char* auth_methods_probe = "/v1/acl/auth-methods";
+
+// Requests with short responses, whose index is that of a whole table.
+constexpr auto consul_index_probes =
+    std::to_array<std::pair<const char*, modify_index consul_indexes::*>>({
+        {"/v1/acl/tokens?authmethod=-", &consul_indexes::acls},
+        {"/v1/acl/policy/00000000-0000-0000-0000-000000000001",
+         &consul_indexes::acls},
+        {"/v1/acl/roles?policy=00000000-0000-0000-0000-000000000001",
+         &consul_indexes::acls},
+        {"/v1/acl/binding-rules?authmethod=-", &consul_indexes::acls},
+        {auth_methods_probe, &consul_indexes::acls},
+        {"/v1/config/proxy-defaults", &consul_indexes::configuration},
+        {"/v1/connect/intentions/match?by=destination&name=-",
+         &consul_indexes::configuration},
+        {"/v1/connect/ca/roots", &consul_indexes::configuration},
+        {"/v1/query", &consul_indexes::configuration},
+        {"/v1/kv/praetor-migration-absent-key", &consul_indexes::keys},
+        {"/v1/session/node/-", &consul_indexes::keys},
+        {"/v1/health/node/-", &consul_indexes::catalog},
+    });
+
+std::vector<std::string>
+unsupported_records(const storage::left_out_counts& left_out) {
+  // Binding rules come from the API, and servers derive federation states.
+  auto derived = storage::name_of_consul_kind(
+      static_cast<unsigned>(storage::consul_kind::federation_state));
+  std::vector<std::string> labels;
+  for (const auto& [kind, count] : left_out)
+    if (kind != storage::lone_rules && kind != derived)
+      labels.push_back(kind + " (" + std::to_string(count) + ")");
+  return labels;
+}
+
+// Until the first copy, all local records are this cluster's own.
+std::vector<std::string> own_acl_ids(const storage::state& local) {
+  const auto& ids = local.migration->own_acls;
+  return ids ? *ids : storage::acl_ids(local.acl);
+}
+
+} // namespace
+
+result<modify_index> consul_replica::read_index(const mover_round& round,
+                                                const std::string& target) {
+  auto disabled = disabled_until_.find(target);
+  if (disabled != disabled_until_.end() && round.io().now() < disabled->second)
+    return modify_index{0};
+  auto response = round.call({.target = target});
+  if (response.is_ok() || response.status == 404)
+    return response.index;
+  for (const auto* text : {"ACL support disabled", "Connect must be enabled"})
+    if (response.body->find(text) != std::string::npos) {
+      // Consul logs an error for each such request.
+      disabled_until_[target] = round.io().now() + std::chrono::minutes(1);
+      return modify_index{0};
+    }
+  return fail(errc::unavailable,
+              "failed to read " + target + ": " + response.error_text());
+}
+
+result<consul_indexes> consul_replica::read_indexes(mover_round& round) {
+  consul_indexes indexes;
+  modify_index highest = 0;
+  for (auto [target, group] : consul_index_probes) {
+    auto index = read_index(round, target);
+    if (!index)
+      return index.failure();
+    indexes.*group = std::max(indexes.*group, *index);
+    highest = std::max(highest, *index);
+  }
+  if (auto raised = round.stay_above(highest); !raised)
+    return raised.failure();
+  return indexes;
+}
+
+result<consul_snapshot> consul_replica::read_snapshot(mover_round& round) {
+  const std::string action = "failed to read a snapshot of Consul";
+  // If Consul hangs, this request fails much sooner than that for a snapshot.
+  auto auth_methods_index = read_index(round, auth_methods_probe);
+  if (!auth_methods_index)
+    return auth_methods_index.failure();
+  auto response = round.call(
+      {.target = "/v1/snapshot", .timeout = consul_snapshot_timeout});
+  if (!response.is_ok())
+    return fail(errc::unavailable, action + ": " + response.error_text());
+  auto archive = http::read_archive(*response.body);
+  if (!archive)
+    return named(action, archive.failure());
+  auto content = storage::read_consul_state(archive->state);
+  if (!content)
+    return content.failure();
+  auto& state = content->made;
+  state.applied = std::max(state.applied, archive->facts.index);
+  if (*auth_methods_index != 0)
+    if (auto read = read_consul_auth_methods(round, state.acl); !read)
+      return read.failure();
+  if (auto raised = round.stay_above(state.applied); !raised)
+    return raised.failure();
+  unsupported_ = unsupported_records(content->left_out);
+  return consul_snapshot{*std::move(archive), *std::move(content)};
+}
+
+status consul_replica::update(mover_round& round) {
+  auto indexes = read_indexes(round);
+  if (!indexes)
+    return indexes.failure();
+  if (!copied_ || indexes->configuration != copied_->configuration) {
+    auto snapshot = read_snapshot(round);
+    if (!snapshot)
+      return snapshot.failure();
+    source_.acl = snapshot->content.made.acl;
+    source_.queries = snapshot->content.made.queries;
+    source_.mesh = snapshot->content.made.mesh;
+  } else if (indexes->acls == copied_->acls) {
+    return {};
+  } else if (auto read = read_consul_acls(round, source_.acl); !read) {
+    return read;
+  }
+  auto copied = copy_configuration(round, source_);
+  if (copied)
+    copied_ = *indexes;
+  return copied;
+}
+
+storage::state with_own_acls(const mover_round& round, storage::state consul) {
+  add_own_acls(consul.acl, round.local().acl, own_acl_ids(round.local()));
+  return consul;
+}
+
+status copy_configuration(mover_round& round, storage::state consul) {
+  if (auto raised = round.stay_above(consul.acl.changed()); !raised)
+    return raised;
+  auto record = round.record();
+  record.own_acls =
+      add_own_acls(consul.acl, round.local().acl, own_acl_ids(round.local()));
+  auto batch = configuration_difference(round.local(), consul);
+  if (record != round.record())
+    batch.migration = encode_migration(record);
+  return round.commit_in_parts(std::move(batch));
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,56 @@
+#pragma once
+
+// The leader's replica of Consul's ACLs and configuration. It polls the indexes
+// of Consul's tables, because no blocking query covers all config entries and
+// only snapshots have the CA's key.
+
+#include "actors/migration/mover/round.hpp"
+#include "http/records/snapshot_archive.hpp"
+#include "storage/consul/state.hpp"
+
+namespace praetor::actors {
+
+struct consul_snapshot {
+  http::state_archive archive;
+  storage::consul_state content;
+};
+
+/// The highest index in each group of Consul's tables.
+struct consul_indexes {
+  modify_index acls = 0;
+  modify_index configuration = 0;
+  modify_index keys = 0; // and sessions
+  modify_index catalog = 0;
+};
+
+class consul_replica {
+public:
+  /// Copies the ACLs and configuration if they have changed in Consul.
+  status update(mover_round& round);
+  /// Makes the next `update` start from a snapshot.
+  void invalidate() { copied_.reset(); }
+  /// The configuration in Consul that praetor cannot store.
+  const std::vector<std::string>& unsupported() const { return unsupported_; }
+
+  /// Reading indexes or a snapshot keeps the local index above Consul's.
+  result<consul_indexes> read_indexes(mover_round& round);
+  result<consul_snapshot> read_snapshot(mover_round& round);
+
+private:
+  /// Calls an endpoint that Consul's configuration may disable.
+  result<modify_index> read_index(const mover_round& round,
+                                  const std::string& target);
+
+  storage::state source_; // without keys and catalog
+  std::optional<consul_indexes> copied_;
+  std::vector<std::string> unsupported_;
+  std::map<std::string, instant> disabled_until_; // by request target
+};
+
+/// `consul` with the ACL records that only this cluster has.
+storage::state with_own_acls(const mover_round& round, storage::state consul);
+
+/// Makes the local ACLs and configuration equal to those of `consul`.
+status copy_configuration(mover_round& round, storage::state consul);
+
+} // namespace praetor::actors

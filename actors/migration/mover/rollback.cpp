@@ -1,0 +1,199 @@
+#include "actors/migration/mover/rollback.hpp"
+
+#include "actors/backup/consul_tools.hpp"
+#include "actors/migration/mover/config_export.hpp"
+#include "http/records/decode_mesh.hpp"
+#include "storage/state/mesh_table.hpp"
+#include "storage/state/migration/difference.hpp"
+
+namespace praetor::actors {
+namespace {
+
+constexpr span rollback_pause_max = std::chrono::minutes(2);
+
+// Reports all risks together, because one flag accepts them all.
+status check_rollback(const mover_round& round,
+                      const storage::consul_state& consul) {
+  auto record = round.record();
+  if (consul.made.acl.token_of_secret(record.consul.token) &&
+      !round.local().acl.token_of_secret(record.consul.token))
+    return fail(errc::conflict,
+                "the token given to 'migrate start' has been deleted; create a "
+                "management token with the same secret");
+  auto risks = describe_direct_writes(round, consul);
+  if (!risks.empty())
+    risks += "; a rollback would overwrite these changes. ";
+  if (record.pending_restore > consul.rollback_marker)
+    risks += "The restore of an interrupted rollback may still reach Consul, "
+             "and would erase later writes. Try again in a minute. If this "
+             "persists, restart Consul's servers one by one to cancel it. ";
+  if (risks.empty() || record.force)
+    return {};
+  return fail(errc::conflict, risks + "Use -force to roll back regardless");
+}
+
+// Returns the config entries and intentions that Consul cannot store.
+result<std::vector<std::string>>
+export_configuration(const mover_round& round,
+                     const storage::consul_state& consul) {
+  auto entries = config_differences(round.local(), consul.made);
+  if (consul.has_intention_entries)
+    return export_config_entries(round, std::move(entries));
+  // For Consul 1.8, the intentions are in the archive.
+  std::erase_if(entries, [](const config_difference& entry) {
+    return entry.path.starts_with(http::intentions_kind);
+  });
+  auto losses = export_config_entries(round, std::move(entries));
+  for (const auto& intention : mesh_of(round.local()).intentions())
+    if (losses && !storage::fits_consul_1_8(*intention))
+      losses->push_back("intention " + intention->source.name + " => " +
+                        intention->destination.name +
+                        " (Consul 1.8 has no permissions, JWTs or peers)");
+  return losses;
+}
+
+std::vector<std::string> rollback_warnings(const storage::state& local,
+                                           const storage::state& consul) {
+  std::vector<std::string> warnings;
+  std::vector<std::string> expiring_keys;
+  for (const auto& shard : local.shards)
+    shard.limits().each("", [&](const std::string& key, const auto&) {
+      expiring_keys.push_back(key);
+      return true;
+    });
+  if (!expiring_keys.empty())
+    warnings.push_back("These keys lost their TTL in the rollback: " +
+                       abridged_names(expiring_keys));
+  if (!configuration_difference(local, consul).authority.empty())
+    warnings.emplace_back("The rollback discarded the changes to the Connect "
+                          "CA since the cut-over");
+  return warnings;
+}
+
+// Checks the rollback and exports the configuration. Returns the warnings.
+result<std::vector<std::string>> prepare_rollback(mover_round& round,
+                                                  consul_replica& replica) {
+  auto snapshot = replica.read_snapshot(round);
+  if (!snapshot)
+    return snapshot.failure();
+  auto allowed = check_rollback(round, snapshot->content);
+  // Proves that this server is still the leader before it writes to Consul.
+  if (allowed)
+    allowed = round.store(round.record());
+  if (!allowed)
+    return allowed.failure();
+  auto losses = export_configuration(round, snapshot->content);
+  if (!losses)
+    return losses;
+  auto warnings = rollback_warnings(round.local(), snapshot->content.made);
+  if (losses->empty())
+    return warnings;
+  auto text = "Consul cannot store " + abridged_names(*losses);
+  if (!round.record().force)
+    return fail(errc::unsupported,
+                text + "; change these records, or use -force to lose them");
+  warnings.push_back(text);
+  return warnings;
+}
+
+// Consul continues at an index above that of the archive.
+result<std::string> rollback_archive(const storage::state& local,
+                                     const consul_snapshot& base) {
+  auto sessions = moved_sessions(local.catalog, base.content.made.catalog);
+  if (!sessions)
+    return sessions.failure();
+  auto state = storage::write_rollback_state(
+      local,
+      {base.archive.state, *sessions, base.content.has_intention_entries},
+      consul_tools());
+  if (!state)
+    return state;
+  auto facts = base.archive.facts;
+  facts.index = newest_index(local);
+  return http::write_archive(facts, *state, 0);
+}
+
+status restore_into_consul(mover_round& round, consul_replica& replica) {
+  auto base = replica.read_snapshot(round);
+  if (!base)
+    return base.failure();
+  auto archive = rollback_archive(round.local(), *base);
+  if (!archive)
+    return archive.failure();
+  auto record = round.record();
+  record.pending_restore = newest_index(round.local());
+  record.force = false; // it must not let the next leader ignore this restore
+  if (auto stored = round.store(record); !stored)
+    return stored;
+  auto response = round.call({.method = "PUT",
+                              .target = "/v1/snapshot",
+                              .body = *std::move(archive),
+                              .timeout = consul_snapshot_timeout});
+  if (response.is_ok())
+    return {};
+  // After a server error, Consul's leader may still be working on the restore.
+  if (response.failure.code == errc::unavailable ||
+      response.status / 100 == 4) {
+    record.pending_restore = 0;
+    if (auto stored = round.store(record); !stored)
+      return stored;
+  }
+  return fail(errc::unavailable, "failed to restore the state into Consul: " +
+                                     response.error_text());
+}
+
+status verify_restore(mover_round& round, consul_replica& replica) {
+  auto snapshot = replica.read_snapshot(round);
+  if (!snapshot)
+    return snapshot.failure();
+  const auto& consul = snapshot->content;
+  auto index = round.record().pending_restore;
+  auto missing = unrestored_records(round.local(), consul.made, index);
+  if (consul.rollback_marker != index)
+    missing = {"the marker of this restore"};
+  if (missing.empty())
+    return {};
+  return fail(errc::corrupt, "failed to verify the restore: Consul lacks " +
+                                 abridged_names(missing));
+}
+
+} // namespace
+
+status run_rollback(mover_round& round, consul_replica& replica) {
+  auto paused_at = round.io().now();
+  round.limit_time(rollback_pause_max);
+  auto warnings = prepare_rollback(round, replica);
+  if (!warnings)
+    return warnings.failure();
+  if (auto restored = restore_into_consul(round, replica); !restored)
+    return restored;
+  if (auto verified = verify_restore(round, replica); !verified)
+    return verified;
+  auto record = round.record();
+  record.phase = model::migration_phase::coexisting;
+  record.pending_restore = 0;
+  record.own_acls.emplace(); // Consul has them now
+  record.warnings = *std::move(warnings);
+  record.pause = round.io().now() - paused_at;
+  return round.store(record);
+}
+
+std::string describe_direct_writes(const mover_round& round,
+                                   const storage::consul_state& consul) {
+  // The restore of an abandoned rollback also made both sides equal.
+  auto equal_at = std::max(round.record().consul_index, consul.rollback_marker);
+  const auto& local = round.local();
+  auto labels =
+      direct_writes(local, with_own_acls(round, consul.made), equal_at);
+  for (const auto& entry : config_differences(local, consul.made))
+    if (entry.consul_index > equal_at ||
+        (entry.consul_index == 0 && entry.local_index <= equal_at))
+      labels.push_back("config entry " + entry.path);
+  if (labels.empty())
+    return {};
+  return "Clients wrote directly to Consul after the cut-over, so praetor "
+         "lacks their changes to " +
+         abridged_names(labels);
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,62 @@
+#pragma once
+
+// One round of the state mover. A round is sequential code that does all its
+// I/O through `mover_io`. Each of its commands is a check-and-set on the
+// migration record, so a deposed leader's round fails at its next command.
+
+#include "actors/migration/consul_client.hpp"
+#include "storage/state/migration/import.hpp"
+
+#include <functional>
+
+namespace praetor::actors {
+
+/// These functions block.
+struct mover_io {
+  std::function<consul_response(const consul_request&)> call;
+  std::function<model::outcome(const model::command&)> propose;
+  std::function<state_ptr()> local;
+  std::function<instant()> now;
+  std::function<void(span)> sleep;
+};
+
+/// The time limit for saving or restoring a snapshot of Consul.
+inline constexpr span consul_snapshot_timeout = std::chrono::minutes(5);
+
+class mover_round {
+public:
+  /// `local` must have a migration record.
+  mover_round(const mover_io& io, state_ptr local);
+
+  const mover_io& io() const { return io_; }
+  /// The state after this round's last command. The next one invalidates it.
+  const storage::state& local() const { return *local_; }
+  model::migration record() const { return *local_->migration; }
+  /// Whether another writer has changed the record during this round.
+  bool is_superseded() const { return is_superseded_; }
+
+  /// Makes requests to Consul fail once `limit` has passed.
+  void limit_time(span limit) { deadline_ = io_.now() + limit; }
+  void lift_time_limit() { deadline_.reset(); }
+  consul_response call(consul_request request) const;
+
+  status store(const model::migration& record);
+  /// Applies the batch as one log entry.
+  status commit(const storage::import_batch& batch);
+  status commit_in_parts(storage::import_batch batch);
+  /// Ensures that local changes get higher indexes than Consul's.
+  status stay_above(modify_index consul_index);
+
+private:
+  status propose(model::migration_command::verb_of verb, std::string payload);
+
+  const mover_io& io_;
+  state_ptr local_;
+  std::optional<instant> deadline_;
+  bool is_superseded_ = false;
+};
+
+/// The first few names and the number of the others, for a message.
+std::string abridged_names(const std::vector<std::string>& names);
+
+} // namespace praetor::actors
