@@ -210,6 +210,8 @@ e2e_extended = e2e_sanitized + [
   'advisories_mesh_test', 'clients_test', 'envoy_test', 'gateways_test',
   'model_test', 'monitoring_test', 'nomad_test', 'terraform_test',
   'upgrade_test', 'vault_test',
+  # Failovers in two clusters.
+  'peering_stream_test',
   # Heavy load.
   'busy_test', 'crowd_test', 'hostile_test', 'scale_test',
   # A minute or more.
