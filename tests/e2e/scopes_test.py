@@ -20,14 +20,15 @@ def operations(node):
 
 
 @test("every write for another scope is rejected, and so is every read of a "
-      "peer that does not list instances")
+      "peer outside the catalog")
 def all_routes(binary):
     node = Node(binary).start()
-    instances = re.compile(r"/v1/(catalog|health)/(service|connect|ingress)/")
+    of_catalog = re.compile(r"/v1/(changes|health/|catalog/connect/"
+                            r"|(catalog|internal/ui)/(node|service[s/]))")
     for method, path in operations(node):
         scopes = OTHER_SCOPES
         if method == "GET":
-            scopes = [] if instances.match(path) else [("peer=east", {})]
+            scopes = [] if of_catalog.match(path) else [("peer=east", {})]
         for query, headers in scopes:
             response = node.http(method, f"{path}?{query}", "{}", headers)
             equal(response.status, 400, f"{method} {path}?{query} {headers}")
@@ -58,7 +59,7 @@ def forwarded(binary, home):
         equal(owner.http("GET", "/v1/kv/a").status, 404)
 
 
-@test("a peer has no instances")
+@test("an unknown peer has no instances")
 def peers(binary):
     node = Node(binary).start()
     node.put("/v1/catalog/register", {

@@ -103,6 +103,12 @@ def set_key(site):
     return b"\1\0" + text(key) + bytes(4), lambda _: site.has(f"/v1/kv/{key}")
 
 
+def create_peering(site):
+    name = f"peer{next(NUMBERS)}"
+    command = b"\x2b" + text(bytes(2) + text(name) + text(name) + bytes(13))
+    return command, lambda _: site.has(f"/v1/peering/{name}")
+
+
 def propose(make_command):
     def sample(site, token):
         command, has_effect = make_command(site)
@@ -191,7 +197,8 @@ EXPECTATIONS = {
         "sync, string": [(sync_without_token, NONE)],
         "propose, proposal, agent_credentials": [
             (propose(register), WRITERS), (propose(deregister), WRITERS),
-            (propose(save_output), WRITERS), (propose(set_key), NONE)],
+            (propose(save_output), WRITERS), (propose(set_key), NONE),
+            (propose(create_peering), NONE)],
         "unwatch, uint64_t": [(ignored(atom("unwatch"), TICKET), NONE)],
         "expire": [(ignored(atom("expire")), NONE)],
         "tick": [(ignored(atom("tick")), NONE)],
@@ -199,7 +206,7 @@ EXPECTATIONS = {
     "gateway": {
         "propose, proposal": [
             (propose_without_token("propose", command), NONE)
-            for command in (register, deregister, set_key)],
+            for command in (register, deregister, set_key, create_peering)],
         "lock, proposal": [(propose_without_token("lock", save_output), NONE)],
         "renew, session_id": [(denied(atom("renew"), string("x")), NONE)],
         "members, bool": [(denied(atom("members"), ("bool", b"\1")), NONE)],
