@@ -55,6 +55,7 @@ struct change_options {
   std::vector<std::string> kinds;
   std::vector<std::string> services;
   std::vector<std::string> nodes;
+  std::string peer;
 
   void declare(flag_set& to) {
     to.text("since", since,
@@ -72,6 +73,9 @@ struct change_options {
              "Show only changes to this service and its checks.");
     to.texts("node", nodes,
              "Show only changes to this node and its services and checks.");
+    to.text("peer", peer,
+            "Show the changes to the services imported from this peer, instead "
+            "of local changes.");
   }
 };
 
@@ -142,6 +146,8 @@ private:
     add(what, "kind", options_.kinds);
     add(what, "service", options_.services);
     add(what, "node", options_.nodes);
+    if (!options_.peer.empty())
+      what.query.emplace_back("peer", options_.peer);
     add(what, "prefix", c_.arguments());
     return api_.call(what);
   }

@@ -92,6 +92,7 @@ constexpr parameter parameters[] = {
      "config, intentions or acl"},
     {"passing", "boolean",
      "Return only instances whose checks are all passing"},
+    {"peer", "string", "Read the services that were imported from this peer"},
     {"pem", "boolean", "Return PEM instead of JSON"},
     {"pretty", "flag", "Indent the JSON response"},
     {"prefix", "string", "Return only changes to keys with this prefix"},
