@@ -43,8 +43,13 @@ constexpr std::pair<std::string_view, scoping> scoping_by_prefix[] = {
 };
 
 // The routes that can read the catalog of a peer.
-constexpr std::string_view peer_prefixes[] = {
-"/v1/catalog/connect/", "/v1/catalog/node", "/v1/catalog/service", "/v1/changes", "/v1/health/", "/v1/internal/ui/node", "/v1/internal/ui/services"};
+constexpr std::string_view peer_prefixes[] = {"/v1/catalog/connect/",
+                                              "/v1/catalog/node",
+                                              "/v1/catalog/service",
+                                              "/v1/changes",
+                                              "/v1/health/",
+                                              "/v1/internal/ui/node",
+                                              "/v1/internal/ui/services"};
 
 scoping scoping_of(const request& from) {
   for (auto& [prefix, kind] : scoping_by_prefix)

@@ -113,10 +113,12 @@ restore(snapshot_archiver_ptr self, const full_restore_request& given) {
   // Older servers could not decode the state, and would continue with theirs.
   if (auto& cluster = self->state.parts.cluster_state;
       cluster && !cluster->gossip.allows(gossip::feature_id::current_api) &&
-      (mesh_of(stream->state).virtual_ips.is_enabled() || stream->state.peerings)) {
+      (mesh_of(stream->state).virtual_ips.is_enabled() ||
+       stream->state.peerings)) {
     promise.deliver(http::error_reply(
-        503, "failed to restore the snapshot: its virtual IPs or peerings "
-             "require the current-api feature (see 'praetor operator features')"));
+        503,
+        "failed to restore the snapshot: its virtual IPs or peerings "
+        "require the current-api feature (see 'praetor operator features')"));
     return promise;
   }
   stream->state = storage::state(); // takes memory, and was only a check

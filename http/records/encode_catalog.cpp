@@ -5,8 +5,8 @@
 #include "http/json/read.hpp"
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/later_json.hpp"
-#include "protocol/model/record_fields.hpp"
 #include "protocol/model/peering/peering.hpp"
+#include "protocol/model/record_fields.hpp"
 
 namespace praetor::http {
 namespace {

@@ -140,14 +140,15 @@ status check_imported_json(const model::peering_import& batch) {
   for (const auto& [node, service, check] : batch.upserts) {
     auto ok = check_encoded_fields<kept::later_node>("Node", node.later_json);
     if (ok)
-      ok = check_encoded_fields<kept::later_service>("Service", service.later_json);
+      ok = check_encoded_fields<kept::later_service>("Service",
+                                                     service.later_json);
     if (!ok)
       return ok;
     // Responses repeat this text, and `parse_json` ignores trailing bytes.
     const auto& config = service.proxy->config_json;
     boost::system::error_code failure;
     if (!config.empty() && !boost::json::parse(config, failure).is_object())
-        return bad_input("Proxy.Config: must be a JSON object");
+      return bad_input("Proxy.Config: must be a JSON object");
   }
   return {};
 }

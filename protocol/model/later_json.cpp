@@ -26,7 +26,8 @@ void set_later_member(std::string& object, std::string_view name,
 }
 
 bool is_check_level_member(std::string_view name) {
-  return name == "Interval" || name == "Timeout" || name == "ExposedPort" || name == "PeerName";
+  return name == "Interval" || name == "Timeout" || name == "ExposedPort" ||
+         name == "PeerName";
 }
 
 void set_check_timing(check& record, span interval, span timeout) {

@@ -3,10 +3,10 @@
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 #include "storage/state/codec_fields.hpp"
+#include "storage/state/key_reads.hpp"
 #include "storage/state/mesh_codec.hpp"
 #include "storage/state/migration/record.hpp"
 #include "storage/state/peering/snapshot.hpp"
-#include "storage/state/key_reads.hpp"
 
 #include <algorithm>
 
@@ -195,61 +195,61 @@ void state_encoder::add_journal() {
 }
 
 void state_encoder::continue_stage() {
-    switch (*stage_) {
-    case state_record::begin:
-      return add_begin();
-    case state_record::kv_entry:
-      return add_some(
-          *stage_,
-          [&](auto& f, auto v) { what_.shards[shard_].each_from(f, v); },
-          [](auto& out, auto&, auto& value) { fields(out, *value); });
-    case state_record::key_limit:
-      return add_limits(what_.shards[shard_].limits());
-    case state_record::session_limit:
-      return add_limits(what_.session_limits);
-    case state_record::tombstone:
-      return add_some(
-          *stage_,
-          [&](auto& f, auto v) {
-            what_.shards[shard_].each_tombstone_from(f, v);
-          },
-          [](auto& out, auto& key, modify_index at) {
-            const named_index pair{key, at};
-            fields(out, pair);
-          });
-    case state_record::prepared_query:
-      return add_some(
-          *stage_, [&](auto& f, auto v) { what_.queries.each_from(f, v); },
-          [](auto& out, auto&, auto& value) { fields(out, *value); });
-    case state_record::acl:
-      return add_some(
-          *stage_, [&](auto& f, auto v) { what_.acl.each_record_from(f, v); },
-          [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
-    case state_record::peering:
-      return add_some(
-          *stage_, [&](auto& f, auto v) { each_peering_record_from(what_, f, v); },
-          [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
-    case state_record::mesh:
-      return add_some(
-          *stage_, [&](auto& f, auto v) { each_mesh_record_from(what_, f, v); },
-          [](auto& out, auto&, auto& bytes) { out.text(bytes); });
-    case state_record::journal:
-      return add_journal();
-    case state_record::restore_part:
-      return add_parts();
-    case state_record::autopilot:
-      return add_autopilot();
-    case state_record::migration:
-      return add_migration();
-    case state_record::end: {
-      auto before = records_;
-      add(state_record::end, [&](archive::writer& out) { out.number(before); });
-      advance();
-      break;
-    }
-    default:
-      add_catalog();
-    }
+  switch (*stage_) {
+  case state_record::begin:
+    return add_begin();
+  case state_record::kv_entry:
+    return add_some(
+        *stage_, [&](auto& f, auto v) { what_.shards[shard_].each_from(f, v); },
+        [](auto& out, auto&, auto& value) { fields(out, *value); });
+  case state_record::key_limit:
+    return add_limits(what_.shards[shard_].limits());
+  case state_record::session_limit:
+    return add_limits(what_.session_limits);
+  case state_record::tombstone:
+    return add_some(
+        *stage_,
+        [&](auto& f, auto v) {
+          what_.shards[shard_].each_tombstone_from(f, v);
+        },
+        [](auto& out, auto& key, modify_index at) {
+          const named_index pair{key, at};
+          fields(out, pair);
+        });
+  case state_record::prepared_query:
+    return add_some(
+        *stage_, [&](auto& f, auto v) { what_.queries.each_from(f, v); },
+        [](auto& out, auto&, auto& value) { fields(out, *value); });
+  case state_record::acl:
+    return add_some(
+        *stage_, [&](auto& f, auto v) { what_.acl.each_record_from(f, v); },
+        [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
+  case state_record::peering:
+    return add_some(
+        *stage_,
+        [&](auto& f, auto v) { each_peering_record_from(what_, f, v); },
+        [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
+  case state_record::mesh:
+    return add_some(
+        *stage_, [&](auto& f, auto v) { each_mesh_record_from(what_, f, v); },
+        [](auto& out, auto&, auto& bytes) { out.text(bytes); });
+  case state_record::journal:
+    return add_journal();
+  case state_record::restore_part:
+    return add_parts();
+  case state_record::autopilot:
+    return add_autopilot();
+  case state_record::migration:
+    return add_migration();
+  case state_record::end: {
+    auto before = records_;
+    add(state_record::end, [&](archive::writer& out) { out.number(before); });
+    advance();
+    break;
+  }
+  default:
+    add_catalog();
+  }
 }
 
 status state_decoder::feed(std::string_view bytes) {

@@ -59,13 +59,15 @@ inline constexpr std::array state_record_order = {
     state_record::session_limit, state_record::coordinate,
     state_record::autopilot,     state_record::prepared_query,
     state_record::acl,           state_record::mesh,
-    state_record::peering, state_record::journal,       state_record::restore_part,
-    state_record::migration,     state_record::end,
+    state_record::peering,       state_record::journal,
+    state_record::restore_part,  state_record::migration,
+    state_record::end,
 };
 
 /// The position of a kind in the stream; past the end for an unknown kind.
 inline std::size_t rank_of(state_record kind) {
-  return static_cast<std::size_t>(std::ranges::find(state_record_order, kind) - state_record_order.begin());
+  return static_cast<std::size_t>(std::ranges::find(state_record_order, kind) -
+                                  state_record_order.begin());
 }
 
 class state_encoder {

@@ -1,8 +1,8 @@
 #include "storage/state/deltas.hpp"
 
+#include "protocol/model/peering/peering.hpp"
 #include "storage/state/changes.hpp"
 #include "storage/state/mesh_table.hpp"
-#include "protocol/model/peering/peering.hpp"
 
 namespace praetor::storage {
 namespace {
@@ -68,7 +68,7 @@ model::change_filter instance_filter(const state& from,
   constexpr std::size_t named_nodes_max = 64;
   model::change_filter filter{
       .kinds = {change_kind::node, change_kind::service, change_kind::check},
- .peer = model::fold(query.option(model::peer_option))};
+      .peer = model::fold(query.option(model::peer_option))};
   if (!from.journal.recent().is_far_behind(*query.delta_after) ||
       from.catalog.has_more_instances(query.name, named_nodes_max))
     return filter;

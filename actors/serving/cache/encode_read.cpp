@@ -7,8 +7,8 @@
 #include "protocol/model/filter/filter_answer.hpp"
 #include "storage/state/changes.hpp"
 #include "storage/state/mesh_table.hpp"
-#include "storage/state/virtual_ips/reads.hpp"
 #include "storage/state/peering/table.hpp"
+#include "storage/state/virtual_ips/reads.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -60,13 +60,16 @@ http::rendered_ptr with_flag(const http::rendered_ptr& answer,
 http::rendered_ptr with_peer_status(const http::rendered_ptr& answer,
                                     const storage::peer_data_ptr& peer,
                                     const std::optional<reader_rights>& from) {
-  if (!peer || (from && !may_read_imports(**from->who, model::resource::service)))
+  if (!peer ||
+      (from && !may_read_imports(**from->who, model::resource::service)))
     return answer;
   auto& peering = *peer->peering;
   auto out = std::make_shared<http::rendered>(*answer);
-  out->headers.push_back({"X-Praetor-Peer-State", peering_state_name(peering.state)});
+  out->headers.push_back(
+      {"X-Praetor-Peer-State", peering_state_name(peering.state)});
   if (peering.state != model::peering_state::active && peering.last_contact > 0)
-    out->headers.push_back({"X-Praetor-Peer-Last-Contact", format_rfc3339(peering.last_contact)});
+    out->headers.push_back(
+        {"X-Praetor-Peer-Last-Contact", format_rfc3339(peering.last_contact)});
   return out;
 }
 

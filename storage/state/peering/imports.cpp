@@ -40,14 +40,13 @@ status charge_quota(peer_data& peer,
   if (after.services.size() <= model::imported_instances_max &&
       peer.catalog_bytes <= model::imported_bytes_max)
     return {};
-  return fail(errc::too_large,
-              "failed to import services: peer " + peer.peering->name + ": " +
-                  std::to_string(after.services.size()) + " instances with " +
-                  std::to_string(peer.catalog_bytes) +
-                  " bytes exceed the limit of " +
-                  std::to_string(model::imported_instances_max) +
-                  " instances or " + std::to_string(model::imported_bytes_max) +
-                  " bytes");
+  return fail(
+      errc::too_large,
+      "failed to import services: peer " + peer.peering->name + ": " +
+          std::to_string(after.services.size()) + " instances with " +
+          std::to_string(peer.catalog_bytes) + " bytes exceed the limit of " +
+          std::to_string(model::imported_instances_max) + " instances or " +
+          std::to_string(model::imported_bytes_max) + " bytes");
 }
 
 class import_applier {

@@ -24,8 +24,10 @@ public:
       return fail(errc::too_large, "a datacenter may have at most " +
                                        std::to_string(model::peerings_max) +
                                        " peerings");
-    const bool keeps_imports = same_id && record.state != model::peering_state::terminated;
-    auto peer = std::make_shared<peer_data>(keeps_imports ? *same_id : peer_data());
+    const bool keeps_imports =
+        same_id && record.state != model::peering_state::terminated;
+    auto peer =
+        std::make_shared<peer_data>(keeps_imports ? *same_id : peer_data());
     record.created = same_id ? same_id->peering->created : at_;
     record.modified = table_.changed = at_;
     peer->peering = std::make_shared<const model::peering>(record);

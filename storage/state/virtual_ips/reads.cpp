@@ -36,7 +36,8 @@ void tag_with_virtual_ips(catalog_table::service_ptr& instance,
   auto peer = peer_of(*instance);
   if (is_connect(*instance)) {
     const auto& target = connect_target(*instance);
-    if (auto record = mesh.virtual_ips.find(peer.empty() ? target : model::imported_name(peer, target)))
+    if (auto record = mesh.virtual_ips.find(
+            peer.empty() ? target : model::imported_name(peer, target)))
       tagged[model::virtual_ip_tag] = {record->automatic, instance->port};
   } else if (peer.empty() && instance->kind == "terminating-gateway") {
     auto entry =

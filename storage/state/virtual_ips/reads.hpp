@@ -13,7 +13,8 @@ model::intention_upstream_list intention_upstreams(const mesh_table& mesh,
                                                    bool allows_by_default);
 
 struct state;
-/// The imported services that have virtual IPs. Their intentions are the peer's.
+/// The imported services that have virtual IPs. Their intentions are the
+/// peer's.
 model::intention_upstream_list imported_upstreams(const state& from);
 
 /// Adds the `consul-virtual` tagged addresses to the instances in a result.
