@@ -57,15 +57,15 @@ constexpr auto internal_table = std::to_array<route>({
      "gateway"},
     {"/v1/internal/ui/node/",
      internal_ui_node,
-     {{"GET", "Read a node for the web UI", "object?", "+read"}},
+     {{"GET", "Read a node for the web UI", "object?", "+read,peer"}},
      "node"},
     {"/v1/internal/ui/nodes",
      internal_ui_nodes,
-     {{"GET", "List nodes for the web UI", "array", "+read,filter"}}},
+     {{"GET", "List nodes for the web UI", "array", "+read,filter,peer"}}},
     {"/v1/internal/ui/services",
      internal_ui_services,
      {{"GET", "List services for the web UI", "array",
-       "+read,filter,instance-health"}}},
+       "+read,filter,instance-health,peer"}}},
 });
 
 } // namespace

@@ -5,6 +5,7 @@
 #include "storage/consul/msgpack.hpp"
 #include "storage/consul/state.hpp"
 #include "storage/state/mesh_table.hpp"
+#include "storage/state/peering/table.hpp"
 
 namespace praetor::storage {
 
@@ -41,6 +42,8 @@ public:
     add_all(consul_kind::prepared_query, from_.queries.all());
     add_autopilot();
     add_mesh();
+    if (auto peers = all_peers(from_); !peers.empty())
+      out_.left_out["peerings"] = peers.size();
     add_indexes();
     PRAETOR_ASSERT(!out_.bytes.empty());
     return std::move(out_);

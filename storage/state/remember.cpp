@@ -2,6 +2,7 @@
 
 #include "storage/state/key_reads.hpp"
 #include "storage/state/mesh_table.hpp"
+#include "storage/state/peering/table.hpp"
 
 #include <algorithm>
 
@@ -71,6 +72,7 @@ memory::memory(state& on, modify_index at, const model::command& command,
   queries_ = on.queries;
   acl_ = on.acl;
   mesh_ = on.mesh;
+  peerings_ = on.peerings;
   autopilot_ = on.autopilot;
 }
 
@@ -90,13 +92,29 @@ void memory::compare(const Tree& before, const Tree& now,
   });
 }
 
+void memory::compare_catalog(const catalog_table::record_trees& before, const catalog_table::record_trees& now) {
+  using model::change_kind;
+  compare(before.nodes, now.nodes, change_kind::node);
+  compare(before.services, now.services, change_kind::service);
+  compare(before.checks, now.checks, change_kind::check);
+  compare(before.sessions, now.sessions, change_kind::session);
+}
+
+void memory::compare_imports(const state& now) {
+  if (!peerings_)
+    return; // the command that creates the first peering imports nothing
+  auto records = [](const peer_data_ptr* peer) {
+    return peer ? (*peer)->catalog.records() : catalog_table::record_trees();
+  };
+  peerings_->peers.each_change(peerings_of(now).peers, [&](auto&, auto* old, auto* next) {
+    compare_catalog(records(old), records(next));
+  });
+}
+
 void memory::compare_tables(const state& now) {
   using model::change_kind;
-  auto catalog = now.catalog.records();
-  compare(catalog_.nodes, catalog.nodes, change_kind::node);
-  compare(catalog_.services, catalog.services, change_kind::service);
-  compare(catalog_.checks, catalog.checks, change_kind::check);
-  compare(catalog_.sessions, catalog.sessions, change_kind::session);
+  compare_catalog(catalog_, now.catalog.records());
+  compare_imports(now);
   compare(queries_.records(), now.queries.records(), change_kind::query);
   auto& acl = now.acl;
   compare(acl_.tokens(), acl.tokens(), change_kind::token);

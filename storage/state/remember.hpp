@@ -34,6 +34,9 @@ public:
 private:
   template <class Tree>
   void compare(const Tree& before, const Tree& now, model::change_kind kind);
+  void compare_catalog(const catalog_table::record_trees& before,
+ const catalog_table::record_trees& now);
+  void compare_imports(const state& now);
   void compare_tables(const state& now);
   void compare_roster(const model::roster& before, const model::roster& now);
   void begin_anew(state& on);
@@ -48,6 +51,7 @@ private:
   query_table queries_;
   acl_table acl_;
   std::shared_ptr<const mesh_table> mesh_;
+  std::shared_ptr<const peering_table> peerings_;
   model::autopilot_ptr autopilot_;
   journal_bounds bounds_;
   std::optional<model::roster> roster_; // if the command may change it
