@@ -61,7 +61,7 @@ status catalog_table::restore(model::node record) {
   auto folded = fold(record.name);
   if (nodes_.find(folded))
     return twice("node", record.name);
-  if (!record.id.empty() && !node_ids_.put(record.id, folded))
+  if (has_unique_id(record) && !node_ids_.put(record.id, folded))
     return twice("node id", record.id);
   nodes_.put(folded, std::make_shared<const model::node>(std::move(record)));
   return {};

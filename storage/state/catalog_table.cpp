@@ -1,5 +1,7 @@
 #include "storage/state/catalog_table.hpp"
 
+#include "protocol/model/peering/peering.hpp"
+
 namespace praetor::storage {
 
 using model::fold;
@@ -29,6 +31,10 @@ const std::string& connect_target(const model::service& service) {
 
 bool is_connect(const model::service& service) {
   return service.kind == "connect-proxy" || service.connect_native;
+}
+
+bool has_unique_id(const model::node& node) {
+  return !node.id.empty() && peer_of(node).empty();
 }
 
 namespace {
@@ -114,7 +120,7 @@ struct catalog_table::transition {
 
 status catalog_table::transition::claim_node_id(const model::node& given,
                                                 const std::string& folded) {
-  if (given.id.empty())
+  if (!has_unique_id(given))
     return {};
   auto* owner = table.node_ids_.find(fold(given.id));
   if (owner && *owner != folded) {
@@ -155,7 +161,7 @@ status catalog_table::transition::put_node(const model::node& given,
     tell_node(folded); // also wakes those who watch the old id
     table.node_ids_.erase(fold((*old)->id));
   }
-  if (!given.id.empty())
+  if (has_unique_id(given))
     table.node_ids_.put(fold(given.id), folded);
   table.nodes_.put(folded, std::move(record));
   touch_node(folded);

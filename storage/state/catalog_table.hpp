@@ -199,6 +199,10 @@ private:
 bool is_connect(const model::service& service);
 const std::string& connect_target(const model::service& service);
 
+/// Whether the catalog finds the node by its ID. Imported nodes may share an
+/// ID, because the instances of a renamed node arrive in several batches.
+bool has_unique_id(const model::node& node);
+
 /// Whether the records are equal, apart from the indexes that the table
 /// assigns.
 template <class Record>

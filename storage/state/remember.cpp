@@ -92,7 +92,8 @@ void memory::compare(const Tree& before, const Tree& now,
   });
 }
 
-void memory::compare_catalog(const catalog_table::record_trees& before, const catalog_table::record_trees& now) {
+void memory::compare_catalog(const catalog_table::record_trees& before,
+                             const catalog_table::record_trees& now) {
   using model::change_kind;
   compare(before.nodes, now.nodes, change_kind::node);
   compare(before.services, now.services, change_kind::service);
@@ -106,9 +107,10 @@ void memory::compare_imports(const state& now) {
   auto records = [](const peer_data_ptr* peer) {
     return peer ? (*peer)->catalog.records() : catalog_table::record_trees();
   };
-  peerings_->peers.each_change(peerings_of(now).peers, [&](auto&, auto* old, auto* next) {
-    compare_catalog(records(old), records(next));
-  });
+  peerings_->peers.each_change(peerings_of(now).peers,
+                               [&](auto&, auto* old, auto* next) {
+                                 compare_catalog(records(old), records(next));
+                               });
 }
 
 void memory::compare_tables(const state& now) {

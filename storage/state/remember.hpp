@@ -35,7 +35,7 @@ private:
   template <class Tree>
   void compare(const Tree& before, const Tree& now, model::change_kind kind);
   void compare_catalog(const catalog_table::record_trees& before,
- const catalog_table::record_trees& now);
+                       const catalog_table::record_trees& now);
   void compare_imports(const state& now);
   void compare_tables(const state& now);
   void compare_roster(const model::roster& before, const model::roster& now);

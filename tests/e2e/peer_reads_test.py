@@ -73,7 +73,7 @@ def check_updates(east, west, client):
         equal(ports(delta.result()["Changed"]), [81])
         equal(delta.result()["Removed"], [])
         equal([change["Name"] for change in changes.result()], ["second/web"])
-    contains(west.cli("changes", "-peer=east").stdout, "second/web")
+    contains(west.cli("changes", "-peer=east").out, "second/web")
     until("the agent's cache follows",
           lambda: ports(west.get(HEALTH + "&cached", via=client)) == [80, 81])
 

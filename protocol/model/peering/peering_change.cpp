@@ -68,8 +68,6 @@ status check_imported_instance(const imported_instance& instance) {
   };
   check_name("ServiceID", service.id);
   check_name("ServiceName", service.name);
-  if (!host.id.empty())
-    check_name("Node.ID", host.id);
   if (service.kind == "connect-proxy")
     check_name("DestinationServiceName", service.proxy->destination_name);
   if (health)
@@ -94,7 +92,6 @@ imported_instance as_imported(imported_instance instance,
                               const std::string& peer) {
   PRAETOR_ASSERT(!peer.empty());
   auto& [host, service, health] = instance;
-  host.id = fold(host.id);
   set_peer_name(host.later_json, peer);
   set_peer_name(service.later_json, peer);
   service.node = host.name;

@@ -24,7 +24,7 @@ state peer_view(const state& from, const model::read_query& query) {
   view.ahead = from.ahead;
   // This is the lowest index of any result. It rises when the catalog is
   // discarded, and when the state that responses report changes.
-  view.restored = std::max(from.restored, peer ? peer->peering->modified
+  view.restored = std::max(from.restored, peer ? peer->state_changed
                                                : peerings_of(from).changed);
   PRAETOR_ASSERT(view.restored <= newest_index(view));
   if (peer)

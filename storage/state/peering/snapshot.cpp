@@ -45,8 +45,8 @@ std::string encode_peer_record(const peer_data& peer) {
   return encode_peering_record(
       peering_part::peer, peer.peering->name, *peer.peering,
       peer.bundle ? std::optional(*peer.bundle) : std::nullopt,
-      *peer.service_names, indexes.nodes, indexes.services, indexes.checks,
-      indexes.last_extinction);
+      *peer.service_names, peer.state_changed, indexes.nodes, indexes.services,
+      indexes.checks, indexes.last_extinction);
 }
 
 bool each_record_of_peer(const peer_data& peer, std::string_view from,
@@ -98,14 +98,14 @@ status restore_peer(peer_data& peer, const std::string& name,
   std::vector<std::string> services;
   catalog_table::table_indexes indexes;
   if (peer.peering ||
-      !decode_peering_fields(reader, record, bundle, services, indexes.nodes,
-                             indexes.services, indexes.checks,
-                             indexes.last_extinction) ||
+      !decode_peering_fields(
+          reader, record, bundle, services, peer.state_changed, indexes.nodes,
+          indexes.services, indexes.checks, indexes.last_extinction) ||
       record.name != name || !model::check_peer_name(name) ||
       find_peer_by_id(into, record.id) || record.created > record.modified ||
       record.modified > into.peerings->changed ||
-      std::max({indexes.nodes, indexes.services, indexes.checks,
-                indexes.last_extinction}) > newest_index(into))
+      std::max({peer.state_changed, indexes.nodes, indexes.services,
+                indexes.checks, indexes.last_extinction}) > newest_index(into))
     return corrupt_peering("a peering");
   peer.peering = std::make_shared<const model::peering>(std::move(record));
   if (bundle)

@@ -28,6 +28,8 @@ public:
         same_id && record.state != model::peering_state::terminated;
     auto peer =
         std::make_shared<peer_data>(keeps_imports ? *same_id : peer_data());
+    if (!keeps_imports || record.state != same_id->peering->state)
+      peer->state_changed = at_;
     record.created = same_id ? same_id->peering->created : at_;
     record.modified = table_.changed = at_;
     peer->peering = std::make_shared<const model::peering>(record);
@@ -45,7 +47,7 @@ public:
 
   result<bool> operator()(model::peering_import& batch) {
     auto old = find_peer_by_id(on_, batch.peering_id);
-    if (!old)
+    if (!old || old->peering->state == model::peering_state::terminated)
       return fail(errc::not_found, "failed to import services: peering " +
                                        batch.peering_id + ": it was deleted");
     auto peer = std::make_shared<peer_data>(*old);

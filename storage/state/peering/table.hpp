@@ -16,6 +16,9 @@ struct peer_data {
       std::make_shared<const std::vector<std::string>>();
   catalog_table catalog;
   std::uint64_t catalog_bytes = 0; // for the quota
+  /// When `peering->state` last changed. Other updates of the record wake no
+  /// queries of the catalog.
+  modify_index state_changed = 0;
 };
 using peer_data_ptr = std::shared_ptr<const peer_data>;
 

@@ -149,6 +149,28 @@ TEST_CASE_FIXTURE(importer,
   CHECK(run(peering_import{"east"}).failure.code == errc::not_found);
 }
 
+TEST_CASE_FIXTURE(importer, "only a new state wakes readers of imports") {
+  const model::read_query query{.kind = query_kind::catalog_nodes,
+                                .options = {{"peer", "east"}}};
+  auto index = index_of(state, query);
+  run(peering_put{*find_peer(state, "east")->peering});
+  CHECK(index_of(state, query) == index);
+  auto record = *find_peer(state, "east")->peering;
+  record.state = model::peering_state::terminated;
+  run(peering_put{record});
+  CHECK(index_of(state, query) > index);
+  CHECK(run(peering_import{"east"}).failure.code == errc::not_found);
+}
+
+TEST_CASE_FIXTURE(importer, "imported nodes may share an ID") {
+  for (const auto* name : {"old", "new"}) {
+    auto entry = instance(name, "web");
+    entry.node.id = "ab";
+    run(peering_import{"east", {entry}});
+  }
+  CHECK(catalog_of(through_snapshot(state), "east").nodes().size() == 2);
+}
+
 TEST_CASE_FIXTURE(importer, "a repeated import changes nothing") {
   peering_import batch{"east", {proxy("host", "web")}};
   batch.bundle = {"east.consul", {"root"}};
