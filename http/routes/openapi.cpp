@@ -54,6 +54,7 @@ constexpr parameter parameters[] = {
     {"format", "string",
      "The response format: text for agent health, prometheus for metrics, "
      "consul for snapshots"},
+    {"gateway", "flag", "Return the data for a mesh gateway"},
     {"global", "flag", "Include all known datacenters"},
     {"hash", "string", "Block until the content hash differs from this value"},
     {"history", "flag",
@@ -93,6 +94,7 @@ constexpr parameter parameters[] = {
     {"passing", "boolean",
      "Return only instances whose checks are all passing"},
     {"peer", "string", "Read the services that were imported from this peer"},
+    {"peers", "flag", "Include sources in peers in a blocking query"},
     {"pem", "boolean", "Return PEM instead of JSON"},
     {"pretty", "flag", "Indent the JSON response"},
     {"prefix", "string", "Return only changes to keys with this prefix"},

@@ -227,7 +227,7 @@ constexpr route route_table[] = {
     {"/v1/connect/intentions/match",
      intention_match,
      {{"GET", "List the intentions that match a source or a destination",
-       "object", "by,name,seen-default,dc"}}},
+       "object", "by,name,peers,seen-default,dc"}}},
     {"/v1/connect/proxies",
      connect_proxies,
      {{"GET", "List the proxies of all agents", "array", "dc"}}},
