@@ -26,7 +26,6 @@ public:
   timer_id after(span delay, caf::strong_actor_ptr to,
                  caf::message what) override;
   void cancel(timer_id timer) override { wheel_.cancel(timer); }
-  std::size_t pending() const { return wheel_.size(); }
 
   /// Goes on to when some timer may be due, and fires it; false, and at the
   /// end of the span, when there is none before.

@@ -37,9 +37,9 @@ TEST_CASE_FIXTURE(rpc_server_fixture, "a reply that is too long for a frame "
       2, "web1", "GET", "/v1/kv/k/?recurse", {{takes_parts_header, "1"}}, {}};
   auto first = *world.ask<remote_reply>(there, at::call::value, asked)->value;
   CHECK(first.body.size() == body_part_bytes);
-  auto timers = world.time.pending();
+  auto timers = world.time.timers();
   world.tell(there, at::expire::value);
-  CHECK(world.time.pending() == timers);
+  CHECK(world.time.timers() == timers);
   std::optional<remote_reply> got;
   auto client = world.stand_in<state_listener_actor>(
       [](auto*) { return caf::message_handler{}; });
