@@ -115,7 +115,7 @@ std::optional<entry_record> entry_record_of(const value& from) {
 
 std::optional<model::intention>
 intention_of(const value& entry, const value& source, std::size_t position) {
-  if (!source.text("Peer").empty() || !source.text("SamenessGroup").empty())
+  if (!source.text("SamenessGroup").empty())
     return std::nullopt;
   model::intention made;
   if (auto* all = source.find("Permissions"))
@@ -123,11 +123,15 @@ intention_of(const value& entry, const value& source, std::size_t position) {
   if (auto* token = entry.find("JWT"))
     made.token_json = consul_lean_json(*token);
   made.source = {source.text("Namespace"), source.text("Name")};
+  auto peer = source.text("Peer");
+  if (!peer.empty())
+    made.source.name_space = model::peer_namespace(peer);
   made.destination = {entry.text("Namespace"), entry.text("Name")};
   made.id = source.text("LegacyID");
   if (made.id.empty())
-    made.id = uuid_from("intention\n" + made.source.name + "\n" +
-                        made.destination.name);
+    made.id =
+        uuid_from("intention\n" + made.source.name + "\n" +
+                  made.destination.name + (peer.empty() ? "" : "\n" + peer));
   made.description = source.text("Description");
   made.source_type = source.text("Type");
   made.action = source.text("Action");

@@ -25,8 +25,7 @@ std::string consul_entry_operation(const msgpack_value& from);
 /// "service-defaults"; empty when the bytes cannot be read.
 std::string consul_entry_kind(const msgpack_value& from);
 /// The intentions in an entry of kind "service-intentions", in which releases
-/// from 1.9 on keep them. Nothing stands for one that asks for more than two
-/// names: for paths, or for a service of another cluster.
+/// from 1.9 on keep them. Nothing stands for one with a sameness group.
 std::vector<std::optional<model::intention>>
 consul_service_intentions(const msgpack_value& from);
 /// The service that such an entry is about.

@@ -180,9 +180,10 @@ TEST_CASE("intentions of later releases are replaced by those that come over") {
      text(kind + entry({source("api", "deny"),
                         source("web", "allow", {{"Peer", text("east")}})})));
   auto found = on.end();
-  CHECK(found.left_out.at(intricate_intentions) == 1);
+  CHECK(found.left_out.empty());
   auto all = mesh_of(found.made).intentions();
-  REQUIRE(all.size() == 1);
+  REQUIRE(all.size() == 2);
+  CHECK(model::peer_of(all[1]->source) == "east");
   CHECK(all[0]->source.name == "api");
   CHECK(all[0]->action == "deny");
 }

@@ -541,7 +541,7 @@ TEST_CASE("intentions that a later release keeps as entries come over") {
                            source("*", {{"Action", text("deny")},
                                         {"LegacyID", text("an-id")}}),
                            source("far", {{"Action", text("allow")},
-                                          {"Peer", text("east")}}),
+                                          {"SamenessGroup", text("east")}}),
                            source("api", {{"Permissions",
                                            list({map({{"Action", text("deny")},
                                                       {"HTTP", nil}})})}})})},
