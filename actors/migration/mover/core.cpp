@@ -14,7 +14,7 @@ result<std::vector<std::string>> mover_core::run_round(const mover_io& io) {
       continue;
     if (!advanced)
       return advanced.failure();
-    auto warnings = round.record().warnings;
+    std::vector<std::string> warnings;
     if (!direct_writes_.empty())
       warnings.push_back(direct_writes_);
     if (!replica_.unsupported().empty())

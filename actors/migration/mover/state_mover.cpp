@@ -138,9 +138,11 @@ state_mover_actor::behavior_type state_mover(state_mover_ptr self,
   return {
       [=](at::publish, const state_update& update) {
         const auto& record = update.state->migration;
-        if (record &&
-            std::exchange(self->state.phase, record->phase) != record->phase)
-          start_mover_round(self);
+        if (!record || record->phase == self->state.phase)
+          return;
+        self->state.phase = record->phase;
+        self->state.context.progress->warnings.clear();
+        start_mover_round(self);
       },
       [=](at::sync) {
         auto promise = self->make_response_promise<error>();

@@ -136,12 +136,15 @@ rendered_ptr render_migration(const migration_report& report, bool pretty) {
   json.field("Home", record.is_consul_home() ? "consul" : "praetor");
   json.field("Failure", record.failure);
   write_seconds("PauseSeconds", record.pause);
+  auto warnings = report.record.warnings;
+  warnings.insert(warnings.end(), progress.warnings.begin(),
+                  progress.warnings.end());
   for (auto [name, list] : {std::pair{"Addresses", &record.consul.addresses},
                             {"ConsulHosts", &progress.consul_hosts},
                             {"ConsulServers", &progress.consul_servers},
                             {"PraetorHosts", &progress.praetor_hosts},
                             {"PraetorServers", &progress.praetor_servers},
-                            {"Warnings", &progress.warnings}}) {
+                            {"Warnings", &warnings}}) {
     json.key_text(name);
     json.begin_array();
     for (const auto& item : *list)

@@ -33,7 +33,7 @@ struct migration_progress {
   // Written by the replica of ACLs and configuration, and by the cut-over.
   sync_progress replica;
   /// Sentences for the operator, such as direct writes to Consul after the
-  /// cut-over, or the data that a rollback could not take back.
+  /// cut-over.
   std::vector<std::string> warnings;
 };
 
