@@ -1,0 +1,330 @@
+#!/usr/bin/env python3
+"""The replica, the cut-over and the rollback, against a real Consul."""
+
+import contextlib
+import http.server
+import socket
+import subprocess
+import threading
+
+from migrating import AS_ADMIN, CONSUL_TOKEN, PRAETOR_TOKEN, SLOW, Migration
+from node import HTTP_PORT, check, contains, equal, main, test, until
+
+APP_RULES = 'node_prefix "" { policy = "read" }'
+WITH_MESH = {"connect": {"enabled": True}}
+HTTP_DEFAULTS = {"Kind": "service-defaults", "Name": "api", "Protocol": "http"}
+
+
+def call(agent, method, path, body=None):
+    return agent.http(method, path, body, headers=AS_ADMIN, seconds=SLOW)
+
+
+def read(agent, path):
+    response = call(agent, "GET", path)
+    return response.json() if response.status == 200 else None
+
+
+def write(agent, path, body=None, method="PUT"):
+    response = call(agent, method, path, body).ok()
+    return response.body and response.json()
+
+
+def value_of(agent, key):
+    return call(agent, "GET", f"/v1/kv/{key}?raw").text
+
+
+def sees_nodes(agent, secret):
+    response = agent.http("GET", "/v1/catalog/nodes",
+                          headers={"X-Consul-Token": secret})
+    return response.status == 200 and bool(response.json())
+
+
+def warnings_of(migration):
+    return " ".join(migration.status()["Warnings"] or [])
+
+
+def refusal(migration, *arguments):
+    output = migration.migrate(*arguments)
+    equal(output.code, 1, f"exit code of {arguments} ({output.out})")
+    return output.err
+
+
+def await_replica(migration, path, *fields):
+    def selected(agent):
+        found = read(agent, path)
+        record = found[0] if isinstance(found, list) else found
+        return record and [record.get(field) for field in fields]
+
+    until(f"both sides have the same {path}",
+          lambda: selected(migration.leader()) == selected(migration.consul))
+
+
+def create_auth_methods(consul):
+    """Consul 1.8.7 has only one of them in its snapshots."""
+    private_key = subprocess.check_output(
+        ["openssl", "ecparam", "-genkey", "-name", "prime256v1", "-noout"])
+    public_key = subprocess.check_output(["openssl", "pkey", "-pubout"],
+                                         input=private_key).decode()
+    for name in ("first", "second"):
+        write(consul, "/v1/acl/auth-method",
+              {"Name": name, "Type": "jwt", "MaxTokenTTL": "5m",
+               "Config": {"JWTValidationPubKeys": [public_key]}})
+        write(consul, "/v1/acl/binding-rule",
+              {"AuthMethod": name, "BindType": "service", "BindName": name})
+
+
+def check_acl_replica(migration):
+    consul, server = migration.consul, migration.leader()
+    write(consul, "/v1/acl/role",
+          {"Name": "readers", "Policies": [{"Name": "app"}]})
+    token = write(consul, "/v1/acl/token",
+                  {"Roles": [{"Name": "readers"}], "ExpirationTTL": "1h"})
+    path = f"/v1/acl/token/{token['AccessorID']}"
+    await_replica(migration, path, "SecretID", "Hash", "ModifyIndex")
+    check(read(server, path)["ExpirationTime"], "the token does not expire")
+    check(sees_nodes(server, token["SecretID"]), "the role grants nothing")
+    write(consul, path, method="DELETE")
+    until("the token is revoked",
+          lambda: not sees_nodes(server, token["SecretID"]))
+    create_auth_methods(consul)
+    await_replica(migration, "/v1/acl/auth-method/second", "MaxTokenTTL")
+
+
+def check_configuration_replica(migration):
+    consul = migration.consul
+    write(consul, "/v1/config", HTTP_DEFAULTS)
+    await_replica(migration, "/v1/config/service-defaults/api", "ModifyIndex")
+    query = write(consul, "/v1/query",
+                  {"Name": "near", "Service": {"Service": "api"}}, "POST")
+    await_replica(migration, f"/v1/query/{query['ID']}", "Name", "RaftIndex")
+    intention = write(consul, "/v1/connect/intentions",
+                      {"SourceName": "web", "DestinationName": "db",
+                       "Action": "allow"}, "POST")
+    await_replica(migration, f"/v1/connect/intentions/{intention['ID']}",
+                  "Action", "ModifyIndex")
+
+
+@contextlib.contextmanager
+def mesh_proxy(agent, *flags):
+    with subprocess.Popen(
+            [agent.binary, "connect", "proxy", f"-token={CONSUL_TOKEN}",
+             f"-http-addr={agent.address}:{HTTP_PORT}", *flags],
+            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        try:
+            yield
+        finally:
+            process.kill()
+
+
+def check_mesh_traffic(source, target, port):
+    """Calls the target's HTTP API as "db", through a proxy on each side."""
+    def responds():
+        with contextlib.suppress(OSError), socket.create_connection(
+                ("127.0.0.1", port), timeout=5) as client:
+            client.sendall(b"GET /v1/status/leader HTTP/1.0\r\n\r\n")
+            return b" 200 " in client.recv(100)
+
+    write(target, "/v1/agent/service/register",
+          {"Name": "db-proxy", "Kind": "connect-proxy", "Port": port,
+           "Proxy": {"DestinationServiceName": "db"}})
+    with mesh_proxy(source, "-service=web", f"-upstream=db:{port}"), \
+            mesh_proxy(target, "-service=db",
+                       f"-listen={target.address}:{port}",
+                       f"-service-addr={target.address}:{HTTP_PORT}"):
+        until("mesh traffic reaches the other side", responds, SLOW, 0.1)
+    write(target, "/v1/agent/service/deregister/db-proxy")
+
+
+def check_cutover(migration, session):
+    consul, server = migration.consul, migration.leader()
+    for key in ("changed", "deleted", "gone"):
+        write(consul, f"/v1/kv/app/{key}?flags=7", "old")
+    write(consul, "/v1/kv/app/gone", method="DELETE")
+    on_server = write(consul, "/v1/session/create")["ID"]
+    contains(refusal(migration, "cutover"), consul.name)
+    write(consul, f"/v1/session/destroy/{on_server}")
+    before = call(consul, "GET", "/v1/kv/app?recurse")
+    migration.migrate("cutover").ok()
+    for _ in range(2):
+        after = call(server, "GET", "/v1/kv/app?recurse")
+        equal((after.json(), after.index), (before.json(), before.index))
+        equal(len(read(server, "/v1/acl/binding-rules")), 2)
+        server.restart()
+    equal(read(server, f"/v1/session/info/{session}")[0]["NodeChecks"],
+          ["serfHealth"])
+    rival = write(server, "/v1/session/create")["ID"]
+    equal(write(server, f"/v1/kv/app/lock?acquire={rival}"), False)
+    index = before.json()[0]["ModifyIndex"]
+    equal(write(server, f"/v1/kv/app/changed?cas={index}", "new"), True)
+    check(call(server, "GET", "/v1/kv/app/changed").index > before.index,
+          "the index went back")
+    equal(value_of(consul, "app/changed"), "old")
+
+
+def check_rollback(migration, session):
+    consul, server = migration.consul, migration.leader()
+    write(server, "/v1/kv/app/deleted", method="DELETE")
+    write(server, "/v1/kv/lease?ttl=1h", "held")
+    secret = write(server, "/v1/acl/token",
+                   {"Policies": [{"Name": "app"}]})["SecretID"]
+    # Consul rejects the gateway until it has the protocol of the service.
+    for entry in ({**HTTP_DEFAULTS, "Name": "new"},
+                  {"Kind": "service-splitter", "Name": "new",
+                   "Splits": [{"Weight": 100}]},
+                  {"Kind": "ingress-gateway", "Name": "edge", "Listeners": [
+                      {"Port": 80, "Protocol": "http",
+                       "Services": [{"Name": "new"}]}]},
+                  {"Kind": "service-intentions", "Name": "new",
+                   "Sources": [{"Name": "web", "Action": "allow"}]},
+                  {"Kind": "mesh"}):
+        write(server, "/v1/config", entry)
+    write(server, "/v1/config/service-defaults/api", method="DELETE")
+    # Consul releases this lock by itself, which is no direct write.
+    write(consul, f"/v1/session/destroy/{session}")
+    contains(refusal(migration, "rollback"), "store config entry mesh/mesh")
+    write(consul, "/v1/kv/stray", "direct")
+    until("the status names only the direct write",
+          lambda: warnings_of(migration).endswith('to key "stray"'), SLOW)
+    contains(refusal(migration, "rollback"), 'key "stray"')
+
+    before = call(server, "GET", "/v1/kv/app?recurse")
+    contains(migration.migrate("rollback", "-force").ok().out, "TTL")
+    after = call(consul, "GET", "/v1/kv/app?recurse")
+    equal((after.json(), after.index), (before.json(), before.index))
+    equal([value_of(consul, "lease"), value_of(consul, "stray")], ["held", ""])
+    check(sees_nodes(consul, secret), "the new token did not go back")
+    equal(len(read(consul, "/v1/acl/auth-methods")), 2)
+    equal(len(read(consul, "/v1/connect/intentions")), 2)
+    check(read(consul, "/v1/config/ingress-gateway/edge"), "no gateway")
+    equal(read(consul, "/v1/config/service-defaults/api"), None)
+    check(read(consul, "/v1/agent/connect/ca/leaf/new"), "Consul cannot sign")
+    equal(write(server, f"/v1/kv/app/lock?release={session}"), True)
+    check(call(consul, "GET", "/v1/kv/app/lock").index > before.index,
+          "the index went back")
+
+
+@test("ACLs, configuration, keys and locks move to praetor, back, and again")
+def round_trip(binary, home):
+    migration = Migration(binary, home, config=WITH_MESH)
+    consul, server = migration.consul, migration.leader()
+    as_operator = {"X-Consul-Token": PRAETOR_TOKEN}
+    until("ACLs are ready", lambda: sees_nodes(server, PRAETOR_TOKEN))
+    server.put("/v1/acl/policy", {"Name": "app", "Rules": APP_RULES},
+               headers=as_operator)
+    secrets = [server.put("/v1/acl/token", {"Policies": [{"Name": "app"}]},
+                          headers=as_operator).json()["SecretID"],
+               migration.create_token("app", APP_RULES)]
+    migration.start()
+    check(all(sees_nodes(server, secret) for secret in secrets),
+          "a token lost its policy")
+    check_acl_replica(migration)
+    check_configuration_replica(migration)
+    check_mesh_traffic(server, consul, 21001)
+    check_mesh_traffic(consul, server, 21002)
+    session = write(server, "/v1/session/create", {"TTL": "1h"})["ID"]
+    equal(write(server, f"/v1/kv/app/lock?acquire={session}"), True)
+    check_cutover(migration, session)
+    check_rollback(migration, session)
+
+    write(server, f"/v1/session/destroy/{session}")
+    write(server, "/v1/kv/lease", method="DELETE")
+    migration.migrate("cutover").ok()
+    equal(read(server, "/v1/kv/?recurse"), read(consul, "/v1/kv/?recurse"))
+    check(not read(server, f"/v1/session/info/{session}"), "a session returned")
+    check(all(sees_nodes(server, secret) for secret in secrets),
+          "a token was lost")
+
+
+class Relay(http.server.ThreadingHTTPServer):
+    """Stands before Consul. `on_snapshot` gets the method of each snapshot
+    request, and can delay it, or fail it by returning True."""
+
+    request_queue_size = 100
+
+    def __init__(self, consul):
+        super().__init__(("127.0.0.1", 0), RelayedRequest)
+        self.consul = consul
+        self.on_snapshot = lambda method: False
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
+class RelayedRequest(http.server.BaseHTTPRequestHandler):
+    def relay(self):
+        body = self.rfile.read(int(self.headers["Content-Length"] or 0))
+        with contextlib.suppress(OSError):  # either side may have been killed
+            if (self.path == "/v1/snapshot"
+                    and self.server.on_snapshot(self.command)):
+                self.send_error(500)
+                return
+            response = self.server.consul.http(self.command, self.path, body,
+                                               seconds=None)
+            self.send_response(response.status)
+            for name, value in response.headers.items():
+                if name.startswith("X-Consul"):
+                    self.send_header(name, value)
+            self.send_header("Content-Length", len(response.body))
+            self.end_headers()
+            self.wfile.write(response.body)
+
+    do_GET = do_PUT = relay  # noqa: N815 (names required by the base class)
+
+    def log_message(self, *_):
+        pass
+
+
+def depose_leader_during(migration, relay, command, is_held):
+    """Runs the command, holds a snapshot request and transfers the leadership.
+    Returns the event that lets the request continue to Consul."""
+    arrived, released = threading.Event(), threading.Event()
+
+    def hold(method):
+        if not arrived.is_set() and is_held(method):
+            arrived.set()
+            released.wait()
+
+    relay.on_snapshot = hold
+    write(migration.leader(), f"/v1/operator/migration/{command}")
+    check(arrived.wait(SLOW), "the snapshot request did not arrive")
+    until("the leadership moves",
+          lambda: call(migration.leader(), "POST",
+                       "/v1/operator/raft/transfer-leader").status == 200, SLOW)
+    until("praetor is the home",
+          lambda: migration.status()["Phase"] == "cut-over", SLOW)
+    return released
+
+
+@test("interruptions end the pause, and a late restore erases no write")
+def interruptions(binary, home):
+    migration = Migration(binary, home, praetor_servers=3, acls=False)
+    consul, server = migration.consul, migration.leader()
+    relay = Relay(consul)
+    address = f"http://127.0.0.1:{relay.server_port}"
+    until("the migration starts",
+          lambda: migration.migrate("start", address).code == 0, SLOW, 0.2)
+
+    def is_sealed(_method):
+        return migration.status()["Phase"] == "sealed"
+
+    relay.on_snapshot = is_sealed
+    contains(refusal(migration, "cutover"), "failed to read a snapshot")
+    write(server, "/v1/kv/key", "in Consul")
+    equal(value_of(consul, "key"), "in Consul")
+    depose_leader_during(migration, relay, "cutover", is_sealed).set()
+    equal(value_of(server, "key"), "in Consul")
+
+    write(server, "/v1/kv/key", "in the late archive")
+    restore = depose_leader_during(migration, relay, "rollback",
+                                   lambda method: method == "PUT")
+    write(server, "/v1/kv/key", "acknowledged")
+    contains(refusal(migration, "rollback"), "may still reach Consul")
+    restore.set()
+    until("the late restore takes effect",
+          lambda: value_of(consul, "key") == "in the late archive")
+    equal(value_of(server, "key"), "acknowledged")
+    migration.migrate("rollback").ok()
+    equal(value_of(consul, "key"), "acknowledged")
+    migration.leader().stop()  # the worker thread must not block the shutdown
+
+
+if __name__ == "__main__":
+    main()
