@@ -34,6 +34,7 @@ using gateway_locator_actor = caf::typed_actor<
     caf::reacts_to<at::tick, locator_tick>>;
 
 struct gateway_locator_state : gateway_locator_parts {
+  gateway_locator_state() = default;
   static constexpr const char* name = "gateway_locator";
 
   auto_join discovery;

@@ -32,6 +32,7 @@ using gossip_tunnel_actor = caf::typed_actor<
     caf::reacts_to<at::report, pool_event>>;
 
 struct gossip_tunnel_state : gossip_tunnel_parts {
+  gossip_tunnel_state() = default;
   static constexpr const char* name = "gossip_tunnel";
 
   gossip_prober_actor prober;
