@@ -74,7 +74,7 @@ class Cloud:
         self.server = Node(binary, "-node=server").start()
         self.agents = 0
 
-    def launch(self, entry, wan=False, **environment):
+    def launch(self, entry, wan=False, federation=None, **environment):
         self.agents += 1
         name = f"agent{self.agents}"
         if "provider=k8s" not in entry:
@@ -82,6 +82,8 @@ class Cloud:
         config = {"retry_join": [entry], "retry_interval": "200ms"}
         if wan:
             config = {"retry_join_wan": [entry], "datacenter": "dc2"}
+        if federation:
+            config = {"primary_gateways": [entry], **federation}
         agent = Node(self.binary, f"-node={name}", config=config,
                      data_dir=None if wan else self.home / name)
         agent.environment = {
@@ -311,6 +313,25 @@ users:
             ("token: t", "exec:\n      command: x", '"exec" is not supported')):
         path = cloud.file("broken", kubeconfig.replace(old, new))
         cloud.launch(entry + str(path)).until_log(error)
+
+
+@test("primary_gateways are discovered again at their interval")
+def primary_gateways(binary, home):
+    cloud = Cloud(binary, home)
+    secondary = cloud.launch(
+        "provider=aws tag_key=role tag_value=gateway region=eu-west-1 "
+        f'access_key_id=AKID secret_access_key="{SECRET}"', wan=True,
+        federation=certificates(binary, home)["server"] | {
+            "datacenter": "dc2", "primary_datacenter": "dc1",
+            "primary_gateways_interval": "1s",
+            "connect": {"enable_mesh_gateway_wan_federation": True}})
+    for address in "127.0.0.21", "127.0.0.22":
+        cloud.routes["/"] = guarded(
+            f"<R><instancesSet><item><privateIpAddress>{address}"
+            "</privateIpAddress></item></instancesSet></R>")
+        secondary.until_log(f"gateway={address}:8443")
+    shown = secondary.log() + secondary.http("GET", "/v1/agent/self").ok().text
+    check(SECRET not in shown, "the agent shows a credential")
 
 
 @test("validate rejects other providers, unknown keys and malformed entries")

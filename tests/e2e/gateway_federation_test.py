@@ -131,7 +131,8 @@ def check_bootstrap(primary, secondary):
 
 def check_requests(primary, second, third):
     until("all servers are alive", lambda: [ALIVE] * 5 == [
-        member["Status"] for member in third.api.get("/v1/agent/members?wan=1")])
+        member["Status"]
+        for member in third.api.get("/v1/agent/members?wan=1")])
     for source, target in ((primary, second), (primary, third), (second, third),
                            (third, second)):
         source.await_route(target)

@@ -346,6 +346,21 @@ def _(binary, home):
                       f"{actor} responds to a {kind}")
 
 
+@test("only servers reach the actors of federation through mesh gateways")
+def _(binary, home):
+    tls = certificates(binary, home / "tls")
+    server = Node(binary, config=tls["server"] | {
+        "verify_server_hostname": False,
+        "connect": {"enable_mesh_gateway_wan_federation": True}}).start()
+    messages = {"wanfed": [atom("sync"), string(b"\0"), ("@u64", bytes(8))],
+                "wangossip": [atom("call"), string("dc2/node"), string("")]}
+    for kind in "server", "client":
+        with contextlib.closing(Link(server, tls[kind])) as link:
+            for actor, values in messages.items():
+                equal(link.request(actor, values) is not None, kind == "server",
+                      f"{actor} responds to a {kind}")
+
+
 @test("a message that no actor knows is rejected and not logged")
 def _(binary, home):
     tls = certificates(binary, home / "tls")

@@ -7,7 +7,8 @@
 namespace praetor::gossip::federation_plan_test {
 namespace {
 
-model::service_entry gateway(const std::string& host, const char* status, const char* exposes = "1") {
+model::service_entry gateway(const std::string& host, const char* status,
+                             const char* exposes = "1") {
   model::service service;
   service.address = host;
   service.port = 1;
@@ -21,8 +22,10 @@ model::service_entry gateway(const std::string& host, const char* status, const 
 }
 
 member server(const std::string& datacenter, const char* uses_gateways = "1") {
-  return {.name = "node." + datacenter, .at = {.host = "10.0.0.1", .port = 1},
-          .tags = pack_tags({{"dc", datacenter}, {gateway_federation_tag, uses_gateways}})};
+  return {.name = "node." + datacenter,
+          .at = {.host = "10.0.0.1", .port = 1},
+          .tags = pack_tags(
+              {{"dc", datacenter}, {gateway_federation_tag, uses_gateways}})};
 }
 
 } // namespace
@@ -37,7 +40,8 @@ TEST_CASE("gossip uses gateways only between datacenters that both do") {
 TEST_CASE("healthy local gateways come first, and failing ones last") {
   auto routes = plan_gateway_routes(
       {.datacenter = "dc2", .primary = "dc1", .primary_gateways = {"seed:3"}},
-      {gateway("down", "critical"), gateway("up", "passing"), gateway("private", "passing", "")},
+      {gateway("down", "critical"), gateway("up", "passing"),
+       gateway("private", "passing", "")},
       {{.datacenter = "dc1", .gateways = {gateway("primary", "passing")}},
        {.datacenter = "dc3", .gateways = {gateway("third", "passing")}},
        {.datacenter = "dc4"}});
@@ -48,13 +52,17 @@ TEST_CASE("healthy local gateways come first, and failing ones last") {
 }
 
 TEST_CASE("a federation state outlasts failures and a short absence") {
-  model::federation_state_list states{{.datacenter = "absent"}, {.datacenter = "failed"}, {.datacenter = "left"}};
-  std::map<std::string, member> members{{"node.failed", server("failed")}, {"node.left", server("left")}};
+  model::federation_state_list states{{.datacenter = "absent"},
+                                      {.datacenter = "failed"},
+                                      {.datacenter = "left"}};
+  std::map<std::string, member> members{{"node.failed", server("failed")},
+                                        {"node.left", server("left")}};
   members["node.failed"].status = member_status::failed;
   members["node.left"].status = member_status::left;
   federation_pruner pruner;
   CHECK(pruner.prune(states, members, instant()));
-  CHECK_FALSE(pruner.prune(states, members, instant(federation_absence_max / 2)));
+  CHECK_FALSE(
+      pruner.prune(states, members, instant(federation_absence_max / 2)));
   CHECK(pruner.prune(states, members, instant(federation_absence_max)));
   REQUIRE(states.size() == 1);
   CHECK(states.front().datacenter == "failed");
