@@ -199,7 +199,9 @@ e2e_long = {'bad_days_test': 3, 'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
 e2e_extended = e2e_sanitized + [
   # A browser.
   'picture_test', 'ui_changes_test', 'ui_forms_test', 'ui_incidents_test',
-  'ui_test', 'ui_work_test',
+  'ui_peers_test', 'ui_test', 'ui_work_test',
+  # Several clusters.
+  'peering_api_test',
   # Packages, containers, namespaces or root.
   'auto_join_test', 'btrfs_test', 'bundles_test', 'container_test',
   'docker_test', 'failing_disk_test', 'faults_test', 'package_test',
