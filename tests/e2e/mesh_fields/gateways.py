@@ -100,6 +100,8 @@ KEEPALIVE = f"{CONFIG}.envoy_gateway_remote_tcp_enable_keepalive"
 OTHER_ADDRESS = {"wan": {"Address": "$ADDRESS", "Port": 8599}}
 
 ROWS = [
+    Adds("mesh.Peering.PeerThroughMeshGateways", True, "server.dc1.peering",
+         proxy="across"),
     *tls_rows("ingress-gateway.TLS"),
     *tls_rows(f"{LISTENER}.TLS"),
     Adds(f"{LISTENER}.Port", 9001, "port_value:9001"),

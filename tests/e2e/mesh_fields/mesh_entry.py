@@ -37,8 +37,6 @@ ROWS = [
     Invalid(f"{NORMALIZATION}.PathWithEscapedSlashesAction", "reject"),
     Invalid(f"{NORMALIZATION}.HeadersWithUnderscoresAction", "drop"),
     Adds("mesh.ValidateClusters", True, "validate_clusters:true"),
-    Adds("mesh.Peering.PeerThroughMeshGateways", True, "server.dc1.peering",
-         proxy="mesh-gateway"),
     NotForEnvoy("exported-services.Services",
                 "It grants access to peers, as peering_mesh_test.py checks."),
 ]
