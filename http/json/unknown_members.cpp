@@ -16,8 +16,6 @@ struct unsupported_member {
   bool is_scope = false; // "default" means the same as an empty value
 };
 
-constexpr std::string_view lacks_peering =
-    "praetor does not support cluster peering";
 constexpr std::string_view lacks_mesh_ports =
     "praetor does not support named ports in the service mesh";
 
@@ -28,7 +26,7 @@ constexpr auto unsupported_members = std::to_array<unsupported_member>({
     {"DestinationPartition", no_partitions, true},
     {"SamenessGroup", no_sameness_groups},
     {"SourceSamenessGroup", no_sameness_groups},
-    {"PeerName", lacks_peering},
+    {"PeerName", "records imported from a peer are read-only"},
     {"DestinationPort", lacks_mesh_ports},
     {"LocalServicePorts", lacks_mesh_ports},
     {"CentrallyConfigured",
