@@ -8,6 +8,80 @@
 namespace praetor::actors {
 namespace {
 
+void write_stream_time(http::json_writer& json, const char* name,
+                       wall_ns time) {
+  json.key_text(name);
+  if (time == 0)
+    json.null();
+  else
+    json.string(format_rfc3339(time));
+}
+
+void write_stream_status(http::json_writer& json, const storage::state& state,
+                         const storage::peer_data& peer,
+                         const peering_streams& streams) {
+  const auto& record = *peer.peering;
+  auto found = streams.by_name.find(record.name);
+  auto stream =
+      found == streams.by_name.end() ? peering_stream_status{} : found->second;
+  // A new leader has received nothing from a peer that is down.
+  if (stream.last_receive == 0 && record.state != model::peering_state::active)
+    stream.last_receive = record.last_contact;
+  http::field_writer fields{json};
+  json.begin_object();
+  fields.field("ImportedServices", *peer.service_names, model::blank::shown);
+  fields.field("ExportedServices", listed_exports(state, record.name),
+               model::blank::shown);
+  write_stream_time(json, "LastHeartbeat", stream.last_heartbeat);
+  write_stream_time(json, "LastReceive", stream.last_receive);
+  write_stream_time(json, "LastSend", stream.last_send);
+  fields.field("LastError", stream.last_error, model::blank::left_out);
+  json.end_object();
+}
+
+void write_peering(http::json_writer& json, const storage::state& state,
+                   const storage::peer_data& peer,
+                   const peering_streams& streams) {
+  using model::blank;
+  const auto& record = *peer.peering;
+  http::field_writer fields{json};
+  json.begin_object();
+  json.field("ID", record.id);
+  json.field("Name", record.name);
+  fields.field("Meta", record.meta, blank::left_out);
+  json.field("State", model::peering_state_name(record.state));
+  fields.field("PeerID", record.peer_id, blank::left_out);
+  fields.field("PeerCAPems",
+               peer.bundle ? peer.bundle->roots : record.peer_roots,
+               blank::left_out);
+  fields.field("PeerServerName", record.peer_server_name, blank::left_out);
+  fields.field("PeerServerAddresses", record.server_addresses, blank::left_out);
+  fields.field("ManualServerAddresses", record.manual_addresses,
+               blank::left_out);
+  json.key("StreamStatus");
+  write_stream_status(json, state, peer, streams);
+  json.field("CreateIndex", record.created);
+  json.field("ModifyIndex", record.modified);
+  json.key("Remote");
+  json.begin_object();
+  json.field("Partition", record.remote_datacenter.empty() ? "" : "default");
+  json.field("Datacenter", record.remote_datacenter);
+  json.end_object();
+  json.end_object();
+}
+
+void write_imported_services(http::json_writer& json,
+                             const storage::peer_data& peer) {
+  for (const auto& name : *peer.service_names) {
+    json.begin_object();
+    json.field("Service", name);
+    json.field("SourcePeer", peer.peering->name);
+    json.end_object();
+  }
+}
+
+} // namespace
+
 std::vector<std::string> listed_exports(const storage::state& state,
                                         const std::string& peer) {
   model::read_query query;
