@@ -253,8 +253,7 @@ modify_index mesh_peers_index(const state& from,
     return 0;
   const auto& mesh = mesh_of(from);
   const bool is_gateway = !query.option(model::gateway_option).empty();
-  return std::max({from.peerings->changed, from.peerings->bundles_changed,
-                   mesh.entries_changed(),
+  return std::max({from.peerings->changed, mesh.entries_changed(),
                    is_gateway ? mesh.virtual_ips.changed() : 0});
 }
 
