@@ -206,6 +206,7 @@ e2e_extended = e2e_sanitized + [
   'auto_join_test', 'btrfs_test', 'bundles_test', 'container_test',
   'docker_test', 'failing_disk_test', 'faults_test', 'package_test',
   # Third-party programs, or an earlier release.
+  'live_migration_test', 'migration_mirror_test',
   'migration_cutover_test',
   'migration_forward_test',
   'gateway_federation_test',
