@@ -254,8 +254,8 @@ status may_ask(const authorizer& who, const read_query& query,
     return require(who, resource::operators, access::read);
   case query_kind::federation_states:
   case query_kind::service_dump:
-    // Only operators' queries have options. `permitted` filters the others.
-    return query.options.empty()
+    // Only operators' queries have other options. `permitted` filters the rest.
+    return query.options.size() == (query.option(peer_option).empty() ? 0 : 1)
                ? status()
                : require(who, resource::operators, access::read);
   case query_kind::gateway_services:
