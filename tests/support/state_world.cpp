@@ -445,6 +445,11 @@ struct to_text {
         out += one.name + " " + to.peer + "\n";
   }
   void operator()(const intention_upstream& upstream) { out += upstream.name; }
+  void operator()(const federation_state& state) { out += state.datacenter; }
+  void operator()(const mesh_peers& found) {
+    for (auto& peer : found.peers)
+      out += peer.name;
+  }
   void operator()(const intention_matches& all) {
     for (auto& [name, each] : all)
       (*this)(each);
