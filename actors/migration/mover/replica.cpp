@@ -19,7 +19,7 @@ constexpr auto consul_index_probes =
         {"/v1/acl/binding-rules?authmethod=-", &consul_indexes::acls},
         {auth_methods_probe, &consul_indexes::acls},
         {"/v1/config/proxy-defaults", &consul_indexes::configuration},
-        {"/v1/connect/intentions/match?by=destination&name=-",
+        {"/v1/connect/intentions?filter=SourceName%3D%3D%22-%22",
          &consul_indexes::configuration},
         {"/v1/connect/ca/roots", &consul_indexes::configuration},
         {"/v1/query", &consul_indexes::configuration},
@@ -54,8 +54,11 @@ result<modify_index> consul_replica::read_index(const mover_round& round,
   if (disabled != disabled_until_.end() && round.io().now() < disabled->second)
     return modify_index{0};
   auto response = round.call({.target = target});
-  if (response.is_ok() || response.status == 404)
+  if (response.is_ok() || response.status == 404) {
+    if (response.index == 0)
+      return bad_input("failed to read " + target + ": no X-Consul-Index");
     return response.index;
+  }
   for (const auto* text : {"ACL support disabled", "Connect must be enabled"})
     if (response.body->find(text) != std::string::npos) {
       // Consul logs an error for each such request.

@@ -208,6 +208,7 @@ result<import_batch> decode_import(std::string_view bytes) {
 }
 
 std::vector<import_batch> split_import(import_batch whole) {
+  // The first part has the indexes that the records of all parts rely on.
   auto records = std::exchange(whole.records, {});
   auto tombstones = std::exchange(whole.tombstones, {});
   std::vector<import_batch> parts{std::move(whole)};
@@ -231,6 +232,7 @@ std::vector<import_batch> split_import(import_batch whole) {
 
 status apply_import(state& on, modify_index at, const import_batch& batch,
                     model::change_set& changes) {
+  PRAETOR_ASSERT(at >= newest_index(on));
   auto next = on;
   if (auto applied = record_importer(next, at).apply(batch); !applied)
     return named("failed to store records from Consul", applied.failure());
