@@ -57,7 +57,7 @@ def check_intentions(east, west):
 
 def check_exported_chains(east, west):
     """Exported chains lead to subsets behind a terminating gateway."""
-    east.add_gateway("terminating", 8444)
+    east.add_gateway("terminating", 8444, Tags=["v1"])
     apps = {}
     for name, port in (("old", 8020), ("older", 8030)):
         apps[name] = east.stack.enter_context(Service(east, name, port))
@@ -262,6 +262,22 @@ def separate_authorities(binary, home):
                     check(not is_served(east, client, sni, claimed=web),
                           f"{sni} refuses {names}")
         check_gateway_identity(home, east, west)
+
+
+@test("a peer is not trusted under the local or an older peer's trust domain")
+def shared_trust_domains(binary, home):
+    east, twin, west, north = (
+        Side(binary, home, name, config={"connect": {
+            "enabled": True, "ca_config": {
+                "cluster_id": f"11111111-2222-3333-4444-55555555555{digit}"}}})
+        for name, digit in (("east", 0), ("twin", 0), ("west", 1),
+                            ("north", 1)))
+    for dialer in (twin, west, north):
+        peer(east, dialer)
+    found = east.get("/v1/internal/mesh-peers/gateway?gateway")
+    equal([item["Name"] for item in found["Peers"] if item["RootPEM"]],
+          ["west"])
+    contains(found["Error"], "failed to trust peer: north")
 
 
 @test("an intention's source peer is stored, shown and kept from old agents")

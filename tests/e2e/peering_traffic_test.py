@@ -42,7 +42,7 @@ def rotate(host):
     def leaves(proxy):
         dump = proxy.ask_admin("/config_dump?resource=dynamic_active_secrets")
         return {item["secret"]["tls_certificate"]["certificate_chain"][
-            "inline_string"] for item in json.loads(dump)["configs"]
+            "inline_string"] for item in json.loads(dump).get("configs", [])
             if item["name"].startswith("leaf")}
 
     def all_leaves():

@@ -232,6 +232,10 @@ model::mesh_peers find_mesh_peers(const state& from,
     if (data->bundle)
       peer.bundle = mesh_export::trusted_part(
           *data->bundle, mesh.authority()->trust_domain(), found.peers);
+    if (data->bundle && peer.bundle.roots.empty())
+      found.fault =
+          "failed to trust peer: " + peer.name +
+          ": its trust domain is not valid, or belongs to another cluster";
     if (query.option(model::gateway_option).empty()) {
       mesh_export::add_service_entrances(found, mesh, peer.name, query);
     } else {
