@@ -378,9 +378,9 @@ void channel::on_lost(const std::string& why) {
 
 // Logs a new failure once as a warning, not for each attempt or lane.
 void channel::tell_failure(const char* event, const std::string& why) {
-  auto& logged =
-      behind_gateway_ ? gateway_failures_[gateway_] : core_->told[address_];
-  bool is_new = std::exchange(logged, why) != why;
+  bool is_new = behind_gateway_
+                    ? gateway_failures_.insert(gateway_ + why).second
+                    : std::exchange(core_->told[address_], why) != why;
   log::write(is_new ? log::level::warn : log::level::debug,
              "agent.link: {}: address={}{} lane={} error=\"{}\"", event,
              address_, gateway_.empty() ? "" : " gateway=" + gateway_,

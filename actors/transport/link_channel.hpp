@@ -63,9 +63,9 @@ private:
   phase now_ = phase::resting;
   std::shared_ptr<connection> socket_;
   std::uint64_t attempts_ = 0;
-  std::string gateway_;                  // of the latest attempt
-  std::set<std::string> tried_gateways_; // in this round of attempts
-  std::map<std::string, std::string> gateway_failures_; // logged, by gateway
+  std::string gateway_;                    // of the latest attempt
+  std::set<std::string> tried_gateways_;   // in this round of attempts
+  std::set<std::string> gateway_failures_; // logged since the last success
   span back_off_{};
   alarm* alarm_ = nullptr;
   praetor::io::name_lookup lookup_;
