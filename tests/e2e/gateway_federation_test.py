@@ -189,17 +189,16 @@ def check_certificates_are_required(datacenter):
         datacenter.agent.until_log(message)
 
 
-def check_gateway_replacement(primary, secondary, old_gateway, token):
-    """Afterwards, primary_gateways names no running gateway."""
-    new_gateway = primary.start_gateway(token, 1)
-    until("the secondary learns the new gateway",
-          lambda: "gateway1" in secondary.gateways_of(primary))
+def check_gateway_replacement(primary, second, third, old_gateway, token):
+    """The only gateway that the secondaries know stops responding."""
     old_gateway.process.send_signal(signal.SIGSTOP)
+    second.await_route(third)
+    new_gateway = primary.start_gateway(token, 1)
+    primary.await_route(second)
     primary.api.put("/v1/agent/service/deregister/gateway0")
-    until("the secondary forgets the old gateway",
-          lambda: secondary.gateways_of(primary) == ["gateway1"])
+    until("the secondary learns the new gateway",
+          lambda: second.gateways_of(primary) == ["gateway1"])
     old_gateway.process.kill()
-    primary.await_route(secondary)
     with primary.network.entered():
         check(new_gateway.count("cluster.server.dc2.consul.upstream_cx_total"),
               "the primary's servers use their local gateway")
@@ -247,7 +246,8 @@ def federation(binary, home):
         check_mesh_traffic(second, third)
         check_certificates_are_required(third)
         until("doctor finds nothing", lambda: not primary.findings())
-        check_gateway_replacement(primary, second, primary_gateway, token)
+        check_gateway_replacement(primary, second, third, primary_gateway,
+                                  token)
         check_restarts(primary, second, second_gateway, token)
         third.await_route(second)
         third.api.put("/v1/agent/leave")

@@ -31,6 +31,9 @@ using gateway_locator_actor = caf::typed_actor<
     // changed, and the checksum of its copy. If the copy is outdated, the only
     // entry of the reply is the primary's encoded list.
     caf::replies_to<at::sync, std::string, std::uint64_t>::with<remote_entries>,
+    // From the primary's leader: its encoded list. The reply is the checksum of
+    // the secondary's copy.
+    caf::replies_to<at::update, std::string>::with<std::uint64_t>,
     caf::reacts_to<at::tick, locator_tick>>;
 
 struct gateway_locator_state : gateway_locator_parts {
@@ -46,19 +49,26 @@ struct gateway_locator_state : gateway_locator_parts {
   std::set<std::string> joining; // datacenters
   bool is_syncing = false;
   std::string sync_address; // of a server in the primary datacenter
-  std::map<std::string, std::string> logged_failures; // by action
+  std::map<std::string, std::set<std::string>> logged_failures; // by action
+  /// By secondary: the checksum that it has confirmed, or is being sent.
+  std::map<std::string, std::uint64_t> pushed;
 
   [[nodiscard]] storage::federation_table stored() const {
     auto snapshot = readers->state.newest();
     return storage::mesh_of(*snapshot).federation;
+  }
+  [[nodiscard]] gateway_locator_actor reach(const std::string& address) const {
+    return caf::actor_cast<gateway_locator_actor>(
+        carrier->reach(address, gateway_locator_name, io::priority::control));
   }
   [[nodiscard]] metrics_recorder metrics() const {
     return {readers->metrics.get(), loop};
   }
   /// Logs a failure once, not for each retry. An empty cause means success.
   void note_result(const std::string& action, const std::string& cause) {
-    if (std::exchange(logged_failures[action], cause) != cause &&
-        !cause.empty())
+    if (cause.empty())
+      logged_failures.erase(action);
+    else if (logged_failures[action].insert(cause).second)
       log::warn("agent.server.gateway_locator: failed to {}, will retry: {}",
                 action, cause);
   }
@@ -191,7 +201,48 @@ serve_secondary(gateway_locator_ptr self, const std::string& bytes,
   return promise;
 }
 
+// A secondary cannot fetch the states if all the gateways that it knows are
+// gone.
+void push_to_secondary(gateway_locator_ptr self,
+                       const std::string& datacenter) {
+  auto& state = self->state;
+  auto table = state.stored();
+  if (std::exchange(state.pushed[datacenter], table.checksum()) ==
+      table.checksum())
+    return;
+  request(
+      self,
+      state.reach(to_text(gossip::gateway_address{.datacenter = datacenter})),
+      at::update::value, encode_federation(table.states()))
+      .then(
+          [&state, datacenter](std::uint64_t checksum) {
+            state.pushed[datacenter] = checksum;
+          },
+          [&state, datacenter](caf::error&) {
+            // The carrier logs the cause, and the next round tries again.
+            state.pushed.erase(datacenter);
+          });
+}
+
 // -- secondary datacenters ----------------------------------------------------
+
+caf::typed_response_promise<std::uint64_t>
+store_pushed_states(gateway_locator_ptr self, const std::string& bytes) {
+  auto& state = self->state;
+  auto promise = self->make_response_promise<std::uint64_t>();
+  auto table = state.stored();
+  if (state.datacenter == state.primary ||
+      encode_federation(table.states()) == bytes)
+    promise.deliver(table.checksum());
+  else
+    store_federation(self, {.encoded_states = bytes, .index = table.changed()},
+                     [&state, promise](const error& failure) mutable {
+                       state.note_result("store the federation states",
+                                         failure.text);
+                       promise.deliver(state.stored().checksum());
+                     });
+  return promise;
+}
 
 void sync_with_primary(gateway_locator_ptr self,
                        const model::federation_state& own,
@@ -201,10 +252,8 @@ void sync_with_primary(gateway_locator_ptr self,
   model::federation_state_list updates;
   if (!is_up_to_date(table.states(), own))
     updates.push_back(own);
-  auto primary = caf::actor_cast<gateway_locator_actor>(state.carrier->reach(
-      state.sync_address, gateway_locator_name, io::priority::control));
-  request(self, primary, at::sync::value, encode_federation(updates),
-          table.checksum())
+  request(self, state.reach(state.sync_address), at::sync::value,
+          encode_federation(updates), table.checksum())
       .then(
           [self, done, index = table.changed()](const remote_entries& reply) {
             if (reply.entries.empty())
@@ -317,6 +366,9 @@ void locate_gateways(gateway_locator_ptr self, const gossip_members_ptr& pool) {
       join_through_gateway(self, datacenter);
   if (state.readers->raft.is_leader()) {
     sync_federation(self, own, pool);
+    if (state.datacenter == state.primary)
+      for (const auto& [datacenter, gateways] : routes)
+        push_to_secondary(self, datacenter);
   } else {
     state.pruner = {};
     state.metrics().drop_replication(federation_metric);
@@ -333,6 +385,9 @@ gateway_locator(gateway_locator_ptr self, gateway_locator_parts parts) {
   return {
       [self](at::sync, const std::string& bytes, std::uint64_t checksum) {
         return serve_secondary(self, bytes, checksum);
+      },
+      [self](at::update, const std::string& bytes) {
+        return store_pushed_states(self, bytes);
       },
       [self](at::tick, locator_tick) {
         request(self, self->state.wan, at::read::value)
