@@ -3,6 +3,7 @@
 
 #include "http/records/decode_parts.hpp"
 #include "http/records/definition_fields.hpp"
+#include "http/records/entries/rules.hpp"
 #include "http/scope.hpp"
 
 #include <array>
@@ -252,8 +253,11 @@ struct member_decoder {
       schema::upstream upstream;
       decode_opaque(member, item, "structs.Upstream",
                     upstream_fields(upstream));
-      if (auto fault = partition_fault("DestinationPartition",
-                                       upstream.destination_partition);
+      if (auto fault = entries::first_fault(
+              {entries::peer_fault("DestinationPeer",
+                                   upstream.destination_peer),
+               partition_fault("DestinationPartition",
+                               upstream.destination_partition)});
           !fault.empty())
         member.errors().end(std::move(fault));
       encode_upstream(json, upstream, context.default_upstream_type);

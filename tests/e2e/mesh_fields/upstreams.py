@@ -5,7 +5,7 @@ import re
 
 from proxies import http_listener_json
 
-from mesh_fields import Adds, Invalid, Rejected
+from mesh_fields import Adds, Invalid, Rejected, Removes
 
 UPSTREAM = "registration.Proxy.Upstreams[]"
 DEFAULTS = "service-defaults.UpstreamConfig.Defaults"
