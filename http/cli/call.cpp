@@ -124,7 +124,8 @@ std::string call::usage() const {
     out += '\n' + wrapped(about.substr(at, end - at), 2, 78);
     at = end + 1;
   }
-  return out + flags.help() + example_section(what_.path, self.command);
+  return out + subcommand_section(what_.path) + flags.help() +
+         example_section(what_.path, self.command);
 }
 
 std::optional<int> call::parse() {

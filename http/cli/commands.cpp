@@ -330,8 +330,7 @@ const command command_table[] = {
      connection::agent, members},
     {"migrate", "Migrate from Consul, live or offline",
      "[options] CONSUL-DIR [NEW-DIR]",
-     "The subcommands check, start, status, cutover, rollback and finish "
-     "migrate a running cluster.\nWithout a subcommand, "
+     "The subcommands migrate a running cluster. Without one, this command "
      "converts the data directory of a stopped Consul agent into a new praetor "
      "data directory. It migrates keys, the catalog, sessions, ACLs, prepared "
      "queries, config entries, intentions and certificates with their indexes, "

@@ -11,4 +11,7 @@ namespace praetor::http::cli {
 /// `program` is the name that the lines begin with.
 std::string example_section(std::string_view path, std::string_view program);
 
+/// The "Subcommands:" part of the help; empty if the command has none.
+std::string subcommand_section(const std::string& path);
+
 } // namespace praetor::http::cli

@@ -57,7 +57,7 @@ int show_group(const command& group, bool help, const streams& to,
   auto text = "Usage: " + self.command + ' ' + group.path + ' ' +
               group.arguments + "\n\n" +
               wrapped(group.synopsis + std::string("."), 2, 78) +
-              "\nSubcommands:\n" + listing(group.path) +
+              subcommand_section(group.path) +
               "\nCommand Options\n\n  -h\n     Print this help or, after a "
               "subcommand, the subcommand's help.\n" +
               example_section(group.path, self.command);
@@ -138,6 +138,11 @@ std::vector<std::string> members_of(const std::string& group) {
       found.emplace_back(name);
   }
   return found;
+}
+
+std::string subcommand_section(const std::string& path) {
+  auto lines = listing(path);
+  return lines.empty() ? lines : "\nSubcommands:\n" + lines;
 }
 
 int run_by_main(call& c) {

@@ -37,7 +37,7 @@ FILES = {"web-policy.hcl": 'service "web" { policy = "write" }',
          "app.json": '[{"key": "app/limit", "value": "MjU="}]',
          "jwt.json": "{}", "ca.json": "{}", "config.json": "{}",
          "agent-token.txt": "secret", "token.txt": "secret", "jwt.txt": "jwt",
-         "backup.snap": "snapshot"}
+         "consul.token": "secret", "backup.snap": "snapshot"}
 
 
 def examples(text):

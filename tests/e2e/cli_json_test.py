@@ -70,6 +70,7 @@ CASES = [
     ("maint", '"Notes": "why"'),
     ("members", '"Status": "alive"'),
     ("members -status=failed", "[]"),
+    ("migrate status", '"Phase": "none"'),
     ("operator autopilot get-config", '"CleanupDeadServers": true'),
     ("operator autopilot state", '"Servers"'),
     ("operator features", '"Used": true'),
@@ -92,6 +93,9 @@ CASES = [
     ("version", '"Version"'),
     ("watch -type=key -key=key/a", '"Key": "key/a"'),
 ]
+# The migration tests run these against Consul.
+NEED_CONSUL = {("migrate", step)
+               for step in ("check", "start", "cutover", "rollback", "finish")}
 EXIT_CODES = {"connect explain web db": 1, "intention check web db": 1,
               "doctor": 1, "kv diff key/a key/b": 1,
               "members -status=failed": 2}
@@ -126,7 +130,7 @@ def every_command(binary, home):
     populate(node, home)
     values = {"home": home, "index": node.http("GET", "/v1/kv/key/a").index}
     environment = {"CONSUL_HTTP_ADDR": f"{node.address}:8500"}
-    untested = set(commands)
+    untested = commands - NEED_CONSUL
     with json_server(node.address, {}) as port:
         values["envoy"] = f"-envoy-admin-endpoint={node.address}:{port}"
         for line, expected in CASES:
