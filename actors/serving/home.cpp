@@ -115,6 +115,19 @@ bool send_renewal_home(const open_request& to, const serving_parts& with,
   return true;
 }
 
+outcome_handler retry_if_fenced(const open_request& to,
+                                const serving_parts& with,
+                                std::shared_ptr<http::write_action> write,
+                                outcome_handler done) {
+  return [to, &with, write = std::move(write),
+          done = std::move(done)](const model::outcome& outcome) {
+    if (outcome.failure != storage::fenced_write())
+      return done(outcome);
+    when_fresh(to, with, {},
+               [to, &with, write] { execute(to, with, std::move(*write)); });
+  };
+}
+
 bool reject_before_cutover(const open_request& to, const serving_parts& with,
                            std::string_view feature) {
   if (!has_write_fence(with))

@@ -21,6 +21,14 @@ bool send_home(const open_request& to, const serving_parts& with,
 bool send_renewal_home(const open_request& to, const serving_parts& with,
                        const http::agent_action& renewal);
 
+/// Wraps the handler of a local write's outcome. If a rollback overtakes the
+/// write in the log, the write is sent to its new home instead of failing.
+using outcome_handler = std::function<void(const model::outcome&)>;
+outcome_handler retry_if_fenced(const open_request& to,
+                                const serving_parts& with,
+                                std::shared_ptr<http::write_action> write,
+                                outcome_handler done);
+
 /// Rejects the request unless praetor is the home and accepts writes.
 bool reject_before_cutover(const open_request& to, const serving_parts& with,
                            std::string_view feature);

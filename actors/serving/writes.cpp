@@ -261,8 +261,12 @@ model::stamp stamp_of(const open_request& to, const serving_parts& with,
 
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who) {
-  if (send_home(to, with, asked))
-    return;
+  std::shared_ptr<http::write_action> migrating;
+  if (with.readers->newest().shared()->migration) {
+    if (send_home(to, with, asked))
+      return;
+    migrating = std::make_shared<http::write_action>(asked);
+  }
   if (auto* transaction = std::get_if<model::transaction>(&asked.command)) {
     auto newest = with.readers->newest();
     if (auto ok = storage::bound_tree_reads(*newest, *transaction, who.get());
@@ -310,7 +314,9 @@ void send_write(const open_request& to, const serving_parts& with,
     permitted(*who, seen.results);
     to.answer(http::render(spec, seen));
   };
-  auto awaited = if_awaited<model::outcome>(to, std::move(done));
+  auto awaited = if_awaited<model::outcome>(
+      to, migrating ? retry_if_fenced(to, with, migrating, std::move(done))
+                    : outcome_handler(std::move(done)));
   if (is_timed)
     request(to.actor(), with.cluster, at::lock::value, std::move(bytes))
         .then(std::move(awaited), answer_failure(to));

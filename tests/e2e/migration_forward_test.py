@@ -168,12 +168,32 @@ def check_progress(sides, host):
     check_refused(sides.migrate("finish"), host.name)
 
 
+def move_home_under_writes(sides, step, agents):
+    """No write is rejected, and none that was acknowledged is lost."""
+    def write_until_moved(agent):
+        prefix = f"{step}/{agent.address}/"
+        written = set()
+        while not written or not moved.done():
+            key = f"{prefix}{len(written)}"
+            response = admin(agent, "PUT", f"/v1/kv/{key}")
+            if "may have been applied" not in response.text:
+                response.ok()
+                written.add(key)
+        stored = admin(agent, "GET", f"/v1/kv/{prefix}?keys").json()
+        equal(written - set(stored), set(), "lost writes")
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        moved = pool.submit(sides.migrate, step, "-format=json")
+        list(pool.map(write_until_moved, agents))
+    equal(json.loads(moved.result().ok().out)["Failure"], "")
+
+
 def check_watches_follow_the_home(sides, agents):
     admin(agents[0], "PUT", "/v1/kv/watched", b"first").ok()
     for step in ("cutover", "rollback"):
         old = admin(agents[0], "GET", "/v1/kv/watched?raw")
         watches = [begin_watch(agent, "watched", old.index) for agent in agents]
-        sides.migrate(step).ok()
+        move_home_under_writes(sides, step, agents)
         admin(agents[0], "PUT", "/v1/kv/watched", step.encode()).ok()
         for agent, watch in zip(agents, watches, strict=True):
             response = read_answer(watch)
@@ -297,8 +317,8 @@ def faults(binary, home):
     until("doctor reports the outage", lambda: "failed to reach Consul"
           in command(binary, server, "doctor").out, every=0.3)
     check_refused(sides.migrate("finish"), "failed to reach Consul")
-    sides.migrate("finish", "-force").ok()
-    equal(sides.status()["Phase"], "none")
+    finished = sides.migrate("finish", "-force", "-format=json").ok()
+    equal(json.loads(finished.out)["Phase"], "none")
     server.check_alive()
     check(server.stop() >= 0, "the server stops without a crash")
 
