@@ -355,6 +355,7 @@ struct flatten {
       out.keys.push_back(one.node);
   }
   void operator()(const change_answer_ptr&) {}
+  void operator()(const mesh_peers&) {}
   void operator()(const mesh_answer_ptr& found) {
     std::visit([this](auto& what) { (*this)(what); }, found->what);
   }
