@@ -1,5 +1,7 @@
 #include "storage/state/key_reads.hpp"
 
+#include "protocol/model/migration/migration.hpp"
+
 #include <algorithm>
 
 namespace praetor::storage {
@@ -53,7 +55,9 @@ modify_index prefix_changed(const state& from, std::string_view prefix) {
         {newest, shard.newest_entry(prefix), shard.newest_tombstone(prefix)});
   // Without keys and tombstones, the last change of any key counts, so that
   // the index does not fall to 0.
-  return newest == 0 ? kv_changed(from) : newest;
+  if (newest == 0)
+    return kv_changed(from);
+  return std::max(newest, from.migration ? from.migration->key_list_floor : 0);
 }
 
 model::interest interest_of(const state& from, const model::read_query& query) {

@@ -138,7 +138,7 @@ def check_mesh_traffic(source, target, port):
 def check_cutover(migration, session):
     consul, server = migration.consul, migration.leader()
     for key in ("changed", "deleted", "gone"):
-        write(consul, f"/v1/kv/app/{key}?flags=7", "old")
+        write(consul, f"/v1/kv/app/{key}?flags={2 ** 64 - 1}", "old")
     write(consul, "/v1/kv/app/gone", method="DELETE")
     on_server = write(consul, "/v1/session/create")["ID"]
     contains(refusal(migration, "cutover"), consul.name)
@@ -228,7 +228,15 @@ def round_trip(binary, home):
 
     write(server, f"/v1/session/destroy/{session}")
     write(server, "/v1/kv/lease", method="DELETE")
+    check("using a snapshot" not in server.log(), "the keys were not listed")
+    # A policy that hides keys from the migration's token must not lose them.
+    migration.create_token("hide", 'key "hidden" { policy = "deny" }')
+    write(consul, "/v1/kv/hidden", "value")
+    accessor = read(consul, "/v1/acl/token/self")["AccessorID"]
+    write(consul, f"/v1/acl/token/{accessor}",
+          {"Policies": [{"Name": "global-management"}, {"Name": "hide"}]})
     migration.migrate("cutover").ok()
+    server.get("/v1/kv/hidden", headers=as_operator)
     equal(read(server, "/v1/kv/?recurse"), read(consul, "/v1/kv/?recurse"))
     check(not read(server, f"/v1/session/info/{session}"), "a session returned")
     check(all(sees_nodes(server, secret) for secret in secrets),
@@ -236,15 +244,15 @@ def round_trip(binary, home):
 
 
 class Relay(http.server.ThreadingHTTPServer):
-    """Stands before Consul. `on_snapshot` gets the method of each snapshot
-    request, and can delay it, or fail it by returning True."""
+    """Stands before Consul. `on_transfer` gets the method of each request for
+    a snapshot or all keys. It can delay it, or fail it by returning True."""
 
     request_queue_size = 100
 
     def __init__(self, consul):
         super().__init__(("127.0.0.1", 0), RelayedRequest)
         self.consul = consul
-        self.on_snapshot = lambda method: False
+        self.on_transfer = lambda method: False
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
 
@@ -252,8 +260,8 @@ class RelayedRequest(http.server.BaseHTTPRequestHandler):
     def relay(self):
         body = self.rfile.read(int(self.headers["Content-Length"] or 0))
         with contextlib.suppress(OSError):  # either side may have been killed
-            if (self.path == "/v1/snapshot"
-                    and self.server.on_snapshot(self.command)):
+            if (self.path.startswith(("/v1/snapshot", "/v1/kv/?recurse"))
+                    and self.server.on_transfer(self.command)):
                 self.send_error(500)
                 return
             response = self.server.consul.http(self.command, self.path, body,
@@ -273,7 +281,7 @@ class RelayedRequest(http.server.BaseHTTPRequestHandler):
 
 
 def depose_leader_during(migration, relay, command, is_held):
-    """Runs the command, holds a snapshot request and transfers the leadership.
+    """Runs the command, holds a transfer request and moves the leadership.
     Returns the event that lets the request continue to Consul."""
     arrived, released = threading.Event(), threading.Event()
 
@@ -282,15 +290,33 @@ def depose_leader_during(migration, relay, command, is_held):
             arrived.set()
             released.wait()
 
-    relay.on_snapshot = hold
+    relay.on_transfer = hold
     write(migration.leader(), f"/v1/operator/migration/{command}")
-    check(arrived.wait(SLOW), "the snapshot request did not arrive")
+    check(arrived.wait(SLOW), "the transfer request did not arrive")
     until("the leadership moves",
           lambda: call(migration.leader(), "POST",
                        "/v1/operator/raft/transfer-leader").status == 200, SLOW)
     until("praetor is the home",
           lambda: migration.status()["Phase"] == "cut-over", SLOW)
     return released
+
+
+def check_last_moment_writes(migration, relay):
+    consul, server = migration.consul, migration.leader()
+    watched = []
+
+    def write_after_first_copy(_method):
+        if migration.status()["Phase"] == "sealed":
+            write(consul, "/v1/kv/key", "last")
+            write(consul, "/v1/kv/dir/brief")
+            watched.append(call(consul, "GET", "/v1/kv/dir/?keys").index)
+            write(consul, "/v1/kv/dir/brief", method="DELETE")
+
+    write(consul, "/v1/kv/dir/lasting")
+    relay.on_transfer = write_after_first_copy
+    migration.migrate("cutover").ok()
+    equal(value_of(server, "key"), "last")
+    equal(read(server, f"/v1/kv/dir/?keys&index={watched[0]}"), ["dir/lasting"])
 
 
 @test("interruptions end the pause, and a late restore erases no write")
@@ -305,11 +331,14 @@ def interruptions(binary, home):
     def is_sealed(_method):
         return migration.status()["Phase"] == "sealed"
 
-    relay.on_snapshot = is_sealed
+    relay.on_transfer = is_sealed
     contains(refusal(migration, "cutover"), "failed to read a snapshot")
     write(server, "/v1/kv/key", "in Consul")
     equal(value_of(consul, "key"), "in Consul")
+    write(consul, "/v1/kv/%FF", "not UTF-8")
     depose_leader_during(migration, relay, "cutover", is_sealed).set()
+    equal(value_of(server, "%FF"), "not UTF-8")
+    write(server, "/v1/kv/%FF", method="DELETE")
     equal(value_of(server, "key"), "in Consul")
 
     write(server, "/v1/kv/key", "in the late archive")
@@ -323,6 +352,7 @@ def interruptions(binary, home):
     equal(value_of(server, "key"), "acknowledged")
     migration.migrate("rollback").ok()
     equal(value_of(consul, "key"), "acknowledged")
+    check_last_moment_writes(migration, relay)
     migration.leader().stop()  # the worker thread must not block the shutdown
 
 

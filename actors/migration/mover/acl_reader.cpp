@@ -1,6 +1,5 @@
 #include "actors/migration/mover/acl_reader.hpp"
 
-#include "actors/backup/consul_tools.hpp"
 #include "http/json/base64.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/duration.hpp"
@@ -9,19 +8,6 @@
 
 namespace praetor::actors {
 namespace {
-
-// With JSON in this form, the readers of snapshot records apply. Unlike the
-// decoders of our API, they keep indexes and accept unknown fields.
-result<storage::msgpack_value> acl_response_value(const consul_response& from) {
-  if (!from.is_ok())
-    return fail(errc::unavailable, from.error_text());
-  auto encoded = consul_tools().from_json(*from.body, true);
-  std::string_view bytes = encoded;
-  auto value = storage::read_msgpack(bytes);
-  if (value && value->is_null())
-    return bad_input("the response is not a JSON object or array");
-  return value;
-}
 
 void read_json_variables(const storage::msgpack_value* json,
                          std::optional<model::template_variables>& variables) {
@@ -83,7 +69,8 @@ struct consul_acl_endpoint {
 
   status update(const mover_round& round, storage::acl_table& table,
                 record_tree outdated) const {
-    auto list = acl_response_value(round.call({.target = list_path}));
+    auto list =
+        json_as_record(round.call({.target = list_path + "?consistent"}));
     if (!list)
       return named("failed to read " + list_path, list.failure());
     std::vector<std::string> changed_ids;
@@ -107,13 +94,14 @@ struct consul_acl_endpoint {
 
   status add(const mover_round& round, storage::acl_table& table,
              const std::string& id) const {
-    auto response = round.call({.target = record_path + http::encode_path(id)});
+    auto response = round.call(
+        {.target = record_path + http::encode_path(id) + "?consistent"});
     // The record was deleted after it was listed.
     if (response.status == 404 ||
         (response.status == 403 &&
          response.body->find("ACL not found") != std::string::npos))
       return {};
-    auto json = acl_response_value(response);
+    auto json = json_as_record(response);
     if (!json)
       return json.failure();
     auto record = decode(*json);

@@ -1,6 +1,9 @@
 #include "actors/migration/mover/cutover.hpp"
 
+#include "actors/base/log_line.hpp"
+#include "actors/migration/mover/key_reader.hpp"
 #include "protocol/model/migration/mirror_plan.hpp"
+#include "storage/state/key_reads.hpp"
 #include "storage/state/migration/difference.hpp"
 
 namespace praetor::actors {
@@ -9,6 +12,8 @@ namespace {
 // Writes that take longer than this fail with an unknown outcome.
 constexpr span cutover_drain_time = std::chrono::milliseconds(150);
 constexpr span cutover_pause_max = std::chrono::seconds(20);
+// Consul builds a list in memory, and does not compress it.
+constexpr std::size_t listed_state_bytes_max = http::archive_bytes_max / 2;
 
 status enter_phase(mover_round& round, model::migration_phase phase) {
   auto record = round.record();
@@ -16,26 +21,16 @@ status enter_phase(mover_round& round, model::migration_phase phase) {
   return round.store(record);
 }
 
-// Applications on a Consul server would continue to take their locks in Consul.
-bool is_dedicated_server(const storage::catalog_table& consul,
-                         const std::string& node) {
-  return consul.service(node, "consul") &&
-         consul.services_of_node(node).size() == 1 &&
-         consul.sessions_of_node(node).empty();
-}
-
 // A host may have returned to Consul since the operator's command.
-status check_cutover(const mover_round& round, const consul_replica& replica,
-                     const storage::state& consul) {
+status check_cutover(const mover_round& round, const consul_replica& replica) {
   std::vector<std::string> hosts;
   for (const auto& check : round.local().catalog.checks_in_state("passing"))
     if (check->id == model::consul_health_check &&
-        !is_dedicated_server(consul.catalog, check->node))
+        !replica.source().catalog.service(check->node, "consul"))
       hosts.push_back(check->node);
   if (!hosts.empty())
-    return fail(errc::conflict, "these hosts still have a client agent, "
-                                "services or sessions on Consul: " +
-                                    abridged_names(hosts));
+    return fail(errc::conflict,
+                "these hosts still run Consul: " + abridged_names(hosts));
   if (!replica.unsupported().empty() && !round.record().force)
     return fail(errc::unsupported, "praetor cannot store " +
                                        abridged_names(replica.unsupported()) +
@@ -52,27 +47,12 @@ status remove_stale_sessions(mover_round& round) {
   return round.commit_in_parts(std::move(batch));
 }
 
-// Copies all but the sessions, which would start to expire here.
-result<storage::state> copy_from_snapshot(mover_round& round,
-                                          consul_replica& replica) {
-  auto snapshot = replica.read_snapshot(round);
-  if (!snapshot)
-    return snapshot.failure();
-  const auto& consul = snapshot->content.made;
-  auto copied = copy_configuration(round, consul);
-  if (copied)
-    copied = check_cutover(round, replica, consul);
-  if (copied)
-    copied = round.commit_in_parts(key_difference(round.local(), consul));
-  if (!copied)
-    return copied.failure();
-  return consul;
-}
-
-status verify_copy(const mover_round& round, const storage::state& consul) {
+status verify_copy(const mover_round& round, const storage::state& keys,
+                   const storage::state& configuration) {
   for (const auto& difference :
-       {key_difference(round.local(), consul),
-        configuration_difference(round.local(), with_own_acls(round, consul))})
+       {key_difference(round.local(), keys),
+        configuration_difference(round.local(),
+                                 with_own_acls(round, configuration))})
     if (!difference.records.empty())
       return fail(errc::corrupt,
                   "failed to verify the copy: " +
@@ -81,35 +61,53 @@ status verify_copy(const mover_round& round, const storage::state& consul) {
   return {};
 }
 
-status make_praetor_home(mover_round& round, const storage::state& consul,
-                         instant paused_at) {
-  auto sessions = moved_sessions(consul.catalog, round.local().catalog);
-  if (!sessions)
-    return sessions.failure();
-  auto record = round.record();
+// Updates the replica, and reads the keys and sessions.
+result<consul_keys> read_sealed_state(mover_round& round,
+                                      consul_replica& replica, bool may_list) {
+  if (may_list) {
+    if (auto updated = replica.update(round); !updated)
+      return updated.failure();
+    auto listed = read_consul_keys(round);
+    if (listed)
+      return listed;
+    log::warn("agent.migration: failed to list Consul's keys, using a "
+              "snapshot instead: {}",
+              listed.failure().text);
+  }
+  auto snapshot = replica.reload(round);
+  if (!snapshot)
+    return snapshot.failure();
+  const auto& state = snapshot->content.made;
+  return consul_keys{state, state.catalog.sessions()};
+}
+
+status copy_keys(mover_round& round, const consul_replica& replica,
+                 const storage::state& keys) {
+  auto ready = round.stay_above(newest_index(keys));
+  if (ready)
+    ready = check_cutover(round, replica);
+  return ready ? round.commit_in_parts(key_difference(round.local(), keys))
+               : ready;
+}
+
+// Sessions arrive with the switch, so that none can end here before it.
+status make_praetor_home(mover_round& round, model::migration record,
+                         const model::session_list& sessions) {
+  auto moved = moved_sessions(sessions, round.local().catalog);
+  if (!moved)
+    return moved.failure();
   record.phase = model::migration_phase::cut_over;
-  record.consul_index = newest_index(consul);
-  record.pause = round.io().now() - paused_at;
   record.warnings.clear();
   storage::import_batch batch{.migration = encode_migration(record)};
-  for (const auto& session : *sessions)
+  for (const auto& session : *moved)
     batch.records.push_back(
         {.after = session, .kind = model::change_kind::session});
   return round.commit(batch);
 }
 
-} // namespace
-
-status run_cutover(mover_round& round, consul_replica& replica) {
+status pause_and_switch(mover_round& round, consul_replica& replica,
+                        const consul_snapshot& precopied) {
   using enum model::migration_phase;
-  // Ends the pause of an interrupted attempt.
-  if (auto entered = enter_phase(round, copying); !entered)
-    return entered;
-  if (auto removed = remove_stale_sessions(round); !removed)
-    return removed;
-  if (auto copied = copy_from_snapshot(round, replica); !copied)
-    return copied.failure();
-
   auto paused_at = round.io().now();
   round.limit_time(cutover_pause_max);
   if (auto entered = enter_phase(round, draining); !entered)
@@ -117,11 +115,40 @@ status run_cutover(mover_round& round, consul_replica& replica) {
   round.io().sleep(cutover_drain_time);
   if (auto entered = enter_phase(round, sealed); !entered)
     return entered;
-  auto consul = copy_from_snapshot(round, replica);
+  auto consul = read_sealed_state(
+      round, replica, precopied.archive.state.size() < listed_state_bytes_max);
   if (!consul)
     return consul.failure();
-  auto verified = verify_copy(round, *consul);
-  return verified ? make_praetor_home(round, *consul, paused_at) : verified;
+  const auto& keys = consul->state;
+  if (auto copied = copy_keys(round, replica, keys); !copied)
+    return copied;
+  if (auto verified = verify_copy(round, keys, replica.source()); !verified)
+    return verified;
+  auto record = round.record();
+  record.consul_index = std::max(keys.applied, replica.source().applied);
+  if (kv_changed(keys) != kv_changed(precopied.content.made))
+    record.key_list_floor = kv_changed(keys);
+  record.pause = round.io().now() - paused_at;
+  return make_praetor_home(round, record, consul->sessions);
+}
+
+} // namespace
+
+status run_cutover(mover_round& round, consul_replica& replica) {
+  // Ends the pause of an interrupted attempt.
+  auto prepared = enter_phase(round, model::migration_phase::copying);
+  if (prepared)
+    prepared = remove_stale_sessions(round);
+  if (!prepared)
+    return prepared;
+  auto snapshot = replica.reload(round);
+  if (!snapshot)
+    return snapshot.failure();
+  prepared = copy_keys(round, replica, snapshot->content.made);
+  // Changed configuration needs another snapshot, best taken before the pause.
+  if (prepared)
+    prepared = replica.update(round);
+  return prepared ? pause_and_switch(round, replica, *snapshot) : prepared;
 }
 
 } // namespace praetor::actors

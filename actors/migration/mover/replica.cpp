@@ -53,7 +53,9 @@ result<modify_index> consul_replica::read_index(const mover_round& round,
   auto disabled = disabled_until_.find(target);
   if (disabled != disabled_until_.end() && round.io().now() < disabled->second)
     return modify_index{0};
-  auto response = round.call({.target = target});
+  auto response = round.call(
+      {.target = target + (target.find('?') == std::string::npos ? "?" : "&") +
+                 "consistent"});
   if (response.is_ok() || response.status == 404) {
     if (response.index == 0)
       return bad_input("failed to read " + target + ": no X-Consul-Index");
@@ -111,26 +113,32 @@ result<consul_snapshot> consul_replica::read_snapshot(mover_round& round) {
   return consul_snapshot{*std::move(archive), *std::move(content)};
 }
 
+result<consul_snapshot> consul_replica::reload(mover_round& round) {
+  auto indexes = read_indexes(round);
+  if (!indexes)
+    return indexes.failure();
+  auto snapshot = read_snapshot(round);
+  if (!snapshot)
+    return snapshot;
+  source_ = snapshot->content.made;
+  source_.shards.assign(1, {});
+  if (auto stored = store(round, *indexes); !stored)
+    return stored.failure();
+  return snapshot;
+}
+
 status consul_replica::update(mover_round& round) {
   auto indexes = read_indexes(round);
   if (!indexes)
     return indexes.failure();
   if (!copied_ || indexes->configuration != copied_->configuration) {
-    auto snapshot = read_snapshot(round);
-    if (!snapshot)
-      return snapshot.failure();
-    source_.acl = snapshot->content.made.acl;
-    source_.queries = snapshot->content.made.queries;
-    source_.mesh = snapshot->content.made.mesh;
-  } else if (indexes->acls == copied_->acls) {
-    return {};
-  } else if (auto read = read_consul_acls(round, source_.acl); !read) {
-    return read;
+    auto snapshot = reload(round);
+    return snapshot ? status() : snapshot.failure();
   }
-  auto copied = copy_configuration(round, source_);
-  if (copied)
-    copied_ = *indexes;
-  return copied;
+  if (indexes->acls == copied_->acls)
+    return {};
+  auto read = read_consul_acls(round, source_.acl);
+  return read ? store(round, *indexes) : read;
 }
 
 storage::state with_own_acls(const mover_round& round, storage::state consul) {
@@ -138,8 +146,12 @@ storage::state with_own_acls(const mover_round& round, storage::state consul) {
   return consul;
 }
 
-status copy_configuration(mover_round& round, storage::state consul) {
-  if (auto raised = round.stay_above(consul.acl.changed()); !raised)
+status consul_replica::store(mover_round& round,
+                             const consul_indexes& indexes) {
+  source_.applied =
+      std::max({source_.applied, source_.acl.changed(), indexes.acls});
+  auto consul = source_;
+  if (auto raised = round.stay_above(consul.applied); !raised)
     return raised;
   auto record = round.record();
   record.own_acls =
@@ -147,7 +159,10 @@ status copy_configuration(mover_round& round, storage::state consul) {
   auto batch = configuration_difference(round.local(), consul);
   if (record != round.record())
     batch.migration = encode_migration(record);
-  return round.commit_in_parts(std::move(batch));
+  auto committed = round.commit_in_parts(std::move(batch));
+  if (committed)
+    copied_ = indexes;
+  return committed;
 }
 
 } // namespace praetor::actors

@@ -27,6 +27,10 @@ class consul_replica {
 public:
   /// Copies the ACLs and configuration if they have changed in Consul.
   status update(mover_round& round);
+  /// Copies them from a new snapshot, which it returns.
+  result<consul_snapshot> reload(mover_round& round);
+  /// What was copied last. `applied` is an index up to which it is complete.
+  const storage::state& source() const { return source_; }
   /// Makes the next `update` start from a snapshot.
   void invalidate() { copied_.reset(); }
   /// The configuration in Consul that praetor cannot store.
@@ -37,11 +41,12 @@ public:
   result<consul_snapshot> read_snapshot(mover_round& round);
 
 private:
+  status store(mover_round& round, const consul_indexes& indexes);
   /// Calls an endpoint that Consul's configuration may disable.
   result<modify_index> read_index(const mover_round& round,
                                   const std::string& target);
 
-  storage::state source_; // without keys and catalog
+  storage::state source_; // without keys
   std::optional<consul_indexes> copied_;
   std::vector<std::string> unsupported_;
   std::map<std::string, instant> disabled_until_; // by request target
@@ -49,8 +54,5 @@ private:
 
 /// `consul` with the ACL records that only this cluster has.
 storage::state with_own_acls(const mover_round& round, storage::state consul);
-
-/// Makes the local ACLs and configuration equal to those of `consul`.
-status copy_configuration(mover_round& round, storage::state consul);
 
 } // namespace praetor::actors

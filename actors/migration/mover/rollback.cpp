@@ -71,21 +71,18 @@ std::vector<std::string> rollback_warnings(const storage::state& local,
 }
 
 // Checks the rollback and exports the configuration. Returns the warnings.
-result<std::vector<std::string>> prepare_rollback(mover_round& round,
-                                                  consul_replica& replica) {
-  auto snapshot = replica.read_snapshot(round);
-  if (!snapshot)
-    return snapshot.failure();
-  auto allowed = check_rollback(round, snapshot->content);
+result<std::vector<std::string>>
+prepare_rollback(mover_round& round, const storage::consul_state& consul) {
+  auto allowed = check_rollback(round, consul);
   // Proves that this server is still the leader before it writes to Consul.
   if (allowed)
     allowed = round.store(round.record());
   if (!allowed)
     return allowed.failure();
-  auto losses = export_configuration(round, snapshot->content);
+  auto losses = export_configuration(round, consul);
   if (!losses)
     return losses;
-  auto warnings = rollback_warnings(round.local(), snapshot->content.made);
+  auto warnings = rollback_warnings(round.local(), consul.made);
   if (losses->empty())
     return warnings;
   auto text = "Consul cannot store " + abridged_names(*losses);
@@ -99,7 +96,8 @@ result<std::vector<std::string>> prepare_rollback(mover_round& round,
 // Consul continues at an index above that of the archive.
 result<std::string> rollback_archive(const storage::state& local,
                                      const consul_snapshot& base) {
-  auto sessions = moved_sessions(local.catalog, base.content.made.catalog);
+  auto sessions =
+      moved_sessions(local.catalog.sessions(), base.content.made.catalog);
   if (!sessions)
     return sessions.failure();
   auto state = storage::write_rollback_state(
@@ -113,11 +111,8 @@ result<std::string> rollback_archive(const storage::state& local,
   return http::write_archive(facts, *state, 0);
 }
 
-status restore_into_consul(mover_round& round, consul_replica& replica) {
-  auto base = replica.read_snapshot(round);
-  if (!base)
-    return base.failure();
-  auto archive = rollback_archive(round.local(), *base);
+status restore_into_consul(mover_round& round, const consul_snapshot& base) {
+  auto archive = rollback_archive(round.local(), base);
   if (!archive)
     return archive.failure();
   auto record = round.record();
@@ -162,10 +157,18 @@ status verify_restore(mover_round& round, consul_replica& replica) {
 status run_rollback(mover_round& round, consul_replica& replica) {
   auto paused_at = round.io().now();
   round.limit_time(rollback_pause_max);
-  auto warnings = prepare_rollback(round, replica);
+  auto base = replica.read_snapshot(round);
+  if (!base)
+    return base.failure();
+  auto warnings = prepare_rollback(round, base->content);
   if (!warnings)
     return warnings.failure();
-  if (auto restored = restore_into_consul(round, replica); !restored)
+  // The archive must contain the config entries that were just exported.
+  if (!config_differences(round.local(), base->content.made).empty())
+    base = replica.read_snapshot(round);
+  if (!base)
+    return base.failure();
+  if (auto restored = restore_into_consul(round, *base); !restored)
     return restored;
   if (auto verified = verify_restore(round, replica); !verified)
     return verified;

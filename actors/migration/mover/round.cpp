@@ -1,5 +1,7 @@
 #include "actors/migration/mover/round.hpp"
 
+#include "actors/backup/consul_tools.hpp"
+
 #include <algorithm>
 
 namespace praetor::actors {
@@ -57,6 +59,17 @@ status mover_round::stay_above(modify_index consul_index) {
   if (newest_index(*local_) > consul_index + margin)
     return {};
   return commit({.index_floor = consul_index + 2 * margin});
+}
+
+result<storage::msgpack_value> json_as_record(const consul_response& from) {
+  if (!from.is_ok())
+    return fail(errc::unavailable, from.error_text());
+  auto encoded = consul_tools().from_json(*from.body, true);
+  std::string_view bytes = encoded;
+  auto value = storage::read_msgpack(bytes);
+  if (value && value->is_null())
+    return bad_input("the response is not a JSON object or array");
+  return value;
 }
 
 std::string abridged_names(const std::vector<std::string>& names) {

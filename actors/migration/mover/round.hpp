@@ -5,6 +5,7 @@
 // migration record, so a deposed leader's round fails at its next command.
 
 #include "actors/migration/consul_client.hpp"
+#include "storage/consul/msgpack.hpp"
 #include "storage/state/migration/import.hpp"
 
 #include <functional>
@@ -55,6 +56,10 @@ private:
   std::optional<instant> deadline_;
   bool is_superseded_ = false;
 };
+
+/// Converts a JSON response for the readers of snapshot records. Unlike the
+/// decoders of our API, they keep indexes and accept unknown fields.
+result<storage::msgpack_value> json_as_record(const consul_response& from);
 
 /// The first few names and the number of the others, for a message.
 std::string abridged_names(const std::vector<std::string>& names);

@@ -10,7 +10,7 @@ namespace {
 template <class Archive, archive::is_a<migration> T>
 void migration_fields(Archive& a, T& record) {
   auto& [consul, phase, failure, consul_index, pause, force, warnings, own_acls,
-         pending_restore, epoch, created, modified] = record;
+         pending_restore, key_list_floor, epoch, created, modified] = record;
   auto& [addresses, token, ca_pem, cert_pem, key_pem, server_name] = consul;
   a.list(addresses, archive::as_text);
   for (auto* text : {&token, &ca_pem, &cert_pem, &key_pem, &server_name})
@@ -22,8 +22,8 @@ void migration_fields(Archive& a, T& record) {
   a.list(warnings, archive::as_text);
   a.maybe(own_acls,
           [](auto& to, auto& ids) { to.list(ids, archive::as_text); });
-  for (auto* number :
-       {&consul_index, &pending_restore, &epoch, &created, &modified})
+  for (auto* number : {&consul_index, &pending_restore, &key_list_floor, &epoch,
+                       &created, &modified})
     a.number(*number);
 }
 

@@ -35,7 +35,7 @@ struct migration {
   migration_phase phase = migration_phase::coexisting;
   /// Why the last cut-over or rollback was abandoned; empty if it was not.
   std::string failure;
-  /// The index of Consul's snapshot at the last cut-over.
+  /// Consul's index at the last cut-over.
   modify_index consul_index = 0;
   /// How long the last cut-over or rollback paused writes.
   span pause{};
@@ -49,6 +49,9 @@ struct migration {
   std::optional<std::vector<std::string>> own_acls;
   /// The index of the last archive that an unfinished rollback sent to Consul.
   modify_index pending_restore = 0;
+  /// The lowest index of a list of keys. It stands in for the tombstones of the
+  /// keys that were deleted during the cut-over, which Consul does not list.
+  modify_index key_list_floor = 0;
 
   // Applying the log sets the remaining fields.
   std::uint64_t epoch = 0; // the number of times that the home has changed

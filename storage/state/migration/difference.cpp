@@ -188,11 +188,11 @@ import_batch key_difference(const state& local, const state& consul) {
   return batch;
 }
 
-result<model::session_list> moved_sessions(const catalog_table& from,
+result<model::session_list> moved_sessions(const model::session_list& from,
                                            const catalog_table& to) {
   model::session_list moved;
   auto trial = to;
-  for (const auto& original : from.sessions()) {
+  for (const auto& original : from) {
     auto session = *original;
     if (session.id.empty())
       return bad_input("failed to move a session: it has no ID");

@@ -15,7 +15,7 @@ import_batch key_difference(const state& local, const state& consul);
 
 /// The sessions of `from`, tied to the check that stands for their agent in
 /// `to`. Fails if `to` lacks a session's node or check, or the check fails.
-result<model::session_list> moved_sessions(const catalog_table& from,
+result<model::session_list> moved_sessions(const model::session_list& from,
                                            const catalog_table& to);
 
 /// The IDs of all tokens, policies and roles.
