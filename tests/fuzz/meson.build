@@ -7,7 +7,7 @@ endif
 
 # Readers of configuration and scenarios, and what CAF reads. What needs no CAF
 # is linked without it, as the unit tests are.
-fuzz_with_actors = ['config', 'docker', 'link', 'node', 'script']
+fuzz_with_actors = ['config', 'cutover', 'docker', 'link', 'node', 'script']
 
 # One program for many targets: headers and linking cost more than they do.
 foreach program : ['replay', 'replay_actors']
