@@ -94,7 +94,8 @@ catalog_table::service_ptr live_server(const catalog_table& in,
 
 // Whether the node is a live migration's copy of a host that runs Consul again.
 bool has_returned_to_consul(const catalog_table& in, const std::string& name) {
-  return in.check(name, model::consul_health_check) &&
+  auto node = in.node(name);
+  return node && is_copy_from(model::mirror_side::consul, *node) &&
          !in.check(name, alive_check);
 }
 

@@ -112,7 +112,8 @@ class Migration:
     def launch_host(self, name):
         return self.launch_consul(name, {
             "service": {"name": "web", "port": 80},
-            **self.settings(agent=self.host_token, default=self.host_token)})
+            **self.settings(agent=self.host_token, default=self.host_token),
+            "retry_interval": "5s"})
 
     def await_consul(self, server):
         path = "/v1/acl/policies" if self.acls else "/v1/catalog/nodes"

@@ -105,7 +105,8 @@ def check_outage(migration):
     consul, praetor = migration.consul, migration.leader()
 
     def is_stale():
-        return "Stale" in checks_on(praetor, "host0")["consulHealth"]["Output"]
+        liveness = checks_on(praetor, "consul0")["consulHealth"]
+        return "Stale" in liveness["Output"]
 
     contains(checks_on(consul, "s0")["praetorHealth"]["Output"], "Mirrored")
     consul.kill()
@@ -116,6 +117,7 @@ def check_outage(migration):
     check(migration.status()["FromConsul"]["Error"], "the status has no error")
     equal(healthy_nodes(praetor, "web"), ["host0"])
     migration.await_consul(consul.launch())
+    write(consul, f"/v1/agent/join/{migration.hosts[0].address}")
     until("the copies are current", lambda: not is_stale(), SLOW)
     await_ports(migration, "late", {"report": 5})
 

@@ -101,6 +101,12 @@ status accept_members(mirror_state& state, const consul_response& response) {
   auto members = http::read_consul_members(*response.body);
   if (!members || members->empty())
     return members ? hidden_catalog() : members.failure();
+  for (const auto& [name, member] : *members) {
+    auto known = state.consul_members.find(name);
+    if (known == state.consul_members.end() ||
+        known->second.status != member.status)
+      queue_node(state, name);
+  }
   state.consul_members = *std::move(members);
   return {};
 }

@@ -123,6 +123,10 @@ private:
     input.consul = std::move(consul);
     input.praetor = local_records(newest->catalog, name_);
     input.base = tracked_.base;
+    auto member = state_.consul_members.find(name_);
+    input.is_live_consul_member =
+        member != state_.consul_members.end() &&
+        member->second.status == gossip::member_status::alive;
     input.unknown_fields = state_.unknown_fields;
     if (newest->migration && !newest->migration->is_consul_home())
       input.home = mirror_side::praetor;
@@ -200,7 +204,7 @@ private:
   void write_next() {
     if (next_write_ == plan_.writes.size())
       return complete();
-    const auto& [target, change] = plan_.writes[next_write_++];
+    const auto& [target, change, node_index] = plan_.writes[next_write_++];
     if (target == mirror_side::praetor)
       return write_locally(
           self_, change, [sync = shared_from_this()](const status& ok) {
@@ -208,6 +212,10 @@ private:
               sync->record_error(mirror_side::praetor, ok.failure().text);
             sync->write_next();
           });
+    // The host may have started Consul again, and registered itself.
+    if (node_index != 0)
+      return put("/v1/txn", http::node_removal_txn(name_, node_index),
+                 &node_sync::on_written);
     if (const auto* removal = std::get_if<model::catalog_deregister>(&change))
       return put("/v1/catalog/deregister", http::consul_request_body(*removal),
                  &node_sync::on_written);
@@ -219,6 +227,8 @@ private:
   void on_written(const consul_response& response) {
     if (response.is_ok())
       return write_next();
+    if (response.status == 409) // the check-and-set has failed
+      return postpone(postpone_interval);
     auto field = http::read_rejected_field(*response.body);
     if (!field.empty() && !fields_at_start_.contains(field) &&
         state_.unknown_fields.size() < unknown_fields_max) {

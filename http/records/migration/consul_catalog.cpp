@@ -30,6 +30,7 @@ result<model::node> decode_mirrored_node(const bj::value& json) {
            field.string("Datacenter", node.datacenter) ||
            field.string_map("TaggedAddresses", node.tagged_addresses) ||
            field.string_map("Meta", node.meta) ||
+           field.integer("ModifyIndex", node.modified) ||
            take_later(field, later_record::node, node.later_json);
   });
   if (node.name.empty() || node.name.find('\0') != std::string::npos)
@@ -216,6 +217,14 @@ std::string consul_request_body(const model::catalog_deregister& removal) {
   return bj::serialize(bj::object{{"Node", removal.node},
                                   {"ServiceID", removal.service_id},
                                   {"CheckID", removal.check_id}});
+}
+
+std::string node_removal_txn(const std::string& name, modify_index index) {
+  bj::object operation;
+  operation["Node"] =
+      bj::object{{"Verb", "delete-cas"},
+                 {"Node", bj::object{{"Node", name}, {"ModifyIndex", index}}}};
+  return '[' + bj::serialize(operation) + ']';
 }
 
 } // namespace praetor::http

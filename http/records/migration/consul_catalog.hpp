@@ -38,5 +38,7 @@ std::string read_rejected_field(std::string_view body);
 
 std::string consul_request_body(const model::catalog_register& registration);
 std::string consul_request_body(const model::catalog_deregister& removal);
+/// A transaction that removes the node unless it has changed since `index`.
+std::string node_removal_txn(const std::string& name, modify_index index);
 
 } // namespace praetor::http

@@ -216,7 +216,8 @@ mirror_plan plan_both_sides(const mirror_input& input, mirror_side origin,
 }
 
 mirror_write node_removal(mirror_side target, const node_records& records) {
-  return {target, catalog_deregister{records.node.name, "", ""}};
+  return {target, catalog_deregister{records.node.name, "", ""},
+          records.node.modified};
 }
 
 // -- nodes with an agent -----------------------------------------------------
@@ -232,6 +233,21 @@ mirror_plan plan_agent_node(const mirror_input& input, mirror_side owner,
       (had_agent || !other || !other->checks.contains(mirrored_health_check));
   plan.may_overwrite_agent =
       other && !had_agent && !has_copy_on(opposite(owner), input);
+  return plan;
+}
+
+// Consul's leader ignores the join of a member that was pruned in the last five
+// minutes. Until its next full reconciliation, the host could not create
+// sessions, and would look like an external node.
+mirror_plan plan_missing_serf_check(const node& member) {
+  check health;
+  health.id = serf_check_id;
+  health.name = "Serf Health Status";
+  health.status = check_status::passing;
+  health.output = "Agent alive and reachable";
+  mirror_plan plan;
+  plan.writes.push_back(
+      {mirror_side::consul, catalog_register{member, true, {}, {health}}});
   return plan;
 }
 
@@ -311,6 +327,9 @@ bool is_copy_from(mirror_side origin, const node& record) {
 mirror_plan plan_mirror(const mirror_input& input) {
   auto in_consul = liveness_of(input.consul);
   auto in_praetor = liveness_of(input.praetor);
+  if (input.consul && input.is_live_consul_member &&
+      in_consul == agent_liveness::none)
+    return plan_missing_serf_check(input.consul->node);
   if (input.consul && in_consul > in_praetor)
     return plan_agent_node(input, mirror_side::consul, *input.consul);
   if (input.praetor && in_praetor > in_consul)

@@ -39,6 +39,7 @@ struct mirror_input {
   /// Another original node has this node's ID. A copy with that ID would count
   /// as a rename, and delete the other node.
   bool is_id_taken = false;
+  bool is_live_consul_member = false;
   /// The JSON fields that this release of Consul has rejected as unknown.
   std::set<std::string> unknown_fields;
 };
@@ -46,6 +47,8 @@ struct mirror_input {
 struct mirror_write {
   mirror_side target = mirror_side::consul;
   command change; // a catalog_register or a catalog_deregister
+  /// For the removal of a node, its ModifyIndex when the plan was made.
+  modify_index node_index = 0;
 };
 
 struct mirror_plan {

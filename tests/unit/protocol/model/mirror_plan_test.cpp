@@ -41,6 +41,16 @@ TEST_CASE("the mirror overwrites an agent's node only after it has failed") {
   CHECK(plan_mirror(input).may_overwrite_agent);
 }
 
+TEST_CASE("the mirror restores serfHealth of a host that returned to Consul") {
+  mirror_input input;
+  input.consul = input.base = external({{"web", 80}});
+  input.is_live_consul_member = true;
+  auto writes = plan_mirror(input).writes;
+  CHECK(writes.size() == 1);
+  CHECK(std::get<catalog_register>(writes.at(0).change).checks.at(0).id ==
+        "serfHealth");
+}
+
 TEST_CASE("a mirrored node does not take the ID of another node") {
   mirror_input input;
   input.consul = with_agent("passing");
