@@ -55,7 +55,8 @@ async function read_answer(asked, wanted, signal) {
   const dc = asked.datacenter;
   if (asked.kind === 'query')
     return get(path_of('query', asked.name, 'execute'), dc ? { dc } : {}, signal);
-  const query = { passing: '', ...catalog_scope(asked, wanted), ...(asked.tag && { tag: asked.tag }) };
+  const query = { passing: '', ...catalog_scope(asked, wanted),
+                  ...(asked.tag && { tag: asked.tag }) };
   return { Nodes: await get(health_path(asked, wanted), query, signal) };
 }
 

@@ -21,7 +21,9 @@ function open_form(view, title, action, fields, submit) {
       await submit(elements);
       view.refresh();
     } catch (error) {
-      progress = notice('bad', 'The request failed', explain(error).text);
+      // Status 403 may be about the peering token, so give no advice about ACL tokens.
+      progress = notice('bad', 'The request failed',
+        error.status === 403 ? error.message : explain(error).text);
     }
     is_sending = false;
     view.redraw();

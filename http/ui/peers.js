@@ -41,8 +41,8 @@ function state_notice({ State, StreamStatus }) {
   if (State === 'TERMINATED')
     return notice('bad', 'The peer deleted this peering', 'Delete it here too.');
   return State === 'FAILING' && notice('bad', 'The connection to the peer is down',
-    `Imported services may be out of date (last contact: ${ago(StreamStatus.LastReceive)}). `,
-    shown(StreamStatus.LastError || ''));
+    `Imported services may be out of date (last contact: ${ago(StreamStatus.LastReceive)}).`,
+    StreamStatus.LastError && h('div', null, 'Last error: ', shown(StreamStatus.LastError)));
 }
 
 const peering_columns = [
