@@ -132,7 +132,7 @@ constexpr std::string_view example_lines[] = {
     "operator autopilot get-config",
     "operator autopilot set-config -min-quorum=3",
     "peering generate-token -name=west",
-    "peering establish -name=east -peering-token=@east.token",
+    "peering establish -name=east -peering-token=eyJDQSI6...",
     "peering list",
     "peering read -name=east",
     "peering exported-services -name=west",

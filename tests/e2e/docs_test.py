@@ -36,7 +36,8 @@ READ = re.compile(
     r"curl (?!.*(-X *|--request[ =])(PUT|POST|DELETE))(?!.*(-d|--data\S*) )|"
     r"praetor (catalog|changes|doctor|info|members|rtt|watch)\b|"
     r"praetor ([a-z-]+ ){1,2}(check|export|features|get|get-config|history|"
-    r"inspect|list|list-peers|match|read|state)(\s|$))", re.DOTALL)
+    r"imported-services|inspect|list|list-peers|match|read|state)(\s|$))",
+    re.DOTALL)
 CURL_FAILED_TO_CONNECT = 7
 # The longest wait is for autopilot, which promotes a new server after 10 s.
 RETRY_SECONDS = 40

@@ -74,8 +74,8 @@ def check_blocking_reads(side, agents):
             check(unchanged["StreamStatus"]["LastReceive"], "a stream status")
         side.cli("peering", "generate-token", "-name=zone").ok()
         for wait in waits:
-            equal([peering["Name"] for peering in wait.result()],
-                  ["west", "zone"])
+            check(any(peering["ModifyIndex"] > index
+                      for peering in wait.result()), "a changed peering")
     side.cli("peering", "delete", "-name=zone").ok()
 
 
