@@ -73,11 +73,12 @@ private:
   void flush() {
     if (!tls_)
       return send(std::exchange(unsent_, {}));
-    if (tls_->is_open() && !unsent_.empty())
-      tls_->write(std::exchange(unsent_, {}));
-    send(tls_->take_outgoing());
-    if (!tls_->failure().empty())
-      fail(tls_->failure());
+    auto& tls = *tls_;
+    if (tls.is_open() && !unsent_.empty())
+      tls.write(std::exchange(unsent_, {}));
+    send(tls.take_outgoing());
+    if (!tls.failure().empty())
+      fail(tls.failure());
   }
 
   void on_bytes(std::string_view bytes) override {

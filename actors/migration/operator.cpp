@@ -210,16 +210,17 @@ void migration_operator::execute(const order_ptr& order) {
     return order->reject(storage::no_migration());
   if (wanted == verb::finish)
     return finish(order);
-  if (wanted == verb::sync_replica || wanted == verb::sync_catalog)
-    return ask_bridge(wanted == verb::sync_replica ? mover_ : mirror_,
-                      at::sync::value, if_ok(order, [order] {
-                        order->promise.deliver(http::empty_reply(200));
-                      }));
+  auto acknowledge =
+      if_ok(order, [order] { order->promise.deliver(http::empty_reply(200)); });
+  if (wanted == verb::sync_replica)
+    return ask_bridge(mover_, at::sync::value, acknowledge);
+  if (wanted == verb::sync_catalog)
+    return ask_bridge(mirror_, at::sync::value, acknowledge);
   if (auto record = context_.record(); record && record->pauses_writes())
     return propose(order);
   // Sessions can move only if the other side has their nodes and checks.
-  ask_bridge(mirror_, at::sync::value,
-             if_ok(order, [this, order] { propose(order); }));
+  auto move_home = if_ok(order, [this, order] { propose(order); });
+  ask_bridge(mirror_, at::sync::value, move_home);
 }
 
 void migration_operator::read_consul(
@@ -229,16 +230,17 @@ void migration_operator::read_consul(
   auto single =
       std::make_shared<model::consul_connection>(*order->action.consul);
   single->addresses = {order->action.consul->addresses[address]};
-  auto done = [=](const consul_response& response) {
-    auto checked = response.is_ok()
-                       ? check(*response.body)
-                       : fail(errc::bad_input, response.error_text());
-    if (checked)
-      return then();
-    order->reject(fail(errc::bad_input, "failed to use " +
-                                            single->addresses.front() + ": " +
-                                            checked.failure().text));
-  };
+  std::function<void(const consul_response&)> done =
+      [=](const consul_response& response) {
+        auto checked = response.is_ok()
+                           ? check(*response.body)
+                           : fail(errc::bad_input, response.error_text());
+        if (checked)
+          return then();
+        order->reject(fail(errc::bad_input, "failed to use " +
+                                                single->addresses.front() +
+                                                ": " + checked.failure().text));
+      };
   request(self_, context_.consul, at::call::value,
           consul_request{.target = path, .connection = single})
       .then(done, as_error(if_ok(order, then)));
