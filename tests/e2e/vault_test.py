@@ -18,6 +18,7 @@ from cluster import Cluster, certificates
 from isolation import isolate_network
 from node import (DEADLINE, Node, check, contains, equal, main, random_address,
                   run, test, until)
+from peered import Side, peer
 
 CONFIGURATION = "/v1/connect/ca/configuration"
 INSTALLATION = tempfile.TemporaryDirectory(prefix="praetor-vault-")
@@ -292,6 +293,13 @@ def storage(binary, home):
             equal(vault.call("cubbyhole/a")["data"], {"value": "1"})
             vault.process.terminate()
             vault.process.wait(SLOW)
+
+
+@test("Vault signs the certificate with which a server accepts peers")
+def peering_certificate(binary, home):
+    with Vault(home) as vault:
+        peer(Side(binary, home, "east", config=vault.connect()),
+             Side(binary, home, "west"))
 
 
 if __name__ == "__main__":
