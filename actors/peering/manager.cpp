@@ -248,9 +248,10 @@ void peering_manager::write(peer& remote, const model::peering_change& change,
     return done(fail(errc::unavailable,
                      "a server runs a release without cluster peering"));
   remote.is_writing = true;
-  auto finish = [this, &remote, done](const status& written) {
+  remote.on_written = done;
+  auto finish = [this, &remote](const status& written) {
     remote.is_writing = false;
-    done(written);
+    std::exchange(remote.on_written, nullptr)(written);
     advance(remote);
   };
   auto bytes = std::make_shared<const std::string>(model::encode(model::command(

@@ -78,6 +78,7 @@ private:
     std::string name;
     std::deque<std::function<void(peer&)>> tasks;
     bool is_writing = false;
+    write_handler on_written;
     connection_id link = 0; // of the stream, from the dial on
     std::unique_ptr<establishment> establishing;
     peering_stream_status status;

@@ -73,6 +73,7 @@ std::vector<std::string> advertised_peering_addresses(const state& from) {
     for (auto& server : from.catalog.instances(server_service))
       add_dial_address(addresses,
                        server_peering_address(from.catalog, server->node));
+  PRAETOR_ASSERT(addresses.size() <= peering::addresses_max);
   return addresses;
 }
 

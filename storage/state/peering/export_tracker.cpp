@@ -32,6 +32,7 @@ model::imported_instance without_indexes(const model::service_entry& entry) {
 model::imported_instance exported_form(const model::service_entry& entry) {
   auto instance = without_indexes(entry);
   auto& service = instance.service;
+  PRAETOR_ASSERT(is_exportable(service) || service.kind == "connect-proxy");
   service.connect_native = false;
   if (service.kind.empty())
     service.proxy = {};
@@ -59,6 +60,7 @@ inventory_of(const catalog_table& imports) {
     items.push_back(peering::inventory_item_of(instance));
     return true;
   });
+  PRAETOR_ASSERT(items.size() == imports.records().services.size());
   return items;
 }
 
@@ -70,6 +72,7 @@ void export_tracker::changes::add(const model::service& instance) {
 
 void export_tracker::count_name(const model::service& instance, int delta,
                                 changes& found) {
+  PRAETOR_ASSERT(delta == 1 || delta == -1);
   found.add(instance);
   if (!is_exportable(instance))
     return;
@@ -149,8 +152,10 @@ std::vector<error> export_tracker::update(const state& from,
                                           const std::string& datacenter,
                                           peering::exporter& exports) {
   PRAETOR_ASSERT(!record.name.empty());
+  PRAETOR_ASSERT(!datacenter.empty());
   changes found;
   find_changes(from.catalog, found);
+  PRAETOR_ASSERT(instance_counts_.size() <= records_.services.size());
   if (std::exchange(mesh_, from.mesh) != from.mesh) {
     found.has_infrastructure = found.has_names = true;
     auto old = std::exchange(list_, exports_to(mesh_of(from), record.name));

@@ -19,6 +19,7 @@ status check_trust_domain(const state& from, const peer_data& peer,
                           const model::trust_bundle& bundle) {
   PRAETOR_ASSERT(peer.peering);
   auto& domain = bundle.trust_domain;
+  PRAETOR_ASSERT(!domain.empty()); // `check_import` has accepted the bundle
   auto rejected = [&](const std::string& cause) {
     return fail(errc::denied, "the trust domain " + domain + " " + cause +
                                   "; delete the peering and create it again");
