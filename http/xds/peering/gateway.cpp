@@ -69,7 +69,7 @@ message route_export(plan& to, chain exported, const peer_authority& peer) {
                : to.safeguards.inbound_fault.empty()
                    ? to.safeguards.outbound_fault
                    : to.safeguards.inbound_fault;
-  if (!fault.empty()) {
+  if (leaf == nullptr || !fault.empty()) {
     to.fail_closed(fault, "peers cannot call HTTP services");
     return {};
   }
