@@ -236,7 +236,8 @@ class Walk:
         only_reads = needed and all(one.endswith(":read") for one in needed)
         yield "no token", "", UNKNOWN if needs_token else without
         yield "deleted", self.deleted, UNKNOWN
-        yield "narrow", self.secret(NARROW), without
+        yield ("narrow", self.secret(NARROW),
+               ALLOWED if row.needs in NARROW else without)
         yield ("read-only", self.secret(READ_ONLY),
                ALLOWED if only_reads else without)
         for lacking, others in insufficient_sets(row).items():
