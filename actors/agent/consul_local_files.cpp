@@ -162,20 +162,32 @@ result<model::kept_local> consul_local_files::load() {
   return local;
 }
 
-void consul_local_files::track_sidecar(const model::service_definition& owner) {
+bool consul_local_files::track_sidecar(const model::service_definition& owner) {
   auto id = model::sidecar_id(owner.service.id);
-  if (owner.sidecar_json.empty())
-    sidecar_ids_.erase(id);
-  else
-    sidecar_ids_.insert(id);
+  return owner.sidecar_json.empty() ? sidecar_ids_.erase(id) > 0
+                                    : sidecar_ids_.insert(id).second;
 }
 
-status consul_local_files::save(const model::service_definition& definition) {
+status
+consul_local_files::write_service(const model::service_definition& definition) {
   const auto& id = definition.service.id;
-  track_sidecar(definition);
   return write(
       consul_services, id,
       http::encode_service_file({definition, sidecar_ids_.contains(id)}));
+}
+
+status consul_local_files::save(const model::service_definition& definition) {
+  if (auto ok = write_service(definition); !ok || !track_sidecar(definition))
+    return ok;
+  // A sidecar that was saved before its owner still lacks its mark.
+  auto directory = data_dir_ + consul_services;
+  auto name =
+      consul_file_name(directory, model::sidecar_id(definition.service.id));
+  auto text = disk_->read_all(directory + "/" + name, local_file_bytes_max);
+  if (!text)
+    return text.failure().code == errc::not_found ? status() : text.failure();
+  auto sidecar = http::decode_service_file(*text);
+  return sidecar ? write_service(sidecar->definition) : sidecar.failure();
 }
 
 status consul_local_files::save(const model::kept_check& check) {

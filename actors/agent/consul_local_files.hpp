@@ -33,7 +33,9 @@ public:
   status remove_check(const std::string& id) override;
 
 private:
-  void track_sidecar(const model::service_definition& owner);
+  /// Returns whether the service has gained or lost its sidecar.
+  bool track_sidecar(const model::service_definition& owner);
+  status write_service(const model::service_definition& definition);
   status write(const char* subdirectory, const std::string& id,
                std::string_view text);
   status remove(const char* subdirectory, const std::string& id);
