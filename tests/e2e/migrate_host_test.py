@@ -49,7 +49,8 @@ def check_registered(agent, name):
     ttl = checks[f"{name}/ttl"]
     equal((ttl["Status"], ttl["Output"]), ("warning", "slow"))
     equal(checks[f"_service_maintenance:{name}"]["Notes"], "move")
-    agent.until_check(f"{name}/http", "passing")
+    until("the HTTP check runs", lambda: agent.get(
+        "/v1/agent/checks")[f"{name}/http"]["Status"] == "passing")
 
 
 def node_id(agent):
