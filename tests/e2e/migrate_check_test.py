@@ -108,7 +108,7 @@ def real(binary):
         "Rules": 'agent_prefix "" { policy = "read" }'}).status == 200)
     limited = call("PUT", "/v1/acl/token", {"Policies": [{"Name": "agents"}]})
     call("PUT", "/v1/kv/a", b"1").ok()
-    call("POST", "/v1/query", {"Service": {"Service": "web"}}).ok()
+    call("POST", "/v1/query", {"Name": "q", "Service": {"Service": "web"}}).ok()
     call("PUT", "/v1/config", {"Kind": "service-resolver", "Name": "web",
                                "ConnectTimeout": "3s"}).ok()
     call("PUT", "/v1/agent/service/register", {
