@@ -116,7 +116,7 @@ constexpr std::string_view example_lines[] = {
     "members -filter='Tags.role == consul'",
     "migrate /var/lib/consul",
     "migrate -first /var/lib/consul /var/lib/praetor",
-    "migrate check 10.0.0.1:8500",
+    "migrate check",
     "migrate start -consul-token-file=consul.token 10.0.0.1:8500",
     "migrate status",
     "migrate cutover",
