@@ -64,21 +64,13 @@ status inherit_jwt_requirement(model::intention& written,
 
 } // namespace
 
-bool concerns_jwt_references(const model::command& command) {
-  auto* carried = std::get_if<model::mesh_command>(&command);
-  if (!carried)
-    return false;
-  auto change = model::decode_change(carried->change);
-  return change &&
-         (deleted_provider(*change) || !written_intentions(*change).empty());
+bool concerns_jwt_references(model::mesh_change& change) {
+  return deleted_provider(change) || !written_intentions(change).empty();
 }
 
-status prepare_jwt_references(model::command& command,
+status prepare_jwt_references(model::mesh_change& change,
                               const storage::mesh_table& mesh,
                               bool is_gate_open) {
-  PRAETOR_ASSERT(std::holds_alternative<model::mesh_command>(command));
-  auto& encoded = std::get<model::mesh_command>(command).change;
-  auto change = *model::decode_change(encoded);
   if (auto* name = deleted_provider(change))
     return check_provider_unused(*name, mesh);
   auto* set = std::get_if<model::intentions_set>(&change);
@@ -96,7 +88,6 @@ status prepare_jwt_references(model::command& command,
       if (auto ok = inherit_jwt_requirement(intention, mesh); !ok)
         return ok;
   }
-  encoded = model::encode_change(change);
   return {};
 }
 

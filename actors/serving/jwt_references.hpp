@@ -4,7 +4,7 @@
 // a change is proposed, so concurrent writes can still leave a reference
 // without its provider. Proxies deny the requests that depend on it.
 
-#include "protocol/model/command.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 
 namespace praetor::storage {
 class mesh_table;
@@ -12,13 +12,13 @@ class mesh_table;
 
 namespace praetor::actors {
 
-/// Whether the command writes intentions or deletes a provider.
-bool concerns_jwt_references(const model::command& command);
+/// Whether the change writes intentions or deletes a provider.
+bool concerns_jwt_references(model::mesh_change& change);
 
 /// Fails for a reference to a provider that does not exist, and for deleting
 /// one that is in use. A single intention gets the JWT requirement of its
 /// destination. `is_gate_open`: all servers have the `current-api` feature.
-status prepare_jwt_references(model::command& command,
+status prepare_jwt_references(model::mesh_change& change,
                               const storage::mesh_table& mesh,
                               bool is_gate_open);
 

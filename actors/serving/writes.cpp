@@ -3,7 +3,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/home.hpp"
-#include "actors/serving/jwt_references.hpp"
+#include "actors/serving/mesh_writes.hpp"
 #include "http/pattern.hpp"
 #include "http/records/render_acl.hpp"
 #include "protocol/base/duration.hpp"
@@ -12,10 +12,7 @@
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/limit_checks.hpp"
-#include "protocol/model/mesh/mesh_change.hpp"
-#include "protocol/model/mesh/permissive_tls.hpp"
 #include "storage/state/acl_checks.hpp"
-#include "storage/state/mesh_table.hpp"
 #include "storage/state/tree_reads.hpp"
 
 namespace praetor::actors {
@@ -46,50 +43,11 @@ status check_servers(const model::command& command,
                 "key TTLs and ExactTTL are not available until 24 hours after "
                 "the last server is upgraded (see 'praetor operator "
                 "features'): upgrade all servers first");
-  auto* carried = std::get_if<model::mesh_command>(&command);
   auto* access = std::get_if<model::acl_change>(&command);
-  if ((!carried && !access) || !known.has_older_servers())
-    return {};
-  bool is_later = access && model::is_of_later_release(*access);
-  if (carried) {
-    auto change = model::decode_change(carried->change);
-    if (!change)
-      return change.failure();
-    is_later = model::is_of_later_release(*change);
-  }
-  return is_later ? fail(errc::unavailable,
-                         "a server runs an older release that cannot store "
-                         "this entry: upgrade all servers first")
-                  : status();
-}
-
-status adapt_mesh_write(model::command& command, const gossip_status& known) {
-  auto* mesh = std::get_if<model::mesh_command>(&command);
-  if (!mesh || known.allows(gossip::feature_id::current_api))
-    return {};
-  return adapt_to_older_servers(*mesh);
-}
-
-// The config entry that the command writes, if it has permissive mutual TLS.
-std::optional<model::config_entry>
-permissive_entry(const model::command& command) {
-  auto* mesh = std::get_if<model::mesh_command>(&command);
-  if (!mesh)
-    return {};
-  auto change = model::decode_change(mesh->change);
-  auto* put = change ? std::get_if<model::config_put>(&*change) : nullptr;
-  if (!put || !is_permissive(put->entry))
-    return {};
-  return std::move(put->entry);
-}
-
-status check_permissive_write(const model::command& command,
-                              const serving_parts& with) {
-  auto entry = permissive_entry(command);
-  if (!entry)
-    return {};
-  auto newest = with.readers->newest();
-  return check_permissive_tls(*entry, storage::mesh_of(*newest));
+  if (access && known.has_older_servers() &&
+      model::is_of_later_release(*access))
+    return older_server_error();
+  return {};
 }
 
 // Rules for logins by Kubernetes name what the first release does not know.
@@ -119,16 +77,6 @@ status prepare_acl_write(const open_request& to, const serving_parts& with,
     templates_to_identities(*grants, with.node_context->datacenter);
   auto ok = storage::check_acl_change(*change, newest->acl);
   return ok ? pass_acl_gate(*change, is_open) : ok;
-}
-
-status prepare_intention_write(const serving_parts& with,
-                               model::command& command) {
-  if (!concerns_jwt_references(command))
-    return {};
-  auto newest = with.readers->newest();
-  return prepare_jwt_references(
-      command, storage::mesh_of(*newest),
-      with.readers->source().gossip.allows(gossip::feature_id::current_api));
 }
 
 // Shows a record that was written just now.
@@ -280,13 +228,12 @@ void send_write(const open_request& to, const serving_parts& with,
   if (ok)
     ok = check_patterns(asked.command);
   if (ok)
-    ok = prepare_intention_write(with, asked.command);
-  if (ok)
     ok = check_servers(asked.command, with.readers->source().gossip);
-  if (ok)
-    ok = adapt_mesh_write(asked.command, with.readers->source().gossip);
-  if (ok)
-    ok = check_permissive_write(asked.command, with);
+  if (auto* mesh = std::get_if<model::mesh_command>(&asked.command);
+      ok && mesh) {
+    auto newest = with.readers->newest();
+    ok = prepare_mesh_write(*mesh, *newest, with.readers->source().gossip);
+  }
   if (ok)
     ok = prepare_acl_write(to, with, asked.command);
   if (!ok) {
@@ -326,8 +273,7 @@ void send_write(const open_request& to, const serving_parts& with,
 
 void execute(const open_request& to, const serving_parts& with,
              http::write_action&& asked) {
-  if (!with.access && !permissive_entry(asked.command) &&
-      !concerns_jwt_references(asked.command))
+  if (!with.access && !depends_on_mesh_state(asked.command))
     return send_write(to, with, std::move(asked));
   // Consul also knows the tokens that the replica does not have yet.
   if (send_home(to, with, asked))
