@@ -15,7 +15,7 @@ bool begins_time(const command& what) {
 
 void begin_time_at(command& what, wall_ns now) {
   PRAETOR_ASSERT(begins_time(what));
-  PRAETOR_ASSERT(now >= 0 && now <= moment_max);
+  PRAETOR_ASSERT(now >= 0 && now <= INT64_MAX - time_to_live_max.count());
   if (auto* one = std::get_if<kv_operation>(&what))
     one->asked_at = now;
   else if (auto* session = std::get_if<session_create>(&what))
