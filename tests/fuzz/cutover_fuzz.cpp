@@ -20,10 +20,10 @@ void read_as_consul_responses(std::string_view bytes) {
     std::string body(bytes);
     bool is_list = request.target.ends_with("s?consistent") ||
                    !request.target.starts_with("/v1/acl/");
-    return actors::consul_response{
-        .status = 200,
-        .body = std::make_shared<std::string>(is_list ? "[" + body + "]" : body),
-        .index = 100};
+    return actors::consul_response{.status = 200,
+                                   .body = std::make_shared<std::string>(
+                                       is_list ? "[" + body + "]" : body),
+                                   .index = 100};
   };
   actors::mover_round round(io, local);
   if (storage::acl_table table; read_consul_acls(round, table))
