@@ -18,7 +18,7 @@ session_prefix "" { policy = "write" }
 node_prefix "" { policy = "read" }
 service_prefix "" { policy = "read" }
 """
-PACE = 0.05  # seconds between an application's operations
+PACE = 0.1  # seconds between an application's operations
 SERVFAIL = 2
 
 
@@ -31,6 +31,7 @@ class Workload:
         self.numbers = itertools.count()
         self.acknowledged = {}
         self.critical_section = threading.Lock()
+        self.was_locked = threading.Event()
 
     def start_on(self, host):
         self.applications[host] = Application(self, host)
@@ -39,8 +40,12 @@ class Workload:
         self.applications.pop(host).stop()
 
     def await_progress(self):
-        for application in self.applications.values():
-            application.await_progress()
+        self.was_locked.clear()
+        counts = {application: application.successes.copy()
+                  for application in self.applications.values()}
+        for application, before in counts.items():
+            application.await_progress(before)
+        check(self.was_locked.wait(SLOW), "no application gets the lock")
 
     def check_writes(self, agent):
         acknowledged = dict(self.acknowledged)
@@ -75,9 +80,7 @@ class Application:
         for thread in self.threads:
             thread.result()
 
-    def await_progress(self):
-        before = self.successes.copy()
-
+    def await_progress(self, before):
         def has_progressed():
             for thread in self.threads:
                 if thread.done():
@@ -130,11 +133,12 @@ class Application:
         if acquired:
             check(self.workload.critical_section.acquire(blocking=False),
                   "the lock has two holders")
-            self.stopping.wait(PACE / 2)
+            self.stopping.wait(PACE)
             self.workload.critical_section.release()
+            self.workload.was_locked.set()
         until("the session is destroyed", lambda: self.request(
             "PUT", f"/v1/session/destroy/{session['ID']}"), SLOW)
-        return acquired
+        return acquired is not None
 
 
 def move(migration, workload, host, program):

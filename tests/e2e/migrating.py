@@ -177,5 +177,12 @@ class Migration:
         host.stop()
         host.binary = program
         host.launch()
+        # Until then, the records can be left over from the former agent.
+        old_side, liveness = (
+            (self.consul, "praetorHealth") if program == self.binary
+            else (self.leader(), "consulHealth"))
+        path = f"/v1/health/node/{host.name}"
+        until(f"{host.name} has {liveness}", lambda: liveness
+              in old_side.http("GET", path, headers=AS_ADMIN).text, SLOW)
         for agent in (host, self.consul, self.leader()):
             self.await_host(host, agent)

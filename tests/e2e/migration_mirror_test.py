@@ -136,7 +136,13 @@ def check_lost_catalog(migration, early_snapshot):
 
 def check_finish(migration, host):
     praetor = migration.leader()
-    host.stop()
+    # An agent that leaves may register itself once more, so this one fails.
+    host.kill()
+    until("Consul notices the failure", lambda: read(
+        migration.consul, "/v1/health/state/critical?filter=Node==host0"), SLOW)
+    contains(migration.migrate("cutover").err, "host0")
+    write(migration.consul, "/v1/agent/force-leave/host0")
+    await_ports(migration, "host0", None)
     write(migration.consul, "/v1/session/create", {"Checks": []})
     contains(migration.migrate("cutover").err, "consul0")
     migration.migrate("cutover", "-force").ok()
