@@ -61,8 +61,12 @@ status catalog_table::restore(model::node record) {
   auto folded = fold(record.name);
   if (nodes_.find(folded))
     return twice("node", record.name);
-  if (has_unique_id(record) && !node_ids_.put(record.id, folded))
-    return twice("node id", record.id);
+  if (has_unique_id(record)) {
+    // Snapshots of earlier releases can have IDs that differ only in case.
+    if (auto owner = node_by_id(record.id); owner && owner->id == record.id)
+      return twice("node id", record.id);
+    node_ids_.put(fold(record.id), folded);
+  }
   nodes_.put(folded, std::make_shared<const model::node>(std::move(record)));
   return {};
 }

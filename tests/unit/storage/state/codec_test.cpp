@@ -220,6 +220,16 @@ TEST_CASE("records of unknown kind, and a newer version, are refused") {
   CHECK(decode(framed("\x01\x05")).failure().code == errc::unsupported);
 }
 
+TEST_CASE("a node is found by its upper-case ID after a snapshot") {
+  const std::string id = "B8D7835C-DFA9-7799-C8C6-BB496B476860";
+  state original;
+  run(original, model::catalog_register{{id, "web1", "10.0.0.1"}}, 1);
+  REQUIRE(original.catalog.node_by_id(id));
+  auto restored = decode(encode(original));
+  REQUIRE(restored);
+  CHECK(restored->catalog.node_by_id(id));
+}
+
 TEST_CASE("damaged bytes are survived, and what is accepted can be used") {
   prng random(tests::seed() + 9002);
   auto whole = encode(grown(13, 200));
