@@ -30,6 +30,8 @@ void drop_invalid_gateways(agent_config& config) {
     auto valid = http::cloud::is_auto_join(entry)
                      ? http::cloud::check_auto_join(entry)
                      : status();
+    if (entry.starts_with("{{"))
+      valid = bad_input("address templates are not supported");
     if (!valid)
       config.warnings.push_back("ignoring an entry of 'primary_gateways': " +
                                 valid.failure().text);
