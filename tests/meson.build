@@ -201,21 +201,16 @@ e2e_extended = e2e_sanitized + [
   'picture_test', 'ui_changes_test', 'ui_forms_test', 'ui_incidents_test',
   'ui_peers_test', 'ui_test', 'ui_work_test',
   # Several clusters.
-  'peering_api_test',
+  'gateway_federation_test', 'live_migration_test', 'migration_cutover_test',
+  'migration_forward_test', 'migration_mirror_test', 'peering_api_test',
+  'peering_mesh_test', 'peering_stream_test', 'peering_traffic_test',
   # Packages, containers, namespaces or root.
   'auto_join_test', 'btrfs_test', 'bundles_test', 'container_test',
   'docker_test', 'failing_disk_test', 'faults_test', 'package_test',
   # Third-party programs, or an earlier release.
-  'live_migration_test', 'migration_mirror_test',
-  'migration_cutover_test',
-  'migration_forward_test',
-  'gateway_federation_test',
-  'peering_mesh_test', 'peering_traffic_test',
   'advisories_mesh_test', 'clients_test', 'envoy_test', 'gateways_test',
   'model_test', 'monitoring_test', 'nomad_test', 'terraform_test',
   'upgrade_test', 'vault_test',
-  # Failovers in two clusters.
-  'peering_stream_test',
   # Heavy load.
   'busy_test', 'crowd_test', 'hostile_test', 'scale_test',
   # A minute or more.
