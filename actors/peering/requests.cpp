@@ -30,6 +30,21 @@ result<model::peering> requested_peering(const model::peering_ptr& stored,
   return record;
 }
 
+// A configured port binds `client_addr`, which is loopback by default. Other
+// addresses may be reachable through NAT.
+status check_peers_can_connect(const agent_config& config) {
+  const auto& advertised = config.addresses.advertise;
+  auto is_unreachable = [&](const auto& listener) {
+    return listener.host != advertised &&
+           (listener.host.starts_with("127.") || listener.host == "::1");
+  };
+  if (config.ports.grpc_tls <= 0 ||
+      !std::ranges::all_of(config.addresses.grpc_tls, is_unreachable))
+    return {};
+  return bad_input("ports.grpc_tls listens only on loopback: add " +
+                   advertised + " to addresses.grpc_tls");
+}
+
 peering_manager::write_handler
 reply_when_written(const peering_manager::reply_handler& reply,
                    const std::string& token = {}) {
@@ -89,6 +104,8 @@ void peering_manager::generate_token(peer& remote,
     return call.reply(record.failure());
   auto& manual = call.request.external_addresses;
   auto ready = peering::check_addresses("ServerExternalAddresses", manual);
+  if (ready && manual.empty())
+    ready = check_peers_can_connect(config_);
   if (ready)
     ready = port_.open();
   if (!ready)
@@ -124,6 +141,12 @@ void peering_manager::establish(peer& remote, const waiting_request& call) {
   auto record = requested_peering(previous, call.request, true);
   if (!record)
     return call.reply(record.failure());
+  // The wrong token would send this peer's exports to another cluster.
+  if (record->state == model::peering_state::active &&
+      record->peer_server_name != token->server_name)
+    return call.reply(bad_input("the peering \"" + remote.name +
+                                "\" is active with another cluster: delete it "
+                                "first, or choose another name"));
   auto dialer = peering::with_token(*record, *token);
   // Local mesh gateways route only to the peers in the state.
   bool writes_ahead =

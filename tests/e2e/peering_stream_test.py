@@ -9,7 +9,7 @@ import ssl
 import struct
 
 from cluster import certificates
-from node import Node, check, contains, equal, main, test, until
+from node import Node, check, contains, equal, main, random_address, test, until
 from peered import PEERING_PORT, Side, peer, peered
 from proxies import rotate_root
 
@@ -175,9 +175,20 @@ def recovery(binary, home):
     exchange_service(east, west, "api")
 
     rebuilt = Side(binary, home / "rebuilt", "west")
+    contains(west.establish(east, rebuilt.generate_token(west)).text,
+             "is active with another cluster")
     rebuilt.establish(east, east.generate_token(rebuilt)).ok()
     rebuilt.nodes[0].until_log("delete the peering and create it again")
     west.nodes[0].until_log("invalid peering stream secret")
+
+
+@test("a server that peers cannot reach issues no token")
+def unreachable_port(binary, home):
+    east = Side(binary, home, "east", config={
+        "ports": {"grpc_tls": PEERING_PORT},
+        "addresses": {"grpc_tls": random_address()}})
+    contains(east.http("POST", "/v1/peering/token", {"PeerName": "west"}).text,
+             f"add {east.nodes[0].address} to addresses.grpc_tls")
 
 
 @test("PeerThroughMeshGateways dials and advertises the gateways")
