@@ -160,6 +160,7 @@ constexpr member intention[] = {
     {"Description"},
     {"SourceNS"},
     {"SourceName"},
+    {"SourcePeer", member_type::text, true},
     {"DestinationNS"},
     {"DestinationName"},
     {"SourceType"},

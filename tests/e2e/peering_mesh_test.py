@@ -295,6 +295,10 @@ def stored_intentions(binary, home):
     equal([len(side.get(match + more)["db"])
            for more in ("", "&index=0", "&index=0&peers")], [2, 1, 2])
     contains(side.cli("intention", "list").out, "peer:west/web")
+    contains(side.cli("intention", "get", "peer:west/web", "db").out,
+             "peer:west/web")
+    contains(side.cli("connect", "explain", "db", "peer:west/web").err,
+             "the peer's intentions decide")
     contains(side.http("POST", "/v1/connect/intentions", {
         **listed[0], "ID": ""}).text, "SourcePeer")
     side.cli("intention", "delete", "peer:west/web", "db").ok()

@@ -169,6 +169,10 @@ int connect_explain(call& c) {
     return not_explained;
   }
   auto& target = c.arguments()[1];
+  if (target.starts_with("peer:")) {
+    c.refuse("Error: the peer's intentions decide; run intention check there");
+    return not_explained;
+  }
   auto ask = api->read("/v1/connect/intentions/match");
   ask.query.insert(ask.query.end(), {{"by", "destination"}, {"name", target}});
   auto got = api->call_ok(ask);
