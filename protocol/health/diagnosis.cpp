@@ -376,7 +376,8 @@ void judge_peering(const peering_facts& peering, findings& out) {
     subject += peering.failure.empty() ? "." : ": " + peering.failure;
     out.push_back({severity::error, "peering", subject,
                    "Check that both clusters have a leader, and that the "
-                   "dialer can reach the acceptor's grpc_tls port."});
+                   "dialer can reach the acceptor's grpc_tls port or, with "
+                   "PeerThroughMeshGateways, its mesh gateways."});
   }
 }
 
@@ -422,9 +423,13 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
         {severity::warning, "access", "Failed to read " + read,
          "Retry, or raise limits.request_limits or limits.rpc_rate."});
   for (auto& one : facts.unknown)
-    out.push_back({severity::warning, "access", "Failed to read " + one,
-                   "Use a token with operator = \"read\", agent_prefix \"\" "
-                   "and node_prefix \"\" { policy = \"read\" }."});
+    out.push_back(
+        {severity::warning, "access", "Failed to read " + one,
+         one.find("primary-dc-down") != std::string::npos
+             ? "The primary datacenter cannot be reached to resolve the token. "
+               "Check retry_join_wan or primary_gateways."
+             : "Use a token with operator = \"read\", agent_prefix \"\" "
+               "and node_prefix \"\" { policy = \"read\" }."});
   std::stable_sort(out.begin(), out.end(),
                    [](auto& a, auto& b) { return a.level < b.level; });
   for (auto& one : out)
