@@ -272,13 +272,14 @@ void migration_operator::finish(const order_ptr& order) {
     return if_ok(order, then);
   };
   auto remove = unless_failed([this, order] { propose(order); });
-  auto leave_mirror = unless_failed(
-      [this, remove] { ask_bridge(mirror_, at::leave::value, remove); });
-  ask_bridge(mirror_, at::sync::value,
-             unless_failed([this, order, leave_mirror] {
-               if (auto command = plan(*order); !command)
-                 return order->reject(command.failure());
-               ask_bridge(mover_, at::leave::value, leave_mirror);
+  auto leave_mirror = unless_failed([this, order, remove] {
+    if (auto command = plan(*order); !command)
+      return order->reject(command.failure());
+    ask_bridge(mirror_, at::leave::value, remove);
+  });
+  // The plan needs the current hosts, and the writes that only Consul has.
+  ask_bridge(mirror_, at::sync::value, unless_failed([this, leave_mirror] {
+               ask_bridge(mover_, at::sync::value, leave_mirror);
              }));
 }
 

@@ -185,7 +185,8 @@ def check_rollback(migration, session):
     write(consul, "/v1/kv/stray", "direct")
     until("the status names only the direct write",
           lambda: warnings_of(migration).endswith('to key "stray"'), SLOW)
-    contains(refusal(migration, "rollback"), 'key "stray"')
+    for step in "rollback", "finish":
+        contains(refusal(migration, step), 'key "stray"')
 
     before = call(server, "GET", "/v1/kv/app?recurse")
     contains(migration.migrate("rollback", "-force").ok().out, "TTL")

@@ -51,10 +51,20 @@ span duration_in(const json::value& object, const char* member) {
 }
 
 std::string describe_copy(const json::value& copy) {
-  auto text = "current " + format_duration(duration_in(copy, "LagSeconds")) +
-              " ago, " + std::to_string(number_of(copy, "Errors")) + " errors";
+  auto text =
+      "synced " + format_duration(duration_in(copy, "LagSeconds")) + " ago";
+  if (auto errors = number_of(copy, "Errors"); errors > 0)
+    text += ", errors so far: " + std::to_string(errors);
   auto failure = printable(text_of(copy, "Error"));
   return failure.empty() ? text : text + ", failing: " + failure;
+}
+
+constexpr const char* split_keys_text =
+    "Hosts on Consul no longer share keys and locks with praetor";
+
+bool has_split_keys(const json::value& report) {
+  return text_of(report, "Phase") == "cut-over" &&
+         !items_of(member_of(report, "ConsulHosts")).empty();
 }
 
 int print_migration(call& c, const json::value& report) {
@@ -78,6 +88,8 @@ int print_migration(call& c, const json::value& report) {
     rows.push_back({"Last failure:", printable(failure)});
   for (const auto& warning : printable_items(report, "Warnings"))
     rows.push_back({"Warning:", warning});
+  if (has_split_keys(report))
+    rows.push_back({"Warning:", split_keys_text});
   return c.say(columns(rows));
 }
 
@@ -139,8 +151,8 @@ int migrate_rollback(call& c) {
 int migrate_finish(call& c) {
   bool force = false;
   c.flags.boolean("force", force,
-                  "Finish even if Consul is unreachable or hosts remain on the "
-                  "side that does not have the state.");
+                  "Finish even if Consul is unreachable, or hosts or data "
+                  "remain on the side that does not have the state.");
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
@@ -261,9 +273,8 @@ std::vector<health::finding> migration_findings(const json::value& report) {
           ". Hosts on Consul: " + hosts +
           ", on praetor: " + summarize_hosts(report, "PraetorHosts"),
       see_status);
-  if (phase == "cut-over" && hosts != "0")
-    add(severity::error,
-        "Hosts on Consul no longer share keys and locks with praetor: " + hosts,
+  if (has_split_keys(report))
+    add(severity::error, split_keys_text + (": " + hosts),
         "Move them to praetor, or run: praetor migrate rollback");
   for (const auto& [member, label] : migration_copies) {
     const auto& copy = member_of(report, member);

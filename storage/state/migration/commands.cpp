@@ -101,6 +101,10 @@ plan_finish(const model::migration& record,
                         progress.praetor_hosts);
   if (!force && !abandons && !progress.consul_hosts.empty())
     return hosts_remain("Consul", progress.consul_hosts);
+  // After a cut-over, every warning names data that only Consul has.
+  if (!force && !abandons && !progress.warnings.empty())
+    return fail(errc::conflict, progress.warnings.front() +
+                                    "; use -force to finish without them");
   return model::migration_command{model::migration_command::verb_of::remove,
                                   record.modified, ""};
 }
