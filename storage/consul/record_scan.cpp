@@ -83,7 +83,12 @@ std::string_view native_record_type(state_record kind, byte_reader body) {
                                   "ACLBindingRule", "ACLAuthMethod"});
   case state_record::mesh:
     return table_name(byte_reader(body.view()).u8() - unsigned{'0'},
-                      {"Index", "ConfigEntry", "Intention", "ConnectCA"});
+                      {"Index", "ConfigEntry", "Intention", "ConnectCA",
+                       "FreeVirtualIP", "ServiceVirtualIP", "FederationState"});
+  case state_record::peering:
+    return "Peering";
+  case state_record::migration:
+    return "Migration";
   case state_record::journal:
     return "ChangeHistory";
   case state_record::key_limit:
