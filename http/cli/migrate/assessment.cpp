@@ -95,7 +95,7 @@ private:
   template <class Result>
   void block_unless(const Result& outcome, const std::string& subject) {
     if (!outcome)
-      add(blocker, subject, outcome.failure().text);
+      add(finding_kind::blocker, subject, outcome.failure().text);
   }
 
   // Null if the feature is absent, or after a failure was added as a finding.
