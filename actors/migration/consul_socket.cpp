@@ -94,7 +94,11 @@ private:
     if (!parser_)
       return fail("received data without a request");
     boost::beast::error_code code;
-    received_.erase(0, parser_->put(boost::asio::buffer(received_), code));
+    try {
+      received_.erase(0, parser_->put(boost::asio::buffer(received_), code));
+    } catch (const std::length_error&) { // from a trailer field over 64 KiB
+      code = boost::beast::http::error::header_limit;
+    }
     if (code && code != boost::beast::http::error::need_more)
       return fail("invalid HTTP response: " + code.message());
     if (received_.size() > consul_body_bytes_max)
