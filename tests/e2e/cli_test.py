@@ -162,8 +162,7 @@ def later_archive(binary, home):
     node = Node(binary).start()
     got = node.cli("snapshot", "restore", archive)
     equal((got.code, got.out), (0, "Restored snapshot\n"), "code and output")
-    contains(got.err, "records of kind 99 (1), service names by kind (1), "
-                      "virtual IPs of services (1)")
+    contains(got.err, "records of kind 99 (1), virtual IPs of services (1)")
     equal(node.cli("kv", "get", "kept").ok().out, "yes\n", "the key")
 
 
