@@ -132,6 +132,7 @@ def small_flags(binary, home):
 def cross_signing(binary, home):
     node = Node(binary).start()
     path = "/v1/connect/ca/configuration"
+    until("the CA", lambda: node.http("GET", path).status == 200)
     (home / "ca.json").write_text(json.dumps(node.get(path)))
     node.cli("connect", "ca", "set-config", f"-config-file={home}/ca.json",
              "-force-without-cross-signing").ok()
