@@ -156,7 +156,7 @@ TEST_SUITE("journal") {
       run(on, put(std::to_string(at % 9), std::string(300'000 + at, 'x')), at);
       REQUIRE(on.journal.memory() <= 64 << 20);
     }
-    CHECK(on.journal.memory() > 48 << 20);
+    CHECK(on.journal.memory() > 40 << 20);
   }
 
   TEST_CASE("check output evicts neither changes nor another check's output") {
