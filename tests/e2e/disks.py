@@ -2,8 +2,8 @@
 
 import contextlib
 
-from builds import do, succeed
-from node import Skipped, kill_all
+from builds import do
+from node import Skipped, kill_all, until
 
 
 @contextlib.contextmanager
@@ -17,7 +17,8 @@ def mounted(folder, *what):
         yield folder
     finally:
         kill_all()
-        succeed("umount", folder)
+        # The kernel releases the file behind a loop device asynchronously.
+        until(f"{folder} is unmounted", lambda: do("umount", folder)[0] == 0)
 
 
 def small_disk(folder, size):
