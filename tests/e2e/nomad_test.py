@@ -212,6 +212,13 @@ def start_tls_agent(binary, home, address=None, **config):
     return node.start(), ca_file
 
 
+def wait_for_nomad(node):
+    # Nomad registers its services first, which pass until they have checks.
+    wait_for("Nomad's own checks pass", lambda: [
+        check["Status"] for check in node.get("/v1/health/checks/nomad")
+    ] == ["passing"] * 3)
+
+
 @test("Nomad runs a job with a check, a template and an ingress gateway")
 def job(binary, home):
     node, ca_file = start_tls_agent(binary, home)
@@ -224,8 +231,7 @@ def job(binary, home):
 
     with nomad_agent(node, home) as nomad, Service(node, "db", 8080), \
             Sidecar(node, "db", 0, f"-grpc-ca-file={ca_file}"):
-        wait_for("Nomad's own checks pass", lambda: len(
-            node.get("/v1/health/service/nomad?passing")) == 3)
+        wait_for_nomad(node)
         nomad("job", "run", "-detach", home / "job.hcl")
         wait_for("the template", lambda: check_outputs() == ["blue"])
         node.put("/v1/kv/color", "green")
@@ -251,8 +257,7 @@ def transparent_proxy(binary, home):
     with nomad_agent(node, home, TRANSPARENT_JOB, "pods") as nomad, \
             Service(node, "db", 8080) as db, \
             Sidecar(node, "db", 0, f"-grpc-ca-file={ca_file}"):
-        wait_for("Nomad's own checks pass", lambda: len(
-            node.get("/v1/health/service/nomad?passing")) == 3)
+        wait_for_nomad(node)
         nomad("job", "run", "-detach", home / "job.hcl")
         wait_for("a request to a virtual IP", lambda: any(
             headers["Host"].startswith("240.") for headers in db.seen))
