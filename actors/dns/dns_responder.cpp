@@ -387,7 +387,7 @@ bool is_too_old(const dns_responder_state& state, const held_state& now) {
   auto time = help.time->now();
   if (!source.can_serve_stale_reads())
     return true;
-  if (allows_stale && time - source.raft.last_contact() <= wanted.max_stale)
+  if (allows_stale && time - source.raft.last_current() <= wanted.max_stale)
     return false;
   return !source.raft.lease_covers(time, now->applied);
 }
@@ -395,7 +395,7 @@ bool is_too_old(const dns_responder_state& state, const held_state& now) {
 void count_if_stale(const dns_helpers& help, const raft_status& raft) {
   constexpr span threshold = std::chrono::seconds(5); // as Consul
   if (help.measured && help.time && !raft.is_leader() &&
-      help.time->now() - raft.last_contact() > threshold)
+      help.time->now() - raft.last_current() > threshold)
     help.measured->count("dns.stale_queries", help.time->now());
 }
 

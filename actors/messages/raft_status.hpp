@@ -10,6 +10,7 @@
 #include "protocol/base/ids.hpp"
 #include "protocol/base/time.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <memory>
 #include <optional>
@@ -90,9 +91,11 @@ public:
   instant last_contact() const {
     return instant(span(last_contact_.load(std::memory_order_relaxed)));
   }
-  /// The end of this server's latest lease, even if it no longer leads.
-  instant last_lease_end() const {
-    return instant(span(last_lease_end_.load(std::memory_order_relaxed)));
+  /// When this server's state was last known to be current: at its last contact
+  /// with a leader, or at the end of its own latest lease.
+  instant last_current() const {
+    instant lease_end(span(last_lease_end_.load(std::memory_order_relaxed)));
+    return std::max(last_contact(), lease_end);
   }
 
 private:

@@ -82,7 +82,7 @@ bool exceeds_max_stale(const serving_parts& with,
                        const http::read_options& options) {
   auto& raft = with.readers->source().raft;
   return options.max_stale > span{} && !raft.is_leader() &&
-         with.time->now() - raft.last_contact() > options.max_stale;
+         with.time->now() - raft.last_current() > options.max_stale;
 }
 
 template <class Action>

@@ -17,10 +17,7 @@ std::uint64_t last_contact_ms(const serving_parts& with,
   if (options.level != http::consistency::stale ||
       source.raft.current_leadership()->is_leader)
     return 0;
-  // A former leader's state was current until its lease ended.
-  auto current_at =
-      std::max(source.raft.last_contact(), source.raft.last_lease_end());
-  auto since = std::max(with.time->now() - current_at, span{});
+  auto since = std::max(with.time->now() - source.raft.last_current(), span{});
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
 }
@@ -85,8 +82,7 @@ span replica_age(const serving_parts& with) {
   auto& raft = with.readers->source().raft;
   if (raft.is_leader() || raft.current_leadership()->leader_known)
     return {};
-  auto current_at = std::max(raft.last_contact(), raft.last_lease_end());
-  return std::max(with.time->now() - current_at, span{1});
+  return std::max(with.time->now() - raft.last_current(), span{1});
 }
 
 bool is_replica_hit(const serving_parts& with,

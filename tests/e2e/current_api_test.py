@@ -99,6 +99,16 @@ def follower(binary, home):
     node.get("/v1/catalog/nodes?max_stale=1h")
 
 
+@test("max_stale counts from the end of a former leader's lease")
+def former_leader(binary, home):
+    cluster = Cluster(binary, home, size=2)
+    leader = cluster.leader()
+    leader.put("/v1/kv/key", "value")
+    cluster.others(leader)[0].kill()
+    until("the leader steps down", lambda: not leader.get("/v1/status/leader"))
+    leader.get("/v1/catalog/nodes?max_stale=5m")
+
+
 @test("failover targets, global usage, ?datacenter, the dc label and "
       "force-leave ?wan reach another datacenter")
 def datacenters(binary, home):
