@@ -1,6 +1,7 @@
 #include "actors/proxies/tunnel_end.hpp"
 
 #include "http/pki/certificates.hpp"
+#include "protocol/base/bytes.hpp"
 
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
@@ -246,8 +247,11 @@ void tunnel_end::end_output() {
 // TLS holds already, of which the socket would not tell.
 void tunnel_end::pass_to(tunnel_end& other) {
   char buffer[tunnel_read_bytes];
-  if (!other.unsent_.empty())
-    other.unsent_.erase(0, other.write(other.unsent_)).shrink_to_fit();
+  if (!other.unsent_.empty()) {
+    other.unsent_.erase(0, other.write(other.unsent_));
+    if (other.unsent_.empty())
+      release_capacity(other.unsent_);
+  }
   for (std::size_t moved = 0; other.unsent_.empty() && !input_ended_;) {
     bool holds_more = tls_ && SSL_has_pending(tls_.get()) == 1;
     if (!std::exchange(is_readable_, false) && !holds_more)

@@ -37,6 +37,12 @@ constexpr std::uint64_t zigzag(std::int64_t x) {
          static_cast<std::uint64_t>(x >> 63);
 }
 
+/// Releases unused capacity. In a build without exceptions, `shrink_to_fit` of
+/// libstdc++ does nothing.
+inline void release_capacity(std::string& bytes) {
+  std::string(bytes).swap(bytes);
+}
+
 class byte_writer {
 public:
   explicit byte_writer(std::string& out) : out_(out) {}

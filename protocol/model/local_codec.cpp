@@ -118,7 +118,7 @@ result<T> decode_as(local_tag what, std::string_view bytes) {
 
 packed_definition::packed_definition(const check_definition& what) {
   auto bytes = archive::written([&](writer& w) { fields(w, what); });
-  bytes.shrink_to_fit();
+  release_capacity(bytes);
   parts_ = std::make_shared<const parts>(
       parts{kind_of(what), what.ttl, std::move(bytes)});
 }

@@ -36,12 +36,6 @@ void encode_key_metadata(model::archive::writer& out,
 void decode_key_metadata(model::archive::reader& in, model::kv_entry& entry,
                          modify_index index);
 
-/// Releases unused capacity. In a build without exceptions, `shrink_to_fit` of
-/// libstdc++ does nothing.
-inline void release_capacity(std::string& bytes) {
-  std::string(bytes).swap(bytes);
-}
-
 /// A tree key that sorts by index first.
 std::string index_order_key(modify_index index, std::string_view name);
 
