@@ -103,6 +103,7 @@ struct instance {
   bool is_gateway = false;         // it tells services apart by the name in TLS
   bool is_dialed_directly = false; // according to its registration
   std::string virtual_address = {}; // its tagged address "virtual"
+  bool supports_peers = false;      // its agent enforces intentions for peers
   friend auto operator<=>(const instance&, const instance&) = default;
 };
 

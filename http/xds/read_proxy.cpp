@@ -60,6 +60,9 @@ instance read_instance(const json::value& entry, bool only_passing,
                "DialedDirectly");
   out.virtual_address = text_of(
       member_of(member_of(service, "TaggedAddresses"), "virtual"), "Address");
+  // Agents report their version since the release that added cluster peering.
+  out.supports_peers =
+      !text_of(member_of(node, "Meta"), "consul-version").empty();
   if (from_afar) {
     auto& wan = member_of(member_of(service, "TaggedAddresses"), "wan");
     auto of_node = text_of(member_of(node, "TaggedAddresses"), "wan");

@@ -23,12 +23,18 @@ using named_chains = std::map<std::string, message>;
 constexpr const char* gateway_certificate = "leaf:gateway/mesh";
 constexpr std::uint16_t default_peering_port = 8503;
 
-// The query for a chain may be ahead of the query for the exports.
-const instances& local_proxies(plan& to, const destination& target) {
-  static const instances none;
-  return target.datacenter == to.mesh.agent.datacenter
-             ? to.mesh.proxies_of(target)
-             : none;
+// A proxy on an older agent would treat the gateway as a local client, and so
+// ignore the intentions for the peer.
+instances proxies_for_peers(plan& to, const destination& target) {
+  // The query for a chain may be ahead of the query for the exports.
+  if (target.datacenter != to.mesh.agent.datacenter)
+    return {};
+  auto proxies = to.mesh.proxies_of(target);
+  if (std::erase_if(proxies,
+                    [](auto& proxy) { return !proxy.supports_peers; }) > 0)
+    to.complain("failed to export all instances: " + target.service +
+                ": an agent does not support cluster peering; upgrade it");
+  return proxies;
 }
 
 // TLS ends at the service's proxy, which authenticates the client.
@@ -39,7 +45,7 @@ message pass_export(plan& to, const chain& exported, const std::string& peer) {
   const auto& target = exported.destinations.at(end->target);
   auto name = "exported~" + target.name;
   add_cluster(to, passthrough_gateway_cluster(
-                      to, name, local_proxies(to, target),
+                      to, name, proxies_for_peers(to, target),
                       {&to.mesh.entry("service-resolver", target.service)}));
   return forward_connections(to, name,
                              "mesh_gateway_local_peered." + exported.service +
@@ -83,8 +89,9 @@ message route_export(plan& to, chain exported, const peer_authority& peer) {
                                     to.mesh.trust()->trust_domain);
     // The suffix keeps clients from selecting this cluster by their SNI.
     target.name = "exported~" + sni;
+    auto proxies = proxies_for_peers(to, target);
     auto wanted =
-        gateway_cluster(to, target.name, local_proxies(to, target),
+        gateway_cluster(to, target.name, proxies,
                         {&to.mesh.entry("service-resolver", target.service)});
     wanted.protocol = exported.protocol;
     wanted.tls =
