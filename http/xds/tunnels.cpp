@@ -46,6 +46,9 @@ tunnel_listener outbound(mesh& all, const upstream& one, const settings& own) {
                       one.how.port("LocalBindPort")};
   if (!one.chain)
     return out;
+  out.omits_peer = std::ranges::any_of(one.chain->destinations, [](auto& item) {
+    return !item.second.peer.empty();
+  });
   for (auto [end, share] :
        shares_of(*one.chain, one.chain->nodes.at(one.chain->start))) {
     auto ways = all.ways_of(one, *end, own);
@@ -84,9 +87,6 @@ result<tunnel_plan> plan_tunnels(mesh& all,
   if (service.empty())
     return bad_input("the service " + text_of(registration, "ID") +
                      " is not a sidecar proxy; gateways require Envoy");
-  for (auto& listed : elements_of(member_of(proxy, "Upstreams")))
-    if (!text_of(listed, "DestinationPeer").empty())
-      return bad_input("DestinationPeer: upstreams in peers require Envoy");
   auto* trust = all.trust();
   auto* identity = all.identity_of(service, mesh::need::vital);
   auto* permissions = all.permissions_of(service, mesh::need::vital);
@@ -115,7 +115,9 @@ result<tunnel_plan> plan_tunnels(mesh& all,
                       own.port("LocalServicePort")}};
   out.listeners.push_back(std::move(inbound));
   for (auto& one : elements_of(member_of(proxy, "Upstreams")))
-    if (safeguards.outbound_fault.empty())
+    if (!text_of(one, "DestinationPeer").empty())
+      out.startup_fault = "DestinationPeer: upstreams in peers require Envoy";
+    else if (safeguards.outbound_fault.empty())
       out.listeners.push_back(outbound(all, all.upstream_of(one, own), own));
   std::erase_if(out.listeners, [](auto& one) { return one.port == 0; });
   return out;

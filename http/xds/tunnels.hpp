@@ -21,6 +21,7 @@ struct tunnel_listener {
   int port = 0;
   std::uint64_t connect_ms = usual_connect_ms;
   std::vector<tunnel_target> targets = {}; // healthy ones
+  bool omits_peer = false; // a resolver or prepared query leads to a peer
 };
 
 struct tunnel_plan {
@@ -32,6 +33,9 @@ struct tunnel_plan {
   std::vector<tunnel_listener> listeners;
   /// Its faults have been applied: clients are denied, upstreams left out.
   xds::safeguards safeguards = {};
+  /// Why the proxy must not start, or empty. A running proxy applies the plan
+  /// anyway, so that it keeps following intentions and certificates.
+  std::string startup_fault = {};
 
   /// Whether intentions let a client in whose certificate has that name. One
   /// that is permitted only some requests is not: this proxy sees none.

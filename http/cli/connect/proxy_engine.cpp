@@ -5,6 +5,7 @@
 
 #include <condition_variable>
 #include <mutex>
+#include <set>
 #include <thread>
 
 namespace praetor::http::cli {
@@ -145,6 +146,20 @@ private:
     reported_ = now;
   }
 
+  void report_peers(const xds::tunnel_plan& tunnels) {
+    std::set<std::string> warnings;
+    if (!tunnels.startup_fault.empty())
+      warnings.insert(tunnels.startup_fault);
+    for (auto& listener : tunnels.listeners)
+      if (listener.omits_peer)
+        warnings.insert("upstream " + listener.name +
+                        ": targets in peers require Envoy");
+    for (auto& warning : warnings)
+      if (!peer_warnings_.contains(warning))
+        engine_.warn(warning);
+    peer_warnings_ = std::move(warnings);
+  }
+
   status plan() {
     xds::mesh all(known_, agent_);
     auto made =
@@ -162,7 +177,10 @@ private:
       return made.failure();
     if (!made || !round.is_complete)
       return {};
+    if (!listens_ && !made->startup_fault.empty())
+      return bad_input(made->startup_fault);
     report_faults(made->safeguards);
+    report_peers(*made);
     for (auto& one : made->listeners)
       resolve_names(one);
     auto ok = engine_.apply(*made);
@@ -176,6 +194,7 @@ private:
   xds::agent_facts agent_;
   xds::inquiry known_;
   xds::safeguards reported_;
+  std::set<std::string> peer_warnings_;
   bool listens_ = false;
   answer_inbox inbox_;
   std::map<std::string, std::unique_ptr<question_thread>> asking_;
