@@ -4,13 +4,14 @@
 import contextlib
 import functools
 import http.client
+import os
 import ssl
 import subprocess
 
-from node import check, contains, equal, main, test, until
+from node import Node, Skipped, check, contains, equal, main, test, until
 from peered import Side, peer, peered
 from peered_mesh import GATEWAY_PORT, XDS, Host, source
-from proxies import Service, answers, ask, define, state_of
+from proxies import Proxy, Service, answers, ask, define, register, state_of
 
 DB, API, MOVED, SPARE, LEGACY, QUERY, INGRESS = range(9000, 9007)
 IN_EAST = {"DestinationPeer": "east"}
@@ -216,6 +217,12 @@ def check_gateway_identity(home, east, west):
     exports = east.side.get("/v1/internal/mesh-peers/a?gateway", token=token)
     equal(exports["Entrances"], [])
     contains(exports["Error"], "mesh:write")
+    for name in ("west", "north"):
+        east.side.http("DELETE", f"/v1/peering/{name}").ok()
+    until("the peers' filter chains are gone",
+          lambda: is_served(east, service, forwarded, 8011))
+    check(not is_served(east, gateway, forwarded, 8011, web),
+          "a gateway that has missed the deletion is not local")
 
 
 @test("a peer's CA vouches for no local identity and for no other peer's")
@@ -303,6 +310,86 @@ def stored_intentions(binary, home):
         **listed[0], "ID": ""}).text, "SourcePeer")
     side.cli("intention", "delete", "peer:west/web", "db").ok()
     equal([rule["Action"] for rule in side.get(match)["db"]], ["deny"])
+
+
+def released_binary():
+    if not (released := os.environ.get("PRAETOR_RELEASED")):
+        raise Skipped("PRAETOR_RELEASED names no earlier release")
+    return released
+
+
+@test("a peer's requests never reach a sidecar on an older agent")
+def older_agent(binary, home):
+    released = released_binary()
+    side, west = peered(binary, home, config=XDS)
+    agent = Node(released, "-node=old", f"-retry-join={side.nodes[0].address}",
+                 config=side.settings, data_dir=home / "old").start()
+    define(side, "service-defaults", "api", Protocol="http")
+    define(side, "service-intentions", "api", Sources=[source("web", "deny")])
+    side.export(west, "api")
+    domain = trust_domain(side)
+    exported = f"api.default.default.west.external.{domain}"
+    with contextlib.ExitStack() as stack:
+        Host(stack, side, agent).add_service("api", 8010)
+        until("the sidecar is registered",
+              lambda: side.get("/v1/health/connect/api?passing"))
+        east = Host(stack, side, side.nodes[0])
+        east.add_gateway()
+        until("local clients are served", functools.partial(
+            is_served, east, local_client(home, side, "web"),
+            f"api.default.east.internal.{domain}"))
+        check(not is_served(east, local_client(home, west, "web"), exported),
+              "the denied client is refused")
+        until("the gateway names the service", lambda: "api: an agent does not"
+              in state_of(east.agent, "mesh-gateway")["Error"])
+        Host(stack, side, side.add_client()).add_service("api", 8010)
+        until("a current client agent serves the peer", functools.partial(
+            is_served, east, local_client(home, west, "other"), exported))
+
+
+@test("an older secondary does not turn a peer's intention into a local one")
+def older_secondary(binary, home):
+    released = released_binary()
+    side = Side(binary, home, "east")
+    define(side, "service-intentions", "db",
+           Sources=[source("web"), source("*", "deny", "")])
+    old, current = (
+        Node(program, f"-retry-join-wan={side.nodes[0].address}",
+             config={"datacenter": name, "primary_datacenter": "east"}).start()
+        for program, name in ((released, "old"), (binary, "current")))
+
+    def replicated_sources(node):
+        def names():
+            return [rule["SourceName"]
+                    for rule in node.get("/v1/connect/intentions?index=0")]
+
+        until("the last intention is replicated", lambda: "*" in names())
+        return names()
+
+    equal(replicated_sources(old), ["*"])
+    equal(replicated_sources(current), ["web", "*"])
+
+
+@test("the built-in proxy rejects peers, and keeps following intentions")
+def builtin_proxy(binary, home):
+    node = Node(binary).start()
+    define(node, "service-resolver", "moved", Redirect={"Peer": "east"})
+    register(node, "db", 8000, 8001, [("moved", MOVED)])
+    is_allowed = functools.partial(
+        is_served, node, local_client(home, node, "web"), "db", 8001)
+    with Service(node, "db", 8000), \
+            Proxy(node, "proxy", "-sidecar-for=db") as proxy:
+        until("web is allowed", is_allowed)
+        check(not is_served(node, local_client(home, node, "gateway/mesh"),
+                            "db", 8001), "a gateway is not local")
+        register(node, "db", 8000, 8001, [("api", API, IN_EAST)])
+        until("the field is named", lambda: "DestinationPeer" in proxy.log())
+        define(node, "service-intentions", "db",
+               Sources=[source("web", "deny", "")])
+        until("web is denied", lambda: not is_allowed())
+        contains(proxy.log(), "upstream moved: targets in peers require Envoy")
+    contains(node.cli("connect", "proxy", "-sidecar-for=db").err,
+             "DestinationPeer")
 
 
 if __name__ == "__main__":
