@@ -31,6 +31,8 @@ dns_memory::instances(const storage::state& state, std::string_view name,
   auto key = peer.empty() ? name : imported_key;
   // After a restore an old index may stand for something else.
   auto changed = std::max(catalog.service_changed(name, true), state.restored);
+  if (!peer.empty()) // the end of a peering discards its catalog's indexes
+    changed = std::max(changed, storage::peerings_of(state).changed);
   auto found = services_.find(key);
   if (found != services_.end() && found->second.changed == changed)
     return found->second.entries;
