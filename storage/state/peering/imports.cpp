@@ -42,7 +42,7 @@ status charge_quota(peer_data& peer,
     return {};
   return fail(
       errc::too_large,
-      "failed to import services: peer " + peer.peering->name + ": " +
+      "peer " + peer.peering->name + ": " +
           std::to_string(after.services.size()) + " instances with " +
           std::to_string(peer.catalog_bytes) + " bytes exceed the limit of " +
           std::to_string(model::imported_instances_max) + " instances or " +

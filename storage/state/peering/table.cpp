@@ -48,8 +48,8 @@ public:
   result<bool> operator()(model::peering_import& batch) {
     auto old = find_peer_by_id(on_, batch.peering_id);
     if (!old || old->peering->state == model::peering_state::terminated)
-      return fail(errc::not_found, "failed to import services: peering " +
-                                       batch.peering_id + ": it was deleted");
+      return fail(errc::not_found,
+                  "peering " + batch.peering_id + ": it was deleted");
     auto peer = std::make_shared<peer_data>(*old);
     replace_if_different(peer->bundle, batch.bundle);
     replace_if_different(peer->service_names, batch.service_names);
