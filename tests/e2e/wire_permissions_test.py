@@ -30,13 +30,19 @@ OFFERED = {
     "raft": ("raft_name", "raft_peer_actor"),
     "sessions": ("sessions_name", "session_expirer_actor"),
     "joiner": ("bootstrapper_name", "bootstrapper_actor"),
-    "aclcopier": ("acl_copier_name", "acl_copier_actor")}
+    "aclcopier": ("acl_copier_name", "acl_copier_actor"),
+    "wanfed": ("gateway_locator_name", "gateway_locator_actor"),
+    "wangossip": ("gossip_tunnel_name", "gossip_tunnel_actor")}
 # The carrier lets only servers reach these, whatever the message is.
 FOR_SERVERS = {
     "raft": [atom("members"), ("bool", b"\1")],
     "sessions": [atom("renew"), string("session")],
     "joiner": [atom("join"), record("roster", b"\0")],
     "aclcopier": [atom("report"), ("bool", b"\0")]}
+# Only servers reach these too. They exist with federation through gateways.
+FOR_FEDERATION = {
+    "wanfed": [atom("sync"), string(b"\0"), ("@u64", bytes(8))],
+    "wangossip": [atom("call"), string("dc2/node"), string("")]}
 
 
 def messages_of(interface):
@@ -240,12 +246,12 @@ EXPECTATIONS = {
 
 @test("every offered actor and every message has an expectation")
 def _():
-    offers = {name for directory in ("node", "raft", "server", "serving",
-                                     "gossip")
-              for path in (SOURCES / directory).glob("*.cpp")
-              for name in re.findall(r"->offer\(\s*(\w+)", path.read_text())}
+    offers = {name for path in SOURCES.rglob("*.cpp")
+              if not path.is_relative_to(SOURCES / "sim")
+              for name in re.findall(r"[>.]offer\(\s*(\w+),", path.read_text())}
     equal(offers, {constant for constant, _ in OFFERED.values()}, "the offers")
-    equal(set(OFFERED), {*EXPECTATIONS, *FOR_SERVERS}, "the actors")
+    equal(set(OFFERED), {*EXPECTATIONS, *FOR_SERVERS, *FOR_FEDERATION},
+          "the actors")
     wire_types = (SOURCES / "messages/type_table.hpp").read_text()
     for actor, messages in EXPECTATIONS.items():
         equal(set(messages), messages_of(OFFERED[actor][1]), actor)
@@ -352,11 +358,9 @@ def _(binary, home):
     server = Node(binary, config=tls["server"] | {
         "verify_server_hostname": False,
         "connect": {"enable_mesh_gateway_wan_federation": True}}).start()
-    messages = {"wanfed": [atom("sync"), string(b"\0"), ("@u64", bytes(8))],
-                "wangossip": [atom("call"), string("dc2/node"), string("")]}
     for kind in "server", "client":
         with contextlib.closing(Link(server, tls[kind])) as link:
-            for actor, values in messages.items():
+            for actor, values in FOR_FEDERATION.items():
                 equal(link.request(actor, values) is not None, kind == "server",
                       f"{actor} responds to a {kind}")
 
