@@ -37,6 +37,7 @@ struct peering_stream_status {
   wall_ns last_receive = 0;
   wall_ns last_send = 0;
   std::string last_error; // empty while the stream works
+  std::vector<std::string> mesh_export_errors;
 };
 
 struct peering_streams {

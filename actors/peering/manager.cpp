@@ -47,9 +47,13 @@ std::string peering_manager::leader_address() const {
 
 peering_streams peering_manager::report() const {
   peering_streams streams;
-  if (is_leader_)
-    for (auto& [name, remote] : peers_)
-      streams.by_name.emplace(name, remote.status);
+  if (!is_leader_)
+    return streams;
+  for (auto& [name, remote] : peers_) {
+    auto& reported = streams.by_name[name] = remote.status;
+    if (auto link = connections_.find(remote.link); link != connections_.end())
+      reported.mesh_export_errors = link->second.tracker.mesh_errors();
+  }
   return streams;
 }
 

@@ -381,6 +381,26 @@ void judge_peering(const peering_facts& peering, findings& out) {
   }
 }
 
+// These are notes, because an export may precede its peering, and may be meant
+// for discovery only.
+void judge_exports(const cluster_facts& facts, findings& out) {
+  auto unknown_peers = facts.export_consumers;
+  for (auto& peering : facts.peerings) {
+    unknown_peers.erase(peering.name);
+    for (auto& cause : peering.mesh_export_errors)
+      out.push_back(
+          {severity::note, "exports",
+           "Failed to export to the mesh of " + peering.name + ": " + cause,
+           "Correct this if the peer's proxies need the export. "
+           "Service discovery works without it."});
+  }
+  for (auto& peer : unknown_peers)
+    out.push_back(
+        {severity::note, "exports",
+         "Services are exported to " + peer + ", but no peering has that name.",
+         "Create the peering, or correct the exported-services config entry."});
+}
+
 } // namespace
 
 const char* to_text(severity level) {
@@ -413,6 +433,7 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
   out.insert(out.end(), facts.migration.begin(), facts.migration.end());
   for (auto& peering : facts.peerings)
     judge_peering(peering, out);
+  judge_exports(facts, out);
   if (facts.has_leader)
     judge_backups(facts.backups, out);
   judge_certificate("The root certificate of the Connect CA",

@@ -79,6 +79,7 @@ struct peering_facts {
   std::string state;        // as in the API, such as "ACTIVE"
   std::string last_contact; // a time; empty: never
   std::string failure;
+  std::vector<std::string> mesh_export_errors = {};
 };
 
 /// The DNS interface of the agent that was asked.
@@ -99,7 +100,8 @@ struct cluster_facts {
   federation_facts federation;
   std::vector<proxy_facts> failing_proxies;
   std::vector<peering_facts> peerings;
-  std::vector<finding> migration; // about a live migration from Consul
+  std::set<std::string> export_consumers; // the peers in `exported-services`
+  std::vector<finding> migration;         // about a live migration from Consul
   std::optional<std::int64_t> mesh_root_seconds; // until the active root ends
   /// Until features are used that older releases cannot read; absent: they are.
   std::optional<std::int64_t> upgrade_seconds;

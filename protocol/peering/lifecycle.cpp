@@ -12,7 +12,7 @@ constexpr std::size_t stream_secret_bytes_min = 32;
 
 // A new leader knows only the stored time of the last contact, so the age of
 // imports is overstated by this much at most. Storing it wakes the blocking
-// queries on the peer's catalog.
+// queries on peerings.
 constexpr span contact_precision = std::chrono::minutes(5);
 
 // Compares digests, so that the time taken reveals nothing about the secret.

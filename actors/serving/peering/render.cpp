@@ -36,6 +36,8 @@ void write_stream_status(http::json_writer& json, const storage::state& state,
   write_stream_time(json, "LastReceive", stream.last_receive);
   write_stream_time(json, "LastSend", stream.last_send);
   fields.field("LastError", stream.last_error, model::blank::left_out);
+  fields.field("MeshExportErrors", stream.mesh_export_errors,
+               model::blank::left_out);
   json.end_object();
 }
 

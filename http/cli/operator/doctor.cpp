@@ -214,7 +214,16 @@ void add_peerings(const api_reader& api, cluster_facts& facts) {
         {text_of(peering, "Name"), text_of(peering, "State"),
          contact ? format_time(*contact / 1'000'000'000) : "",
          printable(text_of(stream, "LastError"))});
+    for (const auto& cause : items_of(member_of(stream, "MeshExportErrors")))
+      if (cause.is_string())
+        facts.peerings.back().mesh_export_errors.push_back(
+            printable(cause.get_string()));
   }
+  if (auto entry = fetch_path(api, "/v1/config/exported-services/default"))
+    for (const auto& service : items_of(member_of(*entry, "Services")))
+      for (const auto& consumer : items_of(member_of(service, "Consumers")))
+        if (auto peer = text_of(consumer, "Peer"); !peer.empty())
+          facts.export_consumers.insert(printable(peer));
 }
 
 void add_leader_facts(const api_reader& api, const json::value& members,

@@ -1,5 +1,6 @@
 #include "storage/state/peering/export_tracker.hpp"
 
+#include "protocol/model/request_limits.hpp"
 #include "storage/state/member_catalog.hpp"
 #include "storage/state/peering/addresses.hpp"
 #include "storage/state/peering/trust.hpp"
@@ -142,8 +143,11 @@ std::vector<std::string> export_tracker::service_names() const {
   spellings.erase(server_service);
   std::vector<std::string> names;
   names.reserve(spellings.size());
+  // The instances of longer names are skipped, and a few such names would
+  // exceed the size of a frame.
   for (auto& [folded, name] : spellings)
-    names.push_back(name);
+    if (name.size() <= model::limit_on::key_bytes.max)
+      names.push_back(name);
   return names;
 }
 
@@ -168,7 +172,9 @@ std::vector<error> export_tracker::update(const state& from,
   if (found.has_names)
     exports.summary.service_names = service_names();
   if (found.has_infrastructure) {
-    replace_proxies(mesh_exports(from, record.name, datacenter), found);
+    auto [proxies, errors] = mesh_exports(from, record.name, datacenter);
+    replace_proxies(proxies, found);
+    mesh_errors_ = std::move(errors);
     exports.summary.bundle = own_trust_bundle(from);
     if (!record.is_dialer())
       exports.summary.addresses = advertised_peering_addresses(from);

@@ -19,6 +19,8 @@ public:
   std::vector<error> update(const state& from, const model::peering& record,
                             const std::string& datacenter,
                             peering::exporter& exports);
+  /// Why the peer cannot reach exported services through the mesh.
+  const std::vector<std::string>& mesh_errors() const { return mesh_errors_; }
 
 private:
   struct changes {
@@ -40,6 +42,7 @@ private:
   export_list list_;
   std::map<std::string, int> instance_counts_; // by exportable service
   std::map<peering::instance_key, model::service_entry> proxies_;
+  std::vector<std::string> mesh_errors_;
 };
 
 } // namespace praetor::storage

@@ -174,7 +174,7 @@ export_list exports_to(const mesh_table& mesh, const std::string& peer) {
     return exports;
   for (const auto& service : entry->services) {
     if (std::ranges::none_of(service.consumers, [&](auto& consumer) {
-          return model::equal_folded(consumer.peer, peer);
+          return consumer.peer == peer;
         }))
       continue;
     if (service.name == model::any_service)
@@ -185,8 +185,8 @@ export_list exports_to(const mesh_table& mesh, const std::string& peer) {
   return exports;
 }
 
-model::entry_list mesh_exports(const state& from, const std::string& peer,
-                               const std::string& datacenter) {
+mesh_export_result mesh_exports(const state& from, const std::string& peer,
+                                const std::string& datacenter) {
   using namespace mesh_export;
   const auto& mesh = mesh_of(from);
   auto services = expanded(mesh, exports_to(mesh, peer));
@@ -200,17 +200,19 @@ model::entry_list mesh_exports(const state& from, const std::string& peer,
     return {};
   auto gateways = mesh_gateway_entries(from.catalog);
   if (gateways.empty())
-    return {};
-  model::entry_list proxies;
+    return {.errors = {"no mesh gateway is registered"}};
+  mesh_export_result exported;
   for (const auto& [key, service] : services)
     if (auto chain = mesh_export::compile(mesh, service, peer, datacenter)) {
       auto config =
           proxy_config(*chain, mesh.authority()->trust_domain(), datacenter);
       for (const auto& gateway : gateways)
-        proxies.push_back(as_proxy(gateway, service, config));
+        exported.proxies.push_back(as_proxy(gateway, service, config));
+    } else {
+      exported.errors.push_back(service + ": " + chain.failure().text);
     }
-  PRAETOR_ASSERT(proxies.size() <= services.size() * gateways.size());
-  return proxies;
+  PRAETOR_ASSERT(exported.proxies.size() <= services.size() * gateways.size());
+  return exported;
 }
 
 model::mesh_peers find_mesh_peers(const state& from,

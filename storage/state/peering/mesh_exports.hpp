@@ -16,10 +16,14 @@ struct export_list {
 };
 export_list exports_to(const mesh_table& mesh, const std::string& peer);
 
-/// For each mesh service that is exported to the peer, an instance of
-/// NAME-sidecar-proxy with the address and the checks of each mesh gateway.
-model::entry_list mesh_exports(const state& from, const std::string& peer,
-                               const std::string& datacenter);
+struct mesh_export_result {
+  /// For each mesh service that is exported to the peer, an instance of
+  /// NAME-sidecar-proxy with the address and the checks of each mesh gateway.
+  model::entry_list proxies;
+  std::vector<std::string> errors; // why a mesh service has no such instance
+};
+mesh_export_result mesh_exports(const state& from, const std::string& peer,
+                                const std::string& datacenter);
 
 // The result and the index of `query_kind::mesh_peers`.
 model::mesh_peers find_mesh_peers(const state& from,
