@@ -4,8 +4,9 @@ DNS and prepared queries."""
 
 import concurrent.futures
 import json
+import os
 
-from node import Node, check, contains, equal, main, test, until
+from node import Node, Skipped, check, contains, equal, main, test, until
 from peered import Side, peer, peered
 
 NXDOMAIN = 3
@@ -22,6 +23,17 @@ def findings(side):
     report = json.loads(side.cli("doctor", "-format=json").out)
     return [finding["Level"] for finding in report
             if finding["Check"] == "peering"]
+
+
+def until_export_notes(side, *texts):
+    def has_notes():
+        report = json.loads(side.cli("doctor", "-format=json").out)
+        notes = [finding["What"] for finding in report
+                 if (finding["Check"], finding["Level"]) == ("exports", "note")]
+        return len(notes) == len(texts) and all(
+            text in note for text, note in zip(texts, notes, strict=True))
+
+    until(f"doctor notes {texts}", has_notes)
 
 
 def create_query(side, name, **service):
@@ -132,6 +144,45 @@ def read_only_imports(binary, home):
             ("/v1/txn", [{"Node": {"Verb": "delete", "Node": host}}])):
         equal(west.http("PUT", path, body).status, 400, path)
     equal(west.imported(east, "db"), before)
+
+
+@test("a consumer must be a peering's exact name, and doctor explains exports "
+      "without effect")
+def ineffective_exports(binary, home):
+    east, west = peered(binary, home)
+    for service, consumer in ("web", "West"), ("db", "west"):
+        east.register(service)
+        east.cli("services", "export", f"-name={service}",
+                 f"-consumer-peers={consumer}").ok()
+    west.until_imported(east, "db")
+    equal(west.imported(east, "web"), [], "an export that is not listed")
+    until_export_notes(east, "West, but no peering")
+    east.export(west, "*")
+    east.register("db-proxy", Kind="connect-proxy",
+                  Proxy={"DestinationServiceName": "db"})
+    until_export_notes(east, "west: no mesh gateway")
+    east.register("gateway", Kind="mesh-gateway")
+    until_export_notes(east)
+    east.put("/v1/config", {"Kind": "service-resolver", "Name": "db",
+                            "Redirect": {"Datacenter": "south"}})
+    until_export_notes(east, "db: its discovery chain leaves")
+
+
+@test("no peering enters a cluster with a server of an earlier release")
+def closed_gate(binary, home):
+    if not (released := os.environ.get("PRAETOR_RELEASED")):
+        raise Skipped("PRAETOR_RELEASED is not set")
+    east, west = Side(binary, home, "east"), Side(binary, home, "west")
+    token = east.generate_token(west)
+    Node(released, "-server", "-node=old", f"-join={west.nodes[0].address}",
+         config=west.settings, data_dir=home / "old").start()
+    for response in (
+            west.establish(east, token),
+            west.http("POST", "/v1/peering/token", {"PeerName": "north"}),
+            west.http("PUT", "/v1/snapshot",
+                      east.http("GET", "/v1/snapshot").ok().body)):
+        check_rejected(response, 503, "operator features")
+    equal(west.get("/v1/peerings"), [])
 
 
 def check_peer_names(agent):

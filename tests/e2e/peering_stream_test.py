@@ -27,12 +27,21 @@ def is_listening(server):
         return client.connect_ex((server.address, PEERING_PORT)) == 0
 
 
-def tls_connection(server, protocol):
+def tls_connection(server, protocol, max_version=ssl.TLSVersion.TLSv1_3):
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.maximum_version = max_version
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     context.set_alpn_protocols([protocol])
     return context.wrap_socket(server.connect(PEERING_PORT))
+
+
+def accepts_tls12(server, protocol):
+    try:
+        with tls_connection(server, protocol, ssl.TLSVersion.TLSv1_2):
+            return True
+    except OSError:
+        return False
 
 
 def exchange_service(east, west, service):
@@ -156,6 +165,8 @@ def shared_port(binary, home):
     with tls_connection(east.nodes[0], "praetor-peering/1") as stranger:
         stranger.sendall(struct.pack("<I", 1025))
         contains(stranger.recv(1024), b"exceeds the limit of 1024")
+    equal([accepts_tls12(east.nodes[0], protocol)
+           for protocol in ("h2", "praetor-peering/1")], [True, False])
     exchange_service(east, west, "web")
 
 
@@ -180,6 +191,37 @@ def recovery(binary, home):
     rebuilt.establish(east, east.generate_token(rebuilt)).ok()
     rebuilt.nodes[0].until_log("delete the peering and create it again")
     west.nodes[0].until_log("invalid peering stream secret")
+
+
+@test("a restore of the acceptor rolls back its exports, or ends the peering")
+def restored_acceptor(binary, home):
+    east, west = Side(binary, home, "east"), Side(binary, home, "west")
+    without_peering = east.http("GET", "/v1/snapshot").ok().body
+    peer(east, west)
+    exchange_service(east, west, "web")
+    archive = east.http("GET", "/v1/snapshot").ok().body
+    exchange_service(east, west, "api")
+    east.put("/v1/snapshot", archive)
+    west.until_imported(east, "api", 0)
+    east.until_imported(west, "api")
+
+    # A restore raises the index of cached DNS results above that of the data.
+    west.put("/v1/snapshot", west.http("GET", "/v1/snapshot").ok().body)
+    name = "web.service.east.peer.consul"
+    equal(west.nodes[0].dns(name).data("A"), ["127.0.0.9"])
+    east.put("/v1/snapshot", without_peering)
+    west.until_state(east, "TERMINATED")
+    equal(west.nodes[0].dns(name).data("A"), [], "DNS after the peering ended")
+
+
+@test("services with oversized names do not break a wildcard export")
+def oversized_names(binary, home):
+    east, west = peered(binary, home)
+    for digit in "0123456789":
+        east.put("/v1/catalog/register", {
+            "Node": "host", "Address": "127.0.0.9",
+            "Service": {"ID": digit, "Service": digit * 450_000}})
+    exchange_service(east, west, "web")
 
 
 @test("a server that peers cannot reach issues no token")

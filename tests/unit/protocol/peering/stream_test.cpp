@@ -39,6 +39,15 @@ TEST_CASE("a peering stream confines and limits its peer") {
   CHECK_FALSE(reader.next(handshake_bytes_max));
 }
 
+TEST_CASE("the inventory of a peer must fit the import quota") {
+  exporter exports;
+  inventory part;
+  part.items.resize(model::imported_instances_max);
+  CHECK(exports.on_inventory(part));
+  part.items.resize(1);
+  CHECK_FALSE(exports.on_inventory(part));
+}
+
 TEST_CASE("a slow peer gets only the latest version of an instance") {
   exporter exports;
   REQUIRE(exports.on_inventory({{}, true}));

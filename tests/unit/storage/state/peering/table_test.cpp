@@ -192,6 +192,18 @@ TEST_CASE_FIXTURE(importer, "an import above the quota changes nothing") {
   CHECK(state.peerings == table);
 }
 
+TEST_CASE_FIXTURE(importer, "the number of peerings is limited") {
+  auto create = [&](const std::string& name) {
+    return run(peering_put{{.id = name, .name = name}}).failure.code;
+  };
+  while (state.peerings->peers.size() < model::peerings_max)
+    REQUIRE(create(std::to_string(state.applied)) == errc::ok);
+  CHECK(create("extra") == errc::too_large);
+  CHECK(run(peering_put{*find_peer(state, "east")->peering}).accepted);
+  run(model::peering_remove{"east"});
+  CHECK(create("extra") == errc::ok);
+}
+
 TEST_CASE_FIXTURE(importer, "each imported service has its own virtual IP") {
   for (const auto* peer : {"east", "east-2"})
     run(peering_import{peer, {instance("host", "web"), proxy("edge", "web")}});
@@ -218,6 +230,8 @@ TEST_CASE("the input of a peer has limits") {
     CHECK_FALSE(model::check_import({"id", {instance(name, "web")}}));
     CHECK_FALSE(model::check_import({"id", {proxy("host", name)}}));
   }
+  const std::vector<std::string> names(model::imported_instances_max + 1);
+  CHECK_FALSE(model::check_import({.service_names = names}));
   CHECK_FALSE(model::check_import({.bundle = {{".*", {"root"}}}}));
   CHECK_FALSE(model::check_import({.bundle = {{"east.consul", {}}}}));
 }
