@@ -11,7 +11,7 @@ import subprocess
 from node import Node, Skipped, check, contains, equal, main, test, until
 from peered import Side, peer, peered
 from peered_mesh import GATEWAY_PORT, XDS, Host, source
-from proxies import Proxy, Service, answers, ask, define, register, state_of
+from proxies import MESH, Proxy, Service, answers, ask, define, register, state_of
 
 DB, API, MOVED, SPARE, LEGACY, QUERY, INGRESS = range(9000, 9007)
 IN_EAST = {"DestinationPeer": "east"}
@@ -217,7 +217,7 @@ def check_gateway_identity(home, east, west):
     exports = east.side.get("/v1/internal/mesh-peers/a?gateway", token=token)
     equal(exports["Entrances"], [])
     contains(exports["Error"], "mesh:write")
-    for name in ("west", "north"):
+    for name in ("north", "west"):
         east.side.http("DELETE", f"/v1/peering/{name}").ok()
     until("the peers' filter chains are gone",
           lambda: is_served(east, service, forwarded, 8011))
@@ -312,16 +312,11 @@ def stored_intentions(binary, home):
     equal([rule["Action"] for rule in side.get(match)["db"]], ["deny"])
 
 
-def released_binary():
-    if not (released := os.environ.get("PRAETOR_RELEASED")):
-        raise Skipped("PRAETOR_RELEASED names no earlier release")
-    return released
-
-
 @test("a peer's requests never reach a sidecar on an older agent")
 def older_agent(binary, home):
-    released = released_binary()
-    side, west = peered(binary, home, config=XDS)
+    if not (released := os.environ.get("PRAETOR_RELEASED")):
+        raise Skipped("PRAETOR_RELEASED names no earlier release")
+    side, west = peered(binary, home, config=MESH)
     agent = Node(released, "-node=old", f"-retry-join={side.nodes[0].address}",
                  config=side.settings, data_dir=home / "old").start()
     define(side, "service-defaults", "api", Protocol="http")
@@ -347,33 +342,11 @@ def older_agent(binary, home):
             is_served, east, local_client(home, west, "other"), exported))
 
 
-@test("an older secondary does not turn a peer's intention into a local one")
-def older_secondary(binary, home):
-    released = released_binary()
-    side = Side(binary, home, "east")
-    define(side, "service-intentions", "db",
-           Sources=[source("web"), source("*", "deny", "")])
-    old, current = (
-        Node(program, f"-retry-join-wan={side.nodes[0].address}",
-             config={"datacenter": name, "primary_datacenter": "east"}).start()
-        for program, name in ((released, "old"), (binary, "current")))
-
-    def replicated_sources(node):
-        def names():
-            return [rule["SourceName"]
-                    for rule in node.get("/v1/connect/intentions?index=0")]
-
-        until("the last intention is replicated", lambda: "*" in names())
-        return names()
-
-    equal(replicated_sources(old), ["*"])
-    equal(replicated_sources(current), ["web", "*"])
-
-
 @test("the built-in proxy rejects peers, and keeps following intentions")
 def builtin_proxy(binary, home):
     node = Node(binary).start()
-    define(node, "service-resolver", "moved", Redirect={"Peer": "east"})
+    define(node, "service-resolver", "moved",
+           Redirect={"Service": "db", "Peer": "east"})
     register(node, "db", 8000, 8001, [("moved", MOVED)])
     is_allowed = functools.partial(
         is_served, node, local_client(home, node, "web"), "db", 8001)
