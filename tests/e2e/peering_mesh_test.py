@@ -11,7 +11,16 @@ import subprocess
 from node import Node, Skipped, check, contains, equal, main, test, until
 from peered import Side, peer, peered
 from peered_mesh import GATEWAY_PORT, XDS, Host, source
-from proxies import MESH, Proxy, Service, answers, ask, define, register, state_of
+from proxies import (
+    MESH,
+    Proxy,
+    Service,
+    answers,
+    ask,
+    define,
+    register,
+    state_of,
+)
 
 DB, API, MOVED, SPARE, LEGACY, QUERY, INGRESS = range(9000, 9007)
 IN_EAST = {"DestinationPeer": "east"}

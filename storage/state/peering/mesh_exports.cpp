@@ -220,7 +220,8 @@ model::mesh_peers find_mesh_peers(const state& from,
   const auto& mesh = mesh_of(from);
   auto peers = all_peers(from);
   model::mesh_peers found;
-  if (peers.empty() || !mesh.authority())
+  // A gateway may still forward requests after the last peering is deleted.
+  if (!from.peerings || !mesh.authority())
     return found;
   found.expects_gateways = model::is_http_like(protocol_of(mesh, query.name));
   std::ranges::stable_sort(peers, {},
