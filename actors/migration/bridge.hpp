@@ -35,13 +35,15 @@ using bridge_actor = caf::typed_actor<
     caf::reacts_to<at::publish, state_update>,
     /// Responds once the actor has copied all that was written before this
     /// request, or has failed to. `errc::ok` means success.
-    caf::replies_to<at::sync>::with<error>,
+    caf::replies_to<at::sync>::with<error>>;
+
+using catalog_mirror_actor = bridge_actor::extend<
     /// `migrate finish` is about to remove the record: cleans up. An error
     /// refuses the command.
     caf::replies_to<at::leave>::with<error>>;
 
 /// Mirrors the catalog in both directions.
-bridge_actor spawn_catalog_mirror(const bridge_context& context);
+catalog_mirror_actor spawn_catalog_mirror(const bridge_context& context);
 
 /// Replicates Consul's ACLs and configuration, and drives the record from
 /// `copying` to `cut_over` and from `rolling_back` to `coexisting`. If it gives

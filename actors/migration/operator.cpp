@@ -101,7 +101,7 @@ private:
   bool leads_ = false;
   bool has_caught_up_ = false;
   bool has_tick_ = false;
-  bridge_actor mirror_; // null unless the bridge runs
+  catalog_mirror_actor mirror_; // null unless the bridge runs
   bridge_actor mover_;
   instant bridge_started_;
   /// Requests to the bridge, to which a killed actor would never respond.
@@ -148,8 +148,8 @@ void migration_operator::stop_bridge() {
   if (!mirror_)
     return;
   log::info("agent.server.migration: stopping the bridge to Consul");
-  for (auto* part : {&mirror_, &mover_})
-    self_->send_exit(std::exchange(*part, nullptr), caf::exit_reason::kill);
+  self_->send_exit(std::exchange(mirror_, nullptr), caf::exit_reason::kill);
+  self_->send_exit(std::exchange(mover_, nullptr), caf::exit_reason::kill);
   self_->send(context_.consul, at::retire::value);
   self_->send(context_.applier, at::unwatch::value,
               caf::actor_cast<state_listener_actor>(self_));
@@ -383,9 +383,10 @@ migration_operator::run(self_ptr self, migration_server_context context) {
       },
       [=](at::publish, const state_update& update) {
         state->update_bridge();
-        if (state->mirror_)
-          for (const auto& part : {state->mirror_, state->mover_})
-            self->send(part, at::publish::value, update);
+        if (!state->mirror_)
+          return;
+        self->send(state->mirror_, at::publish::value, update);
+        self->send(state->mover_, at::publish::value, update);
       },
       [=](at::tick) {
         state->has_tick_ = false;

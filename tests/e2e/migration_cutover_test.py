@@ -6,6 +6,7 @@ import http.server
 import socket
 import subprocess
 import threading
+import time
 
 from migrating import AS_ADMIN, CONSUL_TOKEN, PRAETOR_TOKEN, SLOW, Migration
 from node import HTTP_PORT, check, contains, equal, main, test, until
@@ -320,6 +321,18 @@ def check_last_moment_writes(migration, relay):
     equal(read(server, f"/v1/kv/dir/?keys&index={watched[0]}"), ["dir/lasting"])
 
 
+def check_finish_after_slow_scan(migration, relay):
+    """A slow search for direct writes postpones the next periodic search."""
+    consul = migration.consul
+    write(consul, "/v1/kv/first")
+    until("the write is found", lambda: warnings_of(migration), SLOW)
+    relay.on_transfer = lambda _method: time.sleep(0.3)  # simulated latency
+    write(consul, "/v1/kv/first", method="DELETE")
+    until("the sides are equal", lambda: not warnings_of(migration), SLOW)
+    write(consul, "/v1/kv/second")
+    contains(refusal(migration, "finish"), 'key "second"')
+
+
 @test("interruptions end the pause, and a late restore erases no write")
 def interruptions(binary, home):
     migration = Migration(binary, home, praetor_servers=3, acls=False)
@@ -354,6 +367,7 @@ def interruptions(binary, home):
     migration.migrate("rollback").ok()
     equal(value_of(consul, "key"), "acknowledged")
     check_last_moment_writes(migration, relay)
+    check_finish_after_slow_scan(migration, relay)
     migration.leader().stop()  # the worker thread must not block the shutdown
 
 

@@ -211,7 +211,7 @@ mirror_actor::behavior_type catalog_mirror(mirror_ptr self) {
 
 namespace praetor::actors {
 
-bridge_actor spawn_catalog_mirror(const bridge_context& context) {
+catalog_mirror_actor spawn_catalog_mirror(const bridge_context& context) {
   return io::spawn_on(*context.system, context.loop,
                       [context](mirror::mirror_ptr self) {
                         static_cast<bridge_context&>(self->state) = context;

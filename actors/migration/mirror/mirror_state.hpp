@@ -84,9 +84,10 @@ struct mirror_state : bridge_context {
   bool is_cleaning_up() const { return cleanup_end.has_value(); }
 };
 
-using mirror_actor = bridge_actor::extend<caf::reacts_to<at::tick>,
-                                          /// To itself: a sync has ended.
-                                          caf::reacts_to<at::flush>>;
+using mirror_actor =
+    catalog_mirror_actor::extend<caf::reacts_to<at::tick>,
+                                 /// To itself: a sync has ended.
+                                 caf::reacts_to<at::flush>>;
 using mirror_ptr = io::pinned_ptr<mirror_actor, mirror_state>;
 
 // -- consul_reads.cpp

@@ -11,6 +11,8 @@ class mover_core {
 public:
   /// Runs one round, and returns the current warnings for the operator.
   result<std::vector<std::string>> run_round(const mover_io& io);
+  /// Exempts the next search for direct writes to Consul from its rate limit.
+  void allow_scan_now() { next_scan_ = {}; }
 
 private:
   status advance(mover_round& round);

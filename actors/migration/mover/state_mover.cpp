@@ -116,6 +116,9 @@ void start_mover_round(state_mover_ptr self) {
   if (state.is_due)
     return;
   state.context.loop->cancel(state.timer);
+  // `migrate finish` must learn of every direct write. The worker is idle here.
+  if (!state.waiting.empty())
+    state.core->allow_scan_now();
   state.worker.run<std::vector<std::string>>(
       self,
       [core = state.core, io = worker_io(self)] { return core->run_round(io); },
@@ -149,9 +152,6 @@ state_mover_actor::behavior_type state_mover(state_mover_ptr self,
         self->state.waiting.push_back(promise);
         start_mover_round(self);
         return promise;
-      },
-      [](at::leave) {
-        return error{errc::ok, {}};
       },
       [=](at::tick) { start_mover_round(self); },
       [=](const mover_task& task) { task.run(self); },
