@@ -1,5 +1,6 @@
 #include "storage/consul/log_records.hpp"
 
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/model/query.hpp"
 #include "storage/consul/fields.hpp"
@@ -262,8 +263,9 @@ void consul_authority_log::apply(modify_index at, const value& request) {
 
 model::mesh_authority_ptr consul_authority_log::finish() && {
   for (auto& root : made_.roots)
-    if (auto key = keys_.find(root.certificate); key != keys_.end())
-      root.private_key = key->second;
+    for (const auto& [certificate, key] : keys_)
+      if (trimmed(certificate) == trimmed(root.certificate))
+        root.private_key = key;
   std::sort(made_.roots.begin(), made_.roots.end(),
             [](auto& a, auto& b) { return a.id < b.id; });
   auto* active = made_.active();

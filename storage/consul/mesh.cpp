@@ -1,5 +1,6 @@
 #include "storage/consul/mesh.hpp"
 
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/ip_address.hpp"
 #include "protocol/base/wall_time.hpp"
@@ -288,9 +289,10 @@ void consul_authority::take_configuration(const value& from) {
 }
 
 std::optional<model::mesh_authority> consul_authority::finish() && {
+  // Current Consul adds a missing final newline only to the root's record.
   for (auto& root : made_.roots)
     for (auto& [certificate, key] : keys_)
-      if (certificate == root.certificate)
+      if (trimmed(certificate) == trimmed(root.certificate))
         root.private_key = key;
   auto* active = made_.active();
   if (made_.cluster_id.empty() || made_.modified == 0 || !active ||

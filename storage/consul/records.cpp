@@ -250,6 +250,9 @@ model::service consul_service(const std::string& node, const value& from) {
   auto out = consul_record<model::service>(from);
   out.node = node;
   out.later_json = later_members(from, {"Locality", "Ports"});
+  for (const auto& port : from.items("Ports"))
+    if (out.port == 0 && port.flag("Default"))
+      out.port = small_number(port, "Port");
   auto proxy_json = later_members(part(from, "Proxy"),
                                   {"EnvoyExtensions", "LocalServiceSocketPath",
                                    "Mode", "TransparentProxy", "AccessLogs"});

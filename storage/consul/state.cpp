@@ -95,6 +95,7 @@ private:
       return;
     }
     case consul_kind::authority_root:
+      has_ca_root_ = true;
       authority_.take_root(record);
       return;
     case consul_kind::authority_keys:
@@ -315,6 +316,19 @@ private:
     return restore_acl(binding_rules_);
   }
 
+  // Consul ignores case when it links a check to its service.
+  void match_service_ids() {
+    const auto& catalog = out_.made.catalog;
+    for (auto& check : checks_) {
+      if (check.service_id.empty() ||
+          catalog.service(check.node, check.service_id))
+        continue;
+      for (const auto& service : catalog.services_of_node(check.node))
+        if (model::equal_folded(service->id, check.service_id))
+          check.service_id = service->id;
+    }
+  }
+
   status fill() {
     auto& made = out_.made;
     if (auto ok = fill_indexes(); !ok)
@@ -323,6 +337,7 @@ private:
       return ok;
     if (auto ok = restore_all(services_); !ok)
       return ok;
+    match_service_ids();
     if (auto ok = restore_all(checks_); !ok)
       return ok;
     if (auto ok = restore_all(sessions_); !ok)
@@ -366,6 +381,9 @@ private:
 
   status fill_mesh() {
     auto authority = std::move(authority_).finish();
+    PRAETOR_ASSERT(has_ca_root_ || !authority);
+    if (has_ca_root_ && !authority)
+      leave_out("Connect CAs without a signing key");
     if (entries_.empty() && intentions_.empty() && virtual_ips_.empty() &&
         !authority)
       return {};
@@ -412,6 +430,7 @@ private:
   std::vector<model::intention> intentions_;
   std::vector<model::service_virtual_ips> virtual_ips_;
   consul_authority authority_;
+  bool has_ca_root_ = false;
 };
 
 } // namespace

@@ -616,6 +616,37 @@ TEST_CASE("config entries keep the kinds and fields of current Consul") {
             .max_inbound_connections == 7);
 }
 
+TEST_CASE("a service with several ports gets its default port") {
+  auto ports = list({map({{"Port", number(81)}}),
+                     map({{"Port", number(80)}, {"Default", yes}})});
+  auto service =
+      map({{"ID", text("web")}, {"Service", text("web")}, {"Ports", ports}});
+  auto found = read_consul_state(
+      header() + a_node() +
+      record(0, {{"Node", text("ext")}, {"Service", service}}));
+  REQUIRE(found);
+  CHECK(found->made.catalog.service("ext", "web")->port == 80);
+}
+
+TEST_CASE("a CA finds its key despite a final newline, or is reported") {
+  auto without_key = header() +
+                     record(13, {{"ID", text("root")},
+                                 {"RootCert", text("PEM\n")},
+                                 {"Active", yes},
+                                 {"ModifyIndex", number(5)}}) +
+                     record(15, {{"ClusterID", text("cluster")},
+                                 {"Provider", text("consul")},
+                                 {"ModifyIndex", number(5)}});
+  auto found = read_consul_state(
+      without_key +
+      record(14, {{"RootCert", text("PEM")}, {"PrivateKey", text("key")}}));
+  REQUIRE((found && found->made.mesh));
+  CHECK(found->made.mesh->authority()->active()->private_key == "key");
+  found = read_consul_state(without_key);
+  REQUIRE(found);
+  CHECK(found->left_out.contains("Connect CAs without a signing key"));
+}
+
 TEST_CASE("a state that is cut off or contradicts itself is refused") {
   CHECK_FALSE(read_consul_state(""));
   auto whole = header() + a_node();
