@@ -56,10 +56,29 @@ boost::json::object encode_check_type(model::check_definition definition) {
 
 } // namespace
 
+boost::json::value without_central_upstreams(boost::json::value service) {
+  if (!member_of(member_of(service, "Proxy"), "Upstreams").is_array())
+    return service;
+  auto& proxy = service.get_object()["Proxy"].get_object();
+  boost::json::array registered;
+  for (const auto& upstream : proxy["Upstreams"].get_array())
+    if (member_of(upstream, "CentrallyConfigured") != true)
+      registered.push_back(upstream);
+  proxy["Upstreams"] = std::move(registered);
+  return service;
+}
+
+model::service without_redundant_port(model::service service) {
+  if (service.later_json.find("\"Ports\":") != std::string::npos)
+    service.port = 0;
+  return service;
+}
+
 result<model::service_definition>
 decode_node_service(const boost::json::value& service) {
-  auto fields = object_without(service, {"Service", "PeerName", "CreateIndex",
-                                         "ModifyIndex", "EnterpriseMeta"});
+  auto fields = object_without(
+      without_central_upstreams(service),
+      {"Service", "PeerName", "CreateIndex", "ModifyIndex", "EnterpriseMeta"});
   fields["Name"] = member_of(service, "Service");
   return read_agent_service(boost::json::serialize(fields));
 }
@@ -118,7 +137,8 @@ std::string encode_service_file(const persisted_service& service) {
   json.begin_object();
   json.field("Token", service.definition.token);
   json.key("Service");
-  write_stored_service(json, service.definition.service);
+  write_stored_service(json,
+                       without_redundant_port(service.definition.service));
   json.field("Source", api_source);
   json.field("LocallyRegisteredAsSidecar", service.is_sidecar);
   json.end_object();

@@ -23,6 +23,13 @@ struct persisted_check_state {
   std::uint64_t expires_seconds = 0; // since 1970
 };
 
+/// Removes the upstreams that Consul derives from config entries and adds to a
+/// transparent proxy in its catalog.
+boost::json::value without_central_upstreams(boost::json::value service);
+
+/// Consul rejects a service that has both `Port` and `Ports`.
+model::service without_redundant_port(model::service service);
+
 /// Decodes a service in the form of Consul's catalog, which the files also use.
 result<model::service_definition>
 decode_node_service(const boost::json::value& service);

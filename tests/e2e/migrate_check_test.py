@@ -23,7 +23,14 @@ CURRENT_CONSUL = {
     "/v1/catalog/nodes": [{"Meta": {"synthetic-node": "true"}}],
     "/v1/catalog/services": {"web": []},
     "/v1/health/service/web": [
-        {"Service": {"ID": "web", "Service": "web", "PeerName": ""}}],
+        {"Service": {"ID": "web", "Service": "web", "PeerName": ""}},
+        {"Service": {
+            "Kind": "connect-proxy", "Service": "web", "Port": 21000,
+            "Proxy": {"DestinationServiceName": "shop", "Mode": "transparent",
+                      "Upstreams": [{"DestinationName": "*",
+                                     "CentrallyConfigured": True}]}}}],
+    "/v1/health/state/any": [{"CheckID": "leader", "Type": "session"},
+                             {"CheckID": "alive", "Type": "ttl"}],
     "/v1/config/service-defaults": [
         {"Kind": "service-defaults", "Name": "plain", "Hash": 1},
         {"Kind": "service-defaults", "Name": "filtered",
@@ -75,8 +82,8 @@ def current(binary):
         text = run(binary, "migrate", "check", address).out
     equal(subjects(report, "blocker"), [
         "Consul Dataplane", "WAN federation", "auth method iam\x1b[2J",
-        "config entry service-defaults/filtered", "mesh CA", "namespace team",
-        "peering east", "setting retry_join"])
+        "check leader", "config entry service-defaults/filtered", "mesh CA",
+        "namespace team", "peering east", "setting retry_join"])
     equal(subjects(report, "warning"), ["setting ui_config.metrics_provider"])
     equal(subjects(report, "unread"), [])
     contains(text, "blocker: auth method iam\\x1b[2J")

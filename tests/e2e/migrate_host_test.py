@@ -2,6 +2,7 @@
 """Consul and praetor take turns on the data directory of a client agent."""
 
 import base64
+import json
 
 from migrating import install_consul
 from node import Node, check, equal, main, test, until
@@ -72,6 +73,20 @@ def both_ways(binary, home):
         equal(agent.get("/v1/agent/services"), {}, "without its sidecar")
     for complaint in "Failed decoding", "failed to load":
         check(complaint not in agent.log(), agent.log())
+
+
+@test("a service file never has Port and Ports, which stops Consul's start")
+def several_ports(binary, home):
+    (home / "serf").mkdir()
+    (home / "serf/local.snapshot").touch()
+    agent = Node(binary, config=SETTINGS, data_dir=home)
+    switch_to(agent, binary)
+    agent.put("/v1/agent/service/register", {
+        "Name": "web", "Ports": [{"Name": "ui", "Port": 80, "Default": True}]})
+    path, = (home / "services").iterdir()
+    equal(json.loads(path.read_text())["Service"].get("Port", 0), 0)
+    switch_to(agent, binary)
+    equal(agent.get("/v1/agent/service/web")["Port"], 80)
 
 
 main()

@@ -144,6 +144,10 @@ private:
       if (text_at_path(node, "Meta/synthetic-node") == "true")
         add(blocker, "Consul Dataplane",
             "Proxies without a local agent are not supported.");
+    for (const auto& check : items_of(read("/v1/health/state/any")))
+      if (text_of(check, "Type") == "session")
+        add(blocker, "check " + text_of(check, "CheckID"),
+            "Checks that follow a session are not supported.");
     auto services = read("/v1/catalog/services");
     if (!services.is_object())
       return;

@@ -1,6 +1,7 @@
 #include "http/records/migration/consul_catalog.hpp"
 
 #include "http/json/field_writer.hpp"
+#include "http/records/consul_files.hpp"
 #include "http/records/decode_parts.hpp"
 #include "http/records/later_records.hpp"
 #include "http/xds/read_json.hpp"
@@ -138,8 +139,9 @@ read_consul_node(std::string_view name, std::string_view node_body,
   model::node_records records{*std::move(node), {}, {}};
   if (const auto* services = member_of(*json, "Services").if_object())
     for (const auto& member : *services)
-      if (auto ok = add_mirrored_record(member.value(), parts::node_service,
-                                        records.services);
+      if (auto ok =
+              add_mirrored_record(without_central_upstreams(member.value()),
+                                  parts::node_service, records.services);
           !ok)
         return ok.failure();
   for (const auto& check : *checks)
@@ -147,6 +149,11 @@ read_consul_node(std::string_view name, std::string_view node_body,
             add_mirrored_record(check, parts::health_check, records.checks);
         !ok)
       return ok.failure();
+  // Consul ignores case when it links a check to its service.
+  for (auto& [check_id, check] : records.checks)
+    for (const auto& [service_id, service] : records.services)
+      if (model::equal_folded(service_id, check.service_id))
+        check.service_id = service_id;
   // Each side assigns its own virtual IPs.
   for (auto& entry : records.services)
     if (auto& addresses = entry.second.tagged_addresses)
@@ -195,12 +202,9 @@ std::string consul_request_body(const model::catalog_register& registration) {
   fields.field("NodeMeta", node.meta, model::blank::shown);
   fields.members(node.later_json);
   json.field("SkipNodeUpdate", registration.skip_node_update);
-  if (auto service = registration.service) {
-    // Consul rejects a service that has both Port and Ports.
-    if (service->later_json.find("\"Ports\":") != std::string::npos)
-      service->port = 0;
+  if (registration.service) {
     json.key("Service");
-    write_node_service(json, *service);
+    write_node_service(json, without_redundant_port(*registration.service));
   }
   json.key("Checks");
   json.begin_array();
