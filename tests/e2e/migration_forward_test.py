@@ -7,6 +7,7 @@ import json
 import threading
 
 from cluster import certificates
+from jwt_issuer import Issuer, login
 from migrating import AS_ADMIN, CONSUL_TOKEN, PRAETOR_TOKEN, SLOW, Migration
 from node import (
     HTTP_PORT,
@@ -54,6 +55,7 @@ def check_start_refusals(sides):
     weak = sides.create_token("weak", 'agent_prefix "" { policy = "read" }')
     for arguments, reason in (
             ((token, "ftp://localhost:1"), "HOST:PORT"),
+            ((token, "-consul-ca-file=/dev/null", consul), "is empty"),
             ((token, consul, f"{sides.consul.address}:1"), "refused"),
             ((f"{sides.leader().address}:{HTTP_PORT}",), "it runs praetor"),
             ((token, f"{sides.hosts[0].address}:{HTTP_PORT}"), "client agent"),
@@ -112,12 +114,41 @@ def check_replicated_writes(consul, agent):
           {"Kind": "service-defaults", "Name": "db"}).ok()
     definition = {"Name": "web", "Service": {"Service": "web"}}
     query = admin(agent, "POST", "/v1/query", definition).ok().json()["ID"]
+    rule = {"SourceName": "web", "DestinationName": "db", "Action": "allow"}
+    intention = "/v1/connect/intentions/" + admin(
+        agent, "POST", "/v1/connect/intentions", rule).ok().json()["ID"]
+    admin(agent, "PUT", intention, {**rule, "Action": "deny"}).ok()
+    equal(admin(agent, "GET", intention).json()["Action"], "deny")
+    equal(agent.http("DELETE", intention).status, 403, "without a token")
     for path in (f"/v1/query/{query}", "/v1/config/service-defaults/db",
-                 f"/v1/acl/token/{token}"):
+                 f"/v1/acl/token/{token}", intention):
         for side in (agent, consul):
             admin(side, "GET", path).ok()
         admin(agent, "DELETE", path).ok()
         check(admin(agent, "GET", path).status != 200, f"{path} is deleted")
+
+
+def check_login(consul, agent, home):
+    issuer = Issuer(home, "jobs", "PS256")
+    admin(agent, "PUT", "/v1/acl/auth-method", {
+        "Name": "jobs", "Type": "jwt",
+        "Config": {"JWTValidationPubKeys": [issuer.public_pem()],
+                   "JWTSupportedAlgs": ["PS256"], "BoundAudiences": ["shop"]}
+    }).ok()
+    admin(agent, "PUT", "/v1/acl/binding-rule", {
+        "AuthMethod": "jobs", "BindType": "service", "BindName": "job"}).ok()
+    check(login(agent, "jobs", issuer.token(aud="other")).status != 200,
+          "a login for another audience fails")
+    token = login(agent, "jobs", issuer.token()).ok().json()
+    as_job = {"X-Consul-Token": token["SecretID"]}
+
+    def statuses():
+        return [side.http("GET", "/v1/acl/token/self", headers=as_job).status
+                for side in (agent, consul)]
+
+    equal(statuses(), [200, 200], "after the login")
+    agent.http("POST", "/v1/acl/logout", headers=as_job).ok()
+    equal(statuses(), [403, 403], "after the logout")
 
 
 def check_rejected_features(agent):
@@ -217,6 +248,7 @@ def shared_state(binary, home):
     for agent in (host, follower):
         check_keys(consul, agent)
     check_replicated_writes(consul, follower)
+    check_login(consul, host, home)
     check_locks(binary, consul, host)
     check_rejected_features(host)
     check_more_watches_than_connections(consul, follower)

@@ -210,6 +210,9 @@ int migrate_start(call& c) {
     auto content = argument_word("@" + path, c.to.in);
     if (!content)
       return c.refuse(error_prefix + content.failure().text);
+    // An empty CA file would select the system's CAs, or even plain HTTP.
+    if (content->empty())
+      return c.refuse(error_prefix + printable(path) + " is empty");
     body[member] = *content;
   }
   auto report =
