@@ -88,6 +88,30 @@ def check_external_nodes(migration):
     await_ports(migration, "queue", None)
 
 
+def register_with_other_case(consul):
+    """Consul ignores the case of a check's ServiceID."""
+    register_external(consul, "Mixed", "mail", 24,
+                      Check={"Name": "smtp", "ServiceID": "mail"})
+    register_external(consul, "Mixed", "Mail", 25)
+
+
+def check_other_case(migration):
+    await_ports(migration, "Mixed", {"Mail": 25})
+    equal(healthy_nodes(migration.leader(), "Mail"), [], "healthy instances")
+    write(migration.leader(), "/v1/catalog/deregister", {"Node": "Mixed"})
+    await_ports(migration, "Mixed", None)
+
+
+def check_unreadable_node(migration):
+    """Consul redirects every request that has this name in its path."""
+    register_external(migration.consul, "http://shop", "site", 80)
+    until("the node is reported",
+          lambda: "http://shop" in migration.status()["FromConsul"]["Error"])
+    write(migration.consul, "/v1/catalog/deregister", {"Node": "http://shop"})
+    until("the error ends",
+          lambda: not migration.status()["FromConsul"]["Error"])
+
+
 def check_killed_agent(migration, host):
     """The former side has a failed member, which must not affect the copy."""
     for program, side, liveness in (
@@ -161,12 +185,15 @@ def one_catalog(binary, home):
     migration = Migration(binary, home, hosts=1, config=QUICK_GOSSIP)
     consul, host = migration.consul, migration.hosts[0]
     snapshot = consul.http("GET", "/v1/snapshot", headers=AS_ADMIN).ok().body
+    register_with_other_case(consul)
     praetor = migration.start().leader()
+    check_other_case(migration)
     check_agent_services(host, "host0", praetor)
     check_agent_services(praetor, "s0", consul)
     equal(healthy_nodes(praetor, "consul"), ["s0"])
     equal(healthy_nodes(consul, "consul"), ["consul0"])
     check_external_nodes(migration)
+    check_unreadable_node(migration)
     check_lost_catalog(migration, snapshot)
     check_killed_agent(migration, host)
     check_outage(migration)

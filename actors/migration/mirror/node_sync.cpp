@@ -41,6 +41,12 @@ public:
     tracked_.is_syncing = true;
     tracked_.due.reset();
     ++state_.syncs_in_flight;
+    // Consul cannot serve names such as "a//b", even to report their absence.
+    if (!tracked_.error.empty() && !state_.node_list.versions.contains(name_) &&
+        !state_.shared->state.newest().shared()->catalog.node(name_)) {
+      is_gone_ = true;
+      return complete();
+    }
     if (is_connected(state_))
       return get(node_services_path(name_), &node_sync::on_services);
     // `migrate finish` must also work after Consul was shut down.

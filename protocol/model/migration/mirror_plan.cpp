@@ -116,6 +116,7 @@ bool records_differ(const Record* left, const Record* right) {
 // -- fields that an older Consul lacks ---------------------------------------
 
 void drop_unknown_field(node_records& records, const std::string& field) {
+  bool has_agent = records.checks.contains(serf_check_id);
   set_later_member(records.node.later_json, field, "");
   for (auto& [id, instance] : records.services) {
     set_later_member(instance.later_json, field, "");
@@ -124,7 +125,8 @@ void drop_unknown_field(node_records& records, const std::string& field) {
     auto proxy = instance.proxy.edit();
     set_later_member(proxy->later_json, field, "");
     // Only the proxy's own agent reads its upstreams.
-    if (proxy->upstreams_json.find('"' + field + "\":") != std::string::npos)
+    if (!has_agent &&
+        proxy->upstreams_json.find('"' + field + "\":") != std::string::npos)
       proxy->upstreams_json.clear();
   }
   for (auto& [id, health] : records.checks)
@@ -274,6 +276,7 @@ void merge_consul_changes(Records& merged, const Records& base,
 
 node_records merge_external(const mirror_input& input,
                             const node_records& consul, node_records merged) {
+  PRAETOR_ASSERT(!consul.checks.contains(serf_check_id));
   // A new leader has no base, and assumes that a marked copy is unchanged.
   node_records base;
   if (input.base)

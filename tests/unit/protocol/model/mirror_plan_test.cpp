@@ -63,6 +63,17 @@ TEST_CASE("a mirrored node does not take the ID of another node") {
   }
 }
 
+TEST_CASE("the mirror leaves the upstreams of a Consul agent's proxy alone") {
+  auto host = with_agent("passing");
+  host.services["web"].proxy.edit()->upstreams_json =
+      R"([{"MeshGateway":{"Mode":"local"}}])";
+  mirror_input input;
+  input.consul = host;
+  input.unknown_fields = {"Mode"}; // Consul 1.8 lacks Proxy.Mode
+  for (const auto& step : plan_mirror(input).writes)
+    CHECK(step.target == mirror_side::praetor);
+}
+
 TEST_CASE("the mirror merges concurrent changes of an external node") {
   mirror_input input;
   input.base = external({{"both", 1}, {"changed", 1}, {"removed", 1}});
