@@ -158,10 +158,12 @@ def ineffective_exports(binary, home):
     equal(west.imported(east, "web"), [], "an export that is not listed")
     until_export_notes(east, "West, but no peering")
     east.export(west, "*")
-    east.register("db-proxy", Kind="connect-proxy",
-                  Proxy={"DestinationServiceName": "db"})
+    east.put("/v1/agent/service/register", {
+        "Name": "db-proxy", "Kind": "connect-proxy", "Port": 21000,
+        "Proxy": {"DestinationServiceName": "db"}})
     until_export_notes(east, "west: no mesh gateway")
-    east.register("gateway", Kind="mesh-gateway")
+    east.put("/v1/agent/service/register",
+             {"Name": "gateway", "Kind": "mesh-gateway", "Port": 8443})
     until_export_notes(east)
     east.put("/v1/config", {"Kind": "service-resolver", "Name": "db",
                             "Redirect": {"Datacenter": "south"}})
