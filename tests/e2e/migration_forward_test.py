@@ -323,9 +323,10 @@ def check_tls_and_failover(sides, files):
     value = bytes(range(256)) * 2000
     sides.leader().put("/v1/kv/large", value)
     for server in sides.consul_servers:
-        until("the value is replicated", lambda server=server: admin(
-            server, "GET", "/v1/kv/large?stale").status == 200)
-    for server in sides.consul_servers:
+        # A restarted server reports a leader before it has replayed its log.
+        until("both servers have the value", lambda: all(
+            admin(replica, "GET", "/v1/kv/large?stale").status == 200
+            for replica in sides.consul_servers))
         server.kill()
         response = admin(sides.leader(), "GET", "/v1/kv/large?raw&stale")
         check(response.ok().body == value, "the other address has the value")
