@@ -219,6 +219,9 @@ def check_gateway_identity(home, east, west):
           "a local service cannot speak for a peer")
     check(is_served(east, service, "api", 8011), "local clients are allowed")
     check(not is_served(east, gateway, "api", 8011), "a gateway is not local")
+    check(is_served(east, service, "db", 8001), "local clients reach db")
+    check(not is_served(east, gateway, forwarded, 8001, web),
+          "a gateway that has missed a change from HTTP to TCP is not local")
     token = east.side.create_token(
         "services", 'service_prefix "" { policy = "write" }')
     equal(east.side.http("GET", "/v1/agent/connect/ca/leaf/gateway/mesh",

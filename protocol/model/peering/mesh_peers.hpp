@@ -31,7 +31,7 @@ struct peer_entrance {
 struct mesh_peers {
   std::vector<mesh_peer> peers; // the oldest first
   std::set<peer_entrance> entrances;
-  /// Whether an export would make mesh gateways call the service.
+  /// Whether mesh gateways may call the service on behalf of a peer.
   bool expects_gateways = false;
   /// Why a mesh gateway cannot serve all exports, or empty.
   std::string fault;

@@ -220,10 +220,11 @@ model::mesh_peers find_mesh_peers(const state& from,
   const auto& mesh = mesh_of(from);
   auto peers = all_peers(from);
   model::mesh_peers found;
-  // A gateway may still forward requests after the last peering is deleted.
   if (!from.peerings || !mesh.authority())
     return found;
-  found.expects_gateways = model::is_http_like(protocol_of(mesh, query.name));
+  // A gateway with outdated configuration may still forward requests after the
+  // last peering is deleted, or after the service changes from HTTP to TCP.
+  found.expects_gateways = true;
   std::ranges::stable_sort(peers, {},
                            [](auto& data) { return data->peering->created; });
   for (const auto& data : peers) {
