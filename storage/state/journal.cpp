@@ -11,10 +11,10 @@ namespace {
 // One more change is dropped at once for each so many bytes of the bounds.
 constexpr std::uint64_t bytes_per_dropped_change = 1024;
 
-// The memory for changes and older versions is 24% of their uncompressed size
-// limit, which is 48 MiB by default. A smaller journal may use as much.
+// The memory for changes and older versions is 20% of their uncompressed size
+// limit, which is 40 MiB by default. A smaller journal may use as much.
 std::uint64_t journal_memory_max(const journal_bounds& bounds) {
-  constexpr std::uint64_t percent = 24;
+  constexpr std::uint64_t percent = 20;
   auto base = std::max(bounds.bytes, journal_bounds().bytes);
   return std::min(bounds.bytes, base / 100 * percent);
 }
