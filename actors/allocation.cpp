@@ -23,6 +23,13 @@ void* operator new(std::size_t size) {
   return block ? block : make_block(size);
 }
 
+// A preloaded allocator would supply this form without rounding the size up,
+// and `delete` would then reuse the block for a larger object.
+void* operator new(std::size_t size, const std::nothrow_t&) noexcept {
+  auto* block = own_spare_blocks.take_kept(size);
+  return block ? block : spare_blocks::make(size);
+}
+
 void operator delete(void* block, std::size_t size) noexcept {
   own_spare_blocks.give_back(block, size);
 }

@@ -208,9 +208,9 @@ e2e_extended = e2e_sanitized + [
   'auto_join_test', 'btrfs_test', 'bundles_test', 'container_test',
   'docker_test', 'failing_disk_test', 'faults_test', 'package_test',
   # Third-party programs, or an earlier release.
-  'advisories_mesh_test', 'clients_test', 'envoy_test', 'gateways_test',
-  'model_test', 'monitoring_test', 'nomad_test', 'terraform_test',
-  'upgrade_test', 'vault_test',
+  'advisories_mesh_test', 'allocator_test', 'clients_test', 'envoy_test',
+  'gateways_test', 'model_test', 'monitoring_test', 'nomad_test',
+  'terraform_test', 'upgrade_test', 'vault_test',
   # Heavy load.
   'busy_test', 'crowd_test', 'hostile_test', 'scale_test',
   # Hundreds of processes.
