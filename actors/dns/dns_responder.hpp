@@ -38,6 +38,8 @@ public:
 
 private:
   struct kept {
+    std::string service;
+    std::string peer;
     modify_index changed = 0;
     std::shared_ptr<const dns::service_entries> entries;
   };
@@ -48,9 +50,12 @@ private:
     }
   };
 
+  void drop_outdated(const storage::state& state);
+
   std::shared_ptr<const shared_state> shared_;
   state_reader reader_;
   std::unordered_map<std::string, kept, text_hash, std::equal_to<>> services_;
+  std::size_t next_sweep_size_ = 0;
   std::function<std::uint32_t()> now_;
 };
 

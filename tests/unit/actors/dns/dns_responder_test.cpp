@@ -200,6 +200,28 @@ TEST_CASE_FIXTURE(responder_fixture, "a flood of names nobody registered is "
   CHECK(after.service("web") == first);
 }
 
+TEST_CASE_FIXTURE(responder_fixture, "the instances of deregistered services "
+                                     "are released, and others stay cached") {
+  dns_memory memory(raft.readers, [] { return 1u; });
+  auto look_up = [&](const std::string& name) {
+    return dns_view(memory, memory.newest()).service(name);
+  };
+  raft.put(web_on("n", "10.0.0.1"));
+  auto web = look_up("web");
+  std::vector<std::weak_ptr<const dns::service_entries>> jobs;
+  for (int i = 0; i < 500; ++i) {
+    auto job = web_on("batch", "10.0.0.2");
+    job.service->name = "job" + std::to_string(i);
+    raft.put(job);
+    jobs.push_back(look_up(job.service->name));
+    REQUIRE_FALSE(jobs.back().expired());
+    raft.put(model::catalog_deregister{.node = "batch"});
+  }
+  CHECK(std::ranges::count_if(jobs, [](auto& job) { return !job.expired(); }) <
+        50);
+  CHECK(look_up("web") == web);
+}
+
 TEST_CASE_FIXTURE(responder_fixture, "a question sees one state, whatever "
                                      "changes while it is answered") {
   raft.put(web_on("n", "10.0.0.1"));
