@@ -252,8 +252,7 @@ def bytes_read(node):
     return int(counters[counters.index("rchar:") + 1])
 
 
-@test("a server sends a client only the difference")
-def difference(binary, home):
+def check_difference(binary, home, quiet_seconds):
     server = Node(binary).start()
     client = start_client(binary, home / "app", server, None)
     for key in "bd":
@@ -262,11 +261,23 @@ def difference(binary, home):
     index = read(client, f"{path}&index=1").index
     before = bytes_read(client)
     check(before > 800_000, "the first response is counted")
+    client.get(f"{path}&index={index}&wait={quiet_seconds}s&token={APP}",
+               seconds=2 * quiet_seconds + DEADLINE)
     for key in "ace":
         server.put(f"/v1/kv/{key}", "new")
     check(read(client, f"{path}&index={index}").body == read(server, path).body,
           "the client's response differs from the server's")
     check(bytes_read(client) - before < 200_000, "the whole response was sent")
+
+
+@test("a server sends a client only the difference")
+def difference(binary, home):
+    check_difference(binary, home, quiet_seconds=0.01)
+
+
+@test("a server sends the difference after a long wait, too", extended=True)
+def late_difference(binary, home):
+    check_difference(binary, home, quiet_seconds=62)
 
 
 @test("a server and its client cache the reads of another datacenter")

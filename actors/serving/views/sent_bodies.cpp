@@ -6,6 +6,12 @@
 
 namespace praetor::actors {
 
+void sent_bodies::retain(std::uint64_t base, const std::string& token,
+                         instant now) {
+  if (find_sent(base, token) != nullptr)
+    set_expiry(base, now + awaited_body_lifetime);
+}
+
 sent_bodies::encoding sent_bodies::encode(const body_ptr& body,
                                           std::uint64_t base,
                                           const std::string& token,
@@ -15,16 +21,16 @@ sent_bodies::encoding sent_bodies::encode(const body_ptr& body,
       body->size() > delta_version_bytes_max)
     return {};
   encoding encoded{intern(body), nullptr};
-  auto old = by_version_.find(base);
-  if (old != by_version_.end() && old->second.tokens.contains(token)) {
-    encoded.delta = delta_between(old->second, encoded.version);
-    set_expiry(base,
-               std::min(old->second.expires, now + replaced_body_lifetime));
+  if (auto* old = find_sent(base, token)) {
+    encoded.delta = delta_between(*old, encoded.version);
+    if (base != encoded.version)
+      set_expiry(base, std::min(old->expires, now + replaced_body_lifetime));
   }
   auto& current = by_version_.at(encoded.version);
   if (current.tokens.insert(token).second)
     set_bytes(current, current.bytes + token.size() + token_overhead);
-  set_expiry(encoded.version, now + sent_body_lifetime);
+  set_expiry(encoded.version,
+             std::max(current.expires, now + sent_body_lifetime));
   trim(now);
   return encoded;
 }
@@ -37,6 +43,14 @@ void sent_bodies::trim(instant now) {
     by_hash_.erase(oldest.mapped().hash);
     set_bytes(oldest.mapped(), 0);
   }
+}
+
+sent_bodies::entry* sent_bodies::find_sent(std::uint64_t version,
+                                           const std::string& token) {
+  auto found = by_version_.find(version);
+  return found != by_version_.end() && found->second.tokens.contains(token)
+             ? &found->second
+             : nullptr;
 }
 
 std::uint64_t sent_bodies::intern(const body_ptr& body) {

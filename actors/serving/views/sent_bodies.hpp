@@ -20,8 +20,12 @@ inline constexpr std::size_t sent_bodies_bytes_max = std::size_t{32} << 20;
 /// A smaller body is always sent whole.
 inline constexpr std::size_t sent_body_bytes_min = 1024;
 
-/// Longer than the default of `max_query_time` with its jitter.
-inline constexpr span sent_body_lifetime = std::chrono::minutes(11);
+/// An agent that still watches the query sends its next fetch within this time.
+inline constexpr span sent_body_lifetime = std::chrono::minutes(1);
+
+/// For the base of a fetch in progress. It is longer than the default of
+/// `max_query_time` with its jitter.
+inline constexpr span awaited_body_lifetime = std::chrono::minutes(11);
 
 /// After one agent has left a version, the others have this long to follow.
 inline constexpr span replaced_body_lifetime = std::chrono::seconds(30);
@@ -37,6 +41,8 @@ public:
 
   explicit sent_bodies(std::uint64_t seed) : chance_(seed) {}
 
+  /// Retains the version `base` for a fetch that may block.
+  void retain(std::uint64_t base, const std::string& token, instant now);
   /// Encodes `body` for an agent that has the version `base`. A delta reveals
   /// parts of its base, so the base must have been sent to the same `token`.
   encoding encode(const body_ptr& body, std::uint64_t base,
@@ -56,6 +62,7 @@ private:
     std::size_t bytes = 0;
   };
 
+  entry* find_sent(std::uint64_t version, const std::string& token);
   std::uint64_t intern(const body_ptr& body);
   body_ptr delta_between(entry& base, std::uint64_t version);
   void set_expiry(std::uint64_t version, instant expires);

@@ -100,6 +100,7 @@ http::rendered_ptr view_publisher::begin(std::uint64_t call,
   auto token = http::token_of(request);
   auto& added = fetches_[call];
   added = {token, base ? *base : 0, view_stamp(with_, token)};
+  bodies_.retain(added.base, token, with_.time->now());
   auto* stamp = request.find_header(view_protocol::stamp_header);
   if (!stamp)
     return nullptr;

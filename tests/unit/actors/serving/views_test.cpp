@@ -46,6 +46,26 @@ TEST_CASE("a server makes a delta once, and only from a token's own body") {
   CHECK(sent.bytes() == 0);
 }
 
+TEST_CASE("a server retains a body for long only if a fetch waits on it") {
+  auto before = std::make_shared<const std::string>(list_without({1}));
+  auto after = std::make_shared<const std::string>(list_without({2}));
+  sent_bodies sent(1);
+  auto base = sent.encode(before, 0, "a", {}).version;
+  SUBCASE("no fetch of the token follows") {
+    sent.retain(base, "stranger", instant(1s));
+    sent.trim(instant(1min));
+    CHECK(sent.bytes() == 0);
+  }
+  SUBCASE("one agent waits, while another times out and leaves") {
+    sent.retain(base, "a", instant(1s));
+    CHECK(sent.encode(before, base, "a", instant(2s)).version == base);
+    sent.trim(instant(10min));
+    CHECK(sent.encode(after, base, "a", instant(10min)).delta);
+    sent.trim(instant(11min));
+    CHECK(sent.bytes() == 0);
+  }
+}
+
 /// A table, with the test as its clients and its server.
 struct table_fixture {
   view_table table{{.bytes_max = 100'000, .views_max = 8}, 1};
