@@ -58,9 +58,13 @@ def rpc_timeout(binary, home):
     client.define("z", {"limits": {"rpc_client_timeout": "100ms"}})
     client.put("/v1/agent/reload")
     client.get("/v1/catalog/nodes?index=99999&wait=400ms")
+    client.get("/v1/changes?%69ndex=99999&wait=400ms")
     server.send(signal.SIGSTOP)
     until("a timeout", lambda: "rpc_client_timeout; the write may or may not"
           in client.http("PUT", "/v1/kv/a").text)
+    for not_blocking in "a?index=0&wait=1m", "a?index=&stale", "index=1":
+        contains(client.http("GET", f"/v1/kv/{not_blocking}").text,
+                 "rpc_client_timeout", not_blocking)
 
 
 @test("a client advertises its locality, addresses and reconnect timeout")

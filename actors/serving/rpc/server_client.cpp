@@ -7,6 +7,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "actors/transport/reply_parts.hpp"
+#include "http/uri.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -220,12 +221,23 @@ bool is_subscription(const remote_request& request) {
                             &http::header::name) > 0;
 }
 
+bool is_blocking_query(const remote_request& request) {
+  auto target = http::split_target(request.target);
+  if (!is_read(request) || !target)
+    return false;
+  http::query_pairs parameters;
+  http::parse_query(target->query, parameters);
+  for (auto& [name, value] : parameters)
+    if (name == "index")
+      return value.find_first_not_of('0') != std::string::npos;
+  return false;
+}
+
 // A large upload, such as a snapshot, delays the probes behind it.
 bool may_take_long(const remote_request& request) {
   constexpr std::size_t quick_body_bytes_max = 1u << 20;
   return request.body.size() > quick_body_bytes_max ||
-         (is_read(request) && !request.target.ends_with("index=0") &&
-          request.target.find("index=") != std::string::npos);
+         is_blocking_query(request);
 }
 
 remote_reply failure_reply(error cause) {
