@@ -85,11 +85,13 @@ def denies_by_default(binary, home, start_proxy, of_server, of_client):
     equal(explained.code, 1)
     contains(explained.out, 'the default intention policy is "deny"')
     uri = node.get("/v1/agent/connect/ca/leaf/web")["ServiceURI"]
-    equal(node.http("POST", "/v1/agent/connect/authorize",
-                    {"Target": "db", "ClientCertURI": uri}).ok().json(),
-          {"Authorized": False, "Reason": "Default intention policy"})
+    for spelling in "connect", "%63onnect":
+        equal(node.http("POST", f"/v1/agent/{spelling}/authorize",
+                        {"Target": "db", "ClientCertURI": uri}).ok().json(),
+              {"Authorized": False, "Reason": "Default intention policy"})
     calls = until("a call", lambda: node.get("/v1/connect/topology"))
     equal(calls[0]["Decision"], "deny")
+    equal(node.get("/v1/internal/intention-upstreams/web"), [])
 
 
 @test("default_intention_policy of the server or of the client agent denies at "

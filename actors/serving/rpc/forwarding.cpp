@@ -38,8 +38,7 @@ remote_request to_remote(const http_services& services,
     made.headers.push_back({token_header, std::move(token)});
   made.headers.push_back({takes_parts_header, "1"});
   if (services.has_no_state &&
-      services.node_context->intentions_deny_by_default &&
-      asked.target.find("/connect/") != asked.target.npos)
+      services.node_context->intentions_deny_by_default)
     made.headers.push_back({http::intention_policy_header, "deny"});
   made.body = asked.body;
   return made;
