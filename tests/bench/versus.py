@@ -153,11 +153,11 @@ def both_binaries(options):
     return options.bin, options.consul
 
 
-def print_memory(name, agent):
+def describe_memory(agent):
     status = pathlib.Path(f"/proc/{agent.process.pid}/status").read_text()
     private_kib = int(re.search(r"RssAnon:\s+(\d+)", status)[1])
-    print(f"{name}, idle: {agent.rss() / 2**20:.0f} MiB resident, "
-          f"{private_kib / 1024:.1f} MiB private")
+    return (f"{agent.rss() / 2**20:.0f} MiB resident, "
+            f"{private_kib / 1024:.1f} MiB private")
 
 
 def single_server(options):
@@ -166,7 +166,7 @@ def single_server(options):
     time.sleep(20)
     for name, server in zip(("praetor", "Consul"), servers, strict=True):
         until("a leader", server.is_ready)
-        print_memory(name, server)
+        print(f"{name}, idle: {describe_memory(server)}")
         add_data(server)
     rows = {
         "KV GET": http_load("/v1/kv/app/0"),
@@ -180,13 +180,9 @@ def single_server(options):
             [(title, "server", workload) for title, workload in rows.items()])
 
 
-def secure_cluster(options):
-    tls = certificates(options.bin, scratch_directory())
-    gossip_key = run(options.bin, "keygen").ok().out.strip()
-    sides = [start_cluster(binary, tls, gossip_key)
-             for binary in both_binaries(options)]
+def cluster_rows():
     read = http_load("/v1/kv/app/0")
-    compare(sides, options.rounds, [
+    return [
         ("KV GET at the leader", "leader", read),
         ("KV GET at a follower", "follower", read),
         ("KV GET through a client", "client", read),
@@ -198,7 +194,19 @@ def secure_cluster(options):
          http_load(HEALTH)),
         ("The same with `?cached`", "client", http_load(HEALTH + "&cached")),
         ("DNS through a client", "client", dns_load),
-        ("The same with `use_cache`", "caching-client", dns_load)])
+        ("The same with `use_cache`", "caching-client", dns_load)]
+
+
+def start_clusters(praetor, *other_binaries):
+    tls = certificates(praetor, scratch_directory())
+    gossip_key = run(praetor, "keygen").ok().out.strip()
+    return [start_cluster(binary, tls, gossip_key)
+            for binary in (praetor, *other_binaries)]
+
+
+def secure_cluster(options):
+    compare(start_clusters(*both_binaries(options)), options.rounds,
+            cluster_rows())
 
 
 if __name__ == "__main__":
