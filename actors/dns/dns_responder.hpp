@@ -3,6 +3,7 @@
 #include "actors/acl/access.hpp"
 #include "actors/base/clock.hpp"
 #include "actors/dns/dns_cache.hpp"
+#include "actors/dns/dns_memory.hpp"
 #include "actors/dns/dns_times.hpp"
 #include "actors/messages/dns_recursors.hpp"
 #include "actors/messages/remote_interfaces.hpp"
@@ -14,50 +15,6 @@
 namespace praetor::actors {
 
 class agent_cache;
-
-/// Services whose instances are kept joined for DNS; a query for another one
-/// joins them anew.
-inline constexpr std::size_t dns_services_kept_max = 4096;
-
-/// Keeps the joined instances of each service between queries, while they do
-/// not change.
-class dns_memory {
-public:
-  dns_memory(const std::shared_ptr<shared_state>& shared,
-             std::function<std::uint32_t()> now)
-      : shared_(shared), reader_(published_state_of(shared)),
-        now_(std::move(now)) {}
-
-  held_state newest() { return reader_.newest(); }
-  const shared_state& source() const { return *shared_; }
-  std::uint32_t now() const { return now_(); }
-  /// All instances that the state has of the service; null when none.
-  std::shared_ptr<const dns::service_entries>
-  instances(const storage::state& state, std::string_view service,
-            std::string_view peer = {});
-
-private:
-  struct kept {
-    std::string service;
-    std::string peer;
-    modify_index changed = 0;
-    std::shared_ptr<const dns::service_entries> entries;
-  };
-  struct text_hash {
-    using is_transparent = void;
-    std::size_t operator()(std::string_view text) const {
-      return std::hash<std::string_view>{}(text);
-    }
-  };
-
-  void drop_outdated(const storage::state& state);
-
-  std::shared_ptr<const shared_state> shared_;
-  state_reader reader_;
-  std::unordered_map<std::string, kept, text_hash, std::equal_to<>> services_;
-  std::size_t next_sweep_size_ = 0;
-  std::function<std::uint32_t()> now_;
-};
 
 /// The catalogue for one query: the same state from its first look-up to its
 /// last, however long other nodes are asked in between.
