@@ -11,12 +11,21 @@ namespace {
 // One more change is dropped at once for each so many bytes of the bounds.
 constexpr std::uint64_t bytes_per_dropped_change = 1024;
 
-// The memory for changes and older versions is 20% of their uncompressed size
-// limit, which is 40 MiB by default. A smaller journal may use as much.
-std::uint64_t journal_memory_max(const journal_bounds& bounds) {
-  constexpr std::uint64_t percent = 20;
-  auto base = std::max(bounds.bytes, journal_bounds().bytes);
-  return std::min(bounds.bytes, base / 100 * percent);
+// Memory limits are percentages of the uncompressed size limit. A journal that
+// is smaller than the default may use as much memory as the default.
+std::uint64_t memory_percent(const journal_bounds& bounds) {
+  return std::max(bounds.bytes, journal_bounds().bytes) / 100;
+}
+
+// 44 MiB by default, so that changes which compress to a quarter reach the
+// size limit first.
+std::uint64_t recent_memory_max(const journal_bounds& bounds) {
+  return std::min(bounds.bytes / 4 * 3, 22 * memory_percent(bounds));
+}
+
+// 10 MiB by default.
+std::uint64_t older_memory_max(const journal_bounds& bounds) {
+  return std::min(bounds.bytes / 4, 5 * memory_percent(bounds));
 }
 
 // Superseded output-only updates get another 2%, which is 4 MiB by default.
@@ -24,9 +33,9 @@ std::uint64_t output_memory_max(const journal_bounds& bounds) {
   return bounds.bytes / 100 * 2;
 }
 
-bool exceeds_quarter(const key_versions& older, const journal_bounds& bounds) {
+bool exceeds_bounds(const key_versions& older, const journal_bounds& bounds) {
   return older.bytes() > bounds.bytes / 4 ||
-         older.memory() > journal_memory_max(bounds) / 4;
+         older.memory() > older_memory_max(bounds);
 }
 
 const std::string& key_of(const model::change& one) {
@@ -132,7 +141,7 @@ std::size_t journal::oldest_batch(std::size_t count_max) const {
   for (auto bytes = recent_.oldest(0).cost;
        count < std::min(count_max, size() - 1); ++count) {
     bytes += recent_.oldest(count).cost;
-    if (bytes > journal_memory_max(bounds_) / 16)
+    if (bytes > recent_memory_max(bounds_) / 16)
       break;
   }
   return count;
@@ -151,12 +160,11 @@ void journal::trim(std::uint64_t bytes_before, std::uint64_t memory_before) {
       last_time_ - recent_.oldest(step).change.at > bounds_.age.count())
     drop_recent(step);
   auto bytes_max = std::max(bounds_.bytes / 4 * 3, bytes_before);
-  auto memory_max =
-      std::max(journal_memory_max(bounds_) / 4 * 3, memory_before);
+  auto memory_max = std::max(recent_memory_max(bounds_), memory_before);
   while (size() > 1 &&
          (recent_.bytes() > bytes_max || recent_.memory() > memory_max))
     drop_recent(oldest_batch(step));
-  for (std::size_t i = 0; exceeds_quarter(older_, bounds_) &&
+  for (std::size_t i = 0; exceeds_bounds(older_, bounds_) &&
                           (i < step || older_.memory() > older_before);
        ++i)
     older_.drop_oldest();
@@ -175,7 +183,7 @@ void journal::drop_recent(std::size_t count) {
     older_.add(changes, bounds_.versions);
   recent_.drop(count);
   outputs_.drop_through(begins_after_);
-  if (dropped_bytes_ > journal_memory_max(bounds_) / 16) {
+  if (dropped_bytes_ > recent_memory_max(bounds_) / 16) {
     recent_.free_dropped();
     dropped_bytes_ = 0;
   }
@@ -187,7 +195,7 @@ key_versions journal::last_versions(
   auto add = [&](const model::change& change) {
     if (change.kind == model::change_kind::key && is_selected(key_of(change)))
       versions.add(std::array{&change}, bounds_.versions);
-    while (exceeds_quarter(versions, bounds_))
+    while (exceeds_bounds(versions, bounds_))
       versions.drop_oldest();
     return true;
   };

@@ -26,6 +26,19 @@ bool looks_binary(std::string_view value) {
   return static_cast<std::size_t>(outside_ascii) > sample.size() / 4;
 }
 
+// A version is usually encoded twice: in the block of the change that wrote it,
+// and in that of the change that replaced it. Sharing the record takes less
+// memory if its value is incompressible and larger than the record's overhead.
+bool is_shared_record(model::change_kind kind, const void* record) {
+  constexpr std::size_t record_overhead_bytes = 320;
+  if (kind == model::change_kind::key) {
+    const auto& value = static_cast<const model::kv_entry*>(record)->value;
+    if (value.size() > record_overhead_bytes && looks_binary(value))
+      return true;
+  }
+  return is_large_record(kind, record);
+}
+
 } // namespace
 
 class change_block::encoder {
@@ -45,7 +58,7 @@ public:
       add_tag(block_item::encoded);
       encode_author(out_, *change.by);
     }
-    if (change.before && is_large_record(change.kind, change.before.get()))
+    if (change.before && is_shared_record(change.kind, change.before.get()))
       block_.large_bytes_ += item.cost;
     add_record(change.kind, change.before);
     add_record(change.kind, change.after);
@@ -71,7 +84,7 @@ private:
   void add_record(model::change_kind kind, const record_ptr& record) {
     if (add_reference(record.get()))
       return;
-    if (is_large_record(kind, record.get())) {
+    if (is_shared_record(kind, record.get())) {
       add_tag(block_item::large);
       block_.large_records_.push_back(record);
       return;

@@ -150,13 +150,22 @@ TEST_SUITE("journal") {
     CHECK(on.journal.bytes() <= 2 << 20);
   }
 
-  TEST_CASE("large values stay within 40 MiB of memory") {
+  TEST_CASE("large values stay within 54 MiB of memory") {
     state on;
     for (modify_index at = 1; at < 400; ++at) {
       run(on, put(std::to_string(at % 9), std::string(300'000 + at, 'x')), at);
-      REQUIRE(on.journal.memory() <= 40 << 20);
+      REQUIRE(on.journal.memory() <= 54 << 20);
     }
-    CHECK(on.journal.memory() > 32 << 20);
+    CHECK(on.journal.memory() > 46 << 20);
+  }
+
+  TEST_CASE("incompressible values take no more memory in blocks") {
+    state on;
+    for (modify_index at = 1; at < 7000; ++at) {
+      auto value = std::string(900, '\xf0') + std::to_string(at);
+      run(on, put(std::to_string(at % 300), value), at);
+    }
+    CHECK(on.journal.memory() < on.journal.bytes() / 100 * 105);
   }
 
   TEST_CASE("check output evicts neither changes nor another check's output") {
