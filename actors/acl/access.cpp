@@ -81,7 +81,7 @@ result<model::rights> access_control::rights_of(const std::string& secret,
       return model::token_not_found();
     return found ? found->who : made_of(model::acl_rules(), {});
   }
-  auto version = state.acl.changed();
+  auto version = acl_version(state);
   // Most tokens never expire: then no clock is read.
   if (found && found->version == version &&
       (found->expires == 0 || found->expires > wall_now()))

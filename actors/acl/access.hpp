@@ -121,7 +121,12 @@ public:
                           const storage::state& state) const;
   /// Moves whenever rights may have changed.
   std::uint64_t version(const storage::state& state) const {
-    return state.acl.changed() + changes_;
+    return acl_version(state) + changes_;
+  }
+  /// Never decreases. A restore can lower the ACL table's own index, or bring
+  /// another table with the same index.
+  static modify_index acl_version(const storage::state& state) {
+    return std::max(state.acl.changed(), state.restored);
   }
 
   // -- of those who ask others ------------------------------------------------

@@ -125,7 +125,8 @@ void follow_defaults(agent_ptr self) {
   if (context.config().server) {
     auto snapshot = context.published->state.newest();
     auto& mesh = storage::mesh_of(*snapshot);
-    merge_defaults(self, mesh, mesh.entries_changed());
+    merge_defaults(self, mesh,
+                   std::max(mesh.entries_changed(), snapshot->restored));
     if (!std::exchange(state.defaults.is_poll_scheduled, true))
       context.time->remind(self, next_mesh_poll_delay(context),
                            at::defaults::value);

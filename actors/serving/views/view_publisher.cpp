@@ -70,8 +70,7 @@ std::string stamp_inputs(const serving_parts& with) {
   if (!with.access)
     return inputs;
   auto newest = with.readers->newest();
-  inputs += std::to_string(with.access->version(*newest)) + ' ' +
-            std::to_string(newest->restored) + ' ';
+  inputs += std::to_string(with.access->version(*newest)) + ' ';
   return with.access->rules().asks_others ? inputs + token_ttl_period(with)
                                           : inputs;
 }
