@@ -59,6 +59,17 @@ def rpc_timeout(binary, home):
     client.put("/v1/agent/reload")
     client.get("/v1/catalog/nodes?index=99999&wait=400ms")
     client.get("/v1/changes?%69ndex=99999&wait=400ms")
+    since = server.http("GET", "/v1/changes").index
+    changes = f"/v1/changes?prefix=k&since={since}"
+    client.get(f"{changes}&wait=400ms")
+    with client.connect() as stream:
+        stream.sendall(f"GET {changes} HTTP/1.1\r\nHost: a\r\n"
+                       "Accept: text/event-stream\r\n\r\n".encode())
+        client.get(f"{changes}&wait=400ms")
+        server.put("/v1/kv/k")
+        lines = stream.makefile()
+        contains(next(line for line in lines if line.startswith("data:")),
+                 '"k"')
     server.send(signal.SIGSTOP)
     until("a timeout", lambda: "rpc_client_timeout; the write may or may not"
           in client.http("PUT", "/v1/kv/a").text)

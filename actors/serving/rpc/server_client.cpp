@@ -221,16 +221,33 @@ bool is_subscription(const remote_request& request) {
                             &http::header::name) > 0;
 }
 
-bool is_blocking_query(const remote_request& request) {
-  auto target = http::split_target(request.target);
-  if (!is_read(request) || !target)
-    return false;
+std::optional<std::string> query_parameter(const remote_request& request,
+                                           std::string_view wanted) {
+  std::string_view target = request.target;
   http::query_pairs parameters;
-  http::parse_query(target->query, parameters);
+  if (auto mark = target.find('?'); mark != std::string_view::npos)
+    http::parse_query(target.substr(mark + 1), parameters);
   for (auto& [name, value] : parameters)
-    if (name == "index")
-      return value.find_first_not_of('0') != std::string::npos;
-  return false;
+    if (name == wanted)
+      return std::move(value);
+  return std::nullopt;
+}
+
+bool is_blocking_query(const remote_request& request) {
+  auto index = query_parameter(request, "index");
+  return is_read(request) && index &&
+         index->find_first_not_of('0') != std::string::npos;
+}
+
+// These requests wait without an `index` parameter.
+bool follows_changes(const remote_request& request) {
+  auto accepts_events = [](const http::header& header) {
+    return header.name == "Accept" &&
+           header.value.find("text/event-stream") != std::string::npos;
+  };
+  return request.target.starts_with("/v1/changes") &&
+         (query_parameter(request, "wait") ||
+          std::ranges::any_of(request.headers, accepts_events));
 }
 
 // A large upload, such as a snapshot, delays the probes behind it.
@@ -265,8 +282,8 @@ void send_call(server_client_ptr self, read_batch::group group) {
         bool is_quick = !may_take_long(request);
         job->ticket = request.ticket;
         job->is_watched = job->is_watched && is_quick;
-        job->may_time_out =
-            is_quick && !request.target.starts_with("/v1/snapshot");
+        job->may_time_out = is_quick && !follows_changes(request) &&
+                            !request.target.starts_with("/v1/snapshot");
         // A view must know at once that it is no longer kept current.
         if (!is_quick && is_subscription(request)) {
           job->until = {};
