@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Divides the machine's CPU time for each cluster row of versus.py."""
+"""Reports the CPU use by component for each cluster row of versus.py."""
 
 import os
 import pathlib

@@ -23,8 +23,8 @@ inline constexpr std::size_t sent_body_bytes_min = 1024;
 /// An agent that still watches the query sends its next fetch within this time.
 inline constexpr span sent_body_lifetime = std::chrono::minutes(1);
 
-/// For the base of a fetch in progress. It is longer than the default of
-/// `max_query_time` with its jitter.
+/// How long a body is retained once a fetch waits on it: longer than the
+/// default of `max_query_time` with its jitter.
 inline constexpr span awaited_body_lifetime = std::chrono::minutes(11);
 
 /// After one agent has left a version, the others have this long to follow.
