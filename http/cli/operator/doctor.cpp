@@ -40,6 +40,20 @@ result<json::value> fetch_path(const api_reader& api, const std::string& path) {
   return json_of_response(api(path));
 }
 
+bool needs_local_servers(std::string_view path) {
+  return !path.starts_with("/v1/agent/") && path.find("?dc=") == path.npos;
+}
+
+// The status is 500 for other errors too, so only the text identifies these.
+bool shows_lost_leader(std::string_view path,
+                       const result<client::response>& response) {
+  if (!needs_local_servers(path) || !response || response->status < 500)
+    return false;
+  return response->body.ends_with("No cluster leader") ||
+         response->body.ends_with("No known Consul servers") ||
+         response->body.ends_with("no server can be reached");
+}
+
 /// The JSON, or null after the reason was added to what is unknown.
 json::value read(const api_reader& api, const char* what,
                  const std::string& path, cluster_facts& facts) {
@@ -47,6 +61,8 @@ json::value read(const api_reader& api, const char* what,
   auto got = json_of_response(response);
   if (got)
     return *std::move(got);
+  if (shows_lost_leader(path, response))
+    return nullptr; // the quorum check reports the cause
   auto& failures =
       response && response->status == 429 ? facts.rate_limited : facts.unknown;
   failures.push_back(std::string(what) + ": " + got.failure().text);
@@ -229,13 +245,6 @@ void add_peerings(const api_reader& api, cluster_facts& facts) {
 void add_leader_facts(const api_reader& api, const json::value& members,
                       cluster_facts& facts) {
   auto autopilot = read(api, "autopilot", autopilot_path, facts);
-  // The leader was lost just now. Each further request would wait for one.
-  if (autopilot.is_null() && !facts.unknown.empty() &&
-      facts.unknown.back().find("No cluster leader") != std::string::npos) {
-    facts.unknown.pop_back();
-    facts.has_leader = false;
-    return;
-  }
   for (const auto& [which, use] : features_of(members, autopilot)) {
     if (use.without.empty() && !use.is_on(seconds_now()))
       facts.upgrade_seconds = use.from - seconds_now();
@@ -279,7 +288,7 @@ void add_dns_facts(const api_reader& api, cluster_facts& facts) {
     facts.dns = {text_of(*dns, "Token"), text_of(*dns, "TokenProblem")};
 }
 
-result<cluster_facts> gather(const api_reader& api) {
+result<cluster_facts> read_facts(const api_reader& api) {
   auto leader = api("/v1/status/leader");
   if (!leader)
     return leader.failure();
@@ -300,6 +309,24 @@ result<cluster_facts> gather(const api_reader& api) {
     add_leader_facts(api, members, facts);
   add_client(api, facts);
   add_dns_facts(api, facts);
+  return facts;
+}
+
+// The leader can be lost between any two requests. Each further request to the
+// servers would then wait for rpc_hold_timeout, so it is not sent.
+result<cluster_facts> gather(const api_reader& api) {
+  std::optional<client::response> leader_error;
+  auto facts =
+      read_facts([&](const std::string& path) -> result<client::response> {
+        if (leader_error && needs_local_servers(path))
+          return *leader_error;
+        auto response = api(path);
+        if (shows_lost_leader(path, response))
+          leader_error = *response;
+        return response;
+      });
+  if (facts && leader_error)
+    facts->has_leader = false;
   return facts;
 }
 
