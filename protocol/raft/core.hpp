@@ -331,6 +331,7 @@ private:
   void take_reads(output& out);
 
   // snapshots.cpp
+  bool is_responsive(const progress& follower) const;
   void send_chunk(const node_id& to, progress& of);
   void on(const install_snapshot& piece);
   void on(const install_snapshot_reply& answer);

@@ -105,8 +105,10 @@ void core::send_appends(const node_id& to, progress& of) {
   echo fresh{now_->time_since_epoch().count(), lead_.round};
   // A snapshot goes only to followers that answer: it is too much to send in
   // vain.
-  if (of.how != sending::snapshot && !held && of.contact)
+  if (of.how != sending::snapshot && !held && is_responsive(of))
     of.send_snapshot(snapshot_);
+  if (of.how == sending::snapshot && !is_responsive(of))
+    of.probe_from(of.next);
   if (of.how == sending::snapshot) {
     if (std::exchange(of.chunk_due, false))
       send_chunk(to, of);

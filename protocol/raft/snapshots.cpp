@@ -48,6 +48,15 @@ log_index core::oldest_snapshot_in_use() const {
   return oldest;
 }
 
+// A transfer delays newer snapshots and with them the compaction of the log, so
+// it must not wait for a server that is down.
+bool core::is_responsive(const progress& follower) const {
+  constexpr int silent_timeouts_max = 25;
+  return follower.contact &&
+         *now_ - *follower.contact <
+             silent_timeouts_max * settings_.election_timeout;
+}
+
 // Sends one chunk at a time. The answer names the next offset, so a lost or
 // doubled chunk needs no bookkeeping.
 void core::send_chunk(const node_id& to, progress& of) {

@@ -88,6 +88,23 @@ TEST_CASE("the log after a snapshot that is under way is kept") {
   CHECK(one.core.oldest_snapshot_in_use() == log_index{55});
 }
 
+TEST_CASE("a follower that is down does not delay newer snapshots") {
+  auto one = with_snapshot();
+  for (int i = 0; i < 200; ++i) {
+    one.tick(50ms);
+    one.propose("y");
+    one.save();
+    one.acknowledge("c", one.core.last_index());
+  }
+  one.step([](raft::core& c) { c.compact(c.applied_index()); });
+  CHECK(one.core.oldest_snapshot_in_use() == log_index{205});
+  CHECK(one.core.entries().base_index() == log_index{205});
+  one.acknowledge("b", {});
+  auto chunks = one.all_to<raft::install_snapshot>("b");
+  REQUIRE(chunks.size() == 1);
+  CHECK(chunks[0].mark.last.index == log_index{205});
+}
+
 TEST_CASE("entries that trail the snapshot stay for who is a little late") {
   auto chosen = tests::lab_settings({"a"});
   chosen.trailing_entries = 3;
