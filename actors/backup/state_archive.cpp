@@ -4,6 +4,7 @@
 #include "storage/consul/archive_writer.hpp"
 #include "storage/consul/state.hpp"
 #include "storage/state/codec.hpp"
+#include "storage/state/history/read_intact.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -16,9 +17,12 @@ std::string encode(storage::state what) {
   // A restore starts a new change history, but existing keys retain their
   // versions. Deleted keys are left out, so that churn does not enlarge
   // backups.
-  auto versions = what.journal.last_versions([&](const std::string& key) {
+  auto exists = [&](const std::string& key) {
     return what.shards[storage::shard_of(key, what.shards.size())].get(key) !=
            nullptr;
+  };
+  auto versions = storage::read_intact(what, [&](const storage::state& intact) {
+    return intact.journal.last_versions(exists);
   });
   what.journal = {};
   if (versions.bytes() > 0)

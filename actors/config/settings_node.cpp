@@ -69,7 +69,7 @@ constexpr setting node_table[] = {
     FIXED("snapshot.retain", config.backups.retain,
           "Number of scheduled backups to retain. 0 retains all of them."),
     FIXED("journal.enabled", config.journal.is_kept,
-          "Records changes in memory on each server, for the change history "
+          "Records changes on each server, for the change history "
           "and for earlier versions of keys."),
     FIXED("journal.max_bytes", config.journal.bytes_max,
           "Size limit of the change history without compression, in bytes. The "

@@ -71,6 +71,9 @@ struct snapshot_request {
   state_ptr state;
   term in_term;        // of the last entry applied to it
   std::string servers; // the cluster's members as of then
+  /// Contains the change history instead of referring to history files, so that
+  /// other servers and earlier releases can read it.
+  bool is_self_contained = true;
 };
 
 /// A snapshot is durable.
@@ -93,7 +96,7 @@ struct snapshot_place {
   std::uint64_t offset = 0;
 };
 
-/// The bytes at that place.
+/// The bytes at that place; none if the snapshot is not self-contained.
 struct snapshot_piece {
   std::string bytes;
   bool last = false;
@@ -116,6 +119,9 @@ using snapshot_writer_actor = caf::typed_actor<
     caf::reacts_to<at::save, raft::snapshot_chunk>,
     /// After the last piece: checks the snapshot and makes it ours, durably.
     caf::replies_to<at::install, raft::snapshot_mark>::with<state_ptr>,
+    /// Moves some of the state's change history from memory to disk. Responds
+    /// whether more is waiting. Local.
+    caf::replies_to<at::save, state_ptr>::with<bool>,
     /// To itself: write the next chunk.
     caf::reacts_to<at::flush>>;
 

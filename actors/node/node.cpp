@@ -123,9 +123,9 @@ void node::parts::spawn_state() {
   made.leader_wait = config.performance.rpc_hold_timeout;
   made.coordinates_wait = coordinate_period_of(config.dev_mode);
   auto& journal = config.journal;
-  made.remembered = {static_cast<std::uint64_t>(journal.bytes_max),
-                     journal.age_max,
-                     static_cast<std::uint64_t>(journal.key_versions)};
+  made.remembered = {
+      static_cast<std::uint64_t>(journal.bytes_max), journal.age_max,
+      static_cast<std::uint64_t>(journal.key_versions), !config.dev_mode};
   made.time_of_day = wall_now;
   if (!config.dev_mode && !own_lab_machine)
     made.ttl_clock_path = config.data_dir + "/raft/ttl_clock";

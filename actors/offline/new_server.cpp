@@ -3,7 +3,7 @@
 #include "protocol/raft/configuration.hpp"
 #include "storage/disk/hard_state.hpp"
 #include "storage/disk/posix_disk.hpp"
-#include "storage/disk/snapshot_file.hpp"
+#include "storage/disk/snapshot_state.hpp"
 #include "storage/state/codec.hpp"
 #include "storage/state/mesh_table.hpp"
 
@@ -46,17 +46,11 @@ status write_server(const beginning& with, const node_id& id,
                     const std::string& folder) {
   storage::posix_disk disk;
   raft::configuration alone{{id}, {}};
-  auto file = storage::snapshot_writer::create(
-      disk, folder + "/snapshots",
-      {with.last, with.last_term, raft::encode(alone)});
-  if (!file)
-    return file.failure();
-  storage::state_encoder from(with.state);
-  for (auto chunk = from.next(); !chunk.empty(); chunk = from.next())
-    if (auto ok = file->append(chunk); !ok)
-      return ok;
-  if (auto bytes = file->commit(); !bytes)
-    return bytes.failure();
+  if (auto ok = storage::write_state(
+          disk, folder + "/snapshots",
+          {with.last, with.last_term, raft::encode(alone)}, with.state);
+      !ok)
+    return ok;
   auto saved = storage::hard_state_files::open(disk, folder);
   if (!saved)
     return saved.failure();

@@ -5,6 +5,7 @@
 #include "protocol/base/bytes.hpp"
 #include "protocol/base/uuid.hpp"
 #include "storage/disk/hard_state.hpp"
+#include "storage/disk/history/history_store.hpp"
 #include "storage/disk/memory_disk.hpp"
 #include "storage/disk/recovery.hpp"
 #include "storage/disk/wal.hpp"
@@ -88,15 +89,16 @@ result<storage::recovered_wal> open_log(memory_disk& on,
 // continue it.
 result<storage::recovered_state>
 read_snapshot(memory_disk& on, const std::string& directory,
-              storage::log_reach& reach, std::vector<std::string>& damage) {
+              storage::history_store& history, storage::log_reach& reach,
+              std::vector<std::string>& damage) {
   for (;;) {
     auto names = storage::list_snapshots(on, directory);
     if (!names)
       return names.failure();
     auto base = names->empty() ? log_index{} : names->front().index;
     bool goes_on = reach.first <= base.next() && reach.last >= base;
-    auto read = storage::recover_state(on, directory,
-                                       goes_on ? reach : storage::log_reach{});
+    auto read = storage::recover_state(
+        on, directory, goes_on ? reach : storage::log_reach{}, &history);
     if (read && read->damaged.empty()) {
       if (!goes_on)
         reach = {};
@@ -128,7 +130,7 @@ result<survivor> read_survivor(const std::string& directory) {
   out.id = *id;
   memory_disk copy;
   auto raft = directory + "/raft";
-  for (auto* part : {"", "/log", "/snapshots"})
+  for (auto* part : {"", "/log", "/snapshots", "/history"})
     if (auto ok = copy_files(raft + part, copy); !ok)
       return ok.failure();
   if (auto saved = storage::hard_state_files::open(copy, raft))
@@ -139,7 +141,10 @@ result<survivor> read_survivor(const std::string& directory) {
   if (!wal)
     return wal.failure();
   storage::log_reach reach{wal->log.first_index(), wal->log.last_index()};
-  auto snapshot = read_snapshot(copy, raft + "/snapshots", reach, out.damage);
+  // A damaged history file loses no Raft data, so it does not affect the plan.
+  storage::history_store history(copy, raft + "/history", [](const error&) {});
+  auto snapshot =
+      read_snapshot(copy, raft + "/snapshots", history, reach, out.damage);
   if (!snapshot)
     return snapshot.failure();
   auto& about = snapshot->meta;

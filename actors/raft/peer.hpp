@@ -179,6 +179,8 @@ struct raft_peer_state : raft_peer_parts {
   instant snapshot_due{};           // not before, unless there is too much
   bool snapshot_under_way = false;
   bool snapshot_unreadable = false; // the newest one: another is due at once
+  bool is_storing_history = false;
+  std::uint64_t history_batch = 0; // the number of the one stored last
   log_index drop_upto; // what the writer is to be told with the next save
 };
 

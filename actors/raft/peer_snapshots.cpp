@@ -74,6 +74,48 @@ void on_snapshot(raft_peer_ptr self, const snapshot_done& done) {
   perform(self);
 }
 
+// Another snapshot is due at once, unless a newer one exists already.
+void replace_snapshot(raft_peer_ptr self, log_index unusable) {
+  auto& state = self->state;
+  if (unusable == state.snapshot_index &&
+      !std::exchange(state.snapshot_unreadable, true))
+    state.snapshot_due = state.time->now();
+  snapshot_if_due(self);
+}
+
+// A follower cannot use a snapshot that refers to this server's history files.
+// The core repeats its request until a self-contained snapshot exists.
+void on_local_snapshot(raft_peer_ptr self,
+                       const raft::install_snapshot& message) {
+  auto& state = self->state;
+  if (message.mark.last.index == state.snapshot_index)
+    return replace_snapshot(self, state.snapshot_index);
+  state.core->snapshot_lost(message.to);
+  perform(self);
+}
+
+// Only one request is outstanding, because each holds a state in memory.
+void store_history_if_due(raft_peer_ptr self, bool has_more = false) {
+  auto& state = self->state;
+  if (!state.snapshots || state.is_storing_history)
+    return;
+  auto newest = state.readers->state.newest();
+  auto& bounds = newest->journal.bounds();
+  auto weight = newest->journal.recent().compressed_weight();
+  auto batch = weight / (storage::history_batch_blocks * bounds.block_weight);
+  if (!bounds.has_disk ||
+      (std::exchange(state.history_batch, batch) == batch && !has_more))
+    return;
+  state.is_storing_history = true;
+  request(self, state.snapshots, at::save::value, std::move(newest).shared())
+      .then(
+          [self](bool is_more_waiting) {
+            self->state.is_storing_history = false;
+            store_history_if_due(self, is_more_waiting);
+          },
+          [self](caf::error&) { self->state.is_storing_history = false; });
+}
+
 void load(raft_peer_ptr self, const raft::snapshot_mark& mark,
           const state_ptr& found) {
   auto& state = self->state;
@@ -139,6 +181,7 @@ void apply(raft_peer_ptr self, std::vector<raft::entry> what) {
 
 void after_apply(raft_peer_ptr self, const applied& done) {
   forget_applied(self, done);
+  store_history_if_due(self);
   snapshot_if_due(self);
 }
 
@@ -157,9 +200,13 @@ void snapshot_if_due(raft_peer_ptr self) {
   state.snapshot_due = state.time->now() + state.rules.interval;
   state.bytes_since = 0;
   auto members = raft::encode(state.core->mark_at(at).members);
+  // A follower waits for it, or the server may be downgraded.
+  bool is_self_contained =
+      state.snapshot_unreadable ||
+      !state.readers->gossip.allows(gossip::feature_id::current_api);
   request(self, state.snapshots, at::snapshot::value,
           snapshot_request{std::move(newest).shared(), *in_term,
-                           std::move(members)})
+                           std::move(members), is_self_contained})
       .then(
           [self, began = state.time->now()](const snapshot_done& done) {
             time_since(self->state, "raft.snapshot.takeSnapshot", began);
@@ -191,6 +238,8 @@ void send_piece(raft_peer_ptr self, const raft::install_snapshot& message) {
           snapshot_place{message.mark.last, message.offset})
       .then(
           [=](const snapshot_piece& piece) {
+            if (piece.bytes.empty())
+              return on_local_snapshot(self, message);
             auto whole = message;
             whole.bytes = piece.bytes;
             whole.last_chunk = piece.last;
@@ -201,10 +250,7 @@ void send_piece(raft_peer_ptr self, const raft::install_snapshot& message) {
                 "agent.raft: failed to read the snapshot to send to {}: {}",
                 message.to, self->system().render(why));
             self->state.core->snapshot_lost(message.to);
-            if (message.mark.last.index == self->state.snapshot_index &&
-                !std::exchange(self->state.snapshot_unreadable, true))
-              self->state.snapshot_due = self->state.time->now();
-            snapshot_if_due(self);
+            replace_snapshot(self, message.mark.last.index);
             perform(self);
           });
 }

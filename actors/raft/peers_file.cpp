@@ -93,22 +93,6 @@ result<listed_peer> read_peer(const boost::json::value& from,
               "each server entry must be an address or an object");
 }
 
-status write_snapshot(const storage::state& state,
-                      const storage::snapshot_meta& about,
-                      snapshot_files& files) {
-  auto to =
-      storage::snapshot_writer::create(*files.disk, files.directory, about);
-  if (!to)
-    return to.failure();
-  storage::state_encoder from(state);
-  for (auto chunk = from.next(); !chunk.empty(); chunk = from.next())
-    if (auto ok = to->append(chunk); !ok)
-      return ok;
-  if (auto bytes = to->commit(); !bytes)
-    return bytes.failure();
-  return {};
-}
-
 } // namespace
 
 result<raft::configuration> parse_peers(std::string_view text,
@@ -182,9 +166,12 @@ status replace_members(const raft::configuration& members,
   auto next = *state;
   apply_log(next, log, upto);
   if (auto ok =
-          write_snapshot(next, {upto, in_term, raft::encode(members)}, files);
+          storage::write_state(*files.disk, files.directory,
+                               {upto, in_term, raft::encode(members)}, next);
       !ok)
     return ok;
+  if (files.history)
+    files.history->release(upto);
   auto later = log.slice(upto, log.last_index());
   void_members(later, log.last_term());
   auto voided = raft::log::recover(upto, in_term, later);

@@ -111,10 +111,18 @@ status read_state(const std::string& directory, storage::recovered_wal& wal,
   made.snapshots = std::make_shared<snapshot_files>();
   made.snapshots->disk = std::move(means.snapshots);
   made.snapshots->directory = directory;
+  made.snapshots->history = std::make_unique<storage::history_store>(
+      *made.snapshots->disk, storage::directory_of(directory) + "/history",
+      [](const error& failure) {
+        log::error("agent.history: failed to read a history file; this server "
+                   "loses a part of its change history: {}",
+                   failure.text);
+      });
   auto began = std::chrono::steady_clock::now();
   auto state =
       storage::recover_state(*made.snapshots->disk, directory,
-                             {wal.log.first_index(), wal.log.last_index()});
+                             {wal.log.first_index(), wal.log.last_index()},
+                             made.snapshots->history.get());
   if (!state)
     return named("raft snapshot", state.failure());
   for (auto& why : state->damaged)

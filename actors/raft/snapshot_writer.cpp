@@ -1,6 +1,7 @@
 // Writes snapshots in the background: the state is an immutable copy, so no
 // other actor waits. Chunks are written one per message, so that a node can
-// stop without waiting for the whole snapshot.
+// stop without waiting for the whole snapshot. It also writes the history files
+// that snapshots refer to.
 
 #include "actors/raft/snapshot_writer.hpp"
 
@@ -28,11 +29,61 @@ result<log_index> older_one(snapshot_files& files) {
   return names->size() > 1 ? (*names)[1].index : log_index{};
 }
 
+void remove_unused_history(snapshot_writer_state& state) {
+  auto& files = *state.files;
+  if (!files.history)
+    return;
+  auto names = storage::list_snapshots(*files.disk, files.directory);
+  if (names && state.current)
+    names->push_back({state.current->index, {}});
+  auto ok = names ? files.history->remove_unused(*names) : names.failure();
+  if (!ok)
+    log::warn("agent.history: failed to remove unused files: {}",
+              ok.failure().text);
+}
+
+void note_history_failure(snapshot_writer_state& state, const error& failure) {
+  if (!std::exchange(state.is_history_failing, true))
+    log::warn("agent.history: failed to write a history file; the changes "
+              "stay in memory: {}",
+              failure.text);
+  remove_unused_history(state);
+}
+
+bool store_history(snapshot_writer_state& state, const storage::state& newest) {
+  if (!state.files->history)
+    return false;
+  auto is_complete = state.files->history->store_blocks(newest.journal);
+  if (!is_complete)
+    note_history_failure(state, is_complete.failure());
+  else if (std::exchange(state.is_history_failing, false))
+    log::info("agent.history: writing history files again");
+  return is_complete && !*is_complete;
+}
+
+// If history files cannot be written, the snapshot contains the history, so
+// that the log can still be compacted.
+storage::version_references prepare_history(snapshot_writer_state& state,
+                                            const storage::state& contents) {
+  if (!state.files->history)
+    return {};
+  auto references = state.files->history->prepare_snapshot({contents.applied},
+                                                           contents.journal);
+  if (references)
+    return *std::move(references);
+  note_history_failure(state, references.failure());
+  return {};
+}
+
 void finish(snapshot_writer_ptr self) {
   auto& current = *self->state.current;
+  if (auto ok = current.from.check(); !ok)
+    return give_up(self, ok.failure());
   auto bytes = current.to.commit();
   if (!bytes)
     return give_up(self, bytes.failure());
+  if (current.is_self_contained && self->state.files->history)
+    self->state.files->history->release(current.index);
   auto older = older_one(*self->state.files);
   if (!older)
     return give_up(self, older.failure());
@@ -42,6 +93,7 @@ void finish(snapshot_writer_ptr self) {
   snapshot_done done{current.index, *older, *bytes};
   self->state.current.reset();
   promise.deliver(done);
+  remove_unused_history(self->state);
 }
 
 void write_chunk(snapshot_writer_ptr self) {
@@ -74,8 +126,15 @@ caf::typed_response_promise<snapshot_done> begin(snapshot_writer_ptr self,
     promise.deliver(snapshot_failure(to.failure()));
     return promise;
   }
+  auto contents = *what.state;
+  contents.journal.drop_unreadable();
+  auto references = what.is_self_contained
+                        ? std::nullopt
+                        : prepare_history(self->state, contents);
+  bool is_self_contained = !references;
   self->state.current.emplace(snapshot_writer_state::job{
-      storage::state_encoder(*what.state), *std::move(to), index, promise});
+      storage::state_encoder(std::move(contents), std::move(references)),
+      *std::move(to), index, is_self_contained, promise});
   self->send(self, at::flush::value);
   return promise;
 }
@@ -83,6 +142,8 @@ caf::typed_response_promise<snapshot_done> begin(snapshot_writer_ptr self,
 caf::result<snapshot_piece> read(snapshot_writer_ptr self,
                                  const snapshot_place& place) {
   auto& files = *self->state.files;
+  if (files.history && files.history->is_needed_by(place.last.index))
+    return snapshot_piece{};
   auto found =
       storage::read_piece(*files.disk, files.directory,
                           {place.last.index, place.last.in_term}, place.offset);
@@ -104,6 +165,7 @@ caf::result<state_ptr> install(snapshot_writer_ptr self,
                                const raft::snapshot_mark& mark) {
   auto found = self->state.incoming->install(
       {mark.last.index, mark.last.in_term}, raft::encode(mark.members));
+  remove_unused_history(self->state);
   if (!found)
     return snapshot_failure(found.failure());
   return std::make_shared<const storage::state>(*std::move(found));
@@ -120,7 +182,7 @@ snapshot_writer(snapshot_writer_ptr self,
   PRAETOR_ASSERT(files && files->disk);
   self->state.files = std::move(files);
   auto& kept = *self->state.files;
-  self->state.incoming.emplace(*kept.disk, kept.directory);
+  self->state.incoming.emplace(*kept.disk, kept.directory, kept.history.get());
   return {
       [=](at::snapshot, const snapshot_request& what) {
         return begin(self, what);
@@ -129,6 +191,9 @@ snapshot_writer(snapshot_writer_ptr self,
       [=](at::save, const raft::snapshot_chunk& chunk) { take(self, chunk); },
       [=](at::install, const raft::snapshot_mark& mark) {
         return install(self, mark);
+      },
+      [=](at::save, const state_ptr& newest) {
+        return store_history(self->state, *newest);
       },
       [=](at::flush) { write_chunk(self); },
   };

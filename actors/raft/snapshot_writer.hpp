@@ -3,6 +3,7 @@
 #include "actors/messages/interfaces.hpp"
 #include "actors/runtime/loop.hpp"
 #include "storage/disk/disk.hpp"
+#include "storage/disk/snapshot_state.hpp"
 #include "storage/disk/snapshot_transfer.hpp"
 #include "storage/state/codec.hpp"
 
@@ -18,6 +19,7 @@ namespace praetor::actors {
 struct snapshot_files {
   std::unique_ptr<storage::disk> disk;
   std::string directory;
+  std::unique_ptr<storage::history_store> history = {}; // null in -dev
 };
 
 struct snapshot_writer_state {
@@ -28,12 +30,14 @@ struct snapshot_writer_state {
     storage::state_encoder from;
     storage::snapshot_writer to;
     log_index index;
+    bool is_self_contained;
     caf::typed_response_promise<snapshot_done> promise;
   };
 
   std::shared_ptr<snapshot_files> files;
   std::optional<job> current;
   std::optional<storage::snapshot_receiver> incoming;
+  bool is_history_failing = false;
 };
 
 using snapshot_writer_ptr =

@@ -42,6 +42,10 @@ node_id id_of(std::size_t number) {
 storage::journal_bounds journal_of(const world_options& chosen) {
   if (!chosen.is_audited)
     return {};
+  if (chosen.has_history_files)
+    return {.bytes = 16 * journal_bytes_min,
+            .has_disk = true,
+            .block_weight = journal_bytes_min / 2};
   auto doublings = prng(~chosen.seed).below(chosen.eager_snapshots ? 3 : 6);
   return {.bytes = journal_bytes_min << doublings};
 }

@@ -20,6 +20,9 @@ struct world_options {
   std::int64_t drift_ppm_max = 5'000;
   /// Servers compact their logs as often as they can.
   bool eager_snapshots = false;
+  /// Blocks of the change history are so small that short runs store them. The
+  /// checks do not allow for the history that a damaged file loses.
+  bool has_history_files = false;
   /// All nodes gossip and have agents, and there are so many client nodes.
   bool has_members = false;
   std::size_t agents = 3;

@@ -1,6 +1,6 @@
 #include "storage/disk/recovery.hpp"
 
-#include "storage/state/codec.hpp"
+#include "storage/disk/snapshot_state.hpp"
 
 #include <algorithm>
 
@@ -9,21 +9,21 @@ namespace {
 
 result<recovered_state> read_snapshot(disk& on, const std::string& directory,
                                       const snapshot_name& name,
-                                      std::size_t shards) {
+                                      history_store* history) {
   auto opened = snapshot_reader::open(on, directory, name);
   if (!opened)
     return opened.failure();
   auto context = [&](const error& why) {
     return fail(why.code, directory + "/" + to_text(name) + ": " + why.text);
   };
-  state_decoder decoder(shards);
+  state_decoder decoder(kv_shards_default, history);
   for (;;) {
     auto chunk = opened->next();
     if (!chunk)
       return chunk.failure();
     if (chunk->empty())
       break;
-    if (auto ok = decoder.feed(*chunk); !ok)
+    if (auto ok = decode_chunk(decoder, *chunk, history); !ok)
       return context(ok.failure());
   }
   auto found = std::move(decoder).finish();
@@ -68,15 +68,17 @@ status set_aside(disk& on, const std::string& directory,
 } // namespace
 
 result<recovered_state> recover_state(disk& on, const std::string& directory,
-                                      log_reach log, std::size_t shards) {
+                                      log_reach log, history_store* history) {
   PRAETOR_ASSERT(log.first <= log.last.next());
   auto names = list_snapshots(on, directory);
   if (!names)
     return names.failure();
-  recovered_state found{state(shards), {}, {}};
+  recovered_state found{state(), {}, {}};
   std::vector<snapshot_name> damaged;
   for (auto& name : *names) {
-    auto read = read_snapshot(on, directory, name, shards);
+    auto read = read_snapshot(on, directory, name, history);
+    if (history)
+      history->finish_loading(name.index);
     if (read) {
       found.state = std::move(read->state);
       found.meta = std::move(read->meta);
@@ -100,6 +102,9 @@ result<recovered_state> recover_state(disk& on, const std::string& directory,
   }
   if (auto ok = set_aside(on, directory, damaged); !ok)
     return ok.failure();
+  // Unused files only take space, and the next snapshot tries again.
+  if (history)
+    (void)history->remove_unused({{found.meta.index, found.meta.in_term}});
   PRAETOR_ASSERT(found.state.applied == found.meta.index.value);
   return found;
 }

@@ -10,6 +10,8 @@
 
 namespace praetor::storage {
 
+class history_store;
+
 /// The entries that the log has; both indexes are 0 if it never had any.
 struct log_reach {
   log_index first; // one past the last if all were removed
@@ -27,6 +29,6 @@ struct recovered_state {
 /// Renames damaged snapshots once the state was recovered without them.
 result<recovered_state> recover_state(disk& on, const std::string& directory,
                                       log_reach log,
-                                      std::size_t shards = kv_shards_default);
+                                      history_store* history = nullptr);
 
 } // namespace praetor::storage

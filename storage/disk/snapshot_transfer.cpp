@@ -1,7 +1,7 @@
 #include "storage/disk/snapshot_transfer.hpp"
 
 #include "protocol/base/assert.hpp"
-#include "storage/state/codec.hpp"
+#include "storage/disk/snapshot_state.hpp"
 
 namespace praetor::storage {
 namespace {
@@ -104,7 +104,7 @@ result<state> snapshot_receiver::read(const snapshot_name& name,
       return chunk.failure();
     if (chunk->empty())
       return std::move(decoder).finish();
-    if (auto ok = decoder.feed(*chunk); !ok)
+    if (auto ok = decode_chunk(decoder, *chunk, history_); !ok)
       return ok.failure();
   }
 }

@@ -9,6 +9,8 @@
 
 namespace praetor::storage {
 
+class history_store;
+
 /// The size of one piece: large enough to use the network well, small enough
 /// not to delay heartbeats.
 inline constexpr std::size_t snapshot_piece_bytes_max = std::size_t{256} << 10;
@@ -30,8 +32,9 @@ result<snapshot_bytes> read_piece(disk& on, const std::string& directory,
 /// before.
 class snapshot_receiver {
 public:
-  snapshot_receiver(disk& on, std::string directory)
-      : disk_(&on), directory_(std::move(directory)) {}
+  snapshot_receiver(disk& on, std::string directory,
+                    history_store* history = nullptr)
+      : disk_(&on), directory_(std::move(directory)), history_(history) {}
 
   /// `errc::conflict` if the piece does not follow the previous one.
   status take(log_index last, std::uint64_t offset, std::string_view bytes);
@@ -51,6 +54,7 @@ private:
 
   disk* disk_;
   std::string directory_;
+  history_store* history_;
   log_index last_;
   std::uint64_t size_ = 0;
   std::unique_ptr<file> to_;

@@ -1,5 +1,6 @@
 #include "storage/state/changes.hpp"
 
+#include "storage/state/history/read_intact.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
 
@@ -239,6 +240,38 @@ key_at(const state& from, const std::string& key, modify_index at) {
   return found;
 }
 
+model::read_answer read_journal(const state& from,
+                                const model::read_query& query,
+                                const journal_reader& reader) {
+  if (query.kind == query_kind::changes)
+    return changes(from, query, reader);
+  if (query.kind == query_kind::key_history)
+    return history(from, query.name);
+  PRAETOR_ASSERT(query.kind == query_kind::keys_at);
+  auto& text = query.option("at");
+  modify_index at = 0;
+  std::from_chars(text.data(), text.data() + text.size(), at);
+  std::optional<model::kv_list> found;
+  if (!query.option("recurse").empty()) {
+    found = keys_at(from, query.name, at);
+  } else if (auto one = key_at(from, query.name, at)) {
+    found.emplace();
+    if (*one)
+      found->push_back(*one);
+  }
+  if (!found) {
+    change_answer cut;
+    cut.is_cut = true;
+    cut.is_kept = from.journal.is_kept();
+    cut.begins_after = from.journal.begins_after();
+    return answer_of(newest_index(from), std::move(cut));
+  }
+  model::read_answer out;
+  out.index = std::max<modify_index>(newest_index(from), 1);
+  out.records = *std::move(found);
+  return out;
+}
+
 } // namespace
 
 std::optional<model::kv_list>
@@ -281,33 +314,9 @@ bool is_of_journal(const model::read_query& query) {
 model::read_answer evaluate_journal(const state& from,
                                     const model::read_query& query,
                                     const journal_reader& reader) {
-  if (query.kind == query_kind::changes)
-    return changes(from, query, reader);
-  if (query.kind == query_kind::key_history)
-    return history(from, query.name);
-  PRAETOR_ASSERT(query.kind == query_kind::keys_at);
-  auto& text = query.option("at");
-  modify_index at = 0;
-  std::from_chars(text.data(), text.data() + text.size(), at);
-  std::optional<model::kv_list> found;
-  if (!query.option("recurse").empty()) {
-    found = keys_at(from, query.name, at);
-  } else if (auto one = key_at(from, query.name, at)) {
-    found.emplace();
-    if (*one)
-      found->push_back(*one);
-  }
-  if (!found) {
-    change_answer cut;
-    cut.is_cut = true;
-    cut.is_kept = from.journal.is_kept();
-    cut.begins_after = from.journal.begins_after();
-    return answer_of(newest_index(from), std::move(cut));
-  }
-  model::read_answer out;
-  out.index = std::max<modify_index>(newest_index(from), 1);
-  out.records = *std::move(found);
-  return out;
+  return read_intact(from, [&](const state& intact) {
+    return read_journal(intact, query, reader);
+  });
 }
 
 modify_index start_of(const state& from, const model::change_filter& by) {

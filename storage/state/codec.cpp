@@ -31,6 +31,12 @@ bool state_encoder::is_full() const {
   return ready_.size() - given_ >= state_chunk_bytes_max;
 }
 
+status state_encoder::check() const {
+  if (journal_.failed())
+    return fail(errc::io, "state: failed to read a history file");
+  return {};
+}
+
 std::string state_encoder::next() {
   if (!is_full() && stage_) {
     ready_.erase(0, given_);
@@ -100,6 +106,8 @@ void state_encoder::add_begin() {
   if (!what_.journal.is_kept() && what_.session_limits.empty() &&
       std::ranges::all_of(what_.shards, lasts))
     begin.version = released_stream_version;
+  if (journal_.refers_to_files())
+    begin.version = local_stream_version;
   begin.applied = what_.applied;
   begin.keys_changed = kv_changed(what_);
   begin.catalog = what_.catalog.indexes();
@@ -344,11 +352,12 @@ status state_decoder::take_begin(std::string_view body) {
   PRAETOR_ASSERT(records_ == 1);
   // The version comes first, because another version may have other fields.
   auto version = byte_reader(body).varint();
-  if (version < 1 || version > stream_version)
+  auto known = journal_.has_source() ? local_stream_version : stream_version;
+  if (version < 1 || version > known)
     return fail(errc::unsupported, "state: unsupported format version " +
                                        std::to_string(version) +
                                        "; this release reads versions 1 to " +
-                                       std::to_string(stream_version));
+                                       std::to_string(known));
   auto begin = decode<begin_fields>(body);
   if (!begin)
     return begin.failure();
@@ -476,6 +485,8 @@ result<state> state_decoder::finish() && {
     return fail(errc::corrupt, "state: the data is truncated after " +
                                    std::to_string(records_) + " records");
   PRAETOR_ASSERT(begun_);
+  if (auto ok = journal_.finish(made_); !ok)
+    return ok.failure();
   return std::move(made_);
 }
 

@@ -72,9 +72,12 @@ inline std::size_t rank_of(state_record kind) {
 
 class state_encoder {
 public:
-  explicit state_encoder(state what)
-      : what_(std::move(what)), journal_(what_.journal) {}
+  explicit state_encoder(state what, version_references references = {})
+      : what_(std::move(what)), journal_(what_.journal, std::move(references)) {
+  }
 
+  /// Fails if a history file was unreadable, which makes the stream invalid.
+  status check() const;
   /// The next bytes, at most `state_chunk_bytes_max`; none at the end.
   std::string next();
 
@@ -106,9 +109,12 @@ private:
 
 class state_decoder {
 public:
-  explicit state_decoder(std::size_t shard_count = kv_shards_default)
-      : made_(shard_count) {}
+  explicit state_decoder(std::size_t shard_count = kv_shards_default,
+                         history_source* history = nullptr)
+      : made_(shard_count), journal_(history) {}
 
+  /// The part of the journal that was decoded so far.
+  const journal& history() const { return made_.journal; }
   /// Takes the next bytes. After an error, every further call returns the same.
   status feed(std::string_view bytes);
   /// The state, if the stream was complete.

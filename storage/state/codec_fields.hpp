@@ -13,6 +13,8 @@ namespace archive = model::archive;
 /// queries and no restores, version 2 no coordinates, version 3 no journal and
 /// nothing that ends exactly; all can still be read.
 inline constexpr std::uint64_t stream_version = 4;
+/// A stream that refers to history files. It never leaves its server.
+inline constexpr std::uint64_t local_stream_version = 5;
 /// A state that needs no more is written so that the first release reads it.
 inline constexpr std::uint64_t released_stream_version = 3;
 

@@ -2,6 +2,7 @@
 
 #include "protocol/model/peering/peering.hpp"
 #include "storage/state/changes.hpp"
+#include "storage/state/history/read_intact.hpp"
 #include "storage/state/mesh_table.hpp"
 
 namespace praetor::storage {
@@ -141,6 +142,21 @@ void keep_changed_instances(const state& from, const model::read_query& query,
   std::erase_if(std::get<model::entry_list>(answer.records),
                 [&](auto& one) { return !touched.has(*one.service); });
   answer.delta = std::make_shared<const model::list_delta>(touched.delta());
+}
+
+model::read_answer delta_or_whole(const state& from,
+                                  const model::read_query& query,
+                                  whole_reader read_whole) {
+  PRAETOR_ASSERT(query.delta_after);
+  return read_intact(from, [&](const state& intact) {
+    bool is_delta = has_delta(intact, query);
+    if (is_delta && query.kind == model::query_kind::kv_list)
+      return changed_keys(intact, query);
+    auto answer = read_whole(intact, query);
+    if (is_delta)
+      keep_changed_instances(intact, query, answer);
+    return answer;
+  });
 }
 
 } // namespace praetor::storage

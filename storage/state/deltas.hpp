@@ -21,4 +21,11 @@ modify_index changed_keys_index(const state& from,
 void keep_changed_instances(const state& from, const model::read_query& query,
                             model::read_answer& answer);
 
+using whole_reader = model::read_answer (*)(const state&,
+                                            const model::read_query&);
+/// The delta if the journal has all changes for it, and else the whole result.
+model::read_answer delta_or_whole(const state& from,
+                                  const model::read_query& query,
+                                  whole_reader read_whole);
+
 } // namespace praetor::storage

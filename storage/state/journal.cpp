@@ -1,5 +1,6 @@
 #include "storage/state/journal.hpp"
 
+#include "storage/state/history/change_block.hpp"
 #include "storage/state/history/change_records.hpp"
 
 #include <algorithm>
@@ -11,8 +12,8 @@ namespace {
 // One more change is dropped at once for each so many bytes of the bounds.
 constexpr std::uint64_t bytes_per_dropped_change = 1024;
 
-// Memory limits are percentages of the uncompressed size limit. A journal that
-// is smaller than the default may use as much memory as the default.
+// Without a disk, memory limits are percentages of the size limit. A journal
+// that is smaller than the default may use as much memory as the default.
 std::uint64_t memory_percent(const journal_bounds& bounds) {
   return std::max(bounds.bytes, journal_bounds().bytes) / 100;
 }
@@ -35,7 +36,7 @@ std::uint64_t output_memory_max(const journal_bounds& bounds) {
 
 bool exceeds_bounds(const key_versions& older, const journal_bounds& bounds) {
   return older.bytes() > bounds.bytes / 4 ||
-         older.memory() > older_memory_max(bounds);
+         (!bounds.has_disk && older.memory() > older_memory_max(bounds));
 }
 
 const std::string& key_of(const model::change& one) {
@@ -62,7 +63,36 @@ void journal::set_roster(model::roster now) {
 void journal::end() {
   auto bounds = bounds_;
   *this = {};
-  bounds_ = bounds;
+  set_bounds(bounds);
+}
+
+void journal::set_bounds(const journal_bounds& chosen) {
+  bounds_ = chosen;
+  recent_.set_block_weight(chosen.block_weight);
+}
+
+std::uint64_t journal::memory() const {
+  auto memory = recent_.memory() + older_.memory() + outputs_.memory();
+  for (std::size_t i = 0; i < recent_.block_count(); ++i)
+    memory += recent_.block(i).memory() - recent_.block(i).initial_memory();
+  return memory;
+}
+
+void journal::drop_unreadable() {
+  while (has_unreadable())
+    drop_lost(recent_.unreadable_through());
+}
+
+// The older versions go too. With a gap after them, a read at an index in the
+// gap would return an outdated value.
+void journal::drop_lost(modify_index index) {
+  PRAETOR_ASSERT(is_kept_);
+  lost_through_ = std::max(lost_through_, index);
+  begins_after_ = std::max(begins_after_, std::min(index, last_index_));
+  recent_.drop_through(begins_after_);
+  outputs_.drop_through(begins_after_);
+  older_ = {};
+  PRAETOR_ASSERT(size() == 0 || recent_.oldest(0).change.index > index);
 }
 
 void journal::begin(modify_index after, key_versions older) {
@@ -86,6 +116,7 @@ void journal::append(model::change one) {
   else if (one.index > begins_after_)
     outputs_.add(std::move(one));
   trim(bytes_before, memory_before);
+  drop_unreadable();
 }
 
 // Output-only updates come last among the changes of their index.
@@ -133,18 +164,9 @@ modify_index journal::index_before(wall_ns time) const {
   return index;
 }
 
-// How many of the oldest changes go together: a sixteenth of the memory at
-// most, and never the newest.
-std::size_t journal::oldest_batch(std::size_t count_max) const {
-  PRAETOR_ASSERT(size() > 1);
-  std::size_t count = 1;
-  for (auto bytes = recent_.oldest(0).cost;
-       count < std::min(count_max, size() - 1); ++count) {
-    bytes += recent_.oldest(count).cost;
-    if (bytes > recent_memory_max(bounds_) / 16)
-      break;
-  }
-  return count;
+bool journal::is_expired(std::size_t position) const {
+  return position < size() && bounds_.age != span::max() &&
+         last_time_ - recent_.oldest(position).change.at > bounds_.age.count();
 }
 
 // Drops in batches, and at least as many bytes as were just added. A journal
@@ -152,18 +174,22 @@ std::size_t journal::oldest_batch(std::size_t count_max) const {
 // one change never pays for all of it.
 void journal::trim(std::uint64_t bytes_before, std::uint64_t memory_before) {
   auto step = std::clamp<std::size_t>(bounds_.bytes / bytes_per_dropped_change,
-                                      1, change_log::block_size);
+                                      1, block_changes_max);
+  auto batch = [&] {
+    return recent_.oldest_batch(step, recent_memory_max(bounds_) / 16);
+  };
   auto older_before = older_.memory();
   // One expired change stays. It proves that the journal covers all of
   // `bounds_.age`: the times of dropped changes are not stored.
-  if (size() > step && bounds_.age != span::max() &&
-      last_time_ - recent_.oldest(step).change.at > bounds_.age.count())
-    drop_recent(step);
+  if (is_expired(1) && is_expired(batch()))
+    drop_recent(batch());
   auto bytes_max = std::max(bounds_.bytes / 4 * 3, bytes_before);
-  auto memory_max = std::max(recent_memory_max(bounds_), memory_before);
+  auto memory_max = bounds_.has_disk
+                        ? UINT64_MAX
+                        : std::max(recent_memory_max(bounds_), memory_before);
   while (size() > 1 &&
          (recent_.bytes() > bytes_max || recent_.memory() > memory_max))
-    drop_recent(oldest_batch(step));
+    drop_recent(batch());
   for (std::size_t i = 0; exceeds_bounds(older_, bounds_) &&
                           (i < step || older_.memory() > older_before);
        ++i)
@@ -173,8 +199,8 @@ void journal::trim(std::uint64_t bytes_before, std::uint64_t memory_before) {
 void journal::drop_recent(std::size_t count) {
   std::map<std::string_view, std::vector<const model::change*>> by_key;
   for (std::size_t i = 0; i < count; ++i) {
-    const auto& [change, cost] = recent_.oldest(i);
-    dropped_bytes_ += cost;
+    const auto& [change, cost, weight] = recent_.oldest(i);
+    dropped_bytes_ += weight;
     begins_after_ = change.index;
     if (change.kind == model::change_kind::key)
       by_key[key_of(change)].push_back(&change);
@@ -183,7 +209,8 @@ void journal::drop_recent(std::size_t count) {
     older_.add(changes, bounds_.versions);
   recent_.drop(count);
   outputs_.drop_through(begins_after_);
-  if (dropped_bytes_ > recent_memory_max(bounds_) / 16) {
+  if (dropped_bytes_ >
+      std::min(recent_memory_max(bounds_) / 16, bounds_.block_weight)) {
     recent_.free_dropped();
     dropped_bytes_ = 0;
   }
@@ -192,10 +219,13 @@ void journal::drop_recent(std::size_t count) {
 key_versions journal::last_versions(
     const std::function<bool(const std::string&)>& is_selected) const {
   key_versions versions;
+  // These versions take memory in addition to the journal's own.
+  auto bounds = bounds_;
+  bounds.has_disk = false;
   auto add = [&](const model::change& change) {
     if (change.kind == model::change_kind::key && is_selected(key_of(change)))
       versions.add(std::array{&change}, bounds_.versions);
-    while (exceeds_bounds(versions, bounds_))
+    while (exceeds_bounds(versions, bounds))
       versions.drop_oldest();
     return true;
   };
@@ -211,6 +241,16 @@ void journal::restore_older(const model::change& version) {
   older_.add(std::array{&version}, bounds_.versions);
 }
 
+void journal::restore_block(block_ptr block) {
+  PRAETOR_ASSERT(is_kept_ && block->header().last_index >= last_index_);
+  last_index_ = block->header().last_index;
+  recent_.append(std::move(block));
+}
+
+void journal::restore_superseded(const model::check& version) {
+  outputs_.supersede(version, UINT64_MAX);
+}
+
 void journal::check_invariants() const {
   PRAETOR_ASSERT(is_kept_ || size() == 0);
   auto last = begins_after_;
@@ -222,13 +262,7 @@ void journal::check_invariants() const {
     return true;
   });
   PRAETOR_ASSERT(last <= last_index_);
-  std::uint64_t bytes = 0;
-  for (std::size_t position = 0; position < size();)
-    for (const auto& item : recent_.read_from(position)) {
-      bytes += item.cost;
-      ++position;
-    }
-  PRAETOR_ASSERT(bytes == recent_.bytes());
+  recent_.check_invariants();
   older_.check_invariants(begins_after_);
 }
 

@@ -12,13 +12,16 @@
 namespace praetor::storage {
 
 struct journal_bounds {
-  /// The size without compression, which also limits that of snapshots: an hour
-  /// with 100 changes a second of values of 100 bytes. A quarter of it is for
-  /// the older versions of keys.
+  /// The size without compression: an hour with 100 changes a second of values
+  /// of 100 bytes. A quarter of it is for the older versions of keys.
   std::uint64_t bytes = std::uint64_t{200} << 20;
   span age = std::chrono::hours(24 * 7);
   /// How many versions of each key stay, whatever their age.
   std::uint64_t versions = 10;
+  /// Whether blocks of changes move to files. If not, the memory of the journal
+  /// limits its size as well.
+  bool has_disk = false;
+  std::uint64_t block_weight = block_weight_default;
   friend bool operator==(const journal_bounds&,
                          const journal_bounds&) = default;
 };
@@ -33,17 +36,16 @@ public:
   std::size_t size() const { return recent_.size(); }
   /// The size without compression, and without records that the state has too.
   std::uint64_t bytes() const { return recent_.bytes() + older_.bytes(); }
-  /// At most 64 MiB with the default bounds.
-  std::uint64_t memory() const {
-    return recent_.memory() + older_.memory() + outputs_.memory();
-  }
+  /// At most 64 MiB with the default bounds. With a disk, that holds once the
+  /// blocks are stored.
+  std::uint64_t memory() const;
   /// The index of the newest change, or else `begins_after`.
   modify_index last_index() const { return last_index_; }
   /// The time of the newest change, or else 1, which stands for unknown.
   wall_ns last_time() const { return last_time_; }
 
   const journal_bounds& bounds() const { return bounds_; }
-  void set_bounds(const journal_bounds& chosen) { bounds_ = chosen; }
+  void set_bounds(const journal_bounds& chosen);
 
   /// Begins to remember what comes after an index, and nothing before it.
   void begin(modify_index after, key_versions older = {});
@@ -54,6 +56,14 @@ public:
   void end();
   /// Changes come in the order of their indexes.
   void append(model::change one);
+
+  /// Whether a read has met a damaged block; see `read_intact`.
+  bool has_unreadable() const {
+    return recent_.unreadable_through() > lost_through_;
+  }
+  void drop_unreadable();
+  /// Begins after an index, because changes up to it are lost.
+  void drop_lost(modify_index index);
 
   /// The servers as a leader told them last.
   const model::roster& roster() const;
@@ -83,12 +93,15 @@ public:
       const std::function<bool(const std::string&)>& is_selected) const;
   /// Before any change is appended.
   void restore_older(const model::change& version);
+  void restore_block(block_ptr block);
+  /// Notes that a change in a restored block has replaced this version.
+  void restore_superseded(const model::check& version);
 
   void check_invariants() const;
 
 private:
   void trim(std::uint64_t bytes_before, std::uint64_t memory_before);
-  std::size_t oldest_batch(std::size_t count_max) const;
+  bool is_expired(std::size_t position) const;
   void drop_recent(std::size_t count);
 
   journal_bounds bounds_;
@@ -97,6 +110,7 @@ private:
   bool has_skipped_ = false;
   modify_index begins_after_ = 0;
   modify_index last_index_ = 0;
+  modify_index lost_through_ = 0;
   wall_ns last_time_ = 1;
   change_log recent_;
   std::uint64_t dropped_bytes_ = 0; // that `recent_` may still hold

@@ -1,18 +1,27 @@
 #include "storage/state/journal_codec.hpp"
 
 #include "protocol/model/change_types.hpp"
-#include "storage/state/history/change_records.hpp"
+#include "storage/state/history/change_block.hpp"
 #include "storage/state/mesh_table.hpp"
 
 #include <algorithm>
 
 namespace praetor::storage {
+
+enum class journal_part : std::uint8_t {
+  begin,
+  older,
+  change,
+  // The following parts occur only in streams that refer to history files.
+  stored_versions,
+  stored_block,
+  superseded_output,
+};
+
 namespace {
 
 namespace archive = model::archive;
 using model::change_kind;
-
-enum class record_part : std::uint8_t { begin, older, change };
 
 // Where a record of a change is found.
 enum class place : std::uint8_t {
@@ -124,8 +133,10 @@ error corrupt_journal(const std::string& why) {
 
 } // namespace
 
-journal_encoder::journal_encoder(const journal& what)
-    : older_key_(what.older().first_key_from("")),
+journal_encoder::journal_encoder(const journal& what,
+                                 version_references references)
+    : references_(std::move(references)),
+      older_key_(references_ ? std::nullopt : what.older().first_key_from("")),
       outputs_(what.outputs().find_after(0, {})) {
   std::ranges::reverse(outputs_);
 }
@@ -163,9 +174,8 @@ void journal_encoder::write_record(archive::writer& out, change_kind kind,
 }
 
 void journal_encoder::write(archive::writer& out, const model::change& one,
-                            const state& from, bool is_older) {
-  out.out.u8(static_cast<std::uint8_t>(is_older ? record_part::older
-                                                : record_part::change));
+                            const state& from, journal_part part) {
+  out.out.u8(static_cast<std::uint8_t>(part));
   out.out.u8(static_cast<std::uint8_t>(one.kind));
   out.number(one.index);
   out.wide(one.at);
@@ -182,14 +192,14 @@ void journal_encoder::write(archive::writer& out, const model::change& one,
     write_record(out, one.kind, one.before.get(), from, false);
     // Of a key's older versions, only the last occurs anywhere else.
     write_record(out, one.kind, one.after.get(), from,
-                 !is_older || older_.size() == 1);
+                 part != journal_part::older || older_.size() == 1);
   }
 }
 
 bool journal_encoder::has_next(const state& from) const {
-  return from.journal.is_kept() &&
+  return from.journal.is_kept() && !failed_ &&
          (!has_begun_ || older_key_ || position_ < from.journal.size() ||
-          !outputs_.empty());
+          !outputs_.empty() || (references_ && !references_->empty()));
 }
 
 void journal_encoder::write_older(archive::writer& out, const state& from) {
@@ -199,25 +209,45 @@ void journal_encoder::write_older(archive::writer& out, const state& from) {
     std::ranges::reverse(older_);
   }
   PRAETOR_ASSERT(!older_.empty());
-  write(out, older_.back(), from, true);
+  write(out, older_.back(), from, journal_part::older);
   older_.pop_back();
   if (older_.empty())
     older_key_ = versions.first_key_from(*older_key_ + '\0');
 }
 
 void journal_encoder::write_recent(archive::writer& out, const state& from) {
-  if (recent_.empty() && position_ < from.journal.size()) {
-    recent_ = from.journal.recent().read_from(position_);
+  auto& log = from.journal.recent();
+  bool has_more = position_ < log.size();
+  auto* block = has_more && references_ ? log.block_at(position_) : nullptr;
+  if (has_more && !block && recent_.empty()) {
+    recent_ = log.read_from(position_);
     std::ranges::reverse(recent_);
+    // The empty record makes decoders reject the stream.
+    failed_ = recent_.empty();
+    if (failed_)
+      return;
   }
   if (!outputs_.empty() &&
-      (recent_.empty() ||
-       outputs_.back()->index < recent_.back().change.index)) {
-    write(out, *outputs_.back(), from, false);
+      (!has_more ||
+       outputs_.back()->index < (block ? block->header().last_index
+                                       : recent_.back().change.index))) {
+    // The decoder does not see a superseding change that is in a stored block.
+    bool is_marked =
+        references_ && from.journal.outputs().is_superseded(*outputs_.back());
+    write(out, *outputs_.back(), from,
+          is_marked ? journal_part::superseded_output : journal_part::change);
     return outputs_.pop_back();
   }
+  if (block) {
+    PRAETOR_ASSERT(block->stored());
+    out.out.u8(static_cast<std::uint8_t>(journal_part::stored_block));
+    out.number(block->header().last_index);
+    out.text(block->stored()->reference());
+    position_ += block->header().count;
+    return;
+  }
   PRAETOR_ASSERT(!recent_.empty());
-  write(out, recent_.back().change, from, false);
+  write(out, recent_.back().change, from, journal_part::change);
   recent_.pop_back();
   ++position_;
 }
@@ -226,9 +256,14 @@ void journal_encoder::write_next(archive::writer& out, const state& from) {
   PRAETOR_ASSERT(has_next(from));
   auto& what = from.journal;
   if (!std::exchange(has_begun_, true)) {
-    out.out.u8(static_cast<std::uint8_t>(record_part::begin));
+    out.out.u8(static_cast<std::uint8_t>(journal_part::begin));
     out.number(what.begins_after());
     return fields(out, what.roster());
+  }
+  if (references_ && !references_->empty()) {
+    out.out.u8(static_cast<std::uint8_t>(journal_part::stored_versions));
+    out.out.raw(references_->back());
+    return references_->pop_back();
   }
   if (older_key_)
     write_older(out, from);
@@ -237,13 +272,71 @@ void journal_encoder::write_next(archive::writer& out, const state& from) {
 }
 
 status journal_decoder::take(state& into, std::string_view body) {
+  auto ok = take_part(into, body);
+  // The journal drops such blocks, which would invalidate `records_`.
+  if (into.journal.recent().unreadable_through() > 0)
+    return fail(errc::io, "state: failed to read a history file");
+  return ok;
+}
+
+status journal_decoder::finish(state& into) const {
+  if (lost_through_ > into.journal.last_index())
+    return corrupt_journal("the newest changes are missing");
+  if (lost_through_ > 0)
+    into.journal.drop_lost(lost_through_);
+  return {};
+}
+
+status journal_decoder::take_block(state& into, archive::reader& in) {
+  PRAETOR_ASSERT(source_);
+  auto last_index = in.in.varint();
+  auto reference = in.in.view();
+  if (in.failed() || !in.in.at_end() ||
+      last_index < into.journal.last_index() || last_index > newest_index(into))
+    return corrupt_journal("a reference to a block is invalid");
+  auto block = source_->load_block(reference);
+  if (!block && block.failure().code != errc::corrupt)
+    return block.failure();
+  if (!block) {
+    lost_through_ = std::max(lost_through_, last_index);
+    return {};
+  }
+  auto& header = (*block)->header();
+  if (header.first_index < last_change_ || header.last_index != last_index)
+    return corrupt_journal("a block is out of order");
+  last_change_ = last_index;
+  into.journal.restore_block(*std::move(block));
+  return {};
+}
+
+status journal_decoder::take_versions(journal& into,
+                                      std::string_view reference) {
+  PRAETOR_ASSERT(source_);
+  auto versions = source_->load_versions(reference);
+  if (!versions)
+    return versions.failure().code == errc::corrupt ? status()
+                                                    : versions.failure();
+  for (auto& version : *versions) {
+    if (into.size() > 0 || version.index > into.begins_after())
+      return corrupt_journal("a version of a key is out of order");
+    into.restore_older(version);
+  }
+  return {};
+}
+
+status journal_decoder::take_part(state& into, std::string_view body) {
   archive::reader in{byte_reader(body)};
-  auto which = static_cast<record_part>(in.in.u8());
+  auto which = static_cast<journal_part>(in.in.u8());
   auto& journal = into.journal;
-  if ((which == record_part::begin) == journal.is_kept() ||
-      which > record_part::change)
+  if ((which == journal_part::begin) == journal.is_kept() ||
+      which >
+          (source_ ? journal_part::superseded_output : journal_part::change))
     return corrupt_journal("a record is out of order");
-  if (which == record_part::begin) {
+  if (which == journal_part::stored_block)
+    return take_block(into, in);
+  if (which == journal_part::stored_versions)
+    return take_versions(journal, body.substr(1));
+  if (which == journal_part::begin) {
     auto after = in.in.varint();
     model::roster servers;
     fields(in, servers);
@@ -252,6 +345,7 @@ status journal_decoder::take(state& into, std::string_view body) {
     // Whoever takes the state over has bounds of his own.
     journal.set_bounds({UINT64_MAX, span::max(), UINT64_MAX});
     journal.begin(after);
+    last_change_ = after;
     journal.set_roster(std::move(servers));
     return {};
   }
@@ -266,7 +360,7 @@ status journal_decoder::take(state& into, std::string_view body) {
   if (in.failed() || by > authors_.size())
     return corrupt_journal("failed to decode a change");
   one.by = by > 0 ? authors_[by - 1] : nullptr;
-  return take_records(into, in, std::move(one), which == record_part::older);
+  return take_records(into, in, std::move(one), which);
 }
 
 std::shared_ptr<const void> journal_decoder::take_record(const state& from,
@@ -284,9 +378,12 @@ std::shared_ptr<const void> journal_decoder::take_record(const state& from,
     if (!fits)
       return nullptr;
     last_number_ = number;
-    if (auto position = records_[number].replaced_at)
-      return from.journal.recent().read_from(*position).front().change.before;
-    return records_[number].record;
+    auto position = records_[number].replaced_at;
+    if (!position)
+      return records_[number].record;
+    auto changes = from.journal.recent().read_from(*position);
+    in.bad = in.bad || changes.empty();
+    return changes.empty() ? nullptr : changes.front().change.before;
   }
   std::shared_ptr<const void> found;
   if (where == place::here) {
@@ -301,7 +398,8 @@ std::shared_ptr<const void> journal_decoder::take_record(const state& from,
 }
 
 status journal_decoder::take_records(state& into, archive::reader& in,
-                                     model::change one, bool is_older) {
+                                     model::change one, journal_part part) {
+  bool is_older = part == journal_part::older;
   auto& journal = into.journal;
   numbered_record* replaced = nullptr;
   if (one.kind != change_kind::restore) {
@@ -324,7 +422,11 @@ status journal_decoder::take_records(state& into, archive::reader& in,
   if (is_older)
     journal.restore_older(one);
   else
-    journal.append(std::move(one));
+    journal.append(one);
+  if (part == journal_part::superseded_output && is_output_only(one))
+    journal.restore_superseded(*one.now<model::check>());
+  if (journal.size() > position)
+    last_change_ = one.index;
   if (replaced && journal.size() > position)
     *replaced = {nullptr, position, replaced->kind};
   return {};

@@ -483,12 +483,7 @@ read_answer whole_answer(const state& from, const read_query& query) {
 read_answer evaluate_local(const state& from, const read_query& query) {
   if (!query.delta_after)
     return whole_answer(from, query);
-  bool is_part = has_delta(from, query);
-  bool of_keys = query.kind == query_kind::kv_list;
-  auto answer = is_part && of_keys ? changed_keys(from, query)
-                                   : whole_answer(from, query);
-  if (is_part && !of_keys)
-    keep_changed_instances(from, query, answer);
+  auto answer = delta_or_whole(from, query, whole_answer);
   // The newest index keeps a quiet client within reach of the journal.
   answer.index = at_least(from, newest_index(from));
   return answer;

@@ -149,6 +149,7 @@ class Node:
         self.config_dir = self.home / "config"
         self.config_dir.mkdir()
         self.flags = list(flags)
+        self.data_dir = data_dir
         if data_dir:
             self.flags.append(f"-data-dir={data_dir}")
         else:

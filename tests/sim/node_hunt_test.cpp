@@ -34,6 +34,7 @@ constexpr bool is_slow = false;
 /// agents compare themselves with the catalogue only each minute.
 constexpr std::uint64_t member_seeds_share = 20;
 constexpr std::uint64_t session_seeds_share = 5;
+constexpr std::uint64_t history_seeds_share = 5;
 
 std::uint64_t seeds() {
   auto* text = std::getenv("PRAETOR_SIM_SEEDS");
@@ -50,6 +51,29 @@ TEST_CASE("no storm breaks a promise of whole servers" *
   });
   if (failed)
     FAIL("praetor sim --seconds 5 --seed ", failed->seed, "\n", failed->why);
+}
+
+// The checks compare each server's history with one that stays in memory.
+TEST_CASE("history files survive crashes, full disks and snapshot transfers" *
+          doctest::skip(is_slow)) {
+  auto faults = profiles().front();
+  for (auto damage : {fault_kind::bit_rot, fault_kind::stray_write,
+                      fault_kind::read_error, fault_kind::call_error})
+    std::erase(faults.kinds, damage);
+  auto chosen = short_runs();
+  chosen.each.faults = &faults;
+  chosen.each.world.has_history_files = true;
+  chosen.first_seed = tests::seed();
+  chosen.seeds = tests::sweep_size(seeds() / history_seeds_share);
+  if (auto failed = hunt(chosen, [](auto&) {}))
+    FAIL("--seed ", failed->seed, "\n", failed->why);
+  chosen.each.rage = [](world& cluster, storm& injector) {
+    injector.rage(5s);
+    CHECK(std::ranges::any_of(cluster.at(0).disk.paths(), [](auto& path) {
+      return path.ends_with(".history");
+    }));
+  };
+  CHECK(run(chosen.each).passed());
 }
 
 // With gossip and agents: in the end all members see each other, and the

@@ -1,216 +1,124 @@
 #include "storage/state/history/change_block.hpp"
 
-#include "storage/state/address_numbers.hpp"
-#include "storage/state/history/change_records.hpp"
-#include "storage/state/store.hpp"
-
-#include <zlib.h>
-
 namespace praetor::storage {
 namespace {
 
-enum class block_item : std::uint8_t {
-  none,
-  repeated, // followed by the number of an earlier item of the block
-  encoded,
-  large, // the next of the block's large records
-};
+// Far more than a block can have, and so little that sums do not overflow.
+constexpr std::uint64_t block_weight_max = std::uint64_t{1} << 32;
 
-// Encrypted or compressed values do not shrink, and zlib is slowest on them.
-// Half of their bytes are outside ASCII.
-bool looks_binary(std::string_view value) {
-  constexpr std::size_t sample_bytes = 32;
-  auto sample = value.substr(value.size() / 2, sample_bytes);
-  auto outside_ascii = std::ranges::count_if(
-      sample, [](unsigned char byte) { return byte > INT8_MAX; });
-  return static_cast<std::size_t>(outside_ascii) > sample.size() / 4;
+template <class Archive, model::archive::is_a<block_header> Header>
+void block_header_fields(Archive& archive, Header& header) {
+  auto& [count, first_index, last_index, first_time, cost, weight, summary] =
+      header;
+  for (auto* number : {&count, &first_index, &last_index, &cost, &weight})
+    archive.number(*number);
+  archive.wide(first_time);
+  change_summary::fields(archive, summary);
 }
 
-// A version is usually encoded twice: in the block of the change that wrote it,
-// and in that of the change that replaced it. Sharing the record takes less
-// memory if its value is incompressible and larger than the record's overhead.
-bool is_shared_record(model::change_kind kind, const void* record) {
-  constexpr std::size_t record_overhead_bytes = 320;
-  if (kind == model::change_kind::key) {
-    const auto& value = static_cast<const model::kv_entry*>(record)->value;
-    if (value.size() > record_overhead_bytes && looks_binary(value))
-      return true;
+bool matches_header(const std::vector<sized_change>& changes,
+                    const block_header& header) {
+  PRAETOR_ASSERT(header.count > 0);
+  std::uint64_t cost = 0;
+  for (const auto& item : changes) {
+    if (item.cost > item.weight || item.weight > header.weight)
+      return false;
+    cost += item.cost;
   }
-  return is_large_record(kind, record);
+  return changes.size() == header.count && cost == header.cost &&
+         changes.front().change.index == header.first_index &&
+         changes.back().change.index == header.last_index;
 }
 
 } // namespace
 
-class change_block::encoder {
-public:
-  encoder(change_block& block, model::archive::writer& out)
-      : block_(block), out_(out) {}
-
-  void add(const sized_change& item) {
-    const auto& change = item.change;
-    PRAETOR_ASSERT(change.index >= index_);
-    auto time = static_cast<std::uint64_t>(change.at);
-    out_.wide(static_cast<std::int64_t>(time - std::exchange(time_, time)));
-    out_.number(change.index - std::exchange(index_, change.index));
-    out_.small(change.kind, model::change_kind_last);
-    out_.number(item.cost);
-    if (!add_reference(change.by.get())) {
-      add_tag(block_item::encoded);
-      encode_author(out_, *change.by);
-    }
-    if (change.before && is_shared_record(change.kind, change.before.get()))
-      block_.large_bytes_ += item.cost;
-    add_record(change.kind, change.before);
-    add_record(change.kind, change.after);
+change_block::change_block(const append_log<sized_change>& changes,
+                           std::size_t count)
+    : header_{.count = count,
+              .first_index = changes.at(0).change.index,
+              .last_index = changes.at(count - 1).change.index,
+              .first_time = changes.at(0).change.at},
+      contents_(std::make_shared<const block_contents>(changes, count)) {
+  PRAETOR_ASSERT(count <= block_changes_max);
+  for (std::size_t i = 0; i < count; ++i) {
+    header_.cost += changes.at(i).cost;
+    header_.weight += changes.at(i).weight;
+    header_.summary.add(changes.at(i).change);
   }
-
-private:
-  void add_tag(block_item tag) { out_.small(tag, block_item::large); }
-
-  // False if the item is new, so that the caller has to add it.
-  bool add_reference(const void* item) {
-    if (item == nullptr) {
-      add_tag(block_item::none);
-      return true;
-    }
-    auto number = numbers_.find_or_add(item);
-    if (number) {
-      add_tag(block_item::repeated);
-      out_.number(*number);
-    }
-    return number.has_value();
-  }
-
-  void add_record(model::change_kind kind, const record_ptr& record) {
-    if (add_reference(record.get()))
-      return;
-    if (is_shared_record(kind, record.get())) {
-      add_tag(block_item::large);
-      block_.large_records_.push_back(record);
-      return;
-    }
-    add_tag(block_item::encoded);
-    if (kind == model::change_kind::key)
-      add_entry(*static_cast<const model::kv_entry*>(record.get()));
-    else
-      encode_record(out_, kind, record.get());
-  }
-
-  void add_entry(const model::kv_entry& entry) {
-    out_.text(entry.key);
-    bool is_binary = looks_binary(entry.value);
-    out_.flag(is_binary);
-    if (is_binary)
-      byte_writer(block_.binary_values_).bytes(entry.value);
-    else
-      out_.text(entry.value);
-    encode_key_metadata(out_, entry, index_);
-  }
-
-  change_block& block_;
-  model::archive::writer& out_;
-  // Each change has an author and two records.
-  address_numbers numbers_{3 * change_log::block_size};
-  modify_index index_ = 0;
-  std::uint64_t time_ = 0; // unsigned, so that any difference is defined
-};
-
-class change_block::decoder {
-public:
-  decoder(const change_block& block, std::string_view bytes)
-      : in_{byte_reader(bytes)}, binary_values_(block.binary_values_),
-        large_records_(block.large_records_) {}
-
-  sized_change next() {
-    sized_change item;
-    auto& change = item.change;
-    time_ += static_cast<std::uint64_t>(in_.in.svarint());
-    index_ += in_.in.varint();
-    change.at = static_cast<wall_ns>(time_);
-    change.index = index_;
-    in_.small(change.kind, model::change_kind_last);
-    in_.number(item.cost);
-    change.by = std::static_pointer_cast<const model::author>(
-        read_item([&] { return decode_author(in_); }));
-    for (auto* record : {&change.before, &change.after})
-      *record = read_item([&] { return read_record(change.kind); });
-    PRAETOR_ASSERT(!in_.failed() && !binary_values_.failed());
-    return item;
-  }
-
-private:
-  template <class Decode>
-  record_ptr read_item(Decode decode) {
-    auto tag = block_item::none;
-    in_.small(tag, block_item::large);
-    if (tag == block_item::none)
-      return nullptr;
-    if (tag == block_item::encoded)
-      return items_.emplace_back(decode());
-    if (tag == block_item::large) {
-      PRAETOR_ASSERT(next_large_ < large_records_.size());
-      return items_.emplace_back(large_records_[next_large_++]);
-    }
-    auto number = in_.in.varint();
-    PRAETOR_ASSERT(number < items_.size());
-    return items_[number];
-  }
-
-  record_ptr read_record(model::change_kind kind) {
-    if (kind != model::change_kind::key)
-      return decode_record(in_, kind);
-    auto entry = std::make_shared<model::kv_entry>();
-    in_.text(entry->key);
-    entry->value = (in_.in.boolean() ? binary_values_ : in_.in).bytes();
-    decode_key_metadata(in_, *entry, index_);
-    return entry;
-  }
-
-  model::archive::reader in_;
-  byte_reader binary_values_;
-  std::span<const record_ptr> large_records_;
-  std::size_t next_large_ = 0;
-  std::vector<record_ptr> items_;
-  modify_index index_ = 0;
-  std::uint64_t time_ = 0;
-};
-
-change_block::change_block(const append_log<sized_change>& changes)
-    : first_index_(changes.at(0).change.index),
-      last_index_(changes.at(change_log::block_size - 1).change.index),
-      first_time_(changes.at(0).change.at) {
-  auto bytes = model::archive::written([&](model::archive::writer& out) {
-    encoder block_encoder(*this, out);
-    for (std::size_t i = 0; i < change_log::block_size; ++i) {
-      block_encoder.add(changes.at(i));
-      summary_.add(changes.at(i).change);
-    }
-  });
-  uncompressed_size_ = bytes.size();
-  compressed_ = compress_state(bytes);
-  release_capacity(compressed_);
-  release_capacity(binary_values_);
+  initial_memory_ = memory();
 }
 
-std::vector<sized_change> change_block::decompress() const {
-  std::string bytes(uncompressed_size_, '\0');
-  uLongf size = bytes.size();
-  auto code = uncompress(reinterpret_cast<Bytef*>(bytes.data()), &size,
-                         reinterpret_cast<const Bytef*>(compressed_.data()),
-                         compressed_.size());
-  PRAETOR_ASSERT(code == Z_OK && size == bytes.size());
-  decoder block_decoder(*this, bytes);
-  std::vector<sized_change> changes;
-  changes.reserve(change_log::block_size);
-  while (changes.size() < change_log::block_size)
-    changes.push_back(block_decoder.next());
-  PRAETOR_ASSERT(changes.back().change.index == last_index_);
-  return changes;
+result<std::shared_ptr<const change_block>>
+change_block::open(stored_ptr stored) {
+  auto bytes = stored->read();
+  if (!bytes)
+    return bytes.failure();
+  model::archive::reader in{byte_reader(*bytes)};
+  block_header header;
+  block_header_fields(in, header);
+  if (in.failed() || header.count == 0 || header.count > block_changes_max ||
+      header.first_index > header.last_index || header.cost > header.weight ||
+      header.weight > block_weight_max)
+    return stored->report_invalid();
+  return std::make_shared<const change_block>(header, std::move(stored));
 }
 
 std::uint64_t change_block::memory() const {
-  return sizeof(*this) + compressed_.capacity() + binary_values_.capacity() +
-         large_records_.capacity() * sizeof(record_ptr) + large_bytes_;
+  std::scoped_lock lock(mutex_);
+  return sizeof(*this) + (contents_ ? contents_->memory() : 0);
+}
+
+stored_ptr change_block::stored() const {
+  std::scoped_lock lock(mutex_);
+  return stored_;
+}
+
+change_block::contents_ptr change_block::load() const {
+  if (std::scoped_lock lock(mutex_); contents_)
+    return contents_;
+  auto source = stored();
+  PRAETOR_ASSERT(source);
+  auto bytes = source->read();
+  if (!bytes)
+    return nullptr;
+  model::archive::reader in{byte_reader(*bytes)};
+  block_header skipped;
+  block_header_fields(in, skipped);
+  auto contents = std::make_shared<const block_contents>(in);
+  return in.failed() || !in.in.at_end() ? nullptr : contents;
+}
+
+std::vector<sized_change> change_block::decompress() const {
+  auto contents = load();
+  if (contents)
+    if (auto changes = contents->decompress(); matches_header(changes, header_))
+      return changes;
+  if (auto source = stored())
+    (void)source->report_invalid();
+  return {};
+}
+
+std::string change_block::encode() const {
+  PRAETOR_ASSERT(!stored());
+  return model::archive::written([&](model::archive::writer& out) {
+    block_header_fields(out, header_);
+    load()->write(out);
+  });
+}
+
+void change_block::move_to(stored_ptr stored) const {
+  contents_ptr released; // is freed after the lock
+  std::scoped_lock lock(mutex_);
+  PRAETOR_ASSERT(stored && !stored_);
+  stored_ = std::move(stored);
+  released.swap(contents_);
+}
+
+void change_block::prefetch() const {
+  auto contents = load();
+  std::scoped_lock lock(mutex_);
+  contents_ = std::move(contents);
+  PRAETOR_ASSERT(contents_ || stored_);
 }
 
 } // namespace praetor::storage

@@ -30,7 +30,7 @@ void encode_author(model::archive::writer& out, const model::author& author);
 model::author_ptr decode_author(model::archive::reader& in);
 
 /// The fields of an entry except for its key and value. Indexes are relative
-/// to that of the change. This encoding never leaves the process.
+/// to that of the change.
 void encode_key_metadata(model::archive::writer& out,
                          const model::kv_entry& entry, modify_index index);
 void decode_key_metadata(model::archive::reader& in, model::kv_entry& entry,

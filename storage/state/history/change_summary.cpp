@@ -1,5 +1,7 @@
 #include "storage/state/history/change_summary.hpp"
 
+#include "protocol/base/bytes.hpp"
+
 #include <algorithm>
 
 namespace praetor::storage {
@@ -8,21 +10,32 @@ namespace {
 // Deeper folders are not indexed, which bounds the work for a long key.
 constexpr std::size_t summary_folder_bytes_max = 128;
 
+std::uint64_t kind_bit(model::change_kind kind) {
+  return std::uint64_t{1} << static_cast<unsigned>(kind);
+}
+
 } // namespace
 
-std::size_t change_summary::bit_of(std::string_view name) {
-  return std::hash<std::string_view>()(name) % name_bits;
+// Summaries are stored in files, so the hash must be the same in every build.
+void change_summary::add_name(std::string_view name) {
+  auto bit = crc32c(name) % name_bits;
+  names_[bit / word_bits] |= std::uint64_t{1} << (bit % word_bits);
+}
+
+bool change_summary::may_have(std::string_view name) const {
+  auto bit = crc32c(name) % name_bits;
+  return ((names_[bit / word_bits] >> (bit % word_bits)) & 1) != 0;
 }
 
 void change_summary::add_key(std::string_view key) {
-  names_.set(bit_of(key));
+  add_name(key);
   for (auto slash = key.find('/'); slash < summary_folder_bytes_max;
        slash = key.find('/', slash + 1))
-    names_.set(bit_of(key.substr(0, slash)));
+    add_name(key.substr(0, slash));
 }
 
 void change_summary::add(const model::change& change) {
-  kinds_.set(static_cast<std::size_t>(change.kind));
+  kinds_ |= kind_bit(change.kind);
   if (change.kind == model::change_kind::key) {
     add_key(change.any<model::kv_entry>().key);
     return;
@@ -30,15 +43,14 @@ void change_summary::add(const model::change& change) {
   auto [node, service, old_service] = model::subjects_of(change);
   for (const auto* name : {node, service, old_service})
     if (name != nullptr)
-      names_.set(bit_of(model::fold(*name)));
+      add_name(model::fold(*name));
 }
 
 bool change_summary::may_match(const model::change_filter& filter) const {
-  PRAETOR_ASSERT(kinds_.any());
   auto has_kind = [&](model::change_kind kind) {
-    return kinds_[static_cast<std::size_t>(kind)];
+    return (kinds_ & kind_bit(kind)) != 0;
   };
-  auto has_name = [&](std::string_view name) { return names_[bit_of(name)]; };
+  auto has_name = [&](std::string_view name) { return may_have(name); };
   auto has_prefix = [&](std::string_view prefix) {
     auto slash = prefix.rfind('/', summary_folder_bytes_max - 1);
     return has_kind(model::change_kind::key) &&

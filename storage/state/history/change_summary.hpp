@@ -5,7 +5,7 @@
 
 #include "protocol/model/change.hpp"
 
-#include <bitset>
+#include <array>
 
 namespace praetor::storage {
 
@@ -15,15 +15,25 @@ public:
   /// False only if `model::matches` is false for every added change.
   bool may_match(const model::change_filter& filter) const;
 
+  /// Writes or reads the summary.
+  template <class Archive, class Summary>
+  static void fields(Archive& archive, Summary& summary) {
+    archive.number(summary.kinds_);
+    for (auto& word : summary.names_)
+      archive.number(word);
+  }
+
 private:
   // About 6% false positives for a block in which all names differ.
   static constexpr std::size_t name_bits = 4096;
+  static constexpr std::size_t word_bits = 64;
 
-  static std::size_t bit_of(std::string_view name);
+  void add_name(std::string_view name);
+  bool may_have(std::string_view name) const;
   void add_key(std::string_view key);
 
-  std::bitset<static_cast<std::size_t>(model::change_kind_last) + 1> kinds_;
-  std::bitset<name_bits> names_;
+  std::uint64_t kinds_ = 0; // one bit for each
+  std::array<std::uint64_t, name_bits / word_bits> names_{};
 };
 
 } // namespace praetor::storage

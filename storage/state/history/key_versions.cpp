@@ -186,6 +186,15 @@ key_versions::first_key_from(std::string_view from) const {
   return first;
 }
 
+void key_versions::each_key(
+    const std::function<void(const std::string&, const record_ptr&)>& visit)
+    const {
+  by_key_.each("", [&](const std::string& key, const auto& versions) {
+    visit(key, versions);
+    return true;
+  });
+}
+
 void key_versions::check_invariants(modify_index index_max) const {
   std::uint64_t bytes = 0;
   std::uint64_t memory = 0;

@@ -6,6 +6,7 @@
 #include "protocol/model/change.hpp"
 #include "storage/state/radix_tree.hpp"
 
+#include <functional>
 #include <optional>
 
 namespace praetor::storage {
@@ -27,6 +28,12 @@ public:
   std::vector<model::change> find(const std::string& key) const;
   /// The first key that is not less than `from`.
   std::optional<std::string> first_key_from(std::string_view from) const;
+
+  /// Visits each key with an object that is replaced whenever the key's
+  /// versions change.
+  void each_key(const std::function<void(const std::string&,
+                                         const std::shared_ptr<const void>&)>&
+                    visit) const;
 
   void check_invariants(modify_index index_max) const;
 

@@ -47,6 +47,10 @@ void output_updates::supersede(const model::check& previous,
   }
 }
 
+bool output_updates::is_superseded(const model::change& update) const {
+  return superseded_.find(output_key(update)) != nullptr;
+}
+
 void output_updates::erase(const std::string& key) {
   if (const auto* bytes = superseded_.find(key)) {
     PRAETOR_ASSERT(superseded_bytes_ >= *bytes);

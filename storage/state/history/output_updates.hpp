@@ -18,6 +18,7 @@ public:
   void add(model::change update);
   /// Notes that this version of a check was replaced or deleted.
   void supersede(const model::check& previous, std::uint64_t memory_max);
+  bool is_superseded(const model::change& update) const;
   void drop_through(modify_index index);
 
   /// The matching updates after an index, oldest first.
