@@ -63,17 +63,23 @@ TEST_CASE("history files survive crashes, full disks and snapshot transfers" *
   auto chosen = short_runs();
   chosen.each.faults = &faults;
   chosen.each.world.has_history_files = true;
+  // A storm can prevent most writes, so it begins once there are files.
+  chosen.each.rage = [](world& cluster, storm& injector) {
+    auto has_files = [&] {
+      return std::ranges::any_of(cluster.at(0).disk.paths(), [](auto& path) {
+        return path.ends_with(".history");
+      });
+    };
+    for (int second = 0; second < 120 && !has_files(); ++second)
+      cluster.run_for(1s);
+    if (!has_files())
+      cluster.checks().violate("no history file was written");
+    injector.rage(10s);
+  };
   chosen.first_seed = tests::seed();
   chosen.seeds = tests::sweep_size(seeds() / history_seeds_share);
   if (auto failed = hunt(chosen, [](auto&) {}))
     FAIL("--seed ", failed->seed, "\n", failed->why);
-  chosen.each.rage = [](world& cluster, storm& injector) {
-    injector.rage(5s);
-    CHECK(std::ranges::any_of(cluster.at(0).disk.paths(), [](auto& path) {
-      return path.ends_with(".history");
-    }));
-  };
-  CHECK(run(chosen.each).passed());
 }
 
 // With gossip and agents: in the end all members see each other, and the
