@@ -4,7 +4,6 @@
 import base64
 import itertools
 import os
-import time
 
 from measuring import main
 from versus import describe_memory, start_agent
@@ -33,6 +32,13 @@ def fill_history(server, value_bytes):
             for _ in range(WRITES_PER_TRANSACTION)])
 
 
+def wait_for_snapshot(server, index):
+    """A snapshot frees the memory of the Raft log up to its index."""
+    until("a snapshot of all writes", lambda: any(
+        int(path.name[:16], 16) >= index
+        for path in server.data_dir.glob("raft/snapshots/*.snapshot")), 90)
+
+
 def retention(options):
     for value_bytes in (100, 900, 4096):
         server = start_agent(options.bin, "server", "-server", "-bootstrap",
@@ -41,7 +47,7 @@ def retention(options):
         fill_history(server, value_bytes)
         oldest = server.get("/v1/changes")[0]["Index"]
         newest = server.get("/v1/changes?last=1")[0]["Index"]
-        time.sleep(35)  # the next snapshot frees the memory of the Raft log
+        wait_for_snapshot(server, newest)
         print(f"{value_bytes} random bytes:",
               f"{(newest - oldest) * WRITES_PER_TRANSACTION} changes,",
               f"{describe_memory(server)},",
