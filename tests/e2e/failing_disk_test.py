@@ -49,7 +49,11 @@ def exits(binary, home):
             check("starting leave" not in node.log(), "it left the cluster")
             (pool / "other").unlink()
             cached = segments(disk / "data")
-        with mounted(home / "disk", "-o", "loop", device) as disk:
+        # A mount namespace that another process has created meanwhile keeps
+        # the file system alive. Mounting the same device would reuse its cache.
+        image = home / "image"
+        succeed("cp", "--sparse=always", device, image)
+        with mounted(home / "disk", "-o", "loop", image) as disk:
             check(cached in (None, segments(disk / "data")),
                   "a restart would have read what is not on the disk")
             node = Node(binary, "-server", "-bootstrap-expect=1",
