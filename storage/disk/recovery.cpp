@@ -13,27 +13,15 @@ result<recovered_state> read_snapshot(disk& on, const std::string& directory,
   auto opened = snapshot_reader::open(on, directory, name);
   if (!opened)
     return opened.failure();
-  auto context = [&](const error& why) {
-    return fail(why.code, directory + "/" + to_text(name) + ": " + why.text);
-  };
-  state_decoder decoder(kv_shards_default, history);
-  for (;;) {
-    auto chunk = opened->next();
-    if (!chunk)
-      return chunk.failure();
-    if (chunk->empty())
-      break;
-    if (auto ok = decode_chunk(decoder, *chunk, history); !ok)
-      return context(ok.failure());
-  }
-  auto found = std::move(decoder).finish();
+  auto found = decode_snapshot(
+      *opened, state_decoder(kv_shards_default, history), history);
   if (!found)
-    return context(found.failure());
+    return found.failure();
   if (found->applied != name.index.value)
-    return context(fail(
-        errc::corrupt,
-        "the snapshot's name does not match its state, which is at index " +
-            std::to_string(found->applied)));
+    return fail(errc::corrupt, opened->path() +
+                                   ": the snapshot's name does not match its "
+                                   "state, which is at index " +
+                                   std::to_string(found->applied));
   return recovered_state{*std::move(found), opened->meta(), {}};
 }
 

@@ -96,6 +96,7 @@ public:
                                       const snapshot_name& name);
 
   const snapshot_meta& meta() const { return meta_; }
+  const std::string& path() const { return path_; }
   /// The next chunk; empty at the end, when the closing record has proved that
   /// nothing is missing.
   result<std::string> next();

@@ -18,18 +18,31 @@ status write_state(disk& on, const std::string& directory,
   return {};
 }
 
-status decode_chunk(state_decoder& decoder, std::string_view chunk,
-                    history_store* history) {
+result<state> decode_snapshot(snapshot_reader& reader, state_decoder&& decoder,
+                              history_store* history) {
   auto batches = [&] {
     return decoder.history().recent().compressed_weight() / snapshot_sync_bytes;
   };
-  auto batches_before = batches();
-  if (auto ok = decoder.feed(chunk); !ok)
-    return ok;
-  // After an error the blocks stay in memory, and the server tries again later.
-  if (history != nullptr && batches() > batches_before)
-    (void)history->store_blocks(decoder.history());
-  return {};
+  auto with_path = [&](const error& failure) {
+    return fail(failure.code, reader.path() + ": " + failure.text);
+  };
+  for (;;) {
+    auto chunk = reader.next();
+    if (!chunk)
+      return chunk.failure();
+    if (chunk->empty())
+      break;
+    auto batches_before = batches();
+    if (auto ok = decoder.feed(*chunk); !ok)
+      return with_path(ok.failure());
+    // After an error the blocks stay in memory, and the server retries later.
+    if (history != nullptr && batches() > batches_before)
+      (void)history->store_blocks(decoder.history());
+  }
+  auto decoded = std::move(decoder).finish();
+  if (!decoded)
+    return with_path(decoded.failure());
+  return decoded;
 }
 
 } // namespace praetor::storage

@@ -11,9 +11,9 @@ namespace praetor::storage {
 status write_state(disk& on, const std::string& directory,
                    const snapshot_meta& meta, const state& contents);
 
-/// Feeds a chunk to a decoder. With a store, the history moves to disk while it
+/// Decodes all chunks. With a store, the history moves to disk while it
 /// is decoded, so that it is never in memory as a whole.
-status decode_chunk(state_decoder& decoder, std::string_view chunk,
-                    history_store* history);
+result<state> decode_snapshot(snapshot_reader& reader, state_decoder&& decoder,
+                              history_store* history);
 
 } // namespace praetor::storage

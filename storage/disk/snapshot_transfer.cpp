@@ -97,16 +97,7 @@ result<state> snapshot_receiver::read(const snapshot_name& name,
     return fail(errc::corrupt,
                 "snapshot at index " + std::to_string(name.index.value) +
                     ": its server list does not match the leader's");
-  state_decoder decoder(shards);
-  for (;;) {
-    auto chunk = from->next();
-    if (!chunk)
-      return chunk.failure();
-    if (chunk->empty())
-      return std::move(decoder).finish();
-    if (auto ok = decode_chunk(decoder, *chunk, history_); !ok)
-      return ok.failure();
-  }
+  return decode_snapshot(*from, state_decoder(shards), history_);
 }
 
 result<state> snapshot_receiver::install(const snapshot_name& name,

@@ -290,8 +290,7 @@ TEST_SUITE("history store") {
     auto references = store->prepare_snapshot({100}, current.journal);
     auto stream = stream_of(state_encoder(current, *references));
     state_decoder decoder;
-    CHECK(decode_chunk(decoder, stream, &*store).failure().code ==
-          errc::unsupported);
+    CHECK(decoder.feed(stream).failure().code == errc::unsupported);
   }
 }
 
