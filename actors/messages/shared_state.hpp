@@ -25,6 +25,9 @@ struct shared_state {
   shutdown_status shutdown;
   /// A gauge that the `blocking_queries` actors of all loops update.
   mutable std::atomic<std::uint64_t> blocked_queries{0};
+  /// Counted since the start by the threads that read history files. Null
+  /// without such files. Set before actors start.
+  std::shared_ptr<const std::atomic<std::uint64_t>> damaged_history_files;
   /// Null unless Prometheus or a sink is configured. Set before actors start.
   std::shared_ptr<metrics_registry> metrics;
 

@@ -53,6 +53,8 @@ std::string describe(const survivor& one) {
              "\n  state: " + contents_of(one.state) + "\n";
   for (auto& why : one.damage)
     out += "  damaged: " + why + "\n";
+  for (auto& cause : one.history_damage)
+    out += "  incomplete change history: " + cause + "\n";
   return out;
 }
 

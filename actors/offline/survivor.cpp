@@ -141,8 +141,11 @@ result<survivor> read_survivor(const std::string& directory) {
   if (!wal)
     return wal.failure();
   storage::log_reach reach{wal->log.first_index(), wal->log.last_index()};
-  // A damaged history file loses no Raft data, so it does not affect the plan.
-  storage::history_store history(copy, raft + "/history", [](const error&) {});
+  // The reporter lives as long as the state, which outlives this function.
+  auto history_damage = std::make_shared<std::vector<std::string>>();
+  storage::history_store history(
+      copy, raft + "/history",
+      [=](const error& failure) { history_damage->push_back(failure.text); });
   auto snapshot =
       read_snapshot(copy, raft + "/snapshots", history, reach, out.damage);
   if (!snapshot)
@@ -155,6 +158,7 @@ result<survivor> read_survivor(const std::string& directory) {
     return log.failure();
   out.state = std::move(snapshot->state);
   apply_log(out.state, *log, log->last_index());
+  out.history_damage = *history_damage;
   out.last = log->last_index();
   if (out.last.value == 0 && out.damage.empty())
     return fail(errc::not_found, directory + " contains no Raft data");

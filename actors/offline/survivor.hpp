@@ -19,6 +19,8 @@ struct survivor {
   node_id id;
   /// What could not be read; none when all is well.
   std::vector<std::string> damage;
+  /// Damaged history files lose no Raft data, so they do not affect the plan.
+  std::vector<std::string> history_damage;
   /// With all entries of the log that follow it without a gap.
   storage::state state{};
   log_index last;

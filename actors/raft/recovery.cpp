@@ -111,9 +111,11 @@ status read_state(const std::string& directory, storage::recovered_wal& wal,
   made.snapshots = std::make_shared<snapshot_files>();
   made.snapshots->disk = std::move(means.snapshots);
   made.snapshots->directory = directory;
+  made.damaged_history_files = std::make_shared<std::atomic<std::uint64_t>>();
   made.snapshots->history = std::make_unique<storage::history_store>(
       *made.snapshots->disk, storage::directory_of(directory) + "/history",
-      [](const error& failure) {
+      [count = made.damaged_history_files](const error& failure) {
+        ++*count;
         log::error("agent.history: failed to read a history file; this server "
                    "loses a part of its change history: {}",
                    failure.text);

@@ -7,6 +7,7 @@
 #include "actors/raft/snapshot_writer.hpp"
 #include "protocol/raft/core.hpp"
 
+#include <atomic>
 #include <functional>
 #include <optional>
 #include <string>
@@ -31,6 +32,8 @@ struct recovered_server {
   /// published before anything is served.
   state_ptr state;
   span restore_time{}; // for loading the snapshot; 0 without one
+  /// Continues to count while the server runs. Null in -dev.
+  std::shared_ptr<std::atomic<std::uint64_t>> damaged_history_files;
 };
 
 /// What recovery stands on. Both writers run on threads of their own, so each

@@ -102,6 +102,7 @@ server spawn_server(server_parts parts) {
   recovered->journal.set_bounds(parts.remembered);
   made.readers->state.publish(std::move(recovered));
   made.readers->metrics = parts.collected;
+  made.readers->damaged_history_files = parts.recovered.damaged_history_files;
   spawn_state_machine(parts, made);
   spawn_writers(parts, made);
   if (parts.interpose)

@@ -31,7 +31,8 @@ inline constexpr std::array features = {
             "intermediate certificates of secondary datacenters, and the "
             "change history"},
     feature{"current-api", "ft_ca", "current_api_since",
-            "templated policies and other writes of the Consul 1.22 API"},
+            "templated policies and other writes of the Consul 1.22 API, and "
+            "Raft snapshots that refer to history files"},
 };
 
 /// The value of a server that never ran an earlier release.

@@ -118,6 +118,14 @@ void judge_disk(const agent_facts& one, findings& out) {
       "disk-space", "Disk space on " + one.name, one.disk,
       "Free up disk space: a server with a full disk cannot accept writes.",
       out);
+  if (one.damaged_history_files > 0)
+    out.push_back(
+        {severity::warning, "history",
+         "Server " + one.name + " failed to read " +
+             counted(one.damaged_history_files, "history file") +
+             ", so its change history may be incomplete.",
+         "Check its log and its disk. If it is the leader and there are other "
+         "servers, run: praetor operator raft transfer-leader"});
 }
 
 void judge_certificate(const std::string& whose,

@@ -7,7 +7,7 @@ import random
 import shutil
 
 from cluster import Cluster, is_value
-from node import Node, Skipped, check, equal, main, run, test, until
+from node import Node, Skipped, check, contains, equal, main, run, test, until
 
 MIB = 2**20
 VALUE_BYTES = 100_000
@@ -52,6 +52,12 @@ def next_snapshot(node):
     return max(until("a new snapshot", newer_snapshots)).stat().st_size
 
 
+def history_findings(node):
+    output = node.cli("doctor").out
+    contains(output, "1 voting server")
+    return [line for line in output.splitlines() if "history file" in line]
+
+
 def start_server(binary, data_dir):
     return Node(binary, "-server", "-bootstrap", config=SETTINGS,
                 data_dir=data_dir).start()
@@ -73,13 +79,35 @@ def _(binary, home):
     server = start_server(binary, home / "data")
     write(server, 150)
     next_snapshot(server)
+    equal(history_findings(server), [])
     server.stop()
     shutil.rmtree(home / "data/raft/history")
+    report = run(binary, "recover", home / "data").out
+    contains(report, "incomplete change history: ")
+    contains(report, "1.history: the file is missing")
+    contains(report, "no repair is needed")
     server.start()
     server.until_log("1.history: the file is missing")
     check(is_value(server, "large/9", value_of(149)), "a key was lost")
     equal(server.http("GET", "/v1/changes?since=0").status, 410)
     check(server.get("/v1/kv/large/9?history"), "the newest versions are gone")
+    equal(len(history_findings(server)), 1, "the number of findings")
+    next_snapshot(server)
+    server.restart()
+    equal(history_findings(server), [])
+
+
+@test("a history file that is damaged at run time is counted once")
+def _(binary, home):
+    server = start_server(binary, home / "data")
+    write(server, 150)
+    next_snapshot(server)
+    os.truncate(home / "data/raft/history/1.history", 0)
+    for _ in range(2):
+        equal(server.http("GET", "/v1/changes?since=0").status, 410)
+    gauges = {gauge["Name"]: gauge["Value"]
+              for gauge in server.get("/v1/agent/metrics")["Gauges"]}
+    equal(gauges.get("consul.raft.history.damaged_files"), 1)
 
 
 @test("snapshots contain the history while its files cannot be written")

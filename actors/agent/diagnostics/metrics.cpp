@@ -79,6 +79,8 @@ void add_server_gauges(const agent_context& context, gauge_list& gauges) {
     gauges.push_back({"raft.disk.free_bytes", disk.free});
     gauges.push_back({"raft.disk.total_bytes", disk.total});
   }
+  if (const auto& count = context.published->damaged_history_files)
+    gauges.push_back({"raft.history.damaged_files", count->load()});
   // Only the leader has these, so alerts take the maximum over all servers.
   if (auto backup = context.backups->load()->last) {
     auto now = static_cast<wall_ns>(context.wall_ms() * 1'000'000);

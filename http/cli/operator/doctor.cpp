@@ -114,6 +114,7 @@ void add_metrics(const json::value& metrics, agent_facts& to) {
   to.disk.total = all.of("raft.disk.total_bytes");
   to.disk.used =
       to.disk.total - std::min(to.disk.total, all.of("raft.disk.free_bytes"));
+  to.damaged_history_files = all.of("raft.history.damaged_files");
   to.descriptors = {all.of("runtime.descriptors.open"),
                     all.of("runtime.descriptors.max")};
   to.memory = {all.of("runtime.alloc_bytes"),

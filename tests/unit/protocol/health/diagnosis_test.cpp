@@ -115,6 +115,14 @@ TEST_CASE("trouble with access control is named") {
             "warning access: Failed to read backups: Permission denied"});
 }
 
+TEST_CASE("damaged history files are a warning") {
+  auto facts = healthy_cluster();
+  facts.agents[1].damaged_history_files = 2;
+  CHECK(found_in(facts) ==
+        lines{"warning history: Server b failed to read 2 history files, so "
+              "its change history may be incomplete."});
+}
+
 TEST_CASE("certificates about to end are named") {
   auto facts = healthy_cluster();
   facts.agents[0].certificate_seconds = 3 * day + 1;
