@@ -335,5 +335,21 @@ def released_server(binary, home):
     until("HTTP is denied", lambda: read(client).status == 403)
 
 
+@test("the metrics show the number and the size of the views")
+def _(binary, home):
+    server = Node(binary, "-server", "-bootstrap", config=settings(),
+                  data_dir=home / "server").start()
+    populate(server)
+    client = start_client(binary, home / "client", server, settings())
+    size = len(read(client).ok().text)
+
+    def shows_the_view():
+        metrics = client.http("GET", "/v1/agent/metrics", headers=ROOT).json()
+        gauges = {each["Name"]: each["Value"] for each in metrics["Gauges"]}
+        return (gauges.get("consul.cache.entries_count") == 1
+                and gauges.get("consul.cache.bytes", 0) >= size)
+    until("the gauges show the view", shows_the_view)
+
+
 if __name__ == "__main__":
     main()

@@ -79,8 +79,8 @@ void update_views(agent_cache_ptr self,
                                      at::tick::value);
   }
   if (std::exchange(state.reported, usage) != usage) {
-    state.metrics->set("cache.entries_count", static_cast<double>(usage.first));
-    state.metrics->set("cache.bytes", static_cast<double>(usage.second));
+    state.metrics->hold("cache.entries_count", usage.first);
+    state.metrics->hold("cache.bytes", usage.second);
   }
 }
 
