@@ -76,10 +76,18 @@ plan plan_joining(const std::vector<survivor>& all) {
                    "will be renamed to raft.damaged, and the server will "
                    "rejoin as a new server when it starts.\n";
     }
-  if (made.steps.empty())
-    made.text = "No data is lost and no repair is needed: start the servers. "
-                "They identify each other by node ID. If their addresses have "
-                "changed, list the new ones in retry_join.\n";
+  if (!made.steps.empty())
+    return made;
+  bool is_history_intact = std::ranges::all_of(all, [](const survivor& server) {
+    return server.history_damage.empty();
+  });
+  made.text =
+      is_history_intact
+          ? "No data is lost and no repair is needed"
+          : "Only change history is lost, which this command cannot repair";
+  made.text += ": start the servers. "
+               "They identify each other by node ID. If their addresses have "
+               "changed, list the new ones in retry_join.\n";
   return made;
 }
 

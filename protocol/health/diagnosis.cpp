@@ -124,8 +124,8 @@ void judge_disk(const agent_facts& one, findings& out) {
          "Server " + one.name + " failed to read " +
              counted(one.damaged_history_files, "history file") +
              ", so its change history may be incomplete.",
-         "Check its log and its disk. If it is the leader and there are other "
-         "servers, run: praetor operator raft transfer-leader"});
+         "Check its log and its disk. If other servers have the history, "
+         "replace this one while one of them is the leader."});
 }
 
 void judge_certificate(const std::string& whose,

@@ -85,7 +85,7 @@ def _(binary, home):
     report = run(binary, "recover", home / "data").out
     contains(report, "incomplete change history: ")
     contains(report, "1.history: the file is missing")
-    contains(report, "no repair is needed")
+    contains(report, "Only change history is lost")
     server.start()
     server.until_log("1.history: the file is missing")
     check(is_value(server, "large/9", value_of(149)), "a key was lost")
