@@ -112,7 +112,9 @@ void start_queued_jobs(consul_client_self self, socket_pool& pool) {
 }
 
 void avoid_address(consul_client_state& state, const pooled_socket& failed) {
-  if (state.address_in(failed.settings) == failed.address)
+  // A request for one particular server must not redirect the other requests.
+  if (failed.settings.addresses.size() > 1 &&
+      state.address_in(failed.settings) == failed.address)
     ++state.failovers;
 }
 

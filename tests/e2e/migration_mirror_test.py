@@ -1,9 +1,14 @@
 #!/usr/bin/env python3
 """The catalog mirror between a real Consul and praetor."""
 
-from migrating import AS_ADMIN, SLOW, Migration, healthy_nodes
-from node import check, contains, equal, main, test, until
+import http.server
+import json
+import threading
 
+from migrating import AS_ADMIN, CONSUL_TOKEN, SLOW, Migration, healthy_nodes
+from node import HTTP_PORT, check, contains, equal, main, test, until
+
+MEMBER_LEFT = 3
 # Detects a killed agent quickly, but tolerates a busy machine.
 QUICK_GOSSIP = {"gossip_lan": {"probe_interval": "500ms",
                                "probe_timeout": "400ms"}}
@@ -198,6 +203,54 @@ def one_catalog(binary, home):
     check_killed_agent(migration, host)
     check_outage(migration)
     check_finish(migration, host)
+
+
+class MemberListHandler(http.server.BaseHTTPRequestHandler):
+    """A Consul server whose member list gossip does not update."""
+
+    def respond(self, status, text):
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(text.encode())))
+        self.send_header("Connection", "close")
+        self.end_headers()
+        self.wfile.write(text.encode())
+
+    def do_GET(self):
+        if self.path == "/v1/agent/members":
+            self.respond(200, json.dumps(self.server.members))
+        else:
+            response = self.server.consul.http("GET", self.path, None, AS_ADMIN)
+            self.respond(response.status, response.text)
+
+    def do_PUT(self):
+        if self.path == "/v1/agent/force-leave/host0?prune":
+            self.server.members = []
+        self.respond(200, "")
+
+
+def start_mock_server(consul):
+    mock = http.server.ThreadingHTTPServer(("127.0.0.1", 0), MemberListHandler)
+    mock.consul = consul
+    mock.members = [{**member, "Status": MEMBER_LEFT}
+                    for member in read(consul, "/v1/agent/members")
+                    if member["Name"] == "host0"]
+    equal(len(mock.members), 1, "the number of members")
+    threading.Thread(target=mock.serve_forever, daemon=True).start()
+    return mock
+
+
+@test("a moved host is pruned on every reachable Consul server")
+def prunes_everywhere(binary, home):
+    migration = Migration(binary, home, hosts=1).start()
+    stopped, running = (start_mock_server(migration.consul) for _ in range(2))
+    migration.migrate("start", f"-consul-token={CONSUL_TOKEN}",
+                      f"http://{migration.consul.address}:{HTTP_PORT}",
+                      f"http://127.0.0.1:{stopped.server_port}",
+                      f"http://127.0.0.1:{running.server_port}").ok()
+    stopped.shutdown()
+    stopped.server_close()
+    migration.move(migration.hosts[0], binary)
+    equal(running.members, [], "the members of the last server")
 
 
 if __name__ == "__main__":

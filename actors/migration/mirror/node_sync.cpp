@@ -10,12 +10,14 @@ namespace praetor::actors::mirror {
 namespace {
 
 using model::mirror_side;
+using connection_ptr = std::shared_ptr<const model::consul_connection>;
 
 constexpr std::size_t syncs_max = 8;
 constexpr std::size_t unknown_fields_max = 64;
 // Long enough for gossip to bring a new member to its leader.
 constexpr span agent_grace_time = std::chrono::seconds(2);
 constexpr span postpone_interval = std::chrono::milliseconds(200);
+constexpr span member_list_timeout = std::chrono::seconds(2);
 
 std::optional<model::node_records>
 local_records(const storage::catalog_table& catalog, const std::string& name) {
@@ -66,8 +68,10 @@ private:
   }
 
   void put(std::string path, std::string body,
-           void (node_sync::*next)(const consul_response&)) {
+           void (node_sync::*next)(const consul_response&),
+           connection_ptr server = nullptr) {
     consul_request call;
+    call.connection = std::move(server);
     call.method = "PUT";
     call.target = std::move(path);
     call.body = std::move(body);
@@ -186,17 +190,43 @@ private:
            std::holds_alternative<model::catalog_deregister>(step.change);
   }
 
-  void prune_member() {
-    auto found = state_.consul_members.find(name_);
-    if (found == state_.consul_members.end())
-      return write_next();
+  void prune_member() { prune_if_listed(state_.consul_members, nullptr); }
+
+  void prune_if_listed(const http::consul_member_map& members,
+                       connection_ptr server) {
+    auto found = members.find(name_);
+    if (found == members.end())
+      return check_next_server();
     const auto& member = found->second;
     // A live member that is pruned stays out until it restarts.
     if (member.status == gossip::member_status::alive ||
         member.status == gossip::member_status::leaving)
       return postpone(postpone_interval);
     put("/v1/agent/force-leave/" + http::encode_path(member.name) + "?prune",
-        "", &node_sync::on_pruned);
+        "", &node_sync::on_pruned, std::move(server));
+  }
+
+  // Gossip can lose a prune. A server that still lists the member deregisters
+  // the copy every minute while it is the leader.
+  void check_next_server() {
+    auto record = state_.shared->state.newest().shared()->migration;
+    if (!record || next_server_ >= record->consul.addresses.size())
+      return write_next();
+    auto server = std::make_shared<model::consul_connection>(record->consul);
+    server->addresses = {record->consul.addresses[next_server_++]};
+    consul_request call;
+    call.target = "/v1/agent/members";
+    call.timeout = member_list_timeout;
+    call.connection = server;
+    call_consul(
+        self_, std::move(call),
+        [sync = shared_from_this(), server](const consul_response& response) {
+          auto members = http::read_consul_members(*response.body);
+          // A server that is down must not keep the host out of the catalog.
+          if (!response.is_ok() || !members)
+            return sync->check_next_server();
+          sync->prune_if_listed(*members, server);
+        });
   }
 
   void on_pruned(const consul_response& response) {
@@ -305,6 +335,7 @@ private:
   std::string checks_body_;
   bool is_gone_ = false;
   model::mirror_plan plan_;
+  std::size_t next_server_ = 0;
   std::size_t next_write_ = 0;
   std::string error_;
 };
