@@ -287,10 +287,11 @@ TEST_SUITE("history store") {
 
   TEST_CASE_FIXTURE(server, "only the server's own snapshots refer to files") {
     overwrite(100);
-    auto references = store->prepare_snapshot({100}, current.journal);
-    auto stream = stream_of(state_encoder(current, *references));
-    state_decoder decoder;
-    CHECK(decoder.feed(stream).failure().code == errc::unsupported);
+    REQUIRE(snapshot());
+    auto reader = snapshot_reader::open(disk, "snapshots", {{100}, {1}});
+    REQUIRE(reader);
+    CHECK(decode_snapshot(*reader, state_decoder(), &*store).failure().code ==
+          errc::unsupported);
   }
 }
 
