@@ -14,7 +14,6 @@ from node import (
     DEADLINE,
     DNS_PORT,
     Node,
-    Skipped,
     check,
     contains,
     dns_decode,
@@ -318,9 +317,7 @@ def proxy(binary, home):
 
 
 @test("views work with a server of an earlier release", extended=True)
-def released_server(binary, home):
-    if not (released := os.environ.get("PRAETOR_RELEASED")):
-        raise Skipped("PRAETOR_RELEASED names no earlier release")
+def released_server(binary, home, released):
     server = Node(released, config=settings()).start()
     _, token = populate(server)
     client = start_client(binary, home / "app", server,

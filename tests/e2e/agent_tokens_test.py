@@ -1,21 +1,24 @@
 #!/usr/bin/env python3
 """Servers authorize what client agents do on their own behalf, and an upgraded
-cluster starts to once all members can. PRAETOR_RELEASED names an old binary."""
+cluster starts to once all members can."""
 
 import json
-import os
 
 from advisories import ROOT, Client, acl_settings, grant, start_with_acls
-from node import Node, Skipped, check, contains, equal, main, run, test, until
+from node import (
+    Node,
+    check,
+    contains,
+    equal,
+    has_current_api,
+    main,
+    run,
+    test,
+    until,
+)
 
 ALONE = "-server", "-bootstrap-expect=1"
 LEDGER = {"service": {"name": "ledger", "port": 83}}
-
-
-def released():
-    if not os.environ.get("PRAETOR_RELEASED"):
-        raise Skipped("PRAETOR_RELEASED is not set")
-    return os.environ["PRAETOR_RELEASED"]
 
 
 def join(binary, home, root, name, config=None, *flags):
@@ -41,6 +44,12 @@ def mode_of(root):
 
 def until_mode(root, mode):
     until(f"agent tokens are {mode}", lambda: mode_of(root) == mode)
+
+
+def until_ledger_is_rejected(agent):
+    agent.until_log("Sync blocked by ACLs: service: service=ledger"
+                    if has_current_api(agent.binary)
+                    else "Syncing service: service=ledger failed")
 
 
 def acl_warnings(binary, root):
@@ -139,17 +148,20 @@ def _(binary, home):
 
 @test("a new cluster never trusts an agent of an earlier release",
       extended=True)
-def _(binary, home):
-    old = released()
+def _(binary, home, released):
     root = start_with_acls(binary, *ALONE, data_dir=home / "server")
     until_mode(root, "required")
-    guest = join(old, home, root, "guest", LEDGER)
-    guest.until_log("Syncing service: service=ledger failed")
-    guest.put("/v1/event/fire/deploy")
-    root.node.until_log("ignoring an event that no server has authorized")
+    guest = join(released, home, root, "guest", LEDGER)
+    until_ledger_is_rejected(guest)
+    if has_current_api(released):
+        Client(guest).check_denied("PUT", "/v1/event/fire/deploy")
+    else:
+        guest.put("/v1/event/fire/deploy")
+        root.node.until_log("ignoring an event that no server has authorized")
+        contains(acl_warnings(binary, root), "of guest are rejected")
     equal((instances(root, "ledger"), events(root)), ([], []), "the effects")
-    contains(acl_warnings(binary, root), "of guest are rejected")
-    join(old, home, root, "old-server", {"acl": acl_settings()}, "-server")
+    join(released, home, root, "old-server", {"acl": acl_settings()},
+         "-server")
     until("two servers", lambda: len(root.get("/v1/status/peers")) == 2)
     root.node.restart()
     equal(mode_of(root), "required", "the mode beside a released server")
@@ -157,13 +169,12 @@ def _(binary, home):
 
 @test("an upgraded cluster requires tokens once its last member sends them",
       extended=True)
-def _(binary, home):
-    old = released()
-    root = start_with_acls(old, *ALONE, "-node=server",
+def _(binary, home, released):
+    root = start_with_acls(released, *ALONE, "-node=server",
                            data_dir=home / "server")
     snapshot = root.http("GET", "/v1/snapshot").ok().body
     settings = {"acl": acl_settings()}
-    first, last = (join(old, home, root, name, settings)
+    first, last = (join(released, home, root, name, settings)
                    for name in ("first", "last"))
 
     def upgrade(node):
@@ -181,20 +192,22 @@ def _(binary, home):
     root.put(f"/v1/agent/join/{first.address}")
     until("three members", lambda: len(root.get("/v1/agent/members")) == 3)
     register(last, "old-agent-new-server")
-    equal(mode_of(root), "optional", "the mode beside a released agent")
-    until("doctor names the last released agent",
-          lambda: "force-leave) last." in acl_warnings(binary, root))
+    mode = "required" if has_current_api(released) else "optional"
+    equal(mode_of(root), mode, "the mode beside a released agent")
+    if mode == "optional":
+        until("doctor names the last released agent",
+              lambda: "force-leave) last." in acl_warnings(binary, root))
 
     added = root.at(join(binary, home, root, "added", settings, "-server"))
-    until_mode(added, "optional")
+    until_mode(added, mode)
     upgrade(last)
     for server in root, added:
         until_mode(server, "required")
     until("no warning", lambda: not acl_warnings(binary, root))
 
     root.put("/v1/snapshot", snapshot)
-    guest = join(old, home, root, "guest", LEDGER)
-    guest.until_log("Syncing service: service=ledger failed")
+    guest = join(released, home, root, "guest", LEDGER)
+    until_ledger_is_rejected(guest)
     root.node.restart()
     equal(mode_of(root), "required", "the mode after a restart")
     check(not instances(root, "ledger"), "the guest has registered nothing")

@@ -2,10 +2,9 @@
 """Config entries: what reads back, what is rejected, and the commands."""
 
 import json
-import os
 
 from cluster import Cluster
-from node import contains, equal, main, Node, run, Skipped, test, until
+from node import contains, equal, main, Node, run, test, until
 
 HEADERS = {"Add": {"x-a": 'é"\\\t'}, "Remove": ["x-b"]}
 EMPTY = {"TransparentProxy": {}, "MeshGateway": {}, "Expose": {}}
@@ -225,10 +224,7 @@ def bootstrap(binary, home):
 
 
 @test("servers of two releases read each other's entries", extended=True)
-def mixed_releases(binary, home):
-    released = os.environ.get("PRAETOR_RELEASED", "")
-    if not released:
-        raise Skipped("PRAETOR_RELEASED names no earlier release")
+def mixed_releases(binary, home, released):
     cluster = Cluster(released, home)
     old = cluster.leader()
     new = cluster.others(old)[0]

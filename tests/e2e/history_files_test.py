@@ -7,7 +7,7 @@ import random
 import shutil
 
 from cluster import Cluster, is_value
-from node import Node, Skipped, check, contains, equal, main, run, test, until
+from node import Node, check, contains, equal, main, run, test, until
 
 MIB = 2**20
 VALUE_BYTES = 100_000
@@ -139,10 +139,7 @@ def _(binary, home):
 
 
 @test("the history survives an upgrade and a rollback", extended=True)
-def _(binary, home):
-    released = os.environ.get("PRAETOR_RELEASED", "")
-    if not released or "changes" not in run(released, "-h").out:
-        raise Skipped("PRAETOR_RELEASED names no release with a history")
+def _(binary, home, released):
     server = start_server(released, home / "data")
     write(server, 800)
     for next_binary in (binary, released):

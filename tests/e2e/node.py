@@ -3,8 +3,9 @@ address, clients of their HTTP and DNS ports, and the test runner.
 
 A test is a function under @test("a sentence that says what holds"). Its
 parameters say what it needs: `binary` is the path of praetor, and `home` an
-empty directory that is removed afterwards. Agents that are still running after
-a test are killed."""
+empty directory that is removed afterwards. A test that takes `released` runs
+once for each binary in PRAETOR_RELEASED, a list of paths separated by colons.
+Agents that are still running after a test are killed."""
 
 import argparse
 import atexit
@@ -499,13 +500,31 @@ class Skipped(Exception):
     """Raised if a test cannot run here; the reason is printed."""
 
 
-def run_one(sentence, function, binary, may_skip):
+def releases_for(function):
+    """Returns the value of `released` for each run of a test."""
+    if "released" not in inspect.signature(function).parameters:
+        return [""]
+    return os.environ.get("PRAETOR_RELEASED", "").split(":")
+
+
+def has_current_api(released):
+    """Whether a release has the feature gate `current-api`, which came with
+    peering, virtual IPs and the authorization of client agents."""
+    return "peering" in run(released, "-h").out
+
+
+def run_one(sentence, function, binary, may_skip, released):
     home = tempfile.mkdtemp(prefix="praetor-e2e-")
-    offers = {"binary": binary, "home": pathlib.Path(home)}
+    offers = {"binary": binary, "home": pathlib.Path(home),
+              "released": released}
+    if released:
+        sentence += f" [{os.path.basename(released)}]"
     wanted = inspect.signature(function).parameters
     began = time.monotonic()
     cause = ""
     try:
+        if "released" in wanted and not released:
+            raise Skipped("PRAETOR_RELEASED names no earlier release")
         function(**{name: offers[name] for name in wanted})
         word = "ok"
     except Skipped as why:
@@ -538,9 +557,11 @@ def main():
     binary = os.path.abspath(options.bin)
     atexit.register(kill_all)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    words = [run_one(sentence, function, binary, options.tier != "core")
+    words = [run_one(sentence, function, binary, options.tier != "core",
+                     released)
              for sentence, function, tier in tests
-             if options.only in sentence and options.tier in (None, tier)]
+             if options.only in sentence and options.tier in (None, tier)
+             for released in releases_for(function)]
     failed = words.count("FAILED")
     print(f"{words.count('ok')} passed, {failed} failed")
     sys.exit(1 if failed else 0)

@@ -4,9 +4,17 @@ DNS and prepared queries."""
 
 import concurrent.futures
 import json
-import os
 
-from node import Node, Skipped, check, contains, equal, main, test, until
+from node import (
+    Node,
+    check,
+    contains,
+    equal,
+    has_current_api,
+    main,
+    test,
+    until,
+)
 from peered import Side, peer, peered
 
 NXDOMAIN = 3
@@ -170,14 +178,18 @@ def ineffective_exports(binary, home):
     until_export_notes(east, "db: its discovery chain leaves")
 
 
-@test("no peering enters a cluster with a server of an earlier release")
-def closed_gate(binary, home):
-    if not (released := os.environ.get("PRAETOR_RELEASED")):
-        raise Skipped("PRAETOR_RELEASED is not set")
+@test("a cluster accepts a peering only if its older servers support it")
+def closed_gate(binary, home, released):
     east, west = Side(binary, home, "east"), Side(binary, home, "west")
     token = east.generate_token(west)
-    Node(released, "-server", "-node=old", f"-join={west.nodes[0].address}",
-         config=west.settings, data_dir=home / "old").start()
+    old = Node(released, "-server", "-node=old",
+               f"-join={west.nodes[0].address}", config=west.settings,
+               data_dir=home / "old").start()
+    if has_current_api(released):
+        west.establish(east, token).ok()
+        until("the older server has the peering",
+              lambda: old.get("/v1/peerings?stale"))
+        return
     for response in (
             west.establish(east, token),
             west.http("POST", "/v1/peering/token", {"PeerName": "north"}),

@@ -4,11 +4,19 @@
 import contextlib
 import functools
 import http.client
-import os
 import ssl
 import subprocess
 
-from node import Node, Skipped, check, contains, equal, main, test, until
+from node import (
+    Node,
+    check,
+    contains,
+    equal,
+    has_current_api,
+    main,
+    test,
+    until,
+)
 from peered import Side, peer, peered
 from peered_mesh import GATEWAY_PORT, XDS, Host, source
 from proxies import (
@@ -324,10 +332,8 @@ def stored_intentions(binary, home):
     equal([rule["Action"] for rule in side.get(match)["db"]], ["deny"])
 
 
-@test("a peer's requests never reach a sidecar on an older agent")
-def older_agent(binary, home):
-    if not (released := os.environ.get("PRAETOR_RELEASED")):
-        raise Skipped("PRAETOR_RELEASED names no earlier release")
+@test("a peer's denied requests never reach a sidecar on an older agent")
+def older_agent(binary, home, released):
     side, west = peered(binary, home, config=MESH)
     agent = Node(released, "-node=old", f"-retry-join={side.nodes[0].address}",
                  config=side.settings, data_dir=home / "old").start()
@@ -347,10 +353,12 @@ def older_agent(binary, home):
             f"api.default.east.internal.{domain}"))
         check(not is_served(east, local_client(home, west, "web"), exported),
               "the denied client is refused")
-        until("the gateway names the service", lambda: "api: an agent does not"
-              in state_of(east.agent, "mesh-gateway")["Error"])
-        Host(stack, side, side.add_client()).add_service("api", 8010)
-        until("a current client agent serves the peer", functools.partial(
+        if not has_current_api(released):
+            until("the gateway names the service",
+                  lambda: "api: an agent does not"
+                  in state_of(east.agent, "mesh-gateway")["Error"])
+            Host(stack, side, side.add_client()).add_service("api", 8010)
+        until("an agent with peering serves the peer", functools.partial(
             is_served, east, local_client(home, west, "other"), exported))
 
 

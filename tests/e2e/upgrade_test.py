@@ -1,13 +1,11 @@
 #!/usr/bin/env python3
 """A cluster of an earlier release is upgraded node by node while clients
-write, and one node is taken back. PRAETOR_RELEASED names the old binary."""
+write, and one node is taken back."""
 
-import os
 import threading
 
 from cluster import Cluster
-from node import (check, contains, equal, main, Node, run, Skipped, test,
-                  until)
+from node import check, contains, equal, main, Node, run, test, until
 
 # An entry that the first release cannot read.
 LATER = {"Kind": "exported-services", "Name": "default", "Services": []}
@@ -61,10 +59,7 @@ def is_whole(node, writer, members):
 
 
 @test("a cluster is upgraded under writes, and one node is taken back")
-def upgrade(binary, home):
-    released = os.environ.get("PRAETOR_RELEASED", "")
-    if not released:
-        raise Skipped("PRAETOR_RELEASED names no earlier release")
+def upgrade(binary, home, released):
     servers = Cluster(released, home).nodes
     client = Node(released, "-node=client", data_dir=home / "client",
                   *(f"-retry-join={one.address}" for one in servers)).start()
@@ -86,16 +81,17 @@ def upgrade(binary, home):
     def features(node):
         return node.cli("operator", "features").ok().out
 
+    def gates(node):
+        rows = node.cli("operator", "features").out.splitlines()
+        return {row.split()[0] for row in rows if row.strip()}
+
     # Only a release that predates the gate holds the later entries back.
     is_gated = "features" not in run(released, "operator", "-h").out
 
     settle("the start")
     for node in [nodes[2], nodes[1]]:
         switch(node, binary)
-    lacks_feature = "current-api" not in run(
-        released, "operator", "features",
-        f"-http-addr={nodes[0].address}:8500").out
-    if lacks_feature:
+    if gates(nodes[1]) - gates(nodes[0]):
         contains(features(nodes[1]), "no: an earlier release runs on s0")
         contains(nodes[1].cli("doctor").out, "Servers with an older release")
     if is_gated:

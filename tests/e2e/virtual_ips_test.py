@@ -4,10 +4,9 @@ permissive mutual TLS. transparent_proxy_test.py sends traffic."""
 
 import concurrent.futures
 import functools
-import os
 
 from cluster import Cluster
-from node import Node, Skipped, contains, equal, main, test, until
+from node import Node, contains, equal, has_current_api, main, test, until
 from proxies import MESH, define, intend
 
 MANUAL = "/v1/internal/service-virtual-ip"
@@ -165,28 +164,31 @@ def merged(binary):
           {"OutboundListenerPort": 2, "DialedDirectly": True})
 
 
-@test("existing services get virtual IPs after an upgrade", extended=True)
-def upgrade(binary, home):
-    released = os.environ.get("PRAETOR_RELEASED")
-    if not released:
-        raise Skipped("PRAETOR_RELEASED names no earlier release")
+@test("existing services have virtual IPs after an upgrade", extended=True)
+def upgrade(binary, home, released):
     cluster = Cluster(released, home, config=MESH)
-    if set_manual(cluster.leader(), "a").status == 200:
-        raise Skipped("the earlier release has virtual IPs")
+    is_gated = not has_current_api(released)
     source = Node(binary).start()
     register_proxy(source, "z")
     expect([source], z=1)
     snapshot = source.http("GET", "/v1/snapshot").ok().body
     for node, service in zip(cluster.nodes, "cba", strict=True):
         register_proxy(cluster.leader(), service)
+        if not is_gated:
+            expect([node], c=1)
         node.stop()
         node.binary = binary
         node.start()
-        contains(set_manual(node, "c").text, "current-api")
-        contains(node.http("PUT", "/v1/snapshot", snapshot).text, "current-api")
+        if is_gated:
+            contains(set_manual(node, "c").text, "current-api")
+            contains(node.http("PUT", "/v1/snapshot", snapshot).text,
+                     "current-api")
     cluster.leader().cli("operator", "autopilot", "set-config",
                          "-disable-upgrade-migration=true").ok()
-    expect(cluster.nodes, a=1, b=2, c=3)
+    if is_gated:  # assigned together, in the order of the names
+        expect(cluster.nodes, a=1, b=2, c=3)
+    else:
+        expect(cluster.nodes, c=1, b=2, a=3)
 
 
 if __name__ == "__main__":
