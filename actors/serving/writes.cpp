@@ -13,6 +13,7 @@
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "storage/state/acl_checks.hpp"
+#include "storage/state/name_checks.hpp"
 #include "storage/state/tree_reads.hpp"
 
 namespace praetor::actors {
@@ -207,6 +208,22 @@ model::stamp stamp_of(const open_request& to, const serving_parts& with,
           std::make_shared<const model::author>(author_of(to, with, secret))};
 }
 
+status prepare_write(model::command& command, const storage::state& state,
+                     const gossip_status& servers) {
+  auto ok = model::check_limits(command, [&](auto& node, auto& id) {
+    return state.catalog.service(node, id);
+  });
+  if (ok)
+    ok = storage::check_names(command, state.catalog);
+  if (ok)
+    ok = check_patterns(command);
+  if (ok)
+    ok = check_servers(command, servers);
+  if (auto* mesh = std::get_if<model::mesh_command>(&command); ok && mesh)
+    ok = prepare_mesh_write(*mesh, state, servers);
+  return ok;
+}
+
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who) {
   std::shared_ptr<http::write_action> migrating;
@@ -221,19 +238,10 @@ void send_write(const open_request& to, const serving_parts& with,
         !ok)
       return refuse(to, ok.failure());
   }
-  auto ok = model::check_limits(asked.command, [&](auto& node, auto& id) {
+  auto ok = [&] {
     auto newest = with.readers->newest();
-    return newest->catalog.service(node, id);
-  });
-  if (ok)
-    ok = check_patterns(asked.command);
-  if (ok)
-    ok = check_servers(asked.command, with.readers->source().gossip);
-  if (auto* mesh = std::get_if<model::mesh_command>(&asked.command);
-      ok && mesh) {
-    auto newest = with.readers->newest();
-    ok = prepare_mesh_write(*mesh, *newest, with.readers->source().gossip);
-  }
+    return prepare_write(asked.command, *newest, with.readers->source().gossip);
+  }();
   if (ok)
     ok = prepare_acl_write(to, with, asked.command);
   if (!ok) {

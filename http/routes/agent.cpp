@@ -61,6 +61,32 @@ status check_with_sidecar(const model::service_definition& definition) {
   return model::check_limits(*sidecar);
 }
 
+// The catalog rejects these names, so the agent could never sync them.
+std::string zero_byte_error(const model::check_definition& check) {
+  const auto& id = check.id.empty() ? check.name : check.id;
+  return id.find('\0') == id.npos ? ""
+                                  : "CheckID: must not contain a zero byte";
+}
+
+std::string zero_byte_error(const model::service_definition& definition) {
+  const auto& service = definition.service;
+  for (auto [field, name] :
+       {std::pair{"Name", &service.name},
+        {"ID", &service.id},
+        {"Proxy.DestinationServiceName", &service.proxy->destination_name}})
+    if (name->find('\0') != name->npos)
+      return std::string(field) + ": must not contain a zero byte";
+  for (const auto& check : definition.checks)
+    if (auto why = zero_byte_error(check); !why.empty() && !check.id.empty())
+      return why;
+  if (definition.sidecar_json.empty())
+    return {};
+  auto sidecar = read_agent_service(definition.sidecar_json);
+  if (sidecar)
+    sidecar->sidecar_json.clear(); // a nested sidecar is rejected later
+  return sidecar ? zero_byte_error(*sidecar) : "";
+}
+
 action update(const call& c, const char* status) {
   return ask(c, agent::update_check{std::string(c.rest), status,
                                     std::string(c.from.query_value("note"))});
@@ -198,6 +224,8 @@ action agent_service_register(const call& c) {
     return refuse(400, fault);
   if (auto ok = check_with_sidecar(*definition); !ok)
     return refuse(413, ok.failure().text);
+  if (auto why = zero_byte_error(*definition); !why.empty())
+    return refuse(400, why);
   bool replace = false;
   if (c.from.has_query("replace-existing-checks")) {
     auto text = c.from.query_value("replace-existing-checks");
@@ -229,6 +257,8 @@ action agent_check_register(const call& c) {
     return decode_failed(definition.failure());
   if (auto ok = model::check_limits(*definition); !ok)
     return refuse(413, ok.failure().text);
+  if (auto why = zero_byte_error(*definition); !why.empty())
+    return refuse(400, why);
   return ask(c, agent::register_check{*std::move(definition)});
 }
 

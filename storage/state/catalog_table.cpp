@@ -6,24 +6,6 @@ namespace praetor::storage {
 
 using model::fold;
 
-std::string record_key(std::initializer_list<std::string_view> parts) {
-  std::string key;
-  bool first = true;
-  for (auto part : parts) {
-    if (!first)
-      key += '\0';
-    first = false;
-    key += part;
-  }
-  return key;
-}
-
-std::string joined(std::initializer_list<std::string_view> parts) {
-  auto key = record_key(parts);
-  key += '\0';
-  return key;
-}
-
 const std::string& connect_target(const model::service& service) {
   return service.kind == "connect-proxy" ? service.proxy->destination_name
                                          : service.name;

@@ -212,11 +212,11 @@ bool is_same(Record a, const Record& b) {
   return a == b;
 }
 
-/// The parts, each followed by a zero byte: the common prefix of all keys that
-/// begin with these parts.
+/// The escaped parts, each followed by a zero byte: the common prefix of all
+/// keys that begin with these parts.
 std::string joined(std::initializer_list<std::string_view> parts);
 
-/// The parts with a zero byte between them: the full key of one record.
+/// The escaped parts with a zero byte between them: the key of one record.
 std::string record_key(std::initializer_list<std::string_view> parts);
 
 } // namespace praetor::storage

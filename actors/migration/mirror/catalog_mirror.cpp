@@ -31,10 +31,13 @@ std::string time_ago(span age) {
 void queue_local_changes(mirror_state& state) {
   auto newest = state.shared->state.newest();
   auto records = newest->catalog.records();
-  auto queue_owner = [&](const std::string& key, const auto*, const auto*) {
-    queue_node(state, key.substr(0, key.find('\0')));
+  auto queue_owner = [&](const auto&, const auto* old, const auto* next) {
+    queue_node(state, (next ? *next : *old)->node);
   };
-  state.seen_records.nodes.each_change(records.nodes, queue_owner);
+  state.seen_records.nodes.each_change(
+      records.nodes, [&](const std::string& name, const auto*, const auto*) {
+        queue_node(state, name);
+      });
   state.seen_records.services.each_change(records.services, queue_owner);
   state.seen_records.checks.each_change(records.checks, queue_owner);
   state.seen_records = std::move(records);

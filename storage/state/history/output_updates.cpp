@@ -1,5 +1,6 @@
 #include "storage/state/history/output_updates.hpp"
 
+#include "storage/state/catalog_table.hpp"
 #include "storage/state/history/change_records.hpp"
 
 namespace praetor::storage {
@@ -13,7 +14,8 @@ constexpr std::uint64_t output_overhead_bytes = 400;
 constexpr std::size_t outputs_dropped_max = 256;
 
 std::string output_key(modify_index index, const model::check& check) {
-  return index_order_key(index, model::fold(check.node) + '\0' + check.id);
+  return index_order_key(index,
+                         record_key({model::fold(check.node), check.id}));
 }
 
 std::string output_key(const model::change& update) {

@@ -36,6 +36,8 @@ void tag_with_virtual_ips(catalog_table::service_ptr& instance,
   auto peer = peer_of(*instance);
   if (is_connect(*instance)) {
     const auto& target = connect_target(*instance);
+    if (peer.empty() && model::is_imported_name(target))
+      return; // the address under this name belongs to a peer's service
     if (auto record = mesh.virtual_ips.find(
             peer.empty() ? target : model::imported_name(peer, target)))
       tagged[model::virtual_ip_tag] = {record->automatic, instance->port};
