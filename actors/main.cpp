@@ -29,6 +29,7 @@
 #include "http/cli/completion.hpp"
 #include "http/routes/openapi.hpp"
 #include "protocol/base/public_text.hpp"
+#include "storage/state/repairs.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -356,6 +357,9 @@ int run_agent(const arguments& args, const http::cli::product& self) {
 
 int agent_command(const arguments& args, const http::cli::product& self) {
   own_spare_blocks.end_keeping(); // this may be the copy of a lab
+  storage::set_repair_logger([](const std::string& repair) {
+    log::warn("agent.snapshot: repaired a damaged snapshot: {}", repair);
+  });
   try {
     return run_agent(args, self);
   } catch (const std::exception& why) {
@@ -390,6 +394,10 @@ int main(int argc, char** argv) {
     asks_help = asks_help || one == "-h" || one == "-help" || one == "--help";
   if (!args.empty() && args[0] == "agent" && !asks_help)
     return praetor::actors::agent_command({args.begin() + 1, args.end()}, self);
+  praetor::storage::set_repair_logger([](const std::string& repair) {
+    std::cerr << "Warning: repaired a damaged snapshot while reading it: "
+              << praetor::printable(repair) << '\n';
+  });
   bool simulates = !args.empty() && args[0] == "sim";
   // Simulated servers crash all the time, and start again.
   praetor::actors::own_spare_blocks.begin_keeping(

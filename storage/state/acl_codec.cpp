@@ -3,6 +3,7 @@
 
 #include "protocol/model/acl/acl_archive.hpp"
 #include "storage/state/acl_table.hpp"
+#include "storage/state/repairs.hpp"
 
 #include <algorithm>
 
@@ -55,7 +56,40 @@ status take(acl_table& into, archive::reader& in) {
   return into.restore(std::move(record));
 }
 
+template <class Record>
+std::optional<std::string> take_misdated(acl_table& into, archive::reader& in,
+                                         const std::string& kind,
+                                         std::string Record::*id) {
+  Record record;
+  fields(in, record);
+  record.created = std::min(record.created, record.modified);
+  if (in.failed() || !in.in.at_end() || !into.restore(record))
+    return std::nullopt;
+  return kind + " " + record.*id;
+}
+
 } // namespace
+
+std::optional<std::string> restore_misdated_acl(acl_table& into,
+                                                std::string_view bytes) {
+  archive::reader in{byte_reader(bytes)};
+  switch (static_cast<acl_part>(in.in.u8())) {
+  case acl_part::token:
+    return take_misdated(into, in, "token", &model::acl_token::accessor);
+  case acl_part::policy:
+    return take_misdated(into, in, "policy", &model::acl_policy::id);
+  case acl_part::role:
+    return take_misdated(into, in, "role", &model::acl_role::id);
+  case acl_part::binding_rule:
+    return take_misdated(into, in, "binding rule",
+                         &model::acl_binding_rule::id);
+  case acl_part::auth_method:
+    return take_misdated(into, in, "auth method",
+                         &model::acl_auth_method::name);
+  default:
+    return std::nullopt;
+  }
+}
 
 std::string pack(const acl_table::table_indexes& record) {
   return pack_as(acl_part::indexes, record);

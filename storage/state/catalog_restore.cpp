@@ -36,7 +36,7 @@ error without(const char* kind, const std::string& name, const char* what) {
 
 status catalog_table::restore_service_index(const std::string& name,
                                             modify_index at) {
-  PRAETOR_ASSERT(services_.empty());
+  PRAETOR_ASSERT(checks_.empty());
   if (fold(name) != name || at == 0)
     return fail(errc::corrupt, "service index of \"" + name + "\"");
   if (!service_changed_.put(name, at))

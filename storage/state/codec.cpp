@@ -323,7 +323,7 @@ status state_decoder::take(std::string_view record) {
   case state_record::prepared_query:
     return take_record<model::prepared_query>(body);
   case state_record::acl:
-    return made_.acl.restore(body, newest_index(made_));
+    return repairer_->restore_acl(made_, body);
   case state_record::peering:
     return restore_peering_record(made_, body);
   case state_record::journal:
@@ -431,7 +431,7 @@ status state_decoder::take_record(std::string_view body) {
   } else if constexpr (std::is_same_v<Record, model::prepared_query>) {
     return made_.queries.restore(*std::move(read));
   } else {
-    return made_.catalog.restore(*std::move(read));
+    return repairer_->restore(made_.catalog, *std::move(read));
   }
 }
 

@@ -111,10 +111,13 @@ class state_decoder {
 public:
   explicit state_decoder(std::size_t shard_count = kv_shards_default,
                          history_source* history = nullptr)
-      : made_(shard_count), journal_(history) {}
+      : made_(shard_count), journal_(history, repairer_) {}
 
   /// The part of the journal that was decoded so far.
   const journal& history() const { return made_.journal; }
+  /// The number of repairs so far. Earlier releases reject a stream that needs
+  /// any.
+  std::uint64_t repairs() const { return repairer_->count(); }
   /// Takes the next bytes. After an error, every further call returns the same.
   status feed(std::string_view bytes);
   /// The state, if the stream was complete.
@@ -132,6 +135,8 @@ private:
   status take_record(std::string_view body);
 
   state made_;
+  std::shared_ptr<state_repairer> repairer_ =
+      std::make_shared<state_repairer>();
   journal_decoder journal_;
   state_record stage_ = state_record::begin;
   bool begun_ = false;

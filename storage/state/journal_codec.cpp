@@ -389,7 +389,10 @@ std::shared_ptr<const void> journal_decoder::take_record(const state& from,
   if (where == place::here) {
     found = decode_record(in, kind);
   } else {
-    found = find(from, kind, {in.in.view(), in.in.view()});
+    record_names names{in.in.view(), in.in.view()};
+    found = find(from, kind, names);
+    if (!found && kind == change_kind::check)
+      found = repairer_->dropped_check(names.first, names.second);
   }
   in.bad = in.bad || !found;
   last_number_ = records_.size();

@@ -4,6 +4,7 @@
 // an earlier change has, too, is written once and shared again after reading.
 
 #include "protocol/model/archive.hpp"
+#include "storage/state/repairs.hpp"
 #include "storage/state/store.hpp"
 
 #include <deque>
@@ -72,7 +73,9 @@ private:
 class journal_decoder {
 public:
   /// Without a source, references to history files are invalid.
-  explicit journal_decoder(history_source* source) : source_(source) {}
+  journal_decoder(history_source* source,
+                  std::shared_ptr<const state_repairer> repairer)
+      : source_(source), repairer_(std::move(repairer)) {}
 
   bool has_source() const { return source_ != nullptr; }
   /// Drops the changes that precede a lost block.
@@ -100,6 +103,7 @@ private:
     model::change_kind kind = model::change_kind::key;
   };
   history_source* source_;
+  std::shared_ptr<const state_repairer> repairer_;
   modify_index last_change_ = 0; // except for output-only updates
   modify_index lost_through_ = 0;
   std::deque<numbered_record> records_;
