@@ -1,6 +1,7 @@
 #include "http/options.hpp"
 
 #include "http/replies.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/model/request_limits.hpp"
@@ -248,16 +249,21 @@ std::string token_of(const request& from) {
 
 std::string cache_key(const request& from, bool pretty) {
   std::string key;
-  append_all(key, from.path, "?", std::string_view(pretty ? "p" : "c", 1));
+  // Escaping keeps the separators out of the parts.
+  bool is_plain = from.path.find('?') == std::string::npos &&
+                  from.path.find('%') == std::string::npos;
+  auto escaped = is_plain ? std::string() : encode_path(from.path);
+  append_all(key, is_plain ? from.path : escaped, "?",
+             std::string_view(pretty ? "p" : "c", 1));
   for (auto& [name, value] : from.query) {
     if (name == "index" || name == "wait" || name == "pretty" ||
         name == "stale" || name == "consistent" || name == "cached" ||
         name == "token" || name == "max_stale" || name == "client")
       continue;
     key += '&';
-    key += name;
+    key += encode_query(name);
     key += '\0';
-    key += value;
+    key += encode_query(value);
   }
   return key;
 }

@@ -210,7 +210,7 @@ action discovery_chain(const call& c) {
         {"mesh_gateway_mode", mode},
         {"connect_timeout", format_duration(wishes.connect_timeout)}};
     for (auto& [name, value] : wanted->query.options)
-      wanted->cache_key += '\0' + value;
+      wanted->cache_key += '\0' + encode_query(value);
   }
   return asked;
 }

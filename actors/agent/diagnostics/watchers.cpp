@@ -1,6 +1,7 @@
 #include "actors/agent/diagnostics/watchers.hpp"
 
 #include "http/records/agent/reports.hpp"
+#include "http/uri.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -24,7 +25,8 @@ auto group_watchers(const std::vector<seen_watcher>& queries, instant now) {
       continue;
     // The query string is dropped because it may contain a token.
     auto& url = query.asked->cache_key;
-    auto& group = groups[{*query.client, url.substr(0, url.find('?'))}];
+    auto path = http::percent_decode(url.substr(0, url.find('?')));
+    auto& group = groups[{*query.client, path.value_or("")}];
     if (!query.left)
       group.index = group.blocked_queries++ == 0
                         ? query.index
