@@ -201,13 +201,16 @@ public:
     return change ? std::visit(*this, *change) : status();
   }
   status operator()(const model::config_put& x) const {
-    return may_change(who_, x.entry);
+    return require_all({may_change(who_, x.entry),
+                        may_replace_entry(kind_of(x.entry), x.entry.name)});
   }
   status operator()(const model::config_remove& x) const {
-    return model::may_change(who_, x.kind, x.name);
+    return require_all({model::may_change(who_, x.kind, x.name),
+                        may_replace_entry(x.kind, x.name)});
   }
   status operator()(const model::config_remove_if& x) const {
-    return model::may_change(who_, x.kind, x.name);
+    return require_all({model::may_change(who_, x.kind, x.name),
+                        may_replace_entry(x.kind, x.name)});
   }
   status operator()(const model::intention_put& x) const {
     return require_all(
@@ -329,6 +332,15 @@ private:
     if (!old || !has_guard(*old))
       return {};
     return writes_stored(resource::query, old->name, "this prepared query");
+  }
+  // Config entries ignore the case of names, and rules do not.
+  status may_replace_entry(model::entry_kind kind,
+                           const std::string& name) const {
+    auto old = mesh_of(on_).find(kind, name);
+    if (!old || model::may_change(who_, kind, old->name))
+      return {};
+    return lacks_permission(who_, resource::service, access::write,
+                            "this service as the stored entry spells it");
   }
   status may_replace_intention(const std::string& id) const {
     auto old = mesh_of(on_).intention(id);
