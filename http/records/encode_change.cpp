@@ -150,10 +150,19 @@ void write_version(json_writer& json, const char* name, model::change_kind kind,
   });
 }
 
+// The oldest retained version of a key has lost the record before it. The
+// records of `?snapshot` have no time, and are all reported as created.
+bool is_update(const model::change& change) {
+  if (change.before || change.kind != model::change_kind::key || change.at == 0)
+    return change.before != nullptr;
+  const auto* entry = change.now<model::kv_entry>();
+  return entry->created != entry->modified;
+}
+
 const char* action_of(const model::change& one) {
   return one.kind == model::change_kind::restore ? "restore"
          : !one.after                            ? "delete"
-         : one.before                            ? "update"
+         : is_update(one)                        ? "update"
                                                  : "create";
 }
 

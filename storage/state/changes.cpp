@@ -210,6 +210,10 @@ model::read_answer history(const state& from, const std::string& key) {
   };
   journal.each_newest_first(0, {.key = key}, add);
   auto older = journal.older().find(key);
+  // Older versions are stored without the record that each has replaced.
+  for (std::size_t i = 1; i < older.size(); ++i)
+    if (older[i - 1].after)
+      older[i].before = older[i - 1].after;
   std::for_each(older.rbegin(), older.rend(), add);
   std::ranges::reverse(out.changes);
   add_token_descriptions(from, out);
