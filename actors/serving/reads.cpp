@@ -8,6 +8,7 @@
 #include "actors/serving/global_usage.hpp"
 #include "actors/serving/home.hpp"
 #include "actors/serving/peering/requests.hpp"
+#include "protocol/model/acl/acl_gate.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -134,9 +135,15 @@ void install_parts(const open_request& to, const serving_parts& with,
   what.secret = std::move(asked.options.token);
   what.time = wall_now();
   what.pretty = asked.pretty;
-  what.has_older_servers = with.readers->source().gossip.has_older_servers();
-  what.allows_current_api =
-      with.readers->source().gossip.allows(gossip::feature_id::current_api);
+  // The gossip status outlives the archiver, which calls this function.
+  what.prepare = [&servers = with.readers->source().gossip](
+                     model::command& command, const storage::state& state) {
+    auto ok = prepare_write(command, state, servers);
+    if (auto* change = std::get_if<model::acl_change>(&command); ok && change)
+      ok = pass_acl_gate(*change,
+                         servers.allows(gossip::feature_id::current_api));
+    return ok;
+  };
   auto done = [to](const http::rendered_ptr& made) { to.answer(made); };
   request(to.actor(), with.snapshot_archiver, at::install::value,
           std::move(what))

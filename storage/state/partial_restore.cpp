@@ -1,12 +1,10 @@
 #include "storage/state/partial_restore.hpp"
 
-#include "protocol/base/uuid.hpp"
-#include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/mesh_table.hpp"
 
 #include <algorithm>
-#include <optional>
+#include <set>
 
 namespace praetor::storage {
 namespace {
@@ -16,24 +14,16 @@ using kind_of = state_part::kind_of;
 // Bytes of values in one command, so that its log entry does not delay others.
 constexpr std::size_t batch_bytes_max = std::size_t{512} << 10;
 
-// Whether two records say the same, whenever they were written.
-template <class Record>
-bool is_same(Record a, Record b) {
-  a.created = a.modified = b.created = b.modified = 0;
-  return a == b;
-}
-
 class planner {
 public:
-  planner(const state& archived, const state& now, const restore_request& by)
-      : old_(archived), now_(now), by_(by) {}
+  planner(const state& archived, const state& now)
+      : old_(archived), now_(now) {}
 
   void keys(const std::string& prefix);
   void service(const std::string& name);
   void queries();
   void entries();
   void intentions();
-  void access();
 
   restore_plan take() {
     flush();
@@ -46,8 +36,6 @@ private:
   template <class Command>
   void write(Command&& command) {
     ++plan_.written;
-    if constexpr (std::is_same_v<std::decay_t<Command>, model::acl_change>)
-      plan_.is_of_later_release |= model::is_of_later_release(command);
     plan_.commands.emplace_back(std::forward<Command>(command));
   }
   /// Writes the record that `make` has a command for, unless it is here as it
@@ -65,8 +53,7 @@ private:
     ++plan_.removed;
     plan_.commands.emplace_back(std::forward<Command>(command));
   }
-  model::mesh_command packed(const model::mesh_change& change) {
-    plan_.is_of_later_release |= model::is_of_later_release(change);
+  static model::mesh_command packed(const model::mesh_change& change) {
     return {model::encode_change(change)};
   }
 
@@ -87,14 +74,11 @@ private:
   }
 
   void instance(const model::service& was);
-  void tokens();
-  void policies();
-  void roles();
-  void auth_methods();
+  void entries_if(bool is_mesh_entry);
+  void intentions_to(const model::intention_end& destination);
 
   const state& old_;
   const state& now_;
-  const restore_request& by_;
   restore_plan plan_;
   model::transaction batch_;
   std::size_t batch_bytes_ = 0;
@@ -119,21 +103,20 @@ bool ends(const state& in, const std::string& key) {
 }
 
 // A lock is not restored: its session has ended, or the key is still locked.
-// Keys with a time to live belong to those who renew them: the archived ones
-// are over, and those of today stay.
+// Keys with a time to live belong to those who renew them, so a key that has
+// one on either side is skipped.
 void planner::keys(const std::string& prefix) {
   each_key(now_, prefix, [&](const model::kv_entry& one) {
-    if (ends(now_, one.key) || (key_in(old_, one.key) && !ends(old_, one.key)))
+    if (ends(now_, one.key) || key_in(old_, one.key))
       return;
     ++plan_.removed;
     add({model::kv_verb::remove, one.key});
   });
   each_key(old_, prefix, [&](const model::kv_entry& one) {
-    if (ends(old_, one.key))
+    if (ends(old_, one.key) || ends(now_, one.key))
       return;
     auto here = key_in(now_, one.key);
-    if (here && here->value == one.value && here->flags == one.flags &&
-        !ends(now_, one.key)) {
+    if (here && here->value == one.value && here->flags == one.flags) {
       ++plan_.unchanged;
       return;
     }
@@ -158,6 +141,8 @@ std::vector<model::check> checks_of(const state& in, const model::service& of) {
 void planner::instance(const model::service& was) {
   auto checks = checks_of(old_, was);
   auto here = now_.catalog.service(was.node, was.id);
+  if (here && !model::equal_folded(here->name, was.name))
+    here = nullptr; // its checks belong to another service
   auto checks_here = here ? checks_of(now_, *here) : checks;
   if (here && is_same(*here, was) &&
       std::equal(checks.begin(), checks.end(), checks_here.begin(),
@@ -178,11 +163,15 @@ void planner::instance(const model::service& was) {
     all.node.id.clear();
   all.service = was;
   all.checks = std::move(checks);
-  for (auto& one : checks_here)
-    if (std::none_of(all.checks.begin(), all.checks.end(),
-                     [&](auto& each) { return each.id == one.id; }))
+  for (auto& check : checks_here) {
+    // A check that has moved between instances returns with its registration.
+    auto archived = old_.catalog.check(was.node, check.id);
+    auto owner = archived ? old_.catalog.service(was.node, archived->service_id)
+                          : nullptr;
+    if (!owner || !model::equal_folded(owner->name, was.name))
       plan_.commands.emplace_back(
-          model::catalog_deregister{one.node, "", one.id});
+          model::catalog_deregister{check.node, "", check.id});
+  }
   write(std::move(all));
 }
 
@@ -201,10 +190,20 @@ void planner::queries() {
   for (auto& one : now_.queries.all())
     if (!old_.queries.get(one->id))
       remove(model::query_remove{one->id});
-  for (auto& one : old_.queries.all()) {
-    // One that belongs to a session ends with it.
-    if (!one->session.empty() && !now_.catalog.session(one->session))
-      continue;
+  auto archived = old_.queries.all();
+  // One that belongs to a session ends with it.
+  std::erase_if(archived, [&](auto& query) {
+    return !query->session.empty() && !now_.catalog.session(query->session);
+  });
+  // Queries that have exchanged their names would block each other.
+  for (auto& query : archived)
+    if (auto stored = now_.queries.get(query->id);
+        stored && !old_.queries.check({*stored, true})) {
+      auto renamed = *query;
+      renamed.name = "restoring-" + query->id;
+      plan_.commands.emplace_back(model::query_put{std::move(renamed), true});
+    }
+  for (auto& one : archived) {
     auto here = now_.queries.get(one->id);
     settle(here, *one, [&] { return model::query_put{*one, here != nullptr}; });
   }
@@ -216,13 +215,25 @@ model::config_entry without_links(model::config_entry entry) {
   return entry;
 }
 
+// The mesh entry comes last, so that permissive mutual TLS is restored if
+// either its current or its archived version allows that.
 void planner::entries() {
+  entries_if(false);
+  entries_if(true);
+}
+
+void planner::entries_if(bool is_mesh_entry) {
+  auto is_selected = [&](const model::config_entry& entry) {
+    return (model::kind_of(entry) == model::entry_kind::mesh) == is_mesh_entry;
+  };
   auto& was = mesh_of(old_);
   auto& here = mesh_of(now_);
   for (auto& one : here.entries())
-    if (!was.find(model::kind_of(*one), one->name))
+    if (is_selected(*one) && !was.find(model::kind_of(*one), one->name))
       remove(packed(model::config_remove{model::kind_of(*one), one->name}));
   for (auto& one : was.entries()) {
+    if (!is_selected(*one))
+      continue;
     auto found = here.find(model::kind_of(*one), one->name);
     if (found && is_same(without_links(*found), without_links(*one)))
       ++plan_.unchanged;
@@ -231,166 +242,46 @@ void planner::entries() {
   }
 }
 
-void planner::intentions() {
-  auto& was = mesh_of(old_);
-  auto& here = mesh_of(now_);
-  for (auto& one : here.intentions())
-    if (!was.intention(one->id))
-      remove(packed(model::intention_remove{one->id}));
-  for (auto& one : was.intentions()) {
-    auto found = here.intention(one->id);
-    settle(found, *one, [&] {
-      return packed(model::intention_put{*one, found != nullptr});
-    });
-  }
-}
-
-std::vector<model::acl_link> links_to(const std::vector<std::string>& ids) {
-  std::vector<model::acl_link> links;
-  for (auto& id : ids)
-    links.push_back({id, ""});
-  return links;
-}
-
-model::acl_change removal(model::acl_remove::kind what, const std::string& id) {
-  return {model::acl_remove{what, id, "", 0}};
-}
-
-void planner::policies() {
-  using remove_kind = model::acl_remove::kind;
-  for (auto& one : now_.acl.all(model::acl_kind::policy).policies)
-    if (!old_.acl.policy(one->id) && !model::builtin_policy(one->id))
-      remove(removal(remove_kind::policy, one->id));
-  for (auto& one : old_.acl.all(model::acl_kind::policy).policies) {
-    auto here = now_.acl.policy(one->id);
-    if (here && model::builtin_policy(one->id))
-      continue; // each release has its own rules in it
-    settle(here, *one, [&] {
-      return model::acl_change{model::put_policy(*one, here != nullptr)};
-    });
-  }
-}
-
-void planner::roles() {
-  using remove_kind = model::acl_remove::kind;
-  for (auto& one : now_.acl.all(model::acl_kind::role).roles)
-    if (!old_.acl.role(one->id))
-      remove(removal(remove_kind::role, one->id));
-  for (auto& one : old_.acl.all(model::acl_kind::role).roles) {
-    auto here = now_.acl.role(one->id);
-    settle(here, *one, [&] {
-      return model::acl_change{model::acl_role_put{
-          *one, links_to(one->grants.policies), here != nullptr}};
-    });
-  }
-}
-
-void planner::auth_methods() {
-  using remove_kind = model::acl_remove::kind;
-  // A rule never changes its auth method: one with another is made anew.
-  for (auto& one : now_.acl.all(model::acl_kind::binding_rule).binding_rules)
-    if (auto was = old_.acl.binding_rule(one->id);
-        !was || was->auth_method != one->auth_method)
-      remove(removal(remove_kind::binding_rule, one->id));
-  for (auto& one : now_.acl.all(model::acl_kind::auth_method).auth_methods)
-    if (!old_.acl.auth_method(one->name))
-      remove(removal(remove_kind::auth_method, one->name));
-  for (auto& one : old_.acl.all(model::acl_kind::auth_method).auth_methods) {
-    auto here = now_.acl.auth_method(one->name);
-    settle(here, *one, [&] {
-      return model::acl_change{model::acl_auth_method_put{*one, ""}};
-    });
-  }
-  for (auto& one : old_.acl.all(model::acl_kind::binding_rule).binding_rules) {
-    auto here = now_.acl.binding_rule(one->id);
-    if (here && here->auth_method != one->auth_method)
-      here = nullptr;
-    settle(here, *one, [&] {
-      auto method = old_.acl.auth_method(one->auth_method);
-      return model::acl_change{
-          model::put_rule(*one, method ? method->type : "", here != nullptr)};
-    });
-  }
-}
-
-// Creates a token that no client could: one of the configuration, or of the
-// legacy interface, whose secret is no UUID, or the anonymous one. An update
-// brings its rights.
-std::optional<model::acl_change> begin_token(const model::acl_token& was) {
-  if (was.secret == model::anonymous_secret)
-    return model::acl_change{model::acl_begin{"", "", was.made}};
-  if (is_uuid(was.secret) || !was.rules.empty())
-    return {};
-  model::acl_token_put made;
-  made.how = model::acl_token_put::kind::legacy;
-  made.token.accessor = was.accessor;
-  made.token.secret = was.secret;
-  made.token.type = "client"; // which grants nothing yet
-  made.now = was.made;
-  return model::acl_change{std::move(made)};
-}
-
-// The command that makes the token what it was. A new one keeps the time at
-// which it was made, from which its lifetime counts.
-model::acl_token_put put_token(const model::acl_token& was,
-                               const acl_table& archived, bool exists) {
-  using kind = model::acl_token_put::kind;
-  PRAETOR_ASSERT(!was.accessor.empty() && !was.secret.empty());
-  model::acl_token_put made;
-  made.token = was;
-  made.now = was.made;
-  made.policies = links_to(was.grants.policies);
-  made.roles = links_to(was.roles);
-  if (!was.rules.empty()) {
-    made.how = kind::legacy;
-  } else if (exists) {
-    made.how = kind::update;
-  } else if (!was.auth_method.empty()) {
-    made.how = kind::login;
-    for (auto& one : made.roles) // a login names them
-      if (auto role = archived.role(one.id))
-        one.name = role->name;
-  }
-  return made;
-}
-
-bool can_become(const model::acl_token& now, const model::acl_token& was) {
-  return now.secret == was.secret && now.expires == was.expires &&
-         now.local == was.local && now.auth_method == was.auth_method;
-}
-
-void planner::tokens() {
-  using remove_kind = model::acl_remove::kind;
-  for (auto& one : now_.acl.all(model::acl_kind::token).tokens)
-    if (!old_.acl.token(one->accessor) && one->secret != by_.secret &&
-        one->accessor != model::anonymous_token_id)
-      remove(removal(remove_kind::token, one->accessor));
-  for (auto& one : old_.acl.all(model::acl_kind::token).tokens) {
-    if (one->expires > 0 && one->expires <= by_.now)
-      continue;
-    auto here = now_.acl.token(one->accessor);
-    if (here && is_same(*here, *one)) {
+void planner::intentions_to(const model::intention_end& destination) {
+  auto archived = mesh_of(old_).intentions_for(destination);
+  auto current = mesh_of(now_).intentions_for(destination);
+  auto has_http_rules = [](auto& rule) {
+    return !rule->permissions_json.empty() || !rule->token_json.empty();
+  };
+  // Permissions and JWT requirements are validated for a whole destination.
+  bool is_entry = std::ranges::any_of(archived, has_http_rules) ||
+                  std::ranges::any_of(current, has_http_rules);
+  auto written_before = plan_.written;
+  model::intentions_set entry{destination};
+  for (auto& rule : archived) {
+    auto stored = mesh_of(now_).intention(rule->id);
+    if (stored && is_same(*stored, *rule))
       ++plan_.unchanged;
-      continue;
-    }
-    // What no update changes takes a new token in place of this one.
-    if (here && !can_become(*here, *one)) {
-      plan_.commands.emplace_back(removal(remove_kind::token, here->accessor));
-      here = nullptr;
-    }
-    auto begun = here ? std::nullopt : begin_token(*one);
-    if (begun)
-      plan_.commands.emplace_back(*begun);
-    write(model::acl_change{
-        put_token(*one, old_.acl, here != nullptr || begun.has_value())});
+    else if (is_entry)
+      ++plan_.written;
+    else
+      write(packed(model::intention_put{*rule, false}));
+    entry.all.push_back(*rule);
   }
+  if (is_entry && plan_.written > written_before)
+    plan_.commands.emplace_back(packed(std::move(entry)));
 }
 
-void planner::access() {
-  policies();
-  roles();
-  auth_methods();
-  tokens();
+void planner::intentions() {
+  for (auto& rule : mesh_of(now_).intentions()) {
+    auto archived = mesh_of(old_).intention(rule->id);
+    // One that connects other services now could block an archived one.
+    if (!archived)
+      remove(packed(model::intention_remove{rule->id}));
+    else if (archived->source != rule->source ||
+             archived->destination != rule->destination)
+      plan_.commands.emplace_back(packed(model::intention_remove{rule->id}));
+  }
+  std::set<std::pair<std::string, std::string>> planned;
+  for (auto& rule : mesh_of(old_).intentions())
+    if (planned.emplace(rule->destination.name_space, rule->destination.name)
+            .second)
+      intentions_to(rule->destination);
 }
 
 constexpr std::pair<std::string_view, kind_of> part_names[] = {
@@ -423,7 +314,7 @@ result<state_part> parse_state_part(std::string_view text) {
 
 restore_plan plan_restore(const state& archived, const state& now,
                           const state_part& part, const restore_request& by) {
-  planner made(archived, now, by);
+  planner made(archived, now);
   switch (part.kind) {
   case kind_of::keys:
     made.keys(part.name);
@@ -441,8 +332,7 @@ restore_plan plan_restore(const state& archived, const state& now,
     made.intentions();
     break;
   case kind_of::access:
-    made.access();
-    break;
+    return plan_acl_restore(archived.acl, now.acl, by);
   }
   return made.take();
 }

@@ -26,24 +26,27 @@ struct state_part {
 /// The part that the text names, as above.
 result<state_part> parse_state_part(std::string_view text);
 
-/// What a restore has to change. No command depends on a later one, but some
-/// need another one of the same list first: those that fail are tried again.
+/// What a restore has to change. `restore_rehearsal` validates and orders the
+/// commands.
 struct restore_plan {
   std::vector<model::command> commands;
   std::uint64_t written = 0; // records
   std::uint64_t removed = 0; // that were made since
   std::uint64_t unchanged = 0;
-  /// Servers of the first release could not read all of it.
-  bool is_of_later_release = false;
 };
 
 /// Who asks, and when.
 struct restore_request {
-  std::string secret; // of a token that must not be removed
+  std::string secret; // of a token that must not change
   wall_ns now = 0;
 };
 
 restore_plan plan_restore(const state& archived, const state& now,
                           const state_part& part, const restore_request& by);
+
+/// The part "acl".
+restore_plan plan_acl_restore(const acl_table& archived,
+                              const acl_table& current,
+                              const restore_request& by);
 
 } // namespace praetor::storage

@@ -4,6 +4,7 @@
 
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/mesh_table.hpp"
+#include "storage/state/restore_rehearsal.hpp"
 #include "tests/support/seed.hpp"
 #include "tests/support/state_world.hpp"
 
@@ -36,18 +37,13 @@ struct world {
                        const std::string& secret = "") {
     auto plan =
         plan_restore(archived, now, *parse_state_part(part), {secret, 1'000});
-    auto waiting = plan.commands;
-    while (!waiting.empty()) {
-      std::vector<model::command> failed;
-      std::string why;
-      for (auto& one : waiting)
-        if (auto done = run(one); done.failure.code != errc::ok) {
-          failed.push_back(one);
-          why = done.failure.text;
-        }
-      REQUIRE_MESSAGE(failed.size() < waiting.size(), why);
-      waiting = std::move(failed);
-    }
+    restore_rehearsal rehearsal(now, [](auto&, auto&) { return status(); });
+    rehearsal.add(part, plan.commands);
+    auto commands = std::move(rehearsal).finish();
+    if (!commands)
+      FAIL(commands.failure().text);
+    for (auto& command : *commands)
+      REQUIRE(status_of(run(command)));
     return plan;
   }
 };
