@@ -97,19 +97,26 @@ export function explain(error) {
   return { title: `The agent responded with status ${error.status}`, text };
 }
 
-// Makes a path from parts with any characters; a '/' in a part stays a '/'.
-export const path_of = (...parts) =>
-  '/v1/' + parts.map(part => part.split('/').map(encodeURIComponent).join('/')).join('/');
+// Browsers drop the segments '.' and '..' even if their dots are escaped, so the
+// slash before them is escaped instead. The agent would merge '//'.
+export const escape_path = path => path.split('/').map(encodeURIComponent).join('/')
+  .replace(/\/(?=\.\.?(\/|$))/g, '%2F').replaceAll('//', '/%2F');
 
-// Whether a path can carry the name. The agent refuses characters that cannot
-// be printed, and both it and browsers rewrite '//' and '..'.
-export const fits_a_path = name => !/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.test(name)
+// Makes a path from parts with any characters.
+export const path_of = (...parts) => escape_path(['/v1', ...parts].join('/'));
+
+const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
+
+// Whether the name can be in the path of a page, and of a request to any release.
+export const fits_a_path = name => !UNPRINTABLE.test(name)
   && !/^\/|\/\/|(^|\/)\.\.?(\/|$)/.test(name);
 
 function with_query(path, query) {
   const given = new URLSearchParams();
   if (place.datacenter !== place.own) given.set('dc', place.datacenter);
   for (const name in query) if (query[name] != null) given.set(name, query[name]);
+  if (path.startsWith('/v1/kv') && UNPRINTABLE.test(decodeURIComponent(path)))
+    given.set('unprintable', '');
   return given.size ? `${path}?${given}` : path;
 }
 

@@ -1,7 +1,7 @@
 // The versions of a key or of a folder, and the way back to one of them.
 
 import { h } from './view.js';
-import { explain, fits_a_path, get, path_of, put } from './api.js';
+import { explain, get, path_of, put } from './api.js';
 import { author, change_words } from './change.js';
 import { difference_list, differing } from './differences.js';
 import { key_crumbs } from './folder.js';
@@ -61,7 +61,7 @@ const versions_of = list => (list || []).map((one, i) => ({
 const about = (view, query) =>
   url('kv', view.name, { ...query, ...view.query.has('key') && { key: '' } });
 
-export const history_links = view => fits_a_path(view.name) && [
+export const history_links = view => [
   h('a', { class: 'button', href: about(view, { history: '' }) }, 'History'),
   h('a', { class: 'button', href: about(view, { compare: view.name }) }, 'Compare …')];
 
@@ -80,7 +80,6 @@ const version_table = (view, versions) => table(view, 'versions', 'Versions, new
 
 // For the page of a key, after each of its changes.
 export async function read_versions(view) {
-  if (!fits_a_path(view.name)) return;
   view.versions = await get(kv_path(view.name), { history: '' }, view.signal)
     .then(list => versions_of(list.slice(-STRIP_MAX)), error => explain(error).text);
 }

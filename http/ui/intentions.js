@@ -9,9 +9,13 @@ import { table } from './table.js';
 const MATRIX_MAX = 16; // services on each side
 const EXACT = '/v1/connect/intentions/exact';
 
-const peer_prefix = one => one.SourcePeer ? `peer:${one.SourcePeer}/` : '';
-const source_of = one => peer_prefix(one) + one.SourceName;
-const pair = one => ({ source: source_of(one), destination: one.DestinationName });
+// The API reads the text before the first slash as a namespace or a peer.
+const qualified = (space, name) => (space || 'default') === 'default' && !name.includes('/')
+  ? name : `${space || 'default'}/${name}`;
+const source_of = one =>
+  qualified(one.SourcePeer ? `peer:${one.SourcePeer}` : one.SourceNS, one.SourceName);
+const destination_of = one => qualified(one.DestinationNS, one.DestinationName);
+const pair = one => ({ source: source_of(one), destination: destination_of(one) });
 
 async function act(view, what, done) {
   try {
@@ -28,7 +32,7 @@ async function set(view, of) {
   const { source, destination, action } = of.elements;
   const query = { source: source.value.trim(), destination: destination.value.trim() };
   const known = view.data.some(one =>
-    source_of(one) === query.source && one.DestinationName === query.destination);
+    source_of(one) === query.source && destination_of(one) === query.destination);
   if (known && !confirm('An intention between these services already exists. Replace it?')) return;
   if (await act(view, put(EXACT, query, JSON.stringify({ Action: action.value })), 'Saved.'))
     settle(of);

@@ -2,7 +2,7 @@
 // text as JSON if it has none.
 
 import { h } from './view.js';
-import { ask, explain, get, put, send } from './api.js';
+import { ask, escape_path, explain, get, put, send } from './api.js';
 import { form_fields, FORMS } from './entry_forms.js';
 import { moment, parse_json, write_json } from './format.js';
 import { grant_editor, grants_of, read_choices } from './grant_forms.js';
@@ -13,7 +13,7 @@ import {
 import { allowed, ENTRIES, record_url } from './records.js';
 import { json_fault } from './syntax.js';
 
-const path_to = (kind, id) => `${kind.path}/${id.split('/').map(encodeURIComponent).join('/')}`;
+const path_to = (kind, id) => escape_path(`${kind.path}/${id}`);
 
 const HIDDEN = '<hidden>'; // the secret, for those who may not write tokens
 

@@ -32,6 +32,9 @@ async function collect(prefix, state, signal, redraw) {
     state.done = done;
     redraw();
   }
+  const is_replaced = key => key.includes('\uFFFD');
+  if (keys.filter(is_replaced).length > list.filter(({ key }) => is_replaced(key)).length)
+    state.problem = 'Keys that are not UTF-8 were skipped. Use “praetor kv export”.';
   return list;
 }
 
@@ -65,6 +68,7 @@ function parse_entries(text) {
   return list.map((one, i) => {
     if (typeof one?.key !== 'string' || !one.key) throw new Error(`Entry ${i + 1} has no key.`);
     const { key, value = '', flags = 0 } = one;
+    if (one.key_escaped) throw new Error(`The key “${key}” is not UTF-8. Use “praetor kv import”.`);
     if (!/^\d{1,20}$/.test(flags))
       throw new Error(`The flags of “${key}” are not a number.`);
     try {
