@@ -4,6 +4,7 @@
 #include "actors/agent/agent.hpp"
 
 #include "actors/runtime/caf/ask.hpp"
+#include "http/record_path.hpp"
 #include "http/uri.hpp"
 #include "storage/state/acl_access.hpp"
 
@@ -51,7 +52,7 @@ void ask_server(agent_ptr self, const agent::look& wanted) {
   asked.ticket = wanted.ticket;
   asked.node = state.local.node;
   asked.method = "GET";
-  asked.target = "/v1/internal/ui/node/" + http::encode_path(wanted.node) +
+  asked.target = "/v1/internal/ui/node/" + http::encode_name(wanted.node) +
                  "?index=" + std::to_string(wanted.index);
   asked.headers = {{"X-Consul-Token", wanted.token}};
   auto done = [self, ticket = wanted.ticket](agent::sight seen) {

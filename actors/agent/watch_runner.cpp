@@ -5,6 +5,7 @@
 #include "http/client/client.hpp"
 #include "http/json/format.hpp"
 #include "http/json/read.hpp"
+#include "http/record_path.hpp"
 
 #include <boost/json.hpp>
 namespace praetor::actors {
@@ -29,7 +30,7 @@ std::string target_of(const watch_runner_state& state) {
   if (!state.index.empty())
     query.emplace_back(blocks_on_hash(watch.what) ? "hash" : "index",
                        state.index);
-  auto target = http::client::escape_path(question.path);
+  auto target = http::encode_record_path(question.path);
   char mark = '?';
   for (auto& [name, value] : query) {
     target += mark + http::client::escape_query(name) + "=" +

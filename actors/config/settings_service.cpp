@@ -139,7 +139,8 @@ constexpr setting service_table[] = {
           "consistency mode are stale reads, which any server can serve."),
     FIXED("disable_http_unprintable_char_filter",
           config.disable_http_unprintable_char_filter,
-          "Accepts URL paths that contain non-printable characters."),
+          "Accepts non-printable characters in all URL paths, not only in the "
+          "names of records."),
     FIXED("session_ttl_min", config.session_ttl_min,
           "Minimum TTL of a session. Only the value on the servers applies. 0s "
           "means 10s."),

@@ -4,6 +4,7 @@
 #include "actors/serving/views/agent_cache.hpp"
 #include "actors/transport/reply_parts.hpp"
 #include "dns/recursion.hpp"
+#include "http/record_path.hpp"
 #include "http/uri.hpp"
 
 namespace praetor::actors {
@@ -74,7 +75,7 @@ private:
     query.is_for_dns = true;
     query.request.node = responder_.rules->node_name;
     query.request.method = "GET";
-    append_all(query.request.target, path, http::encode_path(name), "?stale&");
+    append_all(query.request.target, path, http::encode_name(name), "?stale&");
     query.request.headers.push_back({takes_parts_header, "1"});
     if (!token_.empty())
       query.request.headers.push_back({"X-Consul-Token", token_});

@@ -1,6 +1,7 @@
 #include "http/client/client.hpp"
 
 #include "http/client/curl.hpp"
+#include "http/record_path.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -260,8 +261,9 @@ std::string client::url(const request& what) const {
       how_.socket_path.empty() ? how_.host : escaped(how_.socket_path, "-_.~");
   if (!what.target.empty())
     return how_.scheme + "://" + host + what.target;
-  auto out = how_.scheme + "://" + host + escape_path(what.path) +
-             escaped(what.id, "-_.~$&+,:;=@");
+  auto out =
+      how_.scheme + "://" + host + encode_record_path(what.path) +
+      escaped(what.id, what.id == "." || what.id == ".." ? "" : "-_.~$&+,:;=@");
   auto query = what.query;
   std::stable_sort(
       query.begin(), query.end(),

@@ -3,7 +3,9 @@
 
 #include "http/json/field_writer.hpp"
 #include "http/json/read.hpp"
+#include "http/uri.hpp"
 #include "protocol/model/filter/filter_json.hpp"
+#include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/later_json.hpp"
 #include "protocol/model/peering/peering.hpp"
 #include "protocol/model/record_fields.hpp"
@@ -193,6 +195,9 @@ void write(json_writer& json, const model::kv_entry& entry,
   json.begin_object();
   json.field("LockIndex", entry.lock_index);
   json.field("Key", entry.key);
+  // JSON replaces bytes that are not UTF-8, so "Key" alone names another key.
+  if (!model::invalid_utf8(entry.key).empty())
+    json.field("KeyEscaped", encode_path(entry.key));
   json.field("Flags", entry.flags);
   json.key("Value");
   if (entry.value.empty())

@@ -4,6 +4,7 @@
 #include "http/records/decode_mesh.hpp"
 #include "http/records/encode_operator.hpp"
 #include "http/records/entries/service_intentions.hpp"
+#include "protocol/model/mesh/intention_names.hpp"
 
 #include <openssl/evp.h>
 
@@ -263,7 +264,7 @@ void write_intentions_entry(json_writer& json,
   modify_index modified = 0;
   json.begin_object();
   json.field("Kind", intentions_kind);
-  json.field("Name", all.front()->destination.name);
+  json.field("Name", model::entry_name(all.front()->destination));
   json.key("Sources");
   json.begin_array();
   for (auto& one : entries::in_entry_order(all)) {

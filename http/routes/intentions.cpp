@@ -6,6 +6,7 @@
 #include "http/routes/reads.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/base/wall_time.hpp"
+#include "protocol/model/mesh/intention_names.hpp"
 
 #include <algorithm>
 
@@ -82,9 +83,10 @@ action without_consistency(action asked) {
   return asked;
 }
 
-// Set when the text is more than "namespace/name".
+// A service name may have slashes only after "default/" or "peer:PEER/".
 std::optional<action> bad_name(const char* what, std::string_view name) {
-  if (std::count(name.begin(), name.end(), '/') < 2)
+  if (std::count(name.begin(), name.end(), '/') < 2 ||
+      name.starts_with("default/") || name.starts_with("peer:"))
     return std::nullopt;
   return refuse(500, std::string(what) + " \"" + std::string(name) +
                          "\" is invalid: input can contain at most one '/'");
@@ -169,7 +171,11 @@ action service_intentions(const call& c, std::string_view destination) {
     wanted->query.filter.clear();
     wanted->query.options = {{"form", "entries"}};
     if (!destination.empty())
-      wanted->query.options.emplace_back("destination", destination);
+      wanted->query.options.emplace_back(
+          "destination",
+          model::has_known_namespace(destination)
+              ? std::string(destination)
+              : model::qualified_service(std::string(destination)));
   }
   return asked;
 }
@@ -178,7 +184,7 @@ action service_intentions_put(const call& c, service_intentions_entry entry,
                               std::optional<modify_index> condition) {
   if (!entry.fault.empty())
     return refuse(500, entry.fault);
-  model::intentions_set change{model::parse_end(entry.name)};
+  model::intentions_set change{model::entry_destination(entry.name)};
   change.all = std::move(entry.sources);
   change.conditional = condition.has_value();
   change.index = condition.value_or(0);
@@ -187,7 +193,7 @@ action service_intentions_put(const call& c, service_intentions_entry entry,
 
 action service_intentions_delete(const call& c, std::string_view destination,
                                  std::optional<modify_index> condition) {
-  model::intentions_set change{model::parse_end(destination)};
+  model::intentions_set change{model::entry_destination(destination)};
   change.conditional = condition.has_value();
   change.index = condition.value_or(0);
   return set(c, std::move(change),

@@ -134,6 +134,7 @@ constexpr parameter parameters[] = {
     {"ttl", "string",
      "Delete the key after this duration (such as 30s) unless it is written or "
      "renewed"},
+    {"unprintable", "flag", "Accept a key with unprintable characters"},
     {"wait", "string", "The maximum duration of a blocking query, such as 30s"},
     {"wan", "flag", "Use the WAN gossip pool instead of the LAN pool"},
 };

@@ -1,5 +1,6 @@
 #include "http/routes/router.hpp"
 
+#include "http/record_path.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/origins.hpp"
 #include "http/routes/request_metric.hpp"
@@ -179,13 +180,6 @@ bool is_blocked(const request& from, const node_context& node) {
       [&](auto& prefix) { return from.path.starts_with(prefix); });
 }
 
-// Ids of services may be paths or URLs; clients escape the slashes in them,
-// which then are no parts of a path that need cleaning.
-bool has_id_with_slashes(const request& from) {
-  return from.path.starts_with("/v1/agent/service/") &&
-         is_clean_path(from.raw_path);
-}
-
 } // namespace
 
 std::string methods_of(const route& one) {
@@ -292,9 +286,10 @@ routed dispatch(const request& from, const node_context& node,
                 const std::string& token) {
   if (auto refused = refuse_host(from, node))
     return {reply(refused)};
-  if (node.refuses_unprintable && has_unprintable(from.path))
+  if (node.refuses_unprintable && has_unprintable(from.path) &&
+      !allows_unprintable(from))
     return {reply(empty_reply(400))};
-  if (!is_clean_path(from.path) && !has_id_with_slashes(from))
+  if (!is_clean_path(from.path) && !has_literal_name(from))
     return {redirect(from, clean_path(from.path))};
   auto* found = find_route(from.path);
   bool is_final = found && (found->pattern == from.path || !has_longer(*found));

@@ -3,6 +3,7 @@
 // datacenters by the name in their TLS, which it cannot read any further.
 // Ingress and API gateways are in gateway/.
 
+#include "http/record_path.hpp"
 #include "http/uri.hpp"
 #include "http/xds/envoy/gateway.hpp"
 #include "http/xds/envoy/listener.hpp"
@@ -32,7 +33,7 @@ void listen_by_names(plan& to, message chains) {
 
 std::span<const boost::json::value> links_of(plan& to) {
   return elements_of(
-      to.mesh.json("/v1/catalog/gateway-services/" + encode_path(to.service)));
+      to.mesh.json("/v1/catalog/gateway-services/" + encode_name(to.service)));
 }
 
 std::string service_of(const boost::json::value& link) {

@@ -1,9 +1,11 @@
 #include "http/xds/mesh.hpp"
 
+#include "http/record_path.hpp"
 #include "http/uri.hpp"
 #include "http/xds/read_json.hpp"
 #include "protocol/base/ip_address.hpp"
 #include "protocol/model/mesh/entries/common.hpp"
+#include "protocol/model/mesh/intention_names.hpp"
 #include "protocol/model/query.hpp"
 
 #include <algorithm>
@@ -17,13 +19,13 @@ constexpr int as_json = 4;
 constexpr int as_record = 5;
 
 std::string health_question(const char* path, const destination& of) {
-  return path + encode_path(of.service) + "?dc=" + encode_query(of.datacenter) +
+  return path + encode_name(of.service) + "?dc=" + encode_query(of.datacenter) +
          (of.filter.empty() ? "" : "&filter=" + encode_query(of.filter));
 }
 
 std::string intentions_question(const std::string& service) {
   return "/v1/connect/intentions/match?by=destination&name=" +
-         encode_query(service);
+         encode_query(model::qualified_service(service));
 }
 
 } // namespace
@@ -33,7 +35,7 @@ std::string identity_question(const std::string& service) {
 }
 
 std::string chain_question(const std::string& service) {
-  return "/v1/discovery-chain/" + encode_path(service);
+  return "/v1/discovery-chain/" + encode_name(service);
 }
 
 bool are_plain_endpoints(const instances& endpoints) {
@@ -63,13 +65,13 @@ const boost::json::value& mesh::json(const std::string& question, need how) {
 
 const boost::json::value& mesh::registration(const std::string& proxy) {
   // Merged defaults would outrank more specific settings in config entries.
-  return json("/v1/agent/service/" + encode_path(proxy) + "?as-registered",
+  return json("/v1/agent/service/" + encode_name(proxy) + "?as-registered",
               need::vital);
 }
 
 const boost::json::value& mesh::entry(const char* kind, const std::string& name,
                                       need how) {
-  return json(std::string("/v1/config/") + kind + "/" + encode_path(name), how);
+  return json(std::string("/v1/config/") + kind + "/" + encode_name(name), how);
 }
 
 settings mesh::settings_of(const std::string& service, settings first) {
@@ -214,8 +216,8 @@ upstream mesh::upstream_of(const boost::json::value& given,
     return out;
   }
   out.name = "prepared_query:" + out.name;
-  auto question = "/v1/query/" + encode_path(service) +
-                  "/execute?connect=true&dc=" + encode_query(datacenter);
+  auto question = "/v1/query/" + encode_name(service + "/execute") +
+                  "?connect=true&dc=" + encode_query(datacenter);
   out.chain = known_.ask(question).as<chain>(
       as_record, [&](auto& body) { return read_query(service, body); });
   if (out.chain)

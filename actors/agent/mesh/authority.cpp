@@ -5,6 +5,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/decode_mesh.hpp"
 #include "http/records/entries/service_intentions.hpp"
+#include "protocol/model/mesh/intention_names.hpp"
 #include "protocol/model/mesh/permissive_tls.hpp"
 #include "storage/state/mesh_reads.hpp"
 #include "storage/state/virtual_ips/assignment.hpp"
@@ -24,7 +25,7 @@ plan_bootstrap_entry(const std::string& json, const storage::mesh_table& mesh,
   auto decoded = http::read_service_intentions(json);
   if (auto intentions = decoded ? *std::move(decoded) : std::nullopt) {
     auto& [name, sources, fault] = *intentions;
-    auto destination = model::parse_end(name);
+    auto destination = model::entry_destination(name);
     if (!mesh.intentions_for(destination, std::nullopt).empty())
       return std::nullopt;
     http::entries::stamp_sources(sources, span(now).count(), make_uuid);

@@ -4,6 +4,7 @@
 
 #include "actors/migration/mirror/mirror_state.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "http/record_path.hpp"
 #include "http/uri.hpp"
 
 namespace praetor::actors::mirror {
@@ -197,7 +198,7 @@ void read_consul(mirror_ptr self, std::string target, const on_response& done) {
 }
 
 std::string node_services_path(const std::string& name) {
-  return "/v1/catalog/node/" + http::encode_path(name);
+  return "/v1/catalog/node/" + http::encode_name(name);
 }
 
 void watch_consul(mirror_ptr self) {

@@ -3,6 +3,7 @@
 #include "actors/config/config.hpp"
 #include "actors/migration/mirror/mirror_state.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "http/record_path.hpp"
 #include "http/uri.hpp"
 #include "storage/state/member_catalog.hpp"
 
@@ -89,7 +90,7 @@ private:
 
   void on_services(const std::string& body) {
     services_body_ = body;
-    get("/v1/health/node/" + http::encode_path(name_), &node_sync::on_checks);
+    get("/v1/health/node/" + http::encode_name(name_), &node_sync::on_checks);
   }
 
   // The services are read before and after the checks. Otherwise, a service
@@ -202,7 +203,7 @@ private:
     if (member.status == gossip::member_status::alive ||
         member.status == gossip::member_status::leaving)
       return postpone(postpone_interval);
-    put("/v1/agent/force-leave/" + http::encode_path(member.name) + "?prune",
+    put("/v1/agent/force-leave/" + http::encode_name(member.name) + "?prune",
         "", &node_sync::on_pruned, std::move(server));
   }
 

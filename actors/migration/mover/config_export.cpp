@@ -1,6 +1,7 @@
 #include "actors/migration/mover/config_export.hpp"
 
 #include "http/json/read.hpp"
+#include "http/record_path.hpp"
 #include "http/records/decode_mesh.hpp"
 #include "http/records/encode_mesh.hpp"
 #include "http/uri.hpp"
@@ -58,7 +59,7 @@ consul_request config_export_request(const config_difference& entry) {
   if (entry.local_json.empty())
     return {.method = "DELETE",
             .target =
-                "/v1/config/" + http::encode_path(entry.path) + condition};
+                "/v1/config/" + http::encode_name(entry.path) + condition};
   return {.method = "PUT",
           .target = "/v1/config" + condition,
           .body = entry.local_json};

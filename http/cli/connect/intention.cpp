@@ -4,6 +4,7 @@
 #include "http/cli/records.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/health/wording.hpp"
+#include "protocol/model/mesh/intention_names.hpp"
 
 #include <boost/json.hpp>
 
@@ -170,7 +171,8 @@ result<intention_target> parse_target(const std::string& text) {
   if (slash == std::string::npos)
     return intention_target{text, ""};
   auto name = text.substr(slash + 1);
-  if (name.find('/') != std::string::npos)
+  if (name.find('/') != std::string::npos && !text.starts_with("default/") &&
+      !text.starts_with("peer:"))
     return fail(errc::bad_input, "target can contain at most one '/'");
   return intention_target{name, text.substr(0, slash)};
 }
@@ -179,8 +181,9 @@ std::string side_of(const json::value& intention, const std::string& side) {
   auto space = text_of(intention, side + "NS");
   if (auto peer = text_of(intention, side + "Peer"); !peer.empty())
     space = "peer:" + peer;
-  return (space.empty() || space == usual_space ? "" : space + "/") +
-         text_of(intention, side + "Name");
+  auto name = text_of(intention, side + "Name");
+  return space.empty() || space == usual_space ? model::qualified_service(name)
+                                               : space + "/" + name;
 }
 
 std::string describe_intention(const json::value& intention) {

@@ -2,7 +2,9 @@
 
 #include "http/cli/text.hpp"
 #include "http/message.hpp"
+#include "http/record_path.hpp"
 #include "http/scope.hpp"
+#include "http/uri.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
@@ -84,12 +86,14 @@ result<kv_import_entry> read_entry(const json::value& from,
                           "\" must be empty or \"default\"");
   if (out.key.empty())
     return unreadable(number + ": the field \"key\" is missing or empty");
-  if (out.key[0] == '/')
-    return fail(errc::bad_input, "Error! Failed writing data for key " +
-                                     out.key +
-                                     ": Invalid key. Key must not begin with "
-                                     "a '/': " +
-                                     out.key + " (" + number + ")");
+  if (const auto* exact = from.get_object().if_contains("key_escaped")) {
+    auto key =
+        exact->is_string() ? percent_decode(exact->get_string()) : std::nullopt;
+    if (!key || key->empty())
+      return unreadable(
+          number + ": the field \"key_escaped\" must be a percent-encoded key");
+    out.key = *std::move(key);
+  }
   auto value = decode_base64(encoded);
   if (!value)
     return fail(errc::bad_input, "Error base 64 decoding value for key " +
@@ -103,6 +107,12 @@ result<kv_import_entry> read_entry(const json::value& from,
 
 std::string plain_key(const std::string& key) {
   return !key.empty() && key[0] == '/' ? key.substr(1) : key;
+}
+
+client::request for_any_key(client::request request) {
+  if (has_unprintable(request.path))
+    request.query.emplace_back(unprintable_parameter, "");
+  return request;
 }
 
 result<std::vector<kv_import_entry>> read_kv_entries(std::string_view text) {

@@ -3,6 +3,7 @@
 // Names of keys on the command line, and the entries that `kv export` prints
 // and `kv import` reads.
 
+#include "http/client/client.hpp"
 #include "protocol/base/result.hpp"
 
 #include <cstdint>
@@ -14,6 +15,9 @@ namespace praetor::http::cli {
 
 /// Removes one leading slash, as Consul does for reads.
 std::string plain_key(const std::string& key);
+
+/// Lets the request address a stored key that has unprintable characters.
+client::request for_any_key(client::request request);
 
 struct kv_import_entry {
   std::string key;

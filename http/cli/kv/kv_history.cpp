@@ -49,7 +49,7 @@ using values = std::map<std::string, std::string>;
 
 result<values> fetch_values(const client::client& api, const version_name& of,
                             bool recurse) {
-  auto ask = api.read("/v1/kv/" + of.key);
+  auto ask = for_any_key(api.read("/v1/kv/" + of.key));
   if (!of.index.empty())
     ask.query.emplace_back("at", of.index);
   if (recurse)
@@ -161,7 +161,7 @@ struct restore_options {
 
   client::request request(const client::client& api,
                           const std::string& key) const {
-    auto out = api.write("PUT", "/v1/kv-restore/" + key);
+    auto out = for_any_key(api.write("PUT", "/v1/kv-restore/" + key));
     out.query.emplace_back("at", std::to_string(at));
     if (cas)
       out.query.emplace_back("cas", std::to_string(modify_index));
@@ -216,7 +216,7 @@ int kv_history(call& c) {
   if (!api)
     return api.exit_code();
   auto key = plain_key(c.arguments()[0]);
-  auto ask = api->read("/v1/kv/" + key);
+  auto ask = for_any_key(api->read("/v1/kv/" + key));
   ask.query.emplace_back("history", "");
   auto got = fetch(*api, ask);
   if (!got)

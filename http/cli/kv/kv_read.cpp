@@ -15,7 +15,7 @@ namespace {
 /// Entries or keys below a path; none where the agent says 404.
 result<json::value> fetch_keys(client::client& api, const std::string& key,
                                const char* mode, const std::string* separator) {
-  auto ask = api.read("/v1/kv/" + key);
+  auto ask = for_any_key(api.read("/v1/kv/" + key));
   if (*mode != '\0')
     ask.query.emplace_back(mode, "");
   if (separator != nullptr && !separator->empty())
@@ -157,10 +157,13 @@ int kv_export(call& c) {
   if (!found)
     return c.refuse("Error querying Consul agent: " + found.failure().text);
   json::array out;
-  for (const auto& v : items_of(*found))
+  for (const auto& v : items_of(*found)) {
     out.push_back({{"key", text_of(v, "Key")},
                    {"flags", number_of(v, "Flags")},
                    {"value", text_of(v, "Value")}});
+    if (auto exact = text_of(v, "KeyEscaped"); !exact.empty())
+      out.back().get_object()["key_escaped"] = exact;
+  }
   return c.say(indented(out, "\t"));
 }
 

@@ -180,7 +180,7 @@ int kv_delete(call& c) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
-  auto what = api->write("DELETE", "/v1/kv/" + key);
+  auto what = for_any_key(api->write("DELETE", "/v1/kv/" + key));
   if (recurse)
     what.query.emplace_back("recurse", "");
   if (cas)
@@ -229,8 +229,8 @@ int kv_import(call& c) {
   prefix = std::string(trimmed(prefix, "/"));
   for (auto& entry : *entries) {
     if (!prefix.empty())
-      entry.key = prefix + (entry.key.starts_with('/') ? "" : "/") + entry.key;
-    auto what = api->write("PUT", "/v1/kv/" + entry.key);
+      entry.key = prefix + "/" + entry.key;
+    auto what = for_any_key(api->write("PUT", "/v1/kv/" + entry.key));
     if (entry.flags != 0)
       what.query.emplace_back("flags", std::to_string(entry.flags));
     what.body = entry.value;

@@ -5,6 +5,7 @@
 #include "http/records/permissions.hpp"
 #include "http/scope.hpp"
 #include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/mesh/intention_names.hpp"
 #include "protocol/model/request_limits.hpp"
 
 #include <set>
@@ -109,7 +110,7 @@ result<service_intentions_entry> read_sources(lenient_reader& reader,
   service_intentions_entry entry{name, {}, {}};
   for (auto& [intention, permissions, peer] : sources) {
     set_source_peer(intention, peer);
-    intention.destination = model::parse_end(name);
+    intention.destination = model::entry_destination(name);
     intention.meta = meta;
     intention.token_json = requirement_json;
     intention.permissions_json = stored_permissions(

@@ -1,6 +1,7 @@
 #include "http/records/migration/consul_call.hpp"
 
 #include "http/json/write.hpp"
+#include "http/record_path.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/model/migration/migration.hpp"
@@ -105,7 +106,7 @@ std::string consul_call::target(bool may_block) const {
     parameters.emplace_back("index", std::to_string(options.index));
     parameters.emplace_back("wait", format_duration(options.wait));
   }
-  auto text = encode_path(path);
+  auto text = encode_record_path(path);
   char separator = '?';
   for (const auto& [name, value] : parameters)
     text += std::exchange(separator, '&') + encode_query(name) + '=' +

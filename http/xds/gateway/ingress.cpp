@@ -1,6 +1,7 @@
 // An ingress gateway leads external clients to the services that the listeners
 // of its config entry name.
 
+#include "http/record_path.hpp"
 #include "http/uri.hpp"
 #include "http/xds/gateway/public_listener.hpp"
 #include "http/xds/routes.hpp"
@@ -115,7 +116,7 @@ void plan_ingress_gateway(plan& to) {
     return;
   std::map<std::uint64_t, std::vector<std::string>> services_by_port;
   for (const auto& link : elements_of(to.mesh.json(
-           "/v1/catalog/gateway-services/" + encode_path(to.service))))
+           "/v1/catalog/gateway-services/" + encode_name(to.service))))
     services_by_port[number_of(link, "Port")].push_back(
         text_of(member_of(link, "Service"), "Name"));
   const auto& gateway = to.mesh.entry("ingress-gateway", to.service);

@@ -1,5 +1,6 @@
 // The members of `mesh` that find the way to the services of peers.
 
+#include "http/record_path.hpp"
 #include "http/uri.hpp"
 #include "http/xds/mesh.hpp"
 #include "http/xds/read_json.hpp"
@@ -11,7 +12,7 @@ namespace praetor::http::xds {
 namespace {
 
 std::string imported_proxies_question(const destination& where) {
-  return "/v1/health/connect/" + encode_path(where.service) +
+  return "/v1/health/connect/" + encode_name(where.service) +
          "?peer=" + encode_query(where.peer);
 }
 
@@ -39,7 +40,7 @@ std::optional<peer_authority> trusted_peer(const boost::json::value& peers,
 
 const boost::json::value& mesh::peers_of(const std::string& service,
                                          bool is_gateway) {
-  return json("/v1/internal/mesh-peers/" + encode_path(service) +
+  return json("/v1/internal/mesh-peers/" + encode_name(service) +
                   (is_gateway ? "?gateway" : ""),
               need::certain);
 }

@@ -1,5 +1,6 @@
 // The listener to which iptables redirects a service's outgoing connections.
 
+#include "http/record_path.hpp"
 #include "http/uri.hpp"
 #include "http/xds/envoy/cluster.hpp"
 #include "http/xds/envoy/core.hpp"
@@ -314,7 +315,7 @@ message tls_inspector_for_port(int port) {
 void add_outbound_listener(plan& to) {
   outbound_listener_builder builder(to);
   for (const auto& service : elements_of(to.mesh.json(
-           "/v1/internal/intention-upstreams/" + encode_path(to.service))))
+           "/v1/internal/intention-upstreams/" + encode_name(to.service))))
     builder.add_service(service);
   // Only a peer knows which of its services its intentions allow.
   if (!elements_of(member_of(to.mesh.peers_of(to.service), "Peers")).empty())

@@ -149,7 +149,15 @@ TEST_CASE("escaped slashes in the id of a service are left as they are") {
   const std::string path = "/v1/agent/service/deregister/";
   CHECK(at.ask("PUT", path + "%2Fa%2F%2Fb").matched);
   CHECK(moved(at, "PUT", (path + "/a").c_str()) == "301 " + path + "a");
-  CHECK(moved(at, "PUT", "/v1/kv/a%2F%2Fb") == "301 /v1/kv/a/b");
+}
+
+TEST_CASE("escaped segments are a name only in the path of a record") {
+  site at;
+  CHECK(at.wanted<read_action>("GET", "/v1/kv/a%2F%2Fb").query.name == "a//b");
+  CHECK(at.wanted<read_action>("GET", "/v1/kv%2F..").query.name == "..");
+  CHECK(moved(at, "GET", "/ui/%2E%2E/a") == "301 /a");
+  CHECK(moved(at, "GET", "/v1/agent/connect/ca/leaf/a%2F..%2Fb") ==
+        "301 /v1/agent/connect/ca/leaf/b");
 }
 
 TEST_CASE("a path that lacks only its last slash is redirected to it") {

@@ -69,9 +69,9 @@ TEST_CASE("a value that is no base 64, and a key that is none, have a place") {
   CHECK(fault_of(R"([{"key": "a"}, {"key": "b", "value": "***"}])") ==
         "Error base 64 decoding value for key b: illegal base64 data at input "
         "byte 0 (entry 2, field \"value\")");
-  CHECK(fault_of(R"([{"key": "/a"}])") ==
-        "Error! Failed writing data for key /a: Invalid key. Key must not "
-        "begin with a '/': /a (entry 1)");
+  CHECK(fault_of(R"([{"key": "a", "key_escaped": "%"}])") ==
+        "Cannot unmarshal data: entry 1: the field \"key_escaped\" must be a "
+        "percent-encoded key");
 }
 
 TEST_CASE("text that is no JSON is refused with line and column") {

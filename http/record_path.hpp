@@ -1,0 +1,31 @@
+#pragma once
+
+// Paths that end in the name of a stored record. Request bodies can create
+// names that a path would normalize to another name, such as "a/../b".
+
+#include "http/message.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace praetor::http {
+
+/// The query parameter that allows unprintable characters in a key's path.
+inline constexpr const char* unprintable_parameter = "unprintable";
+
+/// Encodes the text that follows a slash in a path. Unlike `encode_path`, it
+/// also escapes empty segments, "." and "..".
+std::string encode_name(std::string_view name);
+
+/// Applies `encode_name` to a whole path.
+std::string encode_record_path(std::string_view path);
+
+/// Whether the request addresses a record, so that its path must not be
+/// normalized: the client has escaped every segment that would change.
+bool has_literal_name(const request& from);
+
+/// Whether the path may have unprintable characters. Consul rejects them in
+/// keys, so these need `unprintable_parameter`.
+bool allows_unprintable(const request& from);
+
+} // namespace praetor::http
