@@ -14,7 +14,7 @@ constexpr std::size_t vault_clients_max = 2;
 
 } // namespace
 
-bool can_sign(const model::mesh_authority& ca) {
+bool has_signing_certificate(const model::mesh_authority& ca) {
   auto* root = ca.active();
   return root && !(uses_vault(ca) ? root->intermediates.empty()
                                   : root->private_key.empty());
@@ -73,26 +73,14 @@ result<issued_leaf> providers::sign_in_vault(const model::mesh_authority& ca,
   if (!vault)
     return vault.failure();
   auto& root = *ca.active();
-  auto& intermediate = root.intermediates.front();
   auto now = io_.unix_seconds();
-  // Vault refuses a certificate that would outlive its issuer.
-  auto ttl = std::chrono::duration_cast<std::chrono::seconds>(
-      (*vault)->settings().common.leaf_ttl);
-  for (auto& issuer : parse_certificates(intermediate))
-    ttl = std::clamp(
-        std::chrono::seconds((validity_of(*issuer).before - now) * 3 / 4),
-        std::chrono::seconds(1), ttl);
-  auto certificate = (*vault)->sign_leaf(csr, names, ttl);
-  if (certificate && !is_signed_by(*certificate, intermediate))
-    certificate =
-        fail(errc::unavailable, "the intermediate CA certificate has changed");
+  auto certificate = (*vault)->sign_leaf(csr, names, root, now);
   if (!certificate) {
     compared_at_ = 0;
     return fail(errc::unavailable, "failed to sign the certificate in Vault: " +
                                        certificate.failure().text);
   }
-  return describe_leaf(*certificate + intermediate +
-                       cross_signed_copies(root, now));
+  return describe_leaf(*certificate + cross_signed_copies(root, now));
 }
 
 result<issued_leaf> providers::sign_leaf(const leaf_request& leaf) {
@@ -158,17 +146,20 @@ providers::sign_intermediate(const model::mesh_authority& ca,
 
 result<model::authority_set>
 providers::accept_intermediate(const model::mesh_authority& ca,
-                               const std::string& chain,
-                               const std::string& key) {
+                               const std::string& chain, const std::string& key,
+                               bool is_imported) {
   auto root = with_intermediate(*ca.active(), chain, key);
   if (!root)
     return root.failure();
   if (uses_vault(ca)) {
     auto vault = connect(ca);
-    auto replaced = can_sign(ca) ? ca.active()->intermediates.front() : "";
-    auto installed = vault ? (*vault)->install_intermediate(
-                                 root->intermediates.front(), replaced)
-                           : vault.failure();
+    auto replaced =
+        has_signing_certificate(ca) ? ca.active()->intermediates.front() : "";
+    auto installed =
+        vault ? (*vault)->prepare_engine(is_imported) : vault.failure();
+    if (installed)
+      installed =
+          (*vault)->install_intermediate(root->intermediates.front(), replaced);
     if (!installed)
       return installed.failure();
   }

@@ -3,7 +3,8 @@
 // The operations of the mesh CA, for the built-in provider and for Vault.
 //
 // With Vault, the stored root has no private key, and the first of its
-// intermediates is the certificate with which Vault signs leaves.
+// intermediates is the certificate with which Vault signs leaves. The
+// roots of Consul 1.8 have none, and Vault's default issuer signs for them.
 
 #include "http/client/external.hpp"
 #include "http/pki/agent_certificates.hpp"
@@ -21,7 +22,12 @@ inline bool uses_vault(const model::mesh_authority& ca) {
 }
 
 /// False while there is no root, or while a secondary has no intermediate.
-bool can_sign(const model::mesh_authority& ca);
+bool has_signing_certificate(const model::mesh_authority& ca);
+
+/// Whether signing is worth trying. Vault may have an issuer that Raft lacks.
+inline bool can_sign(const model::mesh_authority& ca) {
+  return ca.active() && (uses_vault(ca) || has_signing_certificate(ca));
+}
 
 /// Validates a provider's name and configuration. Contacts nothing.
 status check_provider(const std::string& provider,
@@ -35,6 +41,7 @@ struct config_update {
   model::mesh_authority_ptr old_ca; // null in a new cluster
   model::authority_set command;     // without a root
   bool is_primary = true;
+  bool is_imported = false; // see `vault_pki::prepare_engine`
   std::uint64_t serial = 0; // for a new built-in root
   std::int64_t now = 0;
 };
@@ -54,7 +61,8 @@ public:
   /// Renews the Vault token when that is due. Returns a command if the
   /// intermediate had to be renewed or no longer matches the one in Vault.
   result<std::optional<model::authority_set>>
-  maintain_vault(const model::mesh_authority& ca, bool is_primary);
+  maintain_vault(const model::mesh_authority& ca, bool is_primary,
+                 bool is_imported);
 
   result<issued_leaf> sign_leaf(const leaf_request& leaf);
   result<agent_certificate> sign_agent(const agent_certificate_request& agent);
@@ -68,7 +76,7 @@ public:
   /// In the secondary datacenter: returns the command that stores the chain.
   result<model::authority_set>
   accept_intermediate(const model::mesh_authority& ca, const std::string& chain,
-                      const std::string& key);
+                      const std::string& key, bool is_imported);
 
 private:
   using vault_ptr = std::shared_ptr<vault_pki>;

@@ -15,7 +15,7 @@ const model::mesh_root* old_root_of(const config_update& update) {
 }
 
 std::string vault_intermediate_of(const model::mesh_authority* ca) {
-  return ca && uses_vault(*ca) && can_sign(*ca)
+  return ca && uses_vault(*ca) && has_signing_certificate(*ca)
              ? ca->active()->intermediates.front()
              : "";
 }
@@ -39,17 +39,18 @@ result<model::mesh_root> read_vault_root(vault_pki& vault, bool may_create) {
 result<model::mesh_root> with_vault_intermediate(vault_pki& vault,
                                                  const model::mesh_root& root,
                                                  const std::string& replaced,
+                                                 bool is_imported,
                                                  std::int64_t now) {
   auto failed = [](const error& cause) {
     return named("failed to set up the intermediate CA in Vault", cause);
   };
-  auto certificate = vault.intermediate();
-  if (auto prepared =
-          certificate ? vault.prepare_role() : certificate.failure();
+  auto certificate = vault.intermediate(replaced);
+  if (auto prepared = certificate ? vault.prepare_engine(is_imported)
+                                  : certificate.failure();
       !prepared)
     return failed(prepared.failure());
   bool must_renew = !is_signed_by(*certificate, root.certificate) ||
-                    is_past_half_life(*certificate, now);
+                    vault.is_renewal_due(*certificate, now);
   if (must_renew) {
     auto csr = vault.request_intermediate();
     certificate = csr ? vault.sign_intermediate(*csr) : csr;
@@ -138,8 +139,9 @@ providers::plan_vault_root(const config_update& update) {
   }
   if (!root)
     return root;
-  return with_vault_intermediate(
-      **vault, *root, vault_intermediate_of(update.old_ca.get()), update.now);
+  return with_vault_intermediate(**vault, *root,
+                                 vault_intermediate_of(update.old_ca.get()),
+                                 update.is_imported, update.now);
 }
 
 // A secondary datacenter keeps the primary's root. It drops an intermediate
@@ -151,15 +153,18 @@ providers::plan_secondary(const config_update& update) {
   result<std::string> in_vault(std::in_place);
   if (command.provider == vault_provider) {
     auto vault = connect(command.config_json, command.cluster_id);
-    in_vault = vault ? (*vault)->intermediate() : vault.failure();
-    if (auto prepared =
-            in_vault ? (*vault)->prepare_role() : in_vault.failure();
+    in_vault =
+        vault
+            ? (*vault)->intermediate(vault_intermediate_of(update.old_ca.get()))
+            : vault.failure();
+    if (auto prepared = in_vault ? (*vault)->prepare_engine(update.is_imported)
+                                 : in_vault.failure();
         !prepared)
       return named("failed to set up the intermediate CA in Vault",
                    prepared.failure());
   }
   auto* old_root = old_root_of(update);
-  if (old_root && can_sign(*update.old_ca) &&
+  if (old_root && has_signing_certificate(*update.old_ca) &&
       (command.provider != update.old_ca->provider ||
        *in_vault != vault_intermediate_of(update.old_ca.get()))) {
     auto& root = command.root.emplace_back(*old_root);
@@ -188,7 +193,8 @@ providers::plan_update(const config_update& update) {
 }
 
 result<std::optional<model::authority_set>>
-providers::maintain_vault(const model::mesh_authority& ca, bool is_primary) {
+providers::maintain_vault(const model::mesh_authority& ca, bool is_primary,
+                          bool is_imported) {
   auto vault = connect(ca);
   if (auto token =
           vault ? (*vault)->session().refresh_token() : vault.failure();
@@ -197,14 +203,14 @@ providers::maintain_vault(const model::mesh_authority& ca, bool is_primary) {
   std::optional<model::authority_set> command;
   auto now = io_.unix_seconds();
   auto* active = ca.active();
-  if (!active || (!is_primary && !can_sign(ca)))
+  if (!active || (!is_primary && !has_signing_certificate(ca)))
     return command;
   auto stored = vault_intermediate_of(&ca);
-  if (!is_primary || !is_past_half_life(stored, now)) {
+  if (!is_primary || !(*vault)->is_renewal_due(stored, now)) {
     if (ca.modified == compared_index_ &&
         now < compared_at_ + vault_comparison_seconds)
       return command;
-    auto in_vault = (*vault)->intermediate();
+    auto in_vault = (*vault)->intermediate(stored);
     if (!in_vault)
       return in_vault.failure();
     if (*in_vault == stored) {
@@ -218,14 +224,17 @@ providers::maintain_vault(const model::mesh_authority& ca, bool is_primary) {
     // If the root was replaced in Vault, only the new one can sign.
     root = read_vault_root(**vault, false);
     if (root)
-      root = with_vault_intermediate(
-          **vault, root->id == active->id ? *active : *root, stored, now);
+      root = with_vault_intermediate(**vault,
+                                     root->id == active->id ? *active : *root,
+                                     stored, is_imported, now);
   } else {
     root->intermediates.clear();
   }
   if (!root)
     return root.failure();
-  return std::optional(root_update(ca, *std::move(root)));
+  if (*root != *active)
+    command = root_update(ca, *std::move(root));
+  return command;
 }
 
 } // namespace praetor::http::ca

@@ -5,6 +5,7 @@ import contextlib
 import functools
 import gzip
 import http.client
+import itertools
 import json
 import pathlib
 import shutil
@@ -16,8 +17,9 @@ import tempfile
 import hashicorp
 from cluster import Cluster, certificates
 from isolation import isolate_network
-from node import (DEADLINE, Node, check, contains, equal, main, random_address,
-                  run, test, until)
+from migrating import Migration, install_consul
+from node import (DEADLINE, Node, Skipped, check, contains, equal, main,
+                  random_address, run, test, until)
 from peered import Side, peer
 
 CONFIGURATION = "/v1/connect/ca/configuration"
@@ -35,6 +37,8 @@ path "leaves/*" { capabilities = ["create", "read", "update", "delete"] }
 def vault_program():
     program = shutil.which("vault") or hashicorp.install(
         "vault", pathlib.Path(INSTALLATION.name)) / "bin/vault"
+    with contextlib.suppress(Skipped):
+        install_consul()  # while this process still has a network
     isolate_network()
     return program
 
@@ -100,6 +104,16 @@ class Vault(contextlib.AbstractContextManager):
             self.call(f"sys/mounts/{mount}", type="pki")
         self.call("root/root/generate/internal", common_name="company")
         self.call("sys/policies/acl/mesh", policy=POLICY)
+
+    def shorten_intermediates(self, ttl):
+        self.call("sys/mounts/root/tune", max_lease_ttl=ttl,
+                  default_lease_ttl=ttl)
+
+    def shared_parts(self, *more):
+        """What another cluster needs of the intermediate engine."""
+        return [self.call(path)["data"] for path in (
+            "leaves/config/issuers", "leaves/issuer/default",
+            "sys/mounts/leaves/tune", *more)]
 
     def ca_config(self, **more):
         return {"address": self.url, "token": "root", "root_pki_path": "root",
@@ -205,8 +219,7 @@ def rotation(binary, home):
 def renewal(binary, home):
     with Vault(home) as vault:
         vault.create_root()
-        vault.call("sys/mounts/root/tune", max_lease_ttl="50s",
-                   default_lease_ttl="50s")
+        vault.shorten_intermediates("50s")
         node = Node(binary, config=vault.connect(token="mesh")).start()
         node.until_log("failed to initialize the CA")
         vault.call("auth/token/create", id="mesh", policies=["mesh"],
@@ -269,6 +282,64 @@ def secondary(binary, home):
         configure(west, "consul", {}).ok()
         verify(home, leaf(west, "db"), root)
         check(vault.certificate("west") not in leaf(west, "db"), "Vault signed")
+
+
+@test("Consul's role, issuer and mount survive every kind of migration")
+def shared_with_consul(binary, home):
+    with Vault(home) as vault:
+        sides = Migration(binary, home, acls=False,
+                          config={"connect": {"enabled": True}})
+        consul, server = sides.consul, sides.leader()
+        active_root(consul)
+        configure(consul, "vault", {
+            "Address": vault.url, "Token": "root", "RootPKIPath": "root",
+            "IntermediatePKIPath": "leaves"}).ok()
+        root = vault.certificate("root")
+        before = vault.shared_parts("leaves/roles/leaf-cert")
+        sides.start()
+        until("Consul's root", lambda: active_root(server) == root)
+        verify(home, leaf(server, "coexisting"), root)
+        verify(home, leaf(consul, "coexisting"), root)
+        sides.migrate("cutover").ok()
+        sides.migrate("finish").ok()
+        restored = Node(binary).start()
+        restored.put("/v1/snapshot", consul.http("GET", "/v1/snapshot").body)
+        consul.kill()
+        run(binary, "migrate", consul.data_dir, home / "converted").ok()
+        converted = Node(binary, "-server", "-bootstrap", "-node=consul0",
+                         config=vault.connect(),
+                         data_dir=home / "converted").start()
+        for node in server, restored, converted:
+            verify(home, leaf(node, "web"), root)
+            until("a rotation", lambda node=node: configure(
+                node, "vault", vault.ca_config(root_pki_path="second")
+            ).status == 200)
+            verify(home, leaf(node, "db"), vault.certificate("second"))
+        equal(vault.shared_parts("leaves/roles/leaf-cert"), before)
+
+
+@test("a restored cluster renews its intermediate beside the original one")
+def restored_copy(binary, home):
+    with Vault(home) as vault:
+        vault.create_root()
+        vault.call("auth/token/create", id="mesh", policies=["mesh"])
+        # Vault backdates by 30 s, so the copy renews after 18 s.
+        vault.shorten_intermediates("34s")
+        original = Node(binary, config=vault.connect(token="mesh")).start()
+        root = active_root(original)
+        snapshot = original.http("GET", "/v1/snapshot").ok().body
+        original.kill()
+        vault.shorten_intermediates("1000h")
+        vault.call("leaves/config/issuers", default_follows_latest_issuer=True,
+                   default=vault.shared_parts()[0]["default"])
+        before = vault.shared_parts()
+        copy = Node(binary).start()
+        copy.put("/v1/snapshot", snapshot)
+        names = itertools.count()
+        until("another issuer signs", lambda: before[1]["certificate"].strip()
+              not in leaf(copy, f"s{next(names)}"), SLOW, 0.5)
+        verify(home, leaf(copy, "web"), root)
+        equal(vault.shared_parts(), before)
 
 
 @test("Vault stores its data, takes its lock and registers its service",

@@ -116,6 +116,11 @@ void propose_mesh_change(
       });
 }
 
+bool is_ca_imported(const agent_context& context) {
+  auto snapshot = context.published->state.newest();
+  return snapshot->restored != 0 || snapshot->migration != nullptr;
+}
+
 void enable_virtual_ips(caf::scheduled_actor* self,
                         const agent_context& context) {
   auto snapshot = context.published->state.newest();

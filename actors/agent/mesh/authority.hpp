@@ -36,4 +36,8 @@ void enable_virtual_ips(caf::scheduled_actor* self,
 /// `config_entries.bootstrap`, unless they exist already.
 void bootstrap_mesh(caf::scheduled_actor* self, const agent_context& context);
 
+/// Whether the CA may stem from another cluster that still uses it. A snapshot
+/// does not say which cluster saved it, so every restore counts.
+bool is_ca_imported(const agent_context& context);
+
 } // namespace praetor::actors

@@ -5,6 +5,7 @@
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
 #include "storage/state/mesh_reads.hpp"
+#include "storage/state/migration/record.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -48,6 +49,7 @@ void ca_manager::configure(const http::agent::set_authority& request,
                   .without_cross_signing = request.without_cross_signing,
                   .index = old_ca ? old_ca->modified : 0},
       .is_primary = is_primary_datacenter(context),
+      .is_imported = is_ca_imported(context),
       .serial = storage::newest_index(*snapshot) + 1,
       .now = context.unix_seconds()};
   runner_.run<model::authority_set>(
@@ -91,8 +93,9 @@ void ca_manager::maintain_vault(const model::mesh_authority_ptr& ca) {
   };
   runner_.run<std::optional<model::authority_set>>(
       self_, true,
-      [ca, is_primary = is_primary_datacenter(*context_)](auto& providers) {
-        return providers.maintain_vault(*ca, is_primary);
+      [ca, is_primary = is_primary_datacenter(*context_),
+       is_imported = is_ca_imported(*context_)](auto& providers) {
+        return providers.maintain_vault(*ca, is_primary, is_imported);
       },
       [this, finish](auto& plan) {
         if (!plan)
@@ -108,7 +111,7 @@ void ca_manager::maintain_vault(const model::mesh_authority_ptr& ca) {
 void ca_manager::remove_retired_roots(const model::mesh_authority& ca) {
   auto settings = http::read_authority_settings(ca.config_json);
   // A secondary without an intermediate still serves leaves of the old root.
-  if (!settings || !http::ca::can_sign(ca))
+  if (!settings || !http::ca::has_signing_certificate(ca))
     return;
   auto ids = retired_.expired(ca, settings->leaf_ttl, context_->time->now());
   if (ids.empty() || !context_->published->raft.is_leader())
@@ -133,6 +136,10 @@ void ca_manager::maintain() {
   // makes one.
   if (!context_->published->raft.is_leader() ||
       context_->time->now() < next_maintenance_)
+    return;
+  // Until the cut-over, Consul maintains the CA and this cluster replicates it.
+  if (auto snapshot = context_->published->state.newest();
+      storage::is_fenced(*snapshot))
     return;
   if (ca)
     maintain_vault(ca);

@@ -162,7 +162,7 @@ bool is_intermediate_due(const mesh_replicator_state& state,
   if (!root || !context.config().connect.enabled || !is_raft_leader(context) ||
       context.published->gossip.has_older_servers())
     return false;
-  if (!http::ca::can_sign(*ca))
+  if (!http::ca::has_signing_certificate(*ca))
     return true;
   auto now = context.unix_seconds();
   return now - state.intermediate_signed_at >=
@@ -175,8 +175,8 @@ void accept_intermediate(mesh_replicator_ptr self,
                          const std::string& chain, const std::string& key) {
   self->state.provider.run<model::authority_set>(
       self, http::ca::uses_vault(*ca),
-      [=](auto& providers) {
-        return providers.accept_intermediate(*ca, chain, key);
+      [=, is_imported = is_ca_imported(*self->state.context)](auto& providers) {
+        return providers.accept_intermediate(*ca, chain, key, is_imported);
       },
       std::bind_front(store_intermediate, self));
 }
