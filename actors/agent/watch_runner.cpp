@@ -6,6 +6,7 @@
 #include "http/json/format.hpp"
 #include "http/json/read.hpp"
 #include "http/record_path.hpp"
+#include "http/records/agent/debug_settings.hpp"
 
 #include <boost/json.hpp>
 namespace praetor::actors {
@@ -123,16 +124,25 @@ void on_bytes(watch_runner_ptr self, const received_bytes& given) {
     on_answer(self, *got);
 }
 
+// The result of an HTTP request has the form "METHOD URL: OUTCOME".
+std::string after_url(const std::string& output) {
+  auto end = output.find(": ");
+  return end == output.npos ? output : output.substr(end + 2);
+}
+
 void on_handled(watch_runner_ptr self, const std::string& status,
                 const std::string& output) {
   auto& watch = self->state.parts->watch;
-  auto shown = watch.callee ? watch.callee->path : watch.args.back();
+  // The URL and the arguments may have secrets.
+  auto shown = watch.callee ? http::debug::url_origin(watch.callee->path)
+                            : watch.args.front();
   if (status != model::check_status::passing)
-    log::error("agent: Failed to run watch handler: watch_handler=\"{}\"",
-               shown);
+    log::error(
+        "agent: Failed to run watch handler: watch_handler=\"{}\" type={}",
+        shown, watch.what.type);
   log::debug("agent: watch handler output: watch_handler=\"{}\" "
              "output=\"{}\"",
-             shown, output);
+             shown, watch.callee ? after_url(output) : output);
   ask(self);
 }
 

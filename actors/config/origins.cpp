@@ -2,6 +2,7 @@
 
 #include "actors/config/settings.hpp"
 #include "http/cloud/discover.hpp"
+#include "protocol/base/public_text.hpp"
 #include "protocol/hcl/hcl_lexer.hpp"
 
 #include <algorithm>
@@ -147,7 +148,7 @@ setting_origins::explain(config_draft& finished) const {
       continue; // neither set nor of any effect
     if (named.is_secret && !value.empty())
       value = "(hidden)";
-    lines[named.key] = {std::string(named.key), value,
+    lines[named.key] = {std::string(named.key), without_secrets(value),
                         set == origins_.end() ? preset_of(named, finished)
                                               : set->second.places};
   }

@@ -170,6 +170,12 @@ constexpr setting secret(setting made) {
   return made;
 }
 
+/// A free-form value of which diagnostics show only `public_fields`.
+constexpr setting secret_except(std::string_view public_fields, setting row) {
+  row.public_fields = public_fields;
+  return row;
+}
+
 /// What no member alone can hold.
 constexpr setting
 special(std::string_view key, std::string_view type, std::string_view about,

@@ -35,6 +35,13 @@ std::vector<const setting*> all_settings() {
   return found;
 }
 
+const setting& setting_named(std::string_view key) {
+  auto all = all_settings();
+  auto found = std::ranges::find(all, key, &setting::key);
+  PRAETOR_ASSERT(found != all.end());
+  return **found;
+}
+
 std::vector<const setting*> sorted_settings() {
   auto all = all_settings();
   std::sort(all.begin(), all.end(),

@@ -24,6 +24,9 @@ struct setting {
   bool is_reloadable = false;
   /// Whether its value is shown to nobody.
   bool is_secret = false;
+  /// The fields of a free-form value that may be shown, as dotted paths with
+  /// spaces between them. All other fields are secrets.
+  std::string_view public_fields = {};
   /// The default as a file would spell it; empty: none.
   std::string (*usual)() = nullptr;
   /// The value that a draft has for it, spelled likewise; null: no member
@@ -41,6 +44,9 @@ struct setting {
 
 /// All of them, by group.
 std::vector<const setting*> all_settings();
+
+/// The setting with this key, which must exist.
+const setting& setting_named(std::string_view key);
 
 /// All of them, by key.
 std::vector<const setting*> sorted_settings();

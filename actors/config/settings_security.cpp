@@ -107,10 +107,17 @@ constexpr setting security_table[] = {
     FIXED("connect.ca_provider", config.connect.ca_provider,
           "Initial CA provider of the service mesh: \"consul\" (built-in) or "
           "\"vault\"."),
-    rows::special("connect.ca_config", "object",
-                  "Initial configuration of the service mesh CA, with the keys "
-                  "of its provider, such as leaf_cert_ttl.",
-                  read_ca_config),
+    rows::secret_except(
+        "Address AuthMethod.MountPath AuthMethod.Type CAFile CAPath CertFile "
+        "ClusterID CSRMaxConcurrent CSRMaxPerSecond IntermediateCertTTL "
+        "IntermediatePKINamespace IntermediatePKIPath KeyFile LeafCertTTL "
+        "Namespace PrivateKeyBits PrivateKeyType RootCert RootCertTTL "
+        "RootPKINamespace RootPKIPath RotationPeriod TLSServerName",
+        rows::special(
+            "connect.ca_config", "object",
+            "Initial configuration of the service mesh CA, with the keys "
+            "of its provider, such as leaf_cert_ttl.",
+            read_ca_config)),
 
     FIXED("autopilot.cleanup_dead_servers",
           config.autopilot.cleanup_dead_servers,

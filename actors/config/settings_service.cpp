@@ -97,10 +97,15 @@ constexpr setting service_table[] = {
             "A single health check to register, with the same fields as an "
             "element of checks.",
             read_checks),
-    defined("watches", "list of objects",
+    rows::secret_except(
+        "datacenter filter handler_type http_handler_config.method "
+        "http_handler_config.timeout name prefix service service_id state tag "
+        "type",
+        defined(
+            "watches", "list of objects",
             "Watches, each of which runs a program or calls an HTTP endpoint "
             "when the watched data changes.",
-            read_watches),
+            read_watches)),
 
     RELOADED("log_level", config.log.level,
              "Minimum level of the messages to log: TRACE, DEBUG, INFO, WARN "
@@ -324,10 +329,12 @@ constexpr setting service_table[] = {
     FIXED("enable_central_service_config", config.central_service_config,
           "Merges the service-defaults and proxy-defaults configuration "
           "entries into proxy registrations."),
-    defined("config_entries.bootstrap", "list of objects",
-            "Configuration entries that a server creates after a leader "
-            "election and on reload, unless they exist.",
-            read_bootstrap_entries),
+    rows::secret_except(
+        "Config.protocol Kind Name Protocol",
+        defined("config_entries.bootstrap", "list of objects",
+                "Configuration entries that a server creates after a leader "
+                "election and on reload, unless they exist.",
+                read_bootstrap_entries)),
 
     FIXED("telemetry.disable_compat_1.9", config.telemetry.disable_compat_1_9,
           "Omits the timers consul.http.*, which consul.api.http replaces."),

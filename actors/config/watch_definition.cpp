@@ -1,5 +1,7 @@
 #include "actors/config/watch_definition.hpp"
 
+#include "actors/config/settings.hpp"
+#include "http/records/agent/debug_settings.hpp"
 #include "protocol/base/duration.hpp"
 
 #include <boost/json.hpp>
@@ -232,13 +234,14 @@ result<watch_definition> read_watch(const json::object& from) {
 result<watch_definition> parse_watch(const std::string& text) {
   json::error_code unread;
   auto parsed = json::parse(text, unread);
-  if (unread || !parsed.is_object())
-    return bad_input("Failed to parse watch (" + text + ")");
-  auto made = read_watch(parsed.get_object());
-  if (!made)
-    return bad_input("Failed to parse watch (" + text +
-                     "): " + made.failure().text);
-  return made;
+  auto watch = !unread && parsed.is_object() ? read_watch(parsed.get_object())
+                                             : bad_input("expected an object");
+  if (watch)
+    return watch;
+  auto shown =
+      http::debug::public_part(text, setting_named("watches").public_fields);
+  return bad_input("Failed to parse watch (" + shown.text +
+                   "): " + watch.failure().text);
 }
 
 } // namespace praetor::actors

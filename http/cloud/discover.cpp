@@ -14,17 +14,18 @@ struct provider_row {
   std::string_view keys; // separated by spaces
   decltype(&check_aws) check;
   decltype(&discover_aws) discover;
+  std::string_view secret_keys = {}; // those of `keys` that are never shown
 };
 
 constexpr provider_row provider_table[] = {
     {"aws",
      "region tag_key tag_value addr_type access_key_id secret_access_key "
      "session_token service ecs_cluster ecs_family endpoint",
-     check_aws, discover_aws},
+     check_aws, discover_aws, "access_key_id secret_access_key session_token"},
     {"azure",
      "tenant_id client_id subscription_id secret_access_key tag_name tag_key "
      "tag_value resource_group vm_scale_set endpoint",
-     check_azure, discover_azure},
+     check_azure, discover_azure, "secret_access_key"},
     {"gce",
      "project_name tag_value label_key label_value zone_pattern "
      "credentials_file endpoint",
@@ -33,11 +34,11 @@ constexpr provider_row provider_table[] = {
      check_k8s, discover_k8s},
 };
 
-bool accepts_key(const provider_row& provider, std::string_view key) {
-  for (auto keys = provider.keys; !keys.empty();)
+bool lists_key(std::string_view keys, std::string_view key) {
+  while (!keys.empty())
     if (take_until(keys, ' ') == key)
       return true;
-  return key == "provider";
+  return false;
 }
 
 // Takes a bare word, or a quoted string. Only double quotes have escapes.
@@ -99,7 +100,7 @@ checked_provider(const result<join_arguments>& args) {
     return bad_input(label + " is not supported; use aws, azure, gce or k8s, "
                              "or list addresses or DNS names");
   for (auto& [key, value] : args->values)
-    if (!accepts_key(*provider, key))
+    if (key != "provider" && !lists_key(provider->keys, key))
       return named(label, bad_input("key \"" + key +
                                     "\" is not supported; the keys are: " +
                                     std::string(provider->keys)));
@@ -141,10 +142,13 @@ std::vector<std::string> without_credentials(std::vector<std::string> entries) {
     entry = "provider=" + (args ? (*args)["provider"] : "hidden");
     if (!args)
       continue;
+    auto* provider = std::ranges::find(provider_table, (*args)["provider"],
+                                       &provider_row::name);
     args->values.erase("provider");
     for (auto& [key, value] : args->values) {
-      bool is_secret =
-          key.find("access_key") != key.npos || key.ends_with("token");
+      bool is_secret = provider == std::end(provider_table) ||
+                       !lists_key(provider->keys, key) ||
+                       lists_key(provider->secret_keys, key);
       entry.append(" ").append(key).append("=").append(is_secret ? "hidden"
                                                                  : value);
     }

@@ -2,6 +2,7 @@
 
 #include "actors/agent/membership/coordinate_sender.hpp"
 #include "actors/config/node_settings.hpp"
+#include "actors/config/settings.hpp"
 #include "actors/leader/coordinate_batcher.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/raft/recovery.hpp"
@@ -18,7 +19,27 @@ namespace {
 
 using http::debug::raw_json;
 using http::debug::settings;
-using http::debug::without_secrets;
+
+// -- secrets -----------------------------------------------------------------
+
+raw_json public_value(std::string_view key, const std::string& document) {
+  return http::debug::public_part(document, setting_named(key).public_fields);
+}
+
+std::vector<raw_json> public_value(std::string_view key,
+                                   const std::vector<std::string>& documents) {
+  std::vector<raw_json> shown;
+  for (auto& document : documents)
+    shown.push_back(public_value(key, document));
+  return shown;
+}
+
+// Any argument of a program may be a password.
+std::vector<std::string> public_command(std::vector<std::string> words) {
+  for (std::size_t i = 1; i < words.size(); ++i)
+    words[i] = http::debug::hidden;
+  return words;
+}
 
 // -- addresses ---------------------------------------------------------------
 
@@ -126,8 +147,10 @@ void add_joining(settings& fields, const agent_config& config) {
       .set("RetryJoinWAN",
            http::cloud::without_credentials(join.retry_join_wan))
       .set("SkipLeaveOnInt", config.skip_leave_on_interrupt)
-      .set("StartJoinAddrsLAN", join.start_join)
-      .set("StartJoinAddrsWAN", join.start_join_wan);
+      .set("StartJoinAddrsLAN",
+           http::cloud::without_credentials(join.start_join))
+      .set("StartJoinAddrsWAN",
+           http::cloud::without_credentials(join.start_join_wan));
   auto add_pool = [&](const std::string& pool, const gossip_settings& timing) {
     auto name = [&](const char* field) { return "Gossip" + pool + field; };
     fields.set(name("GossipInterval").c_str(), timing.gossip_interval)
@@ -344,8 +367,11 @@ void add_cluster(settings& fields, const agent_config& config) {
 }
 
 void add_mesh(settings& fields, const agent_config& config) {
-  fields.set("ConfigEntryBootstrap", without_secrets(config.config_entries))
-      .set("ConnectCAConfig", without_secrets(config.connect.ca_config_json))
+  fields
+      .set("ConfigEntryBootstrap",
+           public_value("config_entries.bootstrap", config.config_entries))
+      .set("ConnectCAConfig",
+           public_value("connect.ca_config", config.connect.ca_config_json))
       .set("ConnectCAProvider", config.connect.ca_provider)
       .set("ConnectEnabled", config.connect.enabled)
       .set("ConnectMeshGatewayWANFederationEnabled",
@@ -367,14 +393,14 @@ raw_json describe_definition(const model::check_definition& definition) {
       .set("FailuresBeforeCritical", definition.failures_before_critical)
       .set("GRPC", definition.grpc)
       .set("GRPCUseTLS", definition.grpc_use_tls)
-      .set("HTTP", definition.http)
+      .set("HTTP", http::debug::public_url(definition.http))
       .set("ID", definition.id)
       .set("Interval", definition.interval)
       .set("Method", definition.method)
       .set("Name", definition.name)
       .set("Notes", definition.notes)
       .set("OutputMaxSize", definition.output_max_size)
-      .set("ScriptArgs", definition.args)
+      .set("ScriptArgs", public_command(definition.args))
       .set("ServiceID", definition.service_id)
       .set("Shell", definition.shell)
       .set("Status", definition.status)
@@ -432,7 +458,7 @@ void add_definitions(settings& fields, const agent_config& config) {
       .set("EnableLocalScriptChecks", checks.enable_local_scripts)
       .set("EnableRemoteScriptChecks", checks.enable_scripts)
       .set("Services", services)
-      .set("Watches", without_secrets(config.watches));
+      .set("Watches", public_value("watches", config.watches));
 }
 
 } // namespace

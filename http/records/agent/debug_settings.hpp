@@ -84,10 +84,15 @@ private:
   std::map<std::string, raw_json> fields_;
 };
 
-/// Hides keys, tokens, secrets and passwords in free-form JSON from the
-/// configuration. Empty or invalid JSON becomes an empty object.
-raw_json without_secrets(const std::string& document);
-std::vector<raw_json>
-without_secrets(const std::vector<std::string>& documents);
+/// Hides the strings and numbers in free-form JSON, except for those in the
+/// listed fields: dotted paths with spaces between them, which also match in
+/// snake_case. Empty or invalid JSON becomes an empty object.
+raw_json public_part(const std::string& document,
+                     std::string_view public_fields);
+
+/// Hides the credentials and the query of a URL.
+std::string public_url(std::string_view url);
+/// Reduces a URL to its scheme and host. A webhook has its secret in the path.
+std::string url_origin(std::string_view url);
 
 } // namespace praetor::http::debug

@@ -88,9 +88,12 @@ TEST_CASE("the fallback lists the proxies of an agent that sent no list") {
 }
 
 TEST_CASE("secrets in free-form configuration are hidden") {
-  CHECK(debug::without_secrets(R"({"a":[{"PrivateKey":"x"}]})").text ==
-        R"({"a":[{"PrivateKey":"hidden"}]})");
-  CHECK(debug::without_secrets("{").text == "{}");
+  CHECK(debug::public_part(R"({"a":[{"b_c":"x","d":1}],"b_c":"y"})", "A.BC")
+            .text == R"({"a":[{"b_c":"x","d":"hidden"}],"b_c":"hidden"})");
+  CHECK(debug::public_part("{", "").text == "{}");
+  CHECK(debug::public_url("http://u:p@h/a@b?k=v") ==
+        "http://hidden@h/a@b?hidden");
+  CHECK(debug::url_origin("https://h:1/hook/x") == "https://h:1");
 }
 
 } // namespace agent_responses_test
