@@ -9,6 +9,8 @@
 
 namespace praetor::model {
 
+class authorizer;
+
 enum class change_kind : std::uint8_t {
   key,
   node,
@@ -77,6 +79,9 @@ struct change_filter {
   std::optional<std::string> key;
   /// Selects the records imported from this peer, or local ones if it is empty.
   std::optional<std::string> peer;
+  /// Lets the journal skip blocks that have nothing for this reader. `matches`
+  /// ignores it, so the caller must still filter the changes.
+  const authorizer* reader = nullptr;
 
   bool has_names() const {
     return !prefixes.empty() || !services.empty() || !nodes.empty();

@@ -168,6 +168,7 @@ void add_token_descriptions(const state& from, change_answer& out) {
 model::read_answer changes(const state& from, const model::read_query& query,
                            const journal_reader& reader) {
   auto by = filter_of(query);
+  by.reader = reader.who;
   auto since = start_of(from, by);
   auto& journal = from.journal;
   change_answer out;
@@ -189,7 +190,9 @@ model::read_answer changes(const state& from, const model::read_query& query,
     add_last_changes(journal, by, since, reader, out);
   else
     add_next_changes(journal, by, since, reader, out);
-  add_token_descriptions(from, out);
+  if (!reader.who ||
+      reader.who->allows(model::resource::acl, model::access::read))
+    add_token_descriptions(from, out);
   auto reached =
       out.is_truncated && by.last == 0 ? out.changes.back().index : newest;
   return answer_of(reached, std::move(out));
@@ -257,7 +260,7 @@ model::read_answer read_journal(const state& from,
   std::from_chars(text.data(), text.data() + text.size(), at);
   std::optional<model::kv_list> found;
   if (!query.option("recurse").empty()) {
-    found = keys_at(from, query.name, at);
+    found = keys_at(from, query.name, at, reader.who);
   } else if (auto one = key_at(from, query.name, at)) {
     found.emplace();
     if (*one)
@@ -278,8 +281,9 @@ model::read_answer read_journal(const state& from,
 
 } // namespace
 
-std::optional<model::kv_list>
-keys_at(const state& from, std::string_view prefix, modify_index at) {
+std::optional<model::kv_list> keys_at(const state& from,
+                                      std::string_view prefix, modify_index at,
+                                      const model::authorizer* reader) {
   auto& journal = from.journal;
   auto now = evaluate(
       from, {.kind = query_kind::kv_list, .name = std::string(prefix)});
@@ -292,7 +296,8 @@ keys_at(const state& from, std::string_view prefix, modify_index at) {
   for (auto& one : all)
     then.emplace(one->key, one);
   // Undoes the changes since, newest first.
-  model::change_filter below{.prefixes = {std::string(prefix)}};
+  model::change_filter below{.prefixes = {std::string(prefix)},
+                             .reader = reader};
   journal.each_newest_first(at, below, [&](const change& one) {
     if (one.kind != change_kind::key)
       return true;

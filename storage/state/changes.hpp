@@ -38,8 +38,10 @@ modify_index newest_match(const state& from, const model::change_filter& by,
                           modify_index since, modify_index known = 0);
 
 /// The entries below a prefix as they were after the change at an index.
-/// Nothing if the journal does not reach back so far.
-std::optional<model::kv_list> keys_at(const state& from,
-                                      std::string_view prefix, modify_index at);
+/// Nothing if the journal does not reach back so far. The result is correct
+/// only for the keys that `reader` may read.
+std::optional<model::kv_list>
+keys_at(const state& from, std::string_view prefix, modify_index at,
+        const model::authorizer* reader = nullptr);
 
 } // namespace praetor::storage

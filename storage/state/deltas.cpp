@@ -91,6 +91,16 @@ bool has_delta(const state& from, const model::read_query& query) {
   return after >= from.journal.begins_after() && after >= from.restored;
 }
 
+bool has_hidden_delta(const state& from, const model::read_query& query,
+                      const model::authorizer& reader) {
+  if (!has_delta(from, query) || !query.option(model::peer_option).empty())
+    return false;
+  return query.kind == model::query_kind::kv_list
+             ? !reader.allows_reading_below(query.name)
+             : !reader.allows_reading_any(model::resource::service) ||
+                   !reader.allows_reading_any(model::resource::node);
+}
+
 model::read_answer changed_keys(const state& from,
                                 const model::read_query& query) {
   PRAETOR_ASSERT(query.kind == model::query_kind::kv_list);

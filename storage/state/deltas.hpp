@@ -3,12 +3,17 @@
 // Lists of keys and of instances as the difference to an earlier answer. The
 // journal says which records changed since, and the state what they are now.
 
+#include "protocol/model/acl/authorizer.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::storage {
 
 /// Whether the query wants a difference, and the journal can tell it.
 bool has_delta(const state& from, const model::read_query& query);
+
+/// Whether the query has a delta of which `reader` may see nothing.
+bool has_hidden_delta(const state& from, const model::read_query& query,
+                      const model::authorizer& reader);
 
 /// The keys below the prefix that changed.
 model::read_answer changed_keys(const state& from,

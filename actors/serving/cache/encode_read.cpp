@@ -6,6 +6,7 @@
 #include "http/replies.hpp"
 #include "protocol/model/filter/filter_answer.hpp"
 #include "storage/state/changes.hpp"
+#include "storage/state/deltas.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
 #include "storage/state/virtual_ips/reads.hpp"
@@ -77,7 +78,13 @@ http::rendered_ptr with_peer_status(const http::rendered_ptr& answer,
 model::read_answer evaluate_for(const http::read_action& asked,
                                 const storage::state& state,
                                 const std::optional<reader_rights>& from) {
-  if (asked.query.kind != model::query_kind::changes)
+  if (from && storage::has_hidden_delta(state, asked.query, **from->who)) {
+    auto unchanged = asked.query;
+    unchanged.delta_after = storage::newest_index(state);
+    return storage::evaluate(state, unchanged);
+  }
+  if (asked.query.kind != model::query_kind::changes &&
+      asked.query.kind != model::query_kind::keys_at)
     return storage::evaluate(state, asked.query);
   storage::journal_reader reader;
   reader.is_stream = asked.form == http::read_form::events;

@@ -73,6 +73,7 @@ public:
              std::string accessor = {});
 
   const std::string& accessor() const { return accessor_; }
+  const acl_rules& rules() const { return rules_; }
 
   /// Intentions named "*" concern every service: reading them needs the right
   /// for any service, writing them the right for all.

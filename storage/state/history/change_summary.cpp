@@ -3,6 +3,7 @@
 #include "protocol/base/bytes.hpp"
 
 #include <algorithm>
+#include <bit>
 
 namespace praetor::storage {
 namespace {
@@ -46,22 +47,97 @@ void change_summary::add(const model::change& change) {
       add_name(model::fold(*name));
 }
 
+bool change_summary::may_have_prefix(std::string_view prefix) const {
+  auto slash = prefix.rfind('/', summary_folder_bytes_max - 1);
+  return slash == std::string_view::npos || may_have(prefix.substr(0, slash));
+}
+
+// Looks for the names that the rules grant. Only keys are indexed by prefix.
+bool change_summary::may_have_readable(const model::authorizer& reader,
+                                       model::resource resource) const {
+  if (reader.allows_by_default())
+    return reader.allows_reading_any(resource);
+  const bool is_key = resource == model::resource::key;
+  auto grants_name = [&](const auto& rule) {
+    return rule.second >= model::access::read &&
+           may_have(is_key ? rule.first : model::fold(rule.first));
+  };
+  auto grants_prefix = [&](const auto& rule) {
+    return rule.second >= model::access::read &&
+           (!is_key || may_have_prefix(rule.first));
+  };
+  const auto& rules = reader.rules().of(resource);
+  return std::ranges::any_of(rules.prefixes, grants_prefix) ||
+         std::ranges::any_of(rules.exact, grants_name);
+}
+
+// A necessary condition for `model::hide_unreadable` to leave a change visible.
+bool change_summary::may_show(const model::authorizer& reader,
+                              model::change_kind kind) const {
+  using enum model::change_kind;
+  using model::access;
+  using model::resource;
+  // A token that may write a service sees all records imported from peers.
+  auto sees_in_catalog = [&](resource named) {
+    return reader.allows_any_service_write() ||
+           may_have_readable(reader, named);
+  };
+  switch (kind) {
+  case key:
+    return may_have_readable(reader, resource::key);
+  case node:
+    return sees_in_catalog(resource::node);
+  case service:
+  case check: // a node's check has an empty service name
+    return sees_in_catalog(resource::node) &&
+           (sees_in_catalog(resource::service) || may_have(""));
+  case session:
+    return may_have_readable(reader, resource::session);
+  case query:
+    return reader.allows(resource::acl, access::write) ||
+           reader.allows_reading_any(resource::query);
+  case token:
+  case policy:
+  case role:
+  case binding_rule:
+  case auth_method:
+    return reader.allows(resource::acl, access::read);
+  case autopilot:
+  case leader:
+  case server:
+    return reader.allows(resource::operators, access::read);
+  case intention:
+    return reader.allows_reading_any(resource::intention);
+  case config_entry: // every token may read some kinds
+  case restore:
+    break;
+  }
+  return true;
+}
+
+bool change_summary::may_show_any(const model::authorizer& reader) const {
+  for (auto kinds = kinds_; kinds != 0; kinds &= kinds - 1)
+    if (may_show(reader,
+                 static_cast<model::change_kind>(std::countr_zero(kinds))))
+      return true;
+  return false;
+}
+
 bool change_summary::may_match(const model::change_filter& filter) const {
   auto has_kind = [&](model::change_kind kind) {
     return (kinds_ & kind_bit(kind)) != 0;
   };
   auto has_name = [&](std::string_view name) { return may_have(name); };
   auto has_prefix = [&](std::string_view prefix) {
-    auto slash = prefix.rfind('/', summary_folder_bytes_max - 1);
-    return has_kind(model::change_kind::key) &&
-           (slash == std::string_view::npos ||
-            has_name(prefix.substr(0, slash)));
+    return has_kind(model::change_kind::key) && may_have_prefix(prefix);
   };
   if (filter.key)
     return has_name(*filter.key);
   if (has_kind(model::change_kind::restore))
     return true;
   if (!filter.kinds.empty() && std::ranges::none_of(filter.kinds, has_kind))
+    return false;
+  if (filter.reader != nullptr && !may_show_any(*filter.reader))
     return false;
   return !filter.has_names() ||
          std::ranges::any_of(filter.prefixes, has_prefix) ||

@@ -3,6 +3,7 @@
 // A Bloom filter of the names in a block of changes. A query for one key,
 // prefix, service or node uses it to skip blocks without decompressing them.
 
+#include "protocol/model/acl/authorizer.hpp"
 #include "protocol/model/change.hpp"
 
 #include <array>
@@ -12,7 +13,8 @@ namespace praetor::storage {
 class change_summary {
 public:
   void add(const model::change& change);
-  /// False only if `model::matches` is false for every added change.
+  /// False only if `model::matches` is false for every added change, or if the
+  /// filter's reader may see none of them.
   bool may_match(const model::change_filter& filter) const;
 
   /// Writes or reads the summary.
@@ -30,6 +32,11 @@ private:
 
   void add_name(std::string_view name);
   bool may_have(std::string_view name) const;
+  bool may_have_prefix(std::string_view prefix) const;
+  bool may_have_readable(const model::authorizer& reader,
+                         model::resource resource) const;
+  bool may_show(const model::authorizer& reader, model::change_kind kind) const;
+  bool may_show_any(const model::authorizer& reader) const;
   void add_key(std::string_view key);
 
   std::uint64_t kinds_ = 0; // one bit for each

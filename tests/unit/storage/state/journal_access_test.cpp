@@ -3,6 +3,7 @@
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
 #include "storage/state/changes.hpp"
+#include "storage/state/history/change_summary.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "tests/support/seed.hpp"
 #include "tests/support/state_world.hpp"
@@ -174,6 +175,9 @@ struct follower {
         REQUIRE(copy.erase(one.before.get()) == 1);
       if (one.after)
         copy.insert(one.after.get());
+      storage::change_summary block;
+      block.add(one);
+      REQUIRE(block.may_match({.reader = &client.who}));
       received.push_back(one);
     }
   }
@@ -257,6 +261,22 @@ TEST_SUITE("journal access") {
     CHECK((left[0].before && !left[0].after));
     // A selector does not reveal the hidden version.
     CHECK(from_journal(on, owner_of("shop"), moved).empty());
+  }
+
+  TEST_CASE("a block that has nothing for a token is skipped") {
+    auto entry = std::make_shared<kv_entry>();
+    entry->key = "ledger/1";
+    storage::change_summary block;
+    block.add({.after = entry, .kind = change_kind::key});
+    auto is_decoded_for = [&](const char* rules) {
+      auto client = token_with(rules);
+      return block.may_match({.reader = &client.who});
+    };
+    CHECK_FALSE(is_decoded_for(""));
+    CHECK_FALSE(is_decoded_for(R"(service_prefix "" { policy = "write" })"));
+    CHECK_FALSE(is_decoded_for(R"(key_prefix "shop/" { policy = "read" })"));
+    CHECK_FALSE(is_decoded_for(R"(key "ledger/2" { policy = "read" })"));
+    CHECK(is_decoded_for(R"(key_prefix "led" { policy = "read" })"));
   }
 
   TEST_CASE("elections need operator:read, as the Raft configuration does") {
