@@ -1,0 +1,67 @@
+#pragma once
+
+// Admission to a shared resource from which nothing can be evicted, such as
+// pending requests. One client may use the whole limit. Beyond the limit lies a
+// reserve of a quarter, of which a client must leave as much as it holds in
+// total. The client that has exhausted the limit therefore gets none of it.
+
+#include "protocol/base/assert.hpp"
+#include "protocol/base/fair/client_id.hpp"
+
+#include <memory>
+#include <mutex>
+#include <unordered_map>
+
+namespace praetor {
+
+/// Releases its part of a quota when the last copy is destroyed, which may
+/// happen on any thread and after the end of the quota.
+using quota_lease = std::shared_ptr<const void>;
+
+class fair_quota {
+public:
+  explicit fair_quota(std::size_t limit) : limit_(limit) {}
+
+  /// Returns null if the client is rejected. An unused quota admits any cost.
+  quota_lease acquire(client_id client, std::size_t cost = 1) {
+    PRAETOR_ASSERT(cost > 0);
+    const std::scoped_lock lock(usage_->mutex);
+    auto found = usage_->by_client.find(client);
+    auto held = cost + (found == usage_->by_client.end() ? 0 : found->second);
+    auto total = cost + usage_->total;
+    if (total > cost && total > limit_ && total + held > limit_ + (limit_ / 4))
+      return nullptr;
+    usage_->by_client[client] = held;
+    usage_->total = total;
+    return {usage_.get(), [shared = usage_, client, cost](const void*) {
+              shared->release(client, cost);
+            }};
+  }
+
+  std::size_t used() const {
+    const std::scoped_lock lock(usage_->mutex);
+    return usage_->total;
+  }
+
+private:
+  struct usage {
+    std::mutex mutex;
+    std::unordered_map<client_id, std::size_t> by_client;
+    std::size_t total = 0;
+
+    void release(client_id client, std::size_t cost) {
+      const std::scoped_lock lock(mutex);
+      auto& held = by_client.at(client);
+      PRAETOR_ASSERT(held >= cost);
+      total -= cost;
+      held -= cost;
+      if (held == 0)
+        by_client.erase(client);
+    }
+  };
+
+  std::size_t limit_;
+  std::shared_ptr<usage> usage_ = std::make_shared<usage>();
+};
+
+} // namespace praetor
