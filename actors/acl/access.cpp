@@ -57,20 +57,39 @@ access_control::find(const std::string& secret) const {
   auto found = secret.size() > cached_secret_bytes_max
                    ? known_.find(hashed_key(secret))
                    : known_.find(secret);
-  return found == known_.end() ? nullptr : &found->second;
+  if (found == known_.end())
+    return nullptr;
+  found->second.used_at = ++lookups_;
+  return &found->second;
+}
+
+// Frees a quarter of the cache, so that this takes constant time per token.
+void access_control::evict() {
+  constexpr std::size_t retained = known_tokens_max / 4 * 3;
+  // A flood of unknown tokens must not evict those that are in use.
+  std::erase_if(known_, [](auto& entry) {
+    return !entry.second.is_told && entry.second.version == 0;
+  });
+  if (known_.size() <= retained)
+    return;
+  std::vector<std::uint64_t> uses;
+  for (auto& [secret, entry] : known_)
+    uses.push_back(entry.used_at);
+  auto oldest_retained = uses.end() - retained;
+  std::ranges::nth_element(uses, oldest_retained);
+  std::erase_if(known_, [&](auto& entry) {
+    return entry.second.used_at < *oldest_retained;
+  });
 }
 
 access_control::known& access_control::insert(const std::string& secret) {
-  if (known_.size() >= known_tokens_max && !find(secret)) {
-    // A flood of unknown tokens must not evict those that are in use.
-    std::erase_if(known_, [](auto& entry) {
-      return !entry.second.is_told && entry.second.version == 0;
-    });
-    if (known_.size() >= known_tokens_max / 4 * 3)
-      known_.clear();
-  }
-  return known_[secret.size() > cached_secret_bytes_max ? hashed_key(secret)
-                                                        : secret];
+  if (known_.size() >= known_tokens_max && !find(secret))
+    evict();
+  auto& entry =
+      known_[secret.size() > cached_secret_bytes_max ? hashed_key(secret)
+                                                     : secret];
+  entry.used_at = ++lookups_;
+  return entry;
 }
 
 result<model::rights> access_control::rights_of(const std::string& secret,
@@ -163,7 +182,8 @@ void access_control::learn(const std::string& secret,
     return; // and ask again the next time
   auto& made = insert(secret);
   auto text = rules ? *rules : rules.failure().text;
-  bool is_new = made.text != text || made.until == instant{};
+  // An invented token must not invalidate the cached responses of all others.
+  bool is_new = made.until == instant{} ? rules || is_down : made.text != text;
   changes_ += is_new ? 1 : 0;
   made.text = text;
   made.accessor = std::move(accessor);

@@ -68,7 +68,8 @@ inline constexpr const char* accessor_header = "X-Consul-Accessor";
 /// The time until the token expires, if it does, as a duration.
 inline constexpr const char* lifetime_header = "X-Consul-Token-Lifetime";
 
-/// Tokens in the cache of one loop. A full cache drops the unknown ones first.
+/// Tokens in the cache of one loop. A full cache drops the unknown ones, and
+/// then the least recently used.
 inline constexpr std::size_t known_tokens_max = 16'384;
 
 /// Longer secrets are cached by their hash. A UUID has 36 bytes.
@@ -165,9 +166,11 @@ private:
     bool is_told = false;               // `text` has rules
     std::optional<instant> valid_until; // of a token that expires
     result<model::rights> who = model::rights();
+    mutable std::uint64_t used_at = 0; // a value of `lookups_`
   };
 
   const known* find(const std::string& secret) const;
+  void evict();
   known& insert(const std::string& secret);
   bool has_expired(const known& entry) const {
     return entry.valid_until && *entry.valid_until <= time_->now();
@@ -180,6 +183,7 @@ private:
   std::shared_ptr<token_store> own_;
   clock* time_;
   std::unordered_map<std::string, known> known_;
+  mutable std::uint64_t lookups_ = 0;
   std::uint64_t changes_ = 0; // of what others said
   caf::strong_actor_ptr caller_;
   std::shared_ptr<void> caller_means_;

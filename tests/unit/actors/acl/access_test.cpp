@@ -183,5 +183,19 @@ TEST_CASE_FIXTURE(access_fixture, "unknown tokens do not evict valid ones from "
   CHECK_FALSE(may_read(by, long_secret + "s", "a"));
 }
 
+TEST_CASE_FIXTURE(access_fixture,
+                  "new tokens do not evict one that is in use") {
+  auto by = make(true);
+  by.learn("used", std::string(R"(key "a" { policy = "read" })"));
+  for (std::size_t i = 0; i < 2 * known_tokens_max; ++i) {
+    by.learn(std::to_string(i), std::string());
+    REQUIRE(may_read(by, "used", "a"));
+  }
+  CHECK(by.must_ask("0"));
+  auto version = by.version(now);
+  by.learn("invented", model::token_not_found());
+  CHECK(by.version(now) == version);
+}
+
 } // namespace access_test
 } // namespace praetor::actors
