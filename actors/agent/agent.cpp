@@ -42,6 +42,7 @@ struct call_handler {
   bool pretty;
   model::rights who; // null: everybody may do everything
   const std::string& token;
+  const model::author& by;
 
   agent_state& state() const { return self->state; }
 
@@ -229,7 +230,8 @@ struct call_handler {
   }
 
   agent_reply operator()(const http::agent::get_service& asked) {
-    return get_local_service(self, asked, pretty);
+    return get_local_service(self, asked, pretty,
+                             client_of(by.accessor, by.address, by.node));
   }
 
   agent_reply operator()(const http::agent::health_by_id& asked) {
@@ -291,7 +293,8 @@ void on_retire(agent_ptr self, const std::string& service) {
 // The only entry point of API requests, and thus the only ACL check.
 agent_reply on_api_request(agent_ptr self, const http::agent_action& action) {
   auto& state = self->state;
-  call_handler handler{self, action.pretty, action.who, action.token};
+  call_handler handler{self, action.pretty, action.who, action.token,
+                       action.by};
   if (auto denial = handler.refused(action.request))
     return answer_now(self, denial);
   if (auto reply = state.components.route(action))

@@ -10,6 +10,7 @@
 #include "actors/agent/components.hpp"
 #include "actors/agent/context.hpp"
 #include "protocol/agent/core.hpp"
+#include "protocol/base/fair/fair_quota.hpp"
 #include "protocol/model/mesh/config_entry.hpp"
 
 namespace praetor::actors {
@@ -35,6 +36,9 @@ struct proxy_defaults {
   std::optional<model::config_entry_list> fetched_entries;
 };
 
+/// Limits the blocking queries on local services, which outlast their clients.
+inline constexpr std::size_t service_queries_max = 65'536;
+
 struct agent_state {
   agent_state() = default;
   static inline const char* name = "agent";
@@ -45,6 +49,7 @@ struct agent_state {
     http::agent::get_service request;
     bool pretty = false;
     timer_id timeout;
+    quota_lease lease;
   };
 
   agent_context_ptr context;
@@ -74,6 +79,7 @@ struct agent_state {
   /// error message or an empty string.
   std::map<agent::waiter, std::function<void(const std::string&)>> waiters;
   std::map<std::uint64_t, service_query> service_queries;
+  fair_quota service_query_quota{service_queries_max};
   /// Requests to leave the cluster, which are answered once the node has left.
   std::vector<agent_reply> leavers;
 };
@@ -107,7 +113,7 @@ bool take_definitions(agent_ptr self, const local_definitions& wanted);
 /// GET /v1/agent/service/:id, which blocks while the content hash is unchanged.
 agent_reply get_local_service(agent_ptr self,
                               const http::agent::get_service& query,
-                              bool pretty);
+                              bool pretty, client_id client);
 /// Answers the blocking queries whose service has changed.
 void wake_service_queries(agent_state& state);
 void on_service_query_timeout(agent_state& state, std::uint64_t ticket);

@@ -6,6 +6,7 @@
 #include "actors/messages/interfaces.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/replies.hpp"
+#include "protocol/base/fair/fair_quota.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/typed_response_promise.hpp>
@@ -20,6 +21,10 @@ struct authorized {
   std::string token;    // for passing the request on to other servers
   model::rights rights; // for filtering results; null if ACLs are disabled
   model::author author;
+
+  client_id client() const {
+    return client_of(author.accessor, author.address, author.node);
+  }
 };
 
 /// The signature of a component that serves `Request`.

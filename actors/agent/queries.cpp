@@ -64,15 +64,22 @@ const char* xds_stream_status(const proxy_report& stream) {
 
 agent_reply get_local_service(agent_ptr self,
                               const http::agent::get_service& query,
-                              bool pretty) {
+                              bool pretty, client_id client) {
   auto& state = self->state;
   if (query.hash.empty() || !is_service_unchanged(state, query))
     return answer_now(self, service_response(state, query, pretty));
+  auto lease = state.service_query_quota.acquire(client);
+  if (!lease)
+    return answer_now(
+        self,
+        http::error_reply(429, "too many blocking queries: the limit of " +
+                                   std::to_string(service_queries_max) +
+                                   " is reached"));
   auto promise = answer_later(self);
   auto ticket = state.next_ticket++;
   auto timeout =
       state.context->time->remind(self, query.wait, at::timeout::value, ticket);
-  state.service_queries[ticket] = {promise, query, pretty, timeout};
+  state.service_queries[ticket] = {promise, query, pretty, timeout, lease};
   return promise;
 }
 

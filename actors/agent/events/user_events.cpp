@@ -78,7 +78,8 @@ void list_events(user_events_ptr self,
   auto& state = self->state;
   if (!must_block(state, call.request))
     return respond(event_list_response(state, call));
-  if (state.queries.size() >= event_queries_max)
+  auto lease = state.query_quota.acquire(call.client());
+  if (!lease)
     return respond(
         http::error_reply(429, std::to_string(event_queries_max) +
                                    " blocking queries are already waiting for "
@@ -86,7 +87,7 @@ void list_events(user_events_ptr self,
   auto id = state.next_query_id++;
   auto timeout = state.context->time->remind(self, call.request.wait,
                                              at::expire::value, id);
-  state.queries[id] = {call, respond, timeout};
+  state.queries[id] = {call, respond, timeout, lease};
 }
 
 void on_event_query_timeout(user_events_state& state, std::uint64_t id) {

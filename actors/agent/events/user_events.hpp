@@ -31,6 +31,7 @@ struct user_events_state {
     authorized<http::agent::list_events> call;
     reply_callback respond;
     timer_id timeout;
+    quota_lease lease;
   };
 
   agent_context_ptr context;
@@ -38,6 +39,7 @@ struct user_events_state {
   operator_commands_actor commands;
   model::event_buffer events;
   std::map<std::uint64_t, blocked_query> queries; // by ID
+  fair_quota query_quota{event_queries_max};
   std::uint64_t next_query_id = 1;
 };
 

@@ -45,9 +45,9 @@ leaf_lookup look_up_leaf(connect_ca_ptr self, const leaf_call& call) {
   auto& state = self->state;
   auto& context = *state.context;
   auto snapshot = context.published->state.newest();
-  auto lookup =
-      state.leaves.get(call.request.service, *snapshot, context.config(),
-                       context.wall_ms(), context.time->now());
+  auto lookup = state.leaves.get(call.request.service, call.client(), *snapshot,
+                                 context.config(), context.wall_ms(),
+                                 context.time->now());
   for (auto& order : state.leaves.take_orders())
     sign_leaf_in_vault(self, order);
   return lookup;
@@ -83,7 +83,10 @@ void get_leaf(connect_ca_ptr self, const leaf_call& call,
               const reply_callback& respond) {
   auto& state = self->state;
   auto lookup = look_up_leaf(self, call);
-  if (!must_block(call, lookup) || state.queries.size() >= leaf_queries_max)
+  auto lease = must_block(call, lookup)
+                   ? state.query_quota.acquire(call.client())
+                   : nullptr;
+  if (!lease)
     return respond(leaf_response(call, lookup));
   auto& context = *state.context;
   auto wait = lookup && lookup->current->index <= call.request.index
@@ -91,7 +94,8 @@ void get_leaf(connect_ca_ptr self, const leaf_call& call,
                   : context.config().performance.rpc_hold_timeout;
   auto id = state.next_query_id++;
   state.queries[id] = {call, respond,
-                       context.time->remind(self, wait, at::expire::value, id)};
+                       context.time->remind(self, wait, at::expire::value, id),
+                       lease};
   schedule_leaf_poll(self);
 }
 

@@ -38,6 +38,7 @@ struct connect_ca_state {
     authorized<http::agent::leaf_certificate> call;
     reply_callback respond;
     timer_id timeout;
+    quota_lease lease;
   };
 
   agent_context_ptr context;
@@ -47,6 +48,7 @@ struct connect_ca_state {
   std::string last_signing_error; // logged only when it changes
   leaf_cache leaves;
   std::map<std::uint64_t, blocked_query> queries; // by ID
+  fair_quota query_quota{leaf_queries_max};
   std::uint64_t next_query_id = 1;
   bool is_poll_scheduled = false;
   /// Hashes of the target services of earlier intention checks, so that a

@@ -9,6 +9,8 @@ namespace praetor::actors {
 namespace {
 
 constexpr std::size_t pending_leaves_max = 1024;
+// Vault signs in order, so this bounds how long one client delays the others.
+constexpr std::ptrdiff_t pending_leaves_per_client_max = 128;
 constexpr std::uint64_t leaf_retry_ms = 2000;
 
 // Renews after two thirds of the lifetime, which leaves clients time to reload.
@@ -46,6 +48,7 @@ std::vector<std::string> ingress_dns_names(const std::string& service,
 } // namespace
 
 result<leaf_cache::lookup> leaf_cache::get(const std::string& service,
+                                           client_id client,
                                            const storage::state& state,
                                            const agent_config& config,
                                            std::uint64_t now_ms, instant now) {
@@ -63,19 +66,19 @@ result<leaf_cache::lookup> leaf_cache::get(const std::string& service,
   // new intermediate. Until then the cached certificate stays in use.
   bool can_sign = http::ca::can_sign(*ca);
   auto dns_names = ingress_dns_names(service, state, config);
-  auto cached = entries_.find(service);
-  if (cached != entries_.end() && now_ms < cached->second.renew_at_ms &&
-      (!can_sign || (cached->second.root_id == root->id &&
-                     cached->second.dns_names == dns_names)))
-    return lookup{&cached->second, true};
+  auto* cached = entries_.find(service);
+  if (cached && now_ms < cached->renew_at_ms &&
+      (!can_sign ||
+       (cached->root_id == root->id && cached->dns_names == dns_names)))
+    return lookup{cached, true};
   if (!can_sign)
     return fail(errc::unavailable, http::no_intermediate_text);
   if (http::ca::uses_vault(*ca))
-    return order_from_vault({ca, service, std::move(dns_names)}, now_ms, now);
+    return order_from_vault({ca, service, std::move(dns_names), client}, now_ms,
+                            now);
   if (auto ok = limit_.take(ca->config_json, now); !ok) {
-    if (cached != entries_.end() &&
-        std::cmp_less(now_ms / 1000, cached->second.leaf.valid_before))
-      return lookup{&cached->second, true};
+    if (cached && std::cmp_less(now_ms / 1000, cached->leaf.valid_before))
+      return lookup{cached, true};
     return ok.failure();
   }
   auto settings = http::read_authority_settings(ca->config_json);
@@ -86,19 +89,23 @@ result<leaf_cache::lookup> leaf_cache::get(const std::string& service,
                         static_cast<std::int64_t>(now_ms / 1000), dns_names});
   if (!leaf)
     return leaf.failure();
-  return lookup{
-      &store({ca, service, std::move(dns_names)}, *std::move(leaf), state),
-      false};
+  return lookup{&store({ca, service, std::move(dns_names), client},
+                       *std::move(leaf), state),
+                false};
 }
 
 leaf_cache::entry& leaf_cache::store(const order& ordered,
                                      http::issued_leaf leaf,
                                      const storage::state& state) {
-  if (!entries_.contains(ordered.service) &&
-      entries_.size() >= cached_leaves_max)
-    entries_.erase(entries_.begin());
-  auto& renewed = entries_[ordered.service];
-  renewed.index = std::max(renewed.index + 1, storage::newest_index(state));
+  constexpr std::size_t usual_leaf_bytes_max = 8192;
+  auto* previous = entries_.find(ordered.service);
+  auto index = previous ? previous->index + 1 : 1;
+  // Evicting first keeps the new entry valid for the caller.
+  entries_.trim(cached_leaves_max - 1);
+  auto& renewed =
+      entries_.put(ordered.service, ordered.client,
+                   1 + (leaf.certificate.size() / usual_leaf_bytes_max));
+  renewed.index = std::max(index, storage::newest_index(state));
   renewed.leaf = std::move(leaf);
   renewed.root_id = ordered.ca->active()->id;
   renewed.dns_names = ordered.dns_names;
@@ -106,21 +113,26 @@ leaf_cache::entry& leaf_cache::store(const order& ordered,
   return renewed;
 }
 
+bool leaf_cache::may_order(const order& ordered) const {
+  auto is_own = [&](auto& pending) { return pending.second == ordered.client; };
+  return pending_.size() < pending_leaves_max &&
+         !pending_.contains(ordered.service) &&
+         std::ranges::count_if(pending_, is_own) <
+             pending_leaves_per_client_max;
+}
+
 result<leaf_cache::lookup>
 leaf_cache::order_from_vault(order ordered, std::uint64_t now_ms, instant now) {
-  auto cached = entries_.find(ordered.service);
+  auto* cached = entries_.find(ordered.service);
   auto failed = failures_.find(ordered.service);
   bool has_failed = failed != failures_.end();
   if ((!has_failed || now_ms >= failed->second.retry_at_ms) &&
-      pending_.size() < pending_leaves_max &&
-      !pending_.contains(ordered.service) &&
-      limit_.take(ordered.ca->config_json, now)) {
-    pending_.insert(ordered.service);
+      may_order(ordered) && limit_.take(ordered.ca->config_json, now)) {
+    pending_.emplace(ordered.service, ordered.client);
     orders_.push_back(std::move(ordered));
   }
-  if (cached != entries_.end() &&
-      std::cmp_less(now_ms / 1000, cached->second.leaf.valid_before))
-    return lookup{&cached->second, true, !has_failed};
+  if (cached && std::cmp_less(now_ms / 1000, cached->leaf.valid_before))
+    return lookup{cached, true, !has_failed};
   if (has_failed)
     return failed->second.failure;
   return fail(errc::unavailable,

@@ -3,14 +3,15 @@
 #include "actors/certificates/signing_limit.hpp"
 #include "actors/config/config.hpp"
 #include "http/pki/mesh_certificates.hpp"
+#include "protocol/base/fair/fair_cache.hpp"
 #include "storage/state/store.hpp"
 
 #include <map>
-#include <set>
 
 namespace praetor::actors {
 
-/// Limits the cached leaf certificates. A new one evicts another when full.
+/// Limits the cached leaf certificates. One with long names counts several
+/// times.
 inline constexpr std::size_t cached_leaves_max = 16'384;
 
 /// Issues and caches the leaf certificates of services.
@@ -33,14 +34,15 @@ public:
     model::mesh_authority_ptr ca;
     std::string service;
     std::vector<std::string> dns_names;
+    client_id client{};
   };
 
   /// Returns the service's certificate. Issues a new one if there is none, if
   /// renewal is due, or if the root or the DNS names have changed. Fails with
   /// `errc::unavailable` while the CA cannot sign yet.
-  result<lookup> get(const std::string& service, const storage::state& state,
-                     const agent_config& config, std::uint64_t now_ms,
-                     instant now);
+  result<lookup> get(const std::string& service, client_id client,
+                     const storage::state& state, const agent_config& config,
+                     std::uint64_t now_ms, instant now);
 
   /// The certificates that `get` needs from Vault. The caller passes each
   /// outcome to `complete`. Meanwhile, `get` returns the old one until it
@@ -55,6 +57,7 @@ private:
     std::uint64_t retry_at_ms = 0; // Unix time
   };
 
+  bool may_order(const order& ordered) const;
   entry& store(const order& ordered, http::issued_leaf leaf,
                const storage::state& state);
   result<lookup> order_from_vault(order ordered, std::uint64_t now_ms,
@@ -62,9 +65,9 @@ private:
 
   signing_limit limit_{0};
   std::vector<order> orders_;
-  std::set<std::string> pending_;           // the services of incomplete orders
-  std::map<std::string, attempt> failures_; // by service name
-  std::map<std::string, entry> entries_;    // by service name
+  std::map<std::string, client_id> pending_; // incomplete orders, by service
+  std::map<std::string, attempt> failures_;  // by service name
+  fair_cache<std::string, entry> entries_;   // by service name
 };
 
 } // namespace praetor::actors
