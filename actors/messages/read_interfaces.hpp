@@ -3,9 +3,11 @@
 // The typed handle of the actor that makes those answers which take long.
 
 #include "actors/messages/atoms.hpp"
+#include "actors/messages/client_presence.hpp"
 #include "actors/messages/shared_state.hpp"
 #include "http/action.hpp"
 #include "http/records/render.hpp"
+#include "protocol/base/fair/client_id.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
@@ -28,11 +30,15 @@ struct long_read {
   state_ptr state;
   modify_index version = 0;          // equal ones mean equal answers
   std::optional<reader_rights> from; // none: everybody may see everything
+  client_id client{};
+  std::optional<presence_ref> presence = {}; // none: the read is always needed
 };
 
 using long_reader_actor = caf::typed_actor<
     /// Makes the answer.
-    caf::replies_to<at::read, long_read>::with<http::rendered_ptr>>;
+    caf::replies_to<at::read, long_read>::with<http::rendered_ptr>,
+    /// To itself: executes the next queued read.
+    caf::reacts_to<at::tick>>;
 
 } // namespace praetor::actors
 

@@ -27,21 +27,23 @@ caf::result<http::api_answer> begin_call(api_caller_ptr self,
   if (!same || asked.cache != http::cache_mode::refetch)
     if (auto cached = state.keys.find(asked, io::steady_now()))
       return *std::move(cached);
-  if (state.waiting >= api_calls_max)
+  auto lease = state.waiting.acquire(asked.client);
+  if (!lease)
     return http::api_answer{0, "",
                             "the limit of " + std::to_string(api_calls_max) +
                                 " pending requests to auth method providers is "
                                 "reached; retry later"};
-  ++state.waiting;
   auto reply = self->make_response_promise<http::api_answer>();
   if (same) {
     same->replies.push_back(reply);
+    same->leases.push_back(lease);
     return reply;
   }
   auto number = ++state.last;
   auto& made = state.open[number];
   made.call = asked;
   made.replies.push_back(reply);
+  made.leases.push_back(lease);
   made.running = state.parts->start_call(
       asked, [send = sender_to(self), number](health::probe_result found) {
         send(at::report::value, number, std::move(found.status),
@@ -60,7 +62,6 @@ void on_call_end(api_caller_ptr self, std::uint64_t number,
   auto& ended = found.mapped();
   answer = self->state.keys.on_response(ended.call, std::move(answer),
                                         io::steady_now());
-  self->state.waiting -= ended.replies.size();
   for (auto& reply : ended.replies)
     reply.deliver(answer);
 }

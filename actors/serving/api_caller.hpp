@@ -13,6 +13,7 @@
 #include <caf/typed_response_promise.hpp>
 
 #include "actors/messages/atoms.hpp"
+#include "protocol/base/fair/fair_quota.hpp"
 
 #include <functional>
 #include <map>
@@ -47,10 +48,11 @@ struct api_caller_state {
     http::api_call call;
     /// Logins that need the same keys share one request.
     std::vector<caf::typed_response_promise<http::api_answer>> replies;
+    std::vector<quota_lease> leases; // one for each reply
   };
   std::shared_ptr<api_caller_parts> parts;
   std::map<std::uint64_t, open_call> open;
-  std::size_t waiting = 0; // replies of all open calls
+  fair_quota waiting{api_calls_max};
   std::uint64_t last = 0;
   http::key_cache keys;
 };

@@ -120,20 +120,27 @@ watcher take(blocking_queries_state& state, group* from, std::uint64_t ticket,
   return one;
 }
 
+client_id watching_client(const http::read_action& read,
+                          const waiting_client_ptr& client) {
+  return client ? client_of(verified_token(read), client->address, client->node)
+                : client_id{};
+}
+
 // Answers one who waits no longer.
 void tell(blocking_queries_ptr self, const watcher_actor& who,
           std::uint64_t number,
-          const std::shared_ptr<const http::read_action>& asked) {
+          const std::shared_ptr<const http::read_action>& asked,
+          client_id client) {
   auto send = [=](const http::rendered_ptr& made) {
     self->send(who, at::watch::value, watch_answer{number, made});
   };
   self->state.readers->renew_rights(self, *asked, [=] {
     auto& readers = *self->state.readers;
     auto newest = readers.newest();
-    if (auto made = readers.answer(*asked, *newest))
+    if (auto made = readers.answer(*asked, *newest, [=] { return client; }))
       send(made);
     else
-      readers.answer_later(self, asked, newest.shared(), send);
+      readers.answer_later(self, asked, newest.shared(), send, client);
   });
 }
 
@@ -170,15 +177,18 @@ bool has_answer(blocking_queries_ptr self, group* one) {
     return false;
   }
   if (!one->answer)
-    one->answer = readers.answer(*one->asked, *one->at);
+    one->answer =
+        readers.answer(*one->asked, *one->at, [=] { return one->client; });
   if (one->answer)
     return true;
-  readers.answer_later(self, one->asked, one->at,
-                       [=](const http::rendered_ptr& made) {
-                         one->answer = made;
-                         self->state.to_tell.push_back(one);
-                         tell_soon(self);
-                       });
+  readers.answer_later(
+      self, one->asked, one->at,
+      [=](const http::rendered_ptr& made) {
+        one->answer = made;
+        self->state.to_tell.push_back(one);
+        tell_soon(self);
+      },
+      one->client);
   return false;
 }
 
@@ -352,7 +362,8 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
   // The state may have moved on since the session looked at it.
   if (storage::index_of(*newest, wanted.query) > wanted.options.index ||
       is_read_from_consul(*newest, wanted.query))
-    return tell(self, asked.who, asked.number, asked.asked);
+    return tell(self, asked.who, asked.number, asked.asked,
+                watching_client(wanted, asked.client));
   if (state.watchers >= watchers_max)
     return refuse(self, asked);
   auto& slot = state.groups[wanted.cache_key];
@@ -360,6 +371,7 @@ void on_watch(blocking_queries_ptr self, const watch_request& asked) {
     slot = std::make_unique<group>();
     slot->serial = state.next_ticket;
     slot->asked = asked.asked;
+    slot->client = watching_client(wanted, asked.client);
     slot->interest = storage::interest_of(*newest, wanted.query);
     link(state, slot.get());
   } else {
@@ -383,8 +395,9 @@ void on_expire(blocking_queries_ptr self, std::uint64_t ticket) {
   if (found == self->state.tickets.end())
     return;
   auto asked = found->second->asked;
+  auto client = found->second->client;
   auto one = take(self->state, found->second, ticket);
-  tell(self, one.who, one.number, asked);
+  tell(self, one.who, one.number, asked, client);
 }
 
 void on_unwatch(blocking_queries_ptr self, const watcher_actor& who,

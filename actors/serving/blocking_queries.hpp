@@ -35,6 +35,7 @@ struct blocking_queries_state {
   struct group {
     std::uint64_t serial = 0;
     std::shared_ptr<const http::read_action> asked;
+    client_id client{}; // of the first watcher
     model::interest interest;
     std::map<std::uint64_t, watcher> watchers; // by ticket
     /// Of a change that its watchers are being told, one after the other.

@@ -19,6 +19,7 @@ void take_step(const open_request& to, const serving_parts& with,
   if (auto* who = std::get_if<model::acl_identity>(&*step))
     return done(std::move(*who));
   auto& asked = std::get<http::api_call>(*step);
+  asked.client = to.client();
   auto caller = caf::actor_cast<api_caller_actor>(with.access->caller());
   if (!caller)
     return done(fail(errc::unavailable,

@@ -2,7 +2,9 @@
 
 // The request that an actor is answering, as those see it who carry it out.
 
+#include "actors/messages/client_presence.hpp"
 #include "http/records/render.hpp"
+#include "protocol/base/fair/client_id.hpp"
 #include "protocol/model/stamp.hpp"
 #include "protocol/tracing/request_notes.hpp"
 
@@ -32,6 +34,13 @@ public:
   virtual void go_on() {}
   /// What is noted of the request for its trace; null: there will be none.
   virtual tracing::request_notes* notes(std::uint64_t) { return nullptr; }
+  /// By default, all requests come from one connection.
+  virtual presence_ref presence(std::uint64_t) { return presence_; }
+  void mark_half_closed() { presence_->is_half_closed = true; }
+
+private:
+  std::shared_ptr<client_presence> presence_ =
+      std::make_shared<client_presence>();
 };
 
 /// One request of a responder, by its number there. It may be answered at
@@ -50,6 +59,12 @@ struct open_request {
     from->wait(number, std::move(asked));
   }
   model::author requester() const { return from->requester(number); }
+  /// Pass the request's token only if it is known to be valid.
+  client_id client(std::string_view token = {}) const {
+    auto sender = requester();
+    return client_of(token, sender.address, sender.node);
+  }
+  presence_ref presence() const { return from->presence(number); }
   std::string acl_datacenter() const { return from->acl_datacenter(number); }
   void go_on() const { from->go_on(); }
   tracing::request_notes* notes() const { return from->notes(number); }

@@ -3,6 +3,7 @@
 
 #include "actors/base/wall_clock.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/cache/query_key.hpp"
 #include "actors/serving/cluster_status.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/global_usage.hpp"
@@ -39,14 +40,16 @@ void answer_here(const open_request& to, const serving_parts& with,
   if (asked.options.index > 0 && !is_nowhere(*newest, asked) &&
       storage::index_of(*newest, asked.query) <= asked.options.index)
     return to.wait(std::make_shared<const http::read_action>(std::move(asked)));
-  if (auto what = with.readers->answer(asked, *newest))
+  auto client = [&] { return to.client(verified_token(asked)); };
+  if (auto what = with.readers->answer(asked, *newest, client))
     return show(to, with, asked, what);
   auto kept = std::make_shared<const http::read_action>(std::move(asked));
   auto done = [=, &with](const http::rendered_ptr& what) {
     show(to, with, *kept, what);
   };
   with.readers->answer_later(to.actor(), kept, newest.shared(),
-                             if_awaited<http::rendered_ptr>(to, done));
+                             if_awaited<http::rendered_ptr>(to, done),
+                             to.client(verified_token(*kept)), to.presence());
 }
 
 // A transaction that reads sees one state of all it asks for.
@@ -55,7 +58,9 @@ void answer_here(const open_request& to, const serving_parts& with,
   if (send_home(to, with, asked))
     return;
   scoped_timer timer(with.metrics(), "txn.read");
-  to.answer(render_transaction(with, asked));
+  to.answer(with.readers->count(render_transaction(with, asked), [&] {
+    return to.client(asked.options.token);
+  }));
 }
 
 void answer_query(const open_request& to, const query_answer& made) {
@@ -168,7 +173,9 @@ void execute(const open_request& to, const serving_parts& with,
   options.cached = options.cached && http::may_be_cached(asked.query.kind) &&
                    asked.form == http::read_form::plain;
   options.is_cache_hit =
-      options.cached && is_replica_hit(with, options, asked.cache_key);
+      options.cached &&
+      is_replica_hit(with, options, query_key(asked) + options.token,
+                     to.client());
   read(to, with, std::move(asked));
 }
 
@@ -177,7 +184,9 @@ void execute(const open_request& to, const serving_parts& with,
   auto& options = asked.options;
   options.cached = options.cached && !asked.explain;
   options.is_cache_hit =
-      options.cached && is_replica_hit(with, options, asked.cache_key);
+      options.cached &&
+      is_replica_hit(with, options, query_key(asked) + options.token,
+                     to.client());
   read(to, with, std::move(asked));
 }
 

@@ -86,8 +86,9 @@ span replica_age(const serving_parts& with) {
 }
 
 bool is_replica_hit(const serving_parts& with,
-                    const http::read_options& options, const std::string& key) {
-  bool is_repeated = with.cached && with.cached->note(key);
+                    const http::read_options& options, const std::string& key,
+                    client_id client) {
+  bool is_repeated = with.cached && with.cached->note(key, client);
   if (!with.readers->source().raft.has_caught_up() ||
       options.level == http::consistency::consistent)
     return false;
@@ -206,7 +207,7 @@ http::rendered_ptr render_transaction(const serving_parts& with,
     return http::error_reply(http::status_of(ok.failure().code),
                              ok.failure().text);
   auto outcome = storage::read_transaction(*newest, asked.what, who->get());
-  return with.readers->count(http::render(asked, outcome));
+  return http::render(asked, outcome);
 }
 
 query_answer render_query(const serving_parts& with,

@@ -92,7 +92,8 @@ span replica_age(const serving_parts& with);
 /// a `?cached` read without the leader, which confirms the first read of a
 /// `key`.
 bool is_replica_hit(const serving_parts& with,
-                    const http::read_options& options, const std::string& key);
+                    const http::read_options& options, const std::string& key,
+                    client_id client);
 
 /// Whether there is nothing to wait for: an answer that does not exist has no
 /// source either.

@@ -3,6 +3,8 @@
 // Requests to other services, by which a server checks credentials, and their
 // answers. Who makes them sends nothing: an actor does.
 
+#include "protocol/base/fair/client_id.hpp"
+
 #include <cstddef>
 #include <string>
 
@@ -28,6 +30,7 @@ struct api_call {
   /// that the system trusts.
   std::string authority;
   cache_mode cache = cache_mode::bypass;
+  client_id client{};
 };
 
 struct api_answer {

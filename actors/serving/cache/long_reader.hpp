@@ -6,6 +6,7 @@
 
 #include "actors/messages/read_interfaces.hpp"
 #include "actors/serving/cache/unsent_answers.hpp"
+#include "protocol/base/fair/fair_queue.hpp"
 
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
@@ -13,6 +14,9 @@
 #include <unordered_map>
 
 namespace praetor::actors {
+
+/// Queued reads of one loop. A change can wake this many blocking queries.
+inline constexpr std::size_t long_reads_max = 65'536;
 
 struct long_reader_state {
   long_reader_state() = default;
@@ -23,6 +27,13 @@ struct long_reader_state {
     http::rendered head; // the answer without its body
     std::weak_ptr<const std::string> body;
   };
+  struct queued_read {
+    long_read read;
+    caf::typed_response_promise<http::rendered_ptr> promise;
+    quota_lease lease;
+  };
+  fair_queue<queued_read> queue; // a tick is pending unless it is empty
+  fair_quota quota{long_reads_max};
   unsent_answers* unsent = nullptr; // null: nobody counts them
   std::unordered_map<std::string, made> shared;
 };

@@ -17,11 +17,14 @@ std::size_t size_of(const std::string& key, const http::rendered_ptr& answer) {
 
 } // namespace
 
-bool asked_before::note(const std::string& key) {
+bool asked_before::note(const std::string& key, client_id client) {
+  auto hash = std::hash<std::string>()(key);
   std::lock_guard guard(mutex_);
-  if (keys_.size() >= asked_before_max)
-    keys_.clear();
-  return !keys_.insert(std::hash<std::string>()(key)).second;
+  if (keys_.find(hash))
+    return true;
+  keys_.put(hash, client, 1);
+  keys_.trim(asked_before_max);
+  return false;
 }
 
 std::optional<reader_rights>
@@ -48,15 +51,13 @@ modify_index response_cache::version_of(const http::read_action& asked,
 
 http::rendered_ptr response_cache::find(const std::string& key,
                                         modify_index version) {
-  auto found = by_key_.find(key);
-  if (found == by_key_.end() || found->second->version != version)
-    return nullptr;
-  recent_.splice(recent_.begin(), recent_, found->second);
-  return found->second->answer;
+  auto* found = items_.find(key);
+  return found && found->version == version ? found->answer : nullptr;
 }
 
 http::rendered_ptr response_cache::answer(const http::read_action& asked,
-                                          const storage::state& state) {
+                                          const storage::state& state,
+                                          const client_lookup& client) {
   auto from = rights_of(asked, state);
   if (auto no = from ? actors::refused(asked, *from) : nullptr)
     return no;
@@ -74,25 +75,27 @@ http::rendered_ptr response_cache::answer(const http::read_action& asked,
   auto answer = encode_read(asked, state, from);
   if (asked.cache_key.empty())
     return answer;
-  note(asked.cache_key, version, answer);
-  return count(answer);
+  note(asked.cache_key, {version, answer}, client);
+  return count(answer, client);
 }
 
 void response_cache::answer_later(
     caf::scheduled_actor* self, std::shared_ptr<const http::read_action> asked,
-    state_ptr state, std::function<void(const http::rendered_ptr&)> done) {
+    state_ptr state, std::function<void(const http::rendered_ptr&)> done,
+    client_id client, std::optional<presence_ref> presence) {
   PRAETOR_ASSERT(slow_);
   auto from = rights_of(*asked, *state);
   if (auto no = from ? actors::refused(*asked, *from) : nullptr)
     return done(no);
   auto version = version_of(*asked, *state);
   request(self, slow_, at::read::value,
-          long_read{asked, std::move(state), version, std::move(from)})
+          long_read{asked, std::move(state), version, std::move(from), client,
+                    std::move(presence)})
       .then(
           [=, this](const http::rendered_ptr& made) {
             // A refusal for want of room holds for this moment alone.
             if (!asked->cache_key.empty() && made->status < 500)
-              note(asked->cache_key, version, made);
+              note(asked->cache_key, {version, made}, [=] { return client; });
             done(made);
           },
           [=](caf::error&) {
@@ -105,39 +108,22 @@ void response_cache::answer_later(
 // state changed.
 bool response_cache::is_worth_keeping(const std::string& key,
                                       modify_index version) {
-  if (by_key_.contains(key))
+  if (items_.contains(key))
     return true;
   auto hash = std::hash<std::string_view>()(key) ^ version;
   auto& before = asked_once_[hash % asked_once_.size()];
   return std::exchange(before, hash) == hash;
 }
 
-void response_cache::note(const std::string& key, modify_index version,
-                          const http::rendered_ptr& answer) {
-  if (is_worth_keeping(key, version))
-    keep(key, version, answer);
-}
-
-void response_cache::keep(const std::string& key, modify_index version,
-                          const http::rendered_ptr& answer) {
-  if (auto old = by_key_.find(key); old != by_key_.end())
-    drop(old->second);
-  auto size = size_of(key, answer);
-  if (size > answer_cache_item_bytes_max)
+void response_cache::note(const std::string& key, item response,
+                          const client_lookup& client) {
+  if (!is_worth_keeping(key, response.version))
     return;
-  while (bytes_ + size > answer_cache_bytes_max && !recent_.empty())
-    drop(std::prev(recent_.end()));
-  recent_.push_front({key, version, answer});
-  by_key_.emplace(recent_.front().key, recent_.begin());
-  bytes_ += size;
-}
-
-void response_cache::drop(std::list<item>::iterator which) {
-  auto size = size_of(which->key, which->answer);
-  PRAETOR_ASSERT(bytes_ >= size);
-  bytes_ -= size;
-  by_key_.erase(which->key);
-  recent_.erase(which);
+  auto size = size_of(key, response.answer);
+  if (size > answer_cache_item_bytes_max)
+    return items_.erase(key);
+  items_.put(key, client(), size, std::move(response));
+  items_.trim(answer_cache_bytes_max);
 }
 
 } // namespace praetor::actors

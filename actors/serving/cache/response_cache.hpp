@@ -10,15 +10,13 @@
 #include "actors/messages/read_interfaces.hpp"
 #include "actors/serving/cache/hot_keys.hpp"
 #include "actors/serving/cache/unsent_answers.hpp"
+#include "protocol/base/fair/fair_cache.hpp"
 
 #include <caf/scheduled_actor.hpp>
 
 #include <array>
 #include <functional>
-#include <list>
 #include <mutex>
-#include <unordered_map>
-#include <unordered_set>
 
 namespace praetor::actors {
 
@@ -34,15 +32,28 @@ inline constexpr std::size_t answer_cache_item_bytes_max = 4u << 20;
 class asked_before {
 public:
   /// Whether the question was asked before; from now on it was.
-  bool note(const std::string& key);
+  bool note(const std::string& key, client_id client);
 
 private:
   std::mutex mutex_;
-  std::unordered_set<std::size_t> keys_; // hashes: a key can be long
+  fair_cache<std::size_t> keys_; // hashes: a key can be long
 };
 
-/// Questions remembered; then all are forgotten and asked anew.
+/// Limits the queries that `asked_before` remembers.
 inline constexpr std::size_t asked_before_max = 16'384;
+
+/// Identifies the client of a read. It is called only if there is something to
+/// charge, which keeps it off the path of cache hits.
+using client_lookup = std::function<client_id()>;
+
+inline client_id no_client() {
+  return {};
+}
+
+/// Empty if the read is allowed without a check of its token.
+inline std::string_view verified_token(const http::read_action& read) {
+  return read.is_allowed ? std::string_view() : read.options.token;
+}
 
 class response_cache {
 public:
@@ -61,7 +72,8 @@ public:
   /// The answer at this state, or the error that the query meets. Null: it
   /// takes long and is for `answer_later`. That of one record never does.
   http::rendered_ptr answer(const http::read_action& asked,
-                            const storage::state& state);
+                            const storage::state& state,
+                            const client_lookup& client = no_client);
   /// Why whoever asks may not; null: may.
   http::rendered_ptr refused(const http::read_action& asked,
                              const storage::state& state);
@@ -87,19 +99,22 @@ public:
   void answer_later(caf::scheduled_actor* self,
                     std::shared_ptr<const http::read_action> asked,
                     state_ptr state,
-                    std::function<void(const http::rendered_ptr&)> done);
+                    std::function<void(const http::rendered_ptr&)> done,
+                    client_id client = {},
+                    std::optional<presence_ref> presence = {});
 
   /// The same answer, counted among those that clients have yet to read, or a
   /// refusal.
-  http::rendered_ptr count(const http::rendered_ptr& answer) const {
-    return unsent_ ? unsent_->count(answer) : answer;
+  http::rendered_ptr count(const http::rendered_ptr& answer,
+                           const client_lookup& client = no_client) const {
+    return unsent_ && is_large(*answer) ? unsent_->count(answer, client())
+                                        : answer;
   }
 
-  std::size_t cached_bytes() const { return bytes_; }
+  std::size_t cached_bytes() const { return items_.cost(); }
 
 private:
   struct item {
-    std::string key;
     modify_index version = 0;
     http::rendered_ptr answer;
   };
@@ -110,19 +125,13 @@ private:
                           const storage::state& state) const;
   http::rendered_ptr find(const std::string& key, modify_index version);
   bool is_worth_keeping(const std::string& key, modify_index version);
-  void note(const std::string& key, modify_index version,
-            const http::rendered_ptr& answer);
-  void keep(const std::string& key, modify_index version,
-            const http::rendered_ptr& answer);
-  void drop(std::list<item>::iterator which);
+  void note(const std::string& key, item response, const client_lookup& client);
 
   std::shared_ptr<const shared_state> shared_;
   state_reader reader_;
   access_control* access_; // null: everybody may see everything
   unsent_answers* unsent_; // null: nobody counts them
-  std::list<item> recent_; // most recently used first
-  std::unordered_map<std::string_view, std::list<item>::iterator> by_key_;
-  std::size_t bytes_ = 0;
+  fair_cache<std::string, item> items_;
   hot_keys keys_;
   long_reader_actor slow_;
   rights_source servers_;

@@ -4,14 +4,12 @@
 
 namespace praetor::actors {
 
-http::rendered_ptr unsent_answers::count(const http::rendered_ptr& answer) {
-  auto size = answer->body ? answer->body->capacity() : 0;
-  if (size < large_answer_bytes)
+http::rendered_ptr unsent_answers::count(const http::rendered_ptr& answer,
+                                         client_id client) {
+  if (!is_large(*answer))
     return answer;
-  auto before = bytes_->fetch_add(size);
-  // One alone may be as large as it is.
-  if (before > 0 && before + size > unsent_answers_bytes_max) {
-    *bytes_ -= size;
+  auto lease = bytes_.acquire(client, answer->body->capacity());
+  if (!lease) {
     return http::error_reply(
         503,
         "more than " + std::to_string(unsent_answers_bytes_max >> 20) +
@@ -19,10 +17,9 @@ http::rendered_ptr unsent_answers::count(const http::rendered_ptr& answer) {
   }
   auto counted = std::make_shared<http::rendered>(*answer);
   counted->body = std::shared_ptr<const std::string>(
-      answer->body.get(),
-      [kept = answer->body, bytes = bytes_, size](auto*) mutable {
+      answer->body.get(), [kept = answer->body, lease](auto*) mutable {
         kept.reset();
-        *bytes -= size;
+        lease.reset();
       });
   return counted;
 }

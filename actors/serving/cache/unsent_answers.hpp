@@ -4,9 +4,7 @@
 // connections of a node. Any thread may use it.
 
 #include "http/action.hpp"
-
-#include <atomic>
-#include <memory>
+#include "protocol/base/fair/fair_quota.hpp"
 
 namespace praetor::actors {
 
@@ -18,17 +16,21 @@ inline constexpr std::size_t large_answer_bytes = 64u << 10;
 /// its state.
 inline constexpr std::size_t unsent_answers_bytes_max = 256u << 20;
 
+inline bool is_large(const http::rendered& response) {
+  return response.body && response.body->capacity() >= large_answer_bytes;
+}
+
 class unsent_answers {
 public:
   /// The same answer, counted until nobody holds its body any more; or a
   /// refusal, if there are too many others.
-  http::rendered_ptr count(const http::rendered_ptr& answer);
+  http::rendered_ptr count(const http::rendered_ptr& answer,
+                           client_id client = {});
 
-  std::size_t bytes() const { return *bytes_; }
+  std::size_t bytes() const { return bytes_.used(); }
 
 private:
-  std::shared_ptr<std::atomic<std::size_t>> bytes_ =
-      std::make_shared<std::atomic<std::size_t>>(0);
+  fair_quota bytes_{unsent_answers_bytes_max};
 };
 
 } // namespace praetor::actors

@@ -196,7 +196,10 @@ void call_relay(http_session_ptr self, const Handle& relay,
 
 void send_remote_reply(http_session_ptr self, const remote_reply& reply) {
   auto response = from_remote(reply, *self->state.active().request);
-  send_response(self, self->state.services->readers->count(response),
+  auto client = [self] {
+    return active_handle(self).client(active_token(self->state));
+  };
+  send_response(self, self->state.services->readers->count(response, client),
                 reply.is_read ? &reply.source : nullptr);
 }
 
@@ -411,6 +414,7 @@ void on_client_eof(http_session_ptr self) {
       state.is<streaming_log>() || is_streaming_events(state.activity))
     return close(self);
   state.advance_phase(connection_event::client_eof);
+  state.request_responder->mark_half_closed();
   pump(self);
 }
 

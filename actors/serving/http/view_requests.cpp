@@ -4,6 +4,7 @@
 #include "actors/serving/http/compression.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/views/agent_cache.hpp"
+#include "http/options.hpp"
 
 #include <caf/send.hpp>
 
@@ -68,6 +69,10 @@ bool serve_from_view(http_session_state& session, const open_request& call,
     return true;
   }
   add_fetch_details(session, call, *query);
+  // Clients that use the agent's default token are told apart by address.
+  query->client = call.client(services.access && verifies_token(received)
+                                  ? http::token_of(received)
+                                  : "");
   active.stage = request_stage::forwarded{
       query->request.ticket, request_stage::forwarded::relay::agent_cache};
   auto on_result = [&session, call](const view_result& found) {

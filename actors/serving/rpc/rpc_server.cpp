@@ -107,6 +107,10 @@ public:
   tracing::request_notes* notes(std::uint64_t number) override {
     return self_->state.calls.at(number).notes.get();
   }
+  presence_ref presence(std::uint64_t number) override {
+    return self_->state.calls.at(number).presence =
+               std::make_shared<client_presence>();
+  }
 
   model::author requester(std::uint64_t number) const override {
     return self_->state.calls.at(number).by;
@@ -250,7 +254,7 @@ void bypass_cache(http::action& action) {
 
 void execute_here(rpc_server_ptr self, const open_request& to,
                   http::action action, http::request& request) {
-  if (auto rejection = self->state.views->begin(to.number, request))
+  if (auto rejection = self->state.views->begin(to, request))
     return to.answer(rejection);
   check_views_later(self);
   bypass_cache(action);

@@ -39,6 +39,7 @@ struct rpc_server_state : rpc_server_parts {
     std::string client_name;
     std::string acl_datacenter; // see `responder`
     request_notes_ptr notes = {};
+    std::shared_ptr<client_presence> presence; // created on demand
   };
 
   std::unique_ptr<responder> answers;             // the server's own

@@ -14,8 +14,8 @@ void sent_bodies::retain(std::uint64_t base, const std::string& token,
 
 sent_bodies::encoding sent_bodies::encode(const body_ptr& body,
                                           std::uint64_t base,
-                                          const std::string& token,
-                                          instant now) {
+                                          const std::string& token, instant now,
+                                          client_id client) {
   constexpr std::size_t token_overhead = 96;
   if (!body || body->size() < sent_body_bytes_min ||
       body->size() > delta_version_bytes_max)
@@ -23,12 +23,14 @@ sent_bodies::encoding sent_bodies::encode(const body_ptr& body,
   encoding encoded{intern(body), nullptr};
   if (auto* old = find_sent(base, token)) {
     encoded.delta = delta_between(*old, encoded.version);
+    charges_.put(base, client, old->bytes);
     if (base != encoded.version)
       set_expiry(base, std::min(old->expires, now + replaced_body_lifetime));
   }
   auto& current = by_version_.at(encoded.version);
   if (current.tokens.insert(token).second)
-    set_bytes(current, current.bytes + token.size() + token_overhead);
+    current.bytes += token.size() + token_overhead;
+  charges_.put(encoded.version, client, current.bytes);
   set_expiry(encoded.version,
              std::max(current.expires, now + sent_body_lifetime));
   trim(now);
@@ -36,13 +38,17 @@ sent_bodies::encoding sent_bodies::encode(const body_ptr& body,
 }
 
 void sent_bodies::trim(instant now) {
-  while (!by_expiry_.empty() &&
-         (bytes_ > sent_bodies_bytes_max || by_expiry_.begin()->first <= now)) {
-    auto oldest = by_version_.extract(by_expiry_.begin()->second);
-    by_expiry_.erase(by_expiry_.begin());
-    by_hash_.erase(oldest.mapped().hash);
-    set_bytes(oldest.mapped(), 0);
-  }
+  while (!by_expiry_.empty() && by_expiry_.begin()->first <= now)
+    drop(by_expiry_.begin()->second);
+  while (bytes() > sent_bodies_bytes_max)
+    drop(charges_.victim());
+}
+
+void sent_bodies::drop(std::uint64_t version) {
+  auto dropped = by_version_.extract(version);
+  by_expiry_.erase({dropped.mapped().expires, version});
+  by_hash_.erase(dropped.mapped().hash);
+  charges_.erase(version);
 }
 
 sent_bodies::entry* sent_bodies::find_sent(std::uint64_t version,
@@ -66,7 +72,7 @@ std::uint64_t sent_bodies::intern(const body_ptr& body) {
     // The original has spare capacity, and counts as an unsent response.
     added.body = std::make_shared<const std::string>(*body);
     added.hash = hash;
-    set_bytes(added, body->size() + entry_overhead);
+    added.bytes = body->size() + entry_overhead;
   }
   last_body_ = body;
   return last_version_ = version;
@@ -79,7 +85,7 @@ sent_bodies::body_ptr sent_bodies::delta_between(entry& base,
     base.successor = version;
     base.delta = std::make_shared<const std::string>(
         make_delta(*base.body, *by_version_.at(version).body));
-    set_bytes(base, base.bytes - replaced + base.delta->size());
+    base.bytes = base.bytes - replaced + base.delta->size();
   }
   return base.delta;
 }
@@ -88,12 +94,12 @@ void sent_bodies::set_expiry(std::uint64_t version, instant expires) {
   auto& stored = by_version_.at(version);
   by_expiry_.erase({stored.expires, version});
   by_expiry_.emplace(expires, version);
+  // A replaced version must not outlast those on which fetches wait.
+  if (expires > stored.expires)
+    charges_.find(version);
+  else if (expires < stored.expires)
+    charges_.demote(version);
   stored.expires = expires;
-}
-
-void sent_bodies::set_bytes(entry& stored, std::size_t bytes) {
-  bytes_ = bytes_ - stored.bytes + bytes;
-  stored.bytes = bytes;
 }
 
 } // namespace praetor::actors

@@ -5,6 +5,7 @@
 // delta is computed once for all agents that take the same step. An agent whose
 // version is no longer here gets the whole body.
 
+#include "protocol/base/fair/fair_cache.hpp"
 #include "protocol/base/prng.hpp"
 #include "protocol/base/time.hpp"
 
@@ -46,10 +47,10 @@ public:
   /// Encodes `body` for an agent that has the version `base`. A delta reveals
   /// parts of its base, so the base must have been sent to the same `token`.
   encoding encode(const body_ptr& body, std::uint64_t base,
-                  const std::string& token, instant now);
+                  const std::string& token, instant now, client_id client = {});
   /// Drops the bodies that have expired or exceed the size limit.
   void trim(instant now);
-  std::size_t bytes() const { return bytes_; }
+  std::size_t bytes() const { return charges_.cost(); }
 
 private:
   struct entry {
@@ -66,7 +67,7 @@ private:
   std::uint64_t intern(const body_ptr& body);
   body_ptr delta_between(entry& base, std::uint64_t version);
   void set_expiry(std::uint64_t version, instant expires);
-  void set_bytes(entry& stored, std::size_t bytes);
+  void drop(std::uint64_t version);
 
   prng chance_;
   std::unordered_map<std::uint64_t, entry> by_version_;
@@ -75,7 +76,7 @@ private:
   /// All watchers of a change get the same object, which is hashed only once.
   std::weak_ptr<const std::string> last_body_;
   std::uint64_t last_version_ = 0;
-  std::size_t bytes_ = 0;
+  fair_cache<std::uint64_t> charges_; // by version
 };
 
 } // namespace praetor::actors

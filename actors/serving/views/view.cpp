@@ -121,8 +121,8 @@ bool agent_view::is_obsolete(instant now) const {
 std::size_t agent_view::bytes() const {
   constexpr std::size_t overhead = 2048;
   // The table and a fetch in progress have copies of the key and the request.
-  auto total =
-      overhead + 6 * query_.key.size() + 3 * query_.request.body.size();
+  auto total = overhead + 6 * query_.key.size() +
+               3 * (query_.request.target.size() + query_.request.body.size());
   if (snapshot_.content)
     if (auto& body = snapshot_.content->response()->body)
       total += body->capacity() * (query_.is_for_dns ? 3 : 1);

@@ -1,6 +1,7 @@
 #include "actors/serving/views/view_publisher.hpp"
 
 #include "actors/serving/views/view_protocol.hpp"
+#include "actors/serving/views/view_query.hpp"
 #include "http/options.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/duration.hpp"
@@ -90,27 +91,27 @@ std::optional<span> time_to_expiry(const serving_parts& with,
 
 } // namespace
 
-http::rendered_ptr view_publisher::begin(std::uint64_t call,
+http::rendered_ptr view_publisher::begin(const open_request& call,
                                          const http::request& request) {
   auto* version = request.find_header(view_protocol::version_header);
   if (!version)
     return nullptr;
   auto base = http::parse_uint(*version);
   auto token = http::token_of(request);
-  auto& added = fetches_[call];
-  added = {token, base ? *base : 0, view_stamp(with_, token)};
+  auto& added = fetches_[call.number];
+  added = {token, base ? *base : 0, view_stamp(with_, token),
+           call.client(with_.access && verifies_token(request) ? token : "")};
   bodies_.retain(added.base, token, with_.time->now());
   auto* stamp = request.find_header(view_protocol::stamp_header);
   if (!stamp)
     return nullptr;
   if (*stamp != added.stamp)
     return http::empty_reply(view_protocol::reset_status);
-  if (subscriptions_ >= subscriptions_max)
+  added.subscription = subscriptions_.acquire(added.client);
+  if (!added.subscription)
     return http::error_reply(429, "too many subscriptions: the limit of " +
                                       std::to_string(subscriptions_max) +
                                       " is reached");
-  added.is_subscription = true;
-  ++subscriptions_;
   // The server's condition may return to the checked one before the next check.
   if (checked_ != stamp_inputs(with_))
     checked_.reset();
@@ -123,7 +124,6 @@ void view_publisher::finish(std::uint64_t call, remote_reply& head,
   if (!entry)
     return;
   auto& ended = entry.mapped();
-  subscriptions_ -= ended.is_subscription ? 1 : 0;
   auto& headers = head.headers;
   headers.push_back({view_protocol::stamp_header, std::move(ended.stamp)});
   if (auto remaining = time_to_expiry(with_, ended.token))
@@ -131,8 +131,8 @@ void view_publisher::finish(std::uint64_t call, remote_reply& head,
         {view_protocol::expiry_header, format_duration(*remaining)});
   if (head.status != 200)
     return;
-  auto encoded =
-      bodies_.encode(body, ended.base, ended.token, with_.time->now());
+  auto encoded = bodies_.encode(body, ended.base, ended.token,
+                                with_.time->now(), ended.client);
   if (encoded.version != 0)
     headers.push_back(
         {view_protocol::version_header, std::to_string(encoded.version)});
@@ -150,7 +150,7 @@ std::vector<std::uint64_t> view_publisher::check() {
   std::vector<std::uint64_t> outdated;
   std::unordered_map<std::string_view, std::string> stamps; // by token
   for (auto& [call, waiting] : fetches_) {
-    if (!waiting.is_subscription)
+    if (!waiting.subscription)
       continue;
     auto& stamp = stamps[waiting.token];
     if (stamp.empty())

@@ -3,6 +3,7 @@
 // The server's side of view_protocol.hpp. `rpc_server` owns it, and identifies
 // each fetch by the number of its call.
 
+#include "actors/serving/open_request.hpp"
 #include "actors/serving/serving.hpp"
 #include "actors/serving/views/sent_bodies.hpp"
 
@@ -21,7 +22,8 @@ public:
 
   /// Registers the request if it fetches a view. Returns null, or the response
   /// to send instead of executing the request.
-  http::rendered_ptr begin(std::uint64_t call, const http::request& request);
+  http::rendered_ptr begin(const open_request& call,
+                           const http::request& request);
   /// Ends any call. For a fetch, adds the headers and may replace `body` with a
   /// delta.
   void finish(std::uint64_t call, remote_reply& head,
@@ -30,7 +32,7 @@ public:
   std::vector<std::uint64_t> check();
   /// False while `check` has nothing to do.
   bool needs_checks() const {
-    return subscriptions_ > 0 || bodies_.bytes() > 0;
+    return subscriptions_.used() > 0 || bodies_.bytes() > 0;
   }
 
 private:
@@ -39,13 +41,14 @@ private:
     std::uint64_t base = 0;
     /// Taken before the read, so that no later change of the ACLs is missed.
     std::string stamp;
-    bool is_subscription = false;
+    client_id client{};
+    quota_lease subscription; // null for a single fetch
   };
 
   const serving_parts& with_;
   sent_bodies bodies_;
   std::map<std::uint64_t, fetch> fetches_;
-  std::size_t subscriptions_ = 0;
+  fair_quota subscriptions_{subscriptions_max};
   /// What the stamps depended on at the last check.
   std::optional<std::string> checked_;
 };

@@ -1,6 +1,8 @@
 #include "actors/serving/views/view_query.hpp"
 
+#include "actors/serving/cache/query_key.hpp"
 #include "http/options.hpp"
+#include "http/routes/router.hpp"
 #include "http/uri.hpp"
 
 #include <algorithm>
@@ -81,6 +83,45 @@ std::string view_key(std::initializer_list<std::string_view> parts) {
   return key;
 }
 
+// Returns nothing for an action whose parameters are not known here.
+std::optional<std::string> action_key(const http::action& action) {
+  if (auto* read = std::get_if<http::read_action>(&action))
+    return query_key(*read);
+  if (auto* execution = std::get_if<http::query_action>(&action))
+    return query_key(*execution);
+  auto* local = std::get_if<http::agent_action>(&action);
+  if (local &&
+      (std::holds_alternative<http::agent::leaf_certificate>(local->request) ||
+       std::holds_alternative<http::agent::status>(local->request)))
+    return local->pretty ? "pretty" : "";
+  return std::nullopt;
+}
+
+// The router does not parse a request for another datacenter, so this routes it
+// as an agent of that datacenter would.
+std::optional<std::string> remote_action_key(const http::request& request,
+                                             http::node_context node,
+                                             const std::string& datacenter) {
+  node.datacenter = datacenter;
+  return action_key(http::dispatch(request, node, "").what);
+}
+
+// What selects a view besides its path, its query and its token.
+std::string options_key(const http::request& request,
+                        const http::read_options& options, view_mode mode) {
+  auto key =
+      view_key({std::to_string(static_cast<int>(options.level)),
+                std::to_string(options.max_stale.count()),
+                options.cached ? "cached" : "",
+                request.has_query("leader") || request.has_query("max_stale")
+                    ? "explicit"
+                    : ""});
+  if (mode == view_mode::shared)
+    key += view_key(
+        {request.query_value("client"), request.query_value("seen-default")});
+  return key;
+}
+
 // No subscription reports a changed decision, so the servers are always asked.
 view_query authorization_query(const http::request& request,
                                const http::agent::authorize& connection,
@@ -89,8 +130,9 @@ view_query authorization_query(const http::request& request,
   query.mode = view_mode::polled;
   query.limits = {.stale_if_error = span::max(), .must_revalidate = true};
   query.request.target = view_target(request, query.mode);
-  query.key = view_key({query.request.target, token, connection.target,
-                        connection.source_namespace, connection.source});
+  query.key = view_key(
+      {request.path, request.has_query("pretty") ? "pretty" : "", token,
+       connection.target, connection.source_namespace, connection.source});
   return query;
 }
 
@@ -105,6 +147,12 @@ std::optional<http::read_options> view_options(const http::request& request,
 }
 
 } // namespace
+
+bool verifies_token(const http::request& request) {
+  return !has_simple_caching(request) &&
+         !path_is_below(request,
+                        {"/v1/agent/connect/ca/roots", "/v1/connect/ca/roots"});
+}
 
 bool may_use_view(const http::action& action) {
   if (auto* read = std::get_if<http::read_action>(&action))
@@ -137,8 +185,14 @@ std::optional<view_query> view_query_of(const http::request& request,
   if (auto* remote = std::get_if<http::forward_action>(&action))
     query.datacenter = remote->datacenter;
   query.request.target = view_target(request, *mode);
-  query.key = view_key({query.request.target, token, request.method_text,
-                        request.body, *mode == view_mode::shared ? "s" : "c"});
+  auto parsed = query.datacenter.empty()
+                    ? action_key(action)
+                    : remote_action_key(request, node, query.datacenter);
+  if (!parsed)
+    parsed = view_key({query.request.target, request.body});
+  query.key =
+      view_key({request.path, *parsed, options_key(request, *options, *mode),
+                query.datacenter, token, request.method_text});
   return query;
 }
 

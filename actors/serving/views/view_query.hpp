@@ -3,6 +3,7 @@
 // A request for a view, and which HTTP requests are such requests.
 
 #include "actors/messages/remote.hpp"
+#include "protocol/base/fair/client_id.hpp"
 
 namespace praetor::actors {
 
@@ -28,6 +29,7 @@ struct view_query {
   /// The target has neither index nor wait, and ends with '?' or '&'. The other
   /// fields are filled in only after a cache miss.
   remote_request request;
+  client_id client{}; // set only after a cache miss
 };
 
 /// Returns nothing if no view serves the request. The agent's proxies get
@@ -37,6 +39,10 @@ std::optional<view_query> view_query_of(const http::request& request,
                                         const http::node_context& node,
                                         const std::string& token,
                                         bool is_from_proxy);
+
+/// False if the endpoint may succeed with a token that does not exist, so that
+/// its views must be charged to an address.
+bool verifies_token(const http::request& request);
 
 /// A cheap test that rules out most requests before `view_query_of`.
 bool may_use_view(const http::action& action);

@@ -7,16 +7,18 @@ std::optional<view_result> view_table::find(const view_query& query,
   auto entry = views_.find(query.key);
   if (entry == views_.end())
     return std::nullopt;
-  mark_used(entry->second);
+  stored_.find(&entry->first);
   return entry->second.view.find(query, now);
 }
 
 void view_table::add_client(const view_query& query, instant now) {
   auto entry = views_.find(query.key);
   if (entry == views_.end())
-    entry =
-        views_.emplace(query.key, slot{.view = {context_, query, now}}).first;
-  mark_used(entry->second);
+    entry = views_
+                .emplace(query.key, slot{.view = {context_, query, now},
+                                         .client = query.client})
+                .first;
+  stored_.find(&entry->first);
   entry->second.view.add_client(query, now);
   account(entry, now);
 }
@@ -51,11 +53,6 @@ void view_table::advance(instant now) {
   }
 }
 
-void view_table::mark_used(const slot& used) {
-  if (used.position)
-    recent_.splice(recent_.begin(), recent_, *used.position);
-}
-
 // Updates the indexes after a change of the view, or drops the view.
 void view_table::account(slot_map::iterator entry, instant now) {
   auto& key = entry->first;
@@ -65,12 +62,12 @@ void view_table::account(slot_map::iterator entry, instant now) {
   bytes_ -= changed.bytes;
   changed.bytes = is_stored ? changed.view.bytes() : 0;
   bytes_ += changed.bytes;
-  if (is_stored && !changed.position) {
-    changed.position = recent_.insert(recent_.begin(), &key);
-  } else if (!is_stored && changed.position) {
-    recent_.erase(*changed.position);
-    changed.position.reset();
-  }
+  // A view is charged for the larger of its parts of the two limits.
+  auto cost_min = context_.settings.bytes_max / context_.settings.views_max;
+  if (is_stored)
+    stored_.put(&key, changed.client, std::max(changed.bytes, cost_min));
+  else
+    stored_.erase(&key);
   deadlines_.erase({changed.deadline, key});
   if (is_obsolete) {
     changed.view.cancel_fetch(now);
@@ -83,10 +80,10 @@ void view_table::account(slot_map::iterator entry, instant now) {
 
 void view_table::enforce_limits(instant now) {
   while (bytes_ > context_.settings.bytes_max ||
-         recent_.size() > context_.settings.views_max) {
-    auto oldest = views_.find(*recent_.back());
-    oldest->second.view.evict();
-    account(oldest, now);
+         stored_.size() > context_.settings.views_max) {
+    auto victim = views_.find(*stored_.victim());
+    victim->second.view.evict();
+    account(victim, now);
   }
 }
 

@@ -4,8 +4,8 @@
 // except `find`, the owner executes `take_output` and resets its timer.
 
 #include "actors/serving/views/view.hpp"
+#include "protocol/base/fair/fair_cache.hpp"
 
-#include <list>
 #include <set>
 #include <unordered_map>
 
@@ -41,18 +41,16 @@ private:
     agent_view view;
     instant deadline{};
     std::size_t bytes = 0;
-    /// Unset while the view has no snapshot, so that eviction skips it.
-    std::optional<std::list<const std::string*>::iterator> position = {};
+    client_id client{}; // that has created the view
   };
   using slot_map = std::unordered_map<std::string, slot>;
 
-  void mark_used(const slot& used);
   void account(slot_map::iterator entry, instant now);
   void enforce_limits(instant now);
 
   view_context context_;
   slot_map views_;
-  std::list<const std::string*> recent_; // keys, the last read first
+  fair_cache<const std::string*> stored_; // the keys of views with a snapshot
   std::set<std::pair<instant, std::string_view>> deadlines_;
   std::size_t bytes_ = 0;
 };

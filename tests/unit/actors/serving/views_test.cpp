@@ -66,6 +66,16 @@ TEST_CASE("a server retains a body for long only if a fetch waits on it") {
   }
 }
 
+TEST_CASE("a client's bodies do not displace those of another client") {
+  auto body = std::make_shared<const std::string>(list_without({1}));
+  sent_bodies sent(1);
+  auto base = sent.encode(body, 0, "a", {}, client_id{1}).version;
+  for (char filler = 0; filler < 40; ++filler)
+    sent.encode(std::make_shared<const std::string>(1 << 20, filler), 0, "b",
+                instant(1s), client_id{2});
+  CHECK(sent.encode(body, base, "a", instant(2s), client_id{1}).delta);
+}
+
 /// A table, with the test as its clients and its server.
 struct table_fixture {
   view_table table{{.bytes_max = 100'000, .views_max = 8}, 1};

@@ -1,5 +1,6 @@
 #include "actors/serving/cache/long_reader.hpp"
 
+#include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/cache/response_cache.hpp"
 #include "storage/state/read_cost.hpp"
 #include "tests/support/stand_ins.hpp"
@@ -80,6 +81,41 @@ TEST_CASE_FIXTURE(long_fixture, "a cache leaves to others what takes long, "
   auto known = cache.answer(*asked, *now);
   REQUIRE(known);
   CHECK(known->body == heard.back()->body);
+}
+
+TEST_CASE_FIXTURE(
+    long_fixture,
+    "queued reads alternate between clients, and abandoned ones are dropped") {
+  auto half_closed = std::make_shared<client_presence>();
+  half_closed->is_half_closed = true;
+  auto history = std::make_shared<http::read_action>();
+  history->query.kind = model::query_kind::changes;
+  auto sender = world.stand_in<state_listener_actor>(
+      [](auto*) { return caf::message_handler{}; });
+  std::string outcomes;
+  auto send = [&](char client, std::optional<presence_ref> presence) {
+    auto job = asks("");
+    job.asked = history;
+    job.client = static_cast<client_id>(client);
+    job.presence = std::move(presence);
+    request(caf::actor_cast<caf::scheduled_actor*>(sender), reader,
+            at::read::value, job)
+        .then(
+            [&, client](const http::rendered_ptr& response) {
+              outcomes += client;
+              outcomes += response->body->find("canceled") == std::string::npos
+                              ? '+'
+                              : '-';
+            },
+            [](caf::error&) { FAIL("the reader has stopped"); });
+  };
+  world.inside(sender, [&] {
+    for (int i = 0; i < 3; ++i)
+      send('a', half_closed);
+    send('b', std::nullopt);
+    send('c', presence_ref());
+  });
+  CHECK(outcomes == "a-b+c-a-a+");
 }
 
 } // namespace long_reader_test

@@ -25,6 +25,7 @@ TEST_CASE("large answers are refused while too many wait to be read") {
   CHECK(refused->status == 503);
   CHECK(refused->body->find("256 MiB") != std::string::npos);
   CHECK(all.count(answer_of(10))->status == 200);
+  CHECK(all.count(answer_of(size / 2), client_id{1})->status == 200);
   waiting.pop_back();
   CHECK(all.count(answer_of(size))->status == 200);
   waiting.clear();
