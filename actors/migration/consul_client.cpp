@@ -2,6 +2,8 @@
 
 #include "actors/base/sender.hpp"
 #include "actors/migration/consul_socket.hpp"
+#include "protocol/base/fair/fair_queue.hpp"
+#include "protocol/base/fair/fair_quota.hpp"
 #include "protocol/base/public_text.hpp"
 
 #include <caf/typed_response_promise.hpp>
@@ -22,6 +24,7 @@ struct consul_job {
   caf::typed_response_promise<consul_response> promise;
   instant deadline;
   std::size_t attempts = 0;
+  quota_lease lease;
 };
 
 struct pooled_socket {
@@ -33,7 +36,8 @@ struct pooled_socket {
 };
 
 struct socket_pool {
-  std::list<consul_job> queue;
+  fair_queue<consul_job> queue;
+  fair_quota quota{consul_queue_max};
   std::map<std::uint64_t, pooled_socket> sockets;
 };
 
@@ -100,8 +104,7 @@ void start_queued_jobs(consul_client_self self, socket_pool& pool) {
     auto* pooled = acquire_socket(self, pool, pool.queue.front().request);
     if (!pooled)
       break;
-    pooled->job = std::make_unique<consul_job>(std::move(pool.queue.front()));
-    pool.queue.pop_front();
+    pooled->job = std::make_unique<consul_job>(pool.queue.pop());
     auto token = pooled->job->request.token.value_or(pooled->settings.token);
     // Without a token, Consul would use its agent's default token.
     pooled->socket->submit(pooled->job->request,
@@ -134,9 +137,10 @@ void on_socket_response(consul_client_state& state, socket_pool& pool,
   if (job) {
     avoid_address(state, pooled);
     bool was_sent = pooled.socket->has_sent();
+    auto client = job->request.client;
     if ((!was_sent || job->request.method == "GET") &&
         ++job->attempts <= pooled.settings.addresses.size())
-      pool.queue.push_front(std::move(*job));
+      pool.queue.push_front(client, std::move(*job));
     else
       fail_consul_job(*job, was_sent,
                       pooled.address + ": " + response.failure.text);
@@ -187,12 +191,14 @@ void enqueue_consul_job(consul_client_self self, consul_job job) {
     return fail_consul_job(job, false, "no migration is in progress");
   if (!job.request.connection)
     job.request.connection = {record, &record->consul};
-  if (pool.queue.size() >= consul_queue_max)
+  auto client = job.request.client;
+  job.lease = pool.quota.acquire(client);
+  if (!job.lease)
     return fail_consul_job(job, false,
                            "the limit of " + std::to_string(consul_queue_max) +
                                " queued requests is reached");
   job.deadline = self->state.loop->now() + job.request.timeout;
-  pool.queue.push_back(std::move(job));
+  pool.queue.push_back(client, std::move(job));
   start_queued_jobs(self, pool);
 }
 

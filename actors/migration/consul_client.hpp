@@ -8,6 +8,7 @@
 #include "actors/messages/published_state.hpp"
 #include "actors/runtime/loop.hpp"
 #include "http/message.hpp"
+#include "protocol/base/fair/client_id.hpp"
 #include "protocol/model/migration/migration.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
@@ -43,6 +44,7 @@ struct consul_request {
   /// query, to which Consul adds up to a sixteenth.
   span timeout = std::chrono::seconds(10);
   std::uint64_t ticket = 0; // for `at::unwatch`
+  client_id client{};
   /// Replaces the record's connection, which does not exist before the start.
   std::shared_ptr<const model::consul_connection> connection;
 };

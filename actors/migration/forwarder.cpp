@@ -177,7 +177,8 @@ void consul_forwarder::send(call_id id) {
                           .body = call.body,
                           .token = call.options.token,
                           .timeout = forward_timeout,
-                          .ticket = id};
+                          .ticket = id,
+                          .client = call.client};
   if (is_watch) {
     ++watches_;
     outgoing.pool = consul_pool::watches;

@@ -26,6 +26,10 @@ void ask_forwarder(const open_request& to, const serving_parts& with,
                    on_reply<http::rendered_ptr> done) {
   if (!call)
     return refuse(to, call.failure());
+  if (auto& token = call->options.token;
+      !token.empty() && !http::is_forwardable_token(token))
+    return refuse(to, model::token_not_found());
+  call->client = to.client(); // only Consul can verify the token
   request(to.actor(), with.consul_forwarder, at::call::value,
           std::make_shared<const http::consul_call>(*std::move(call)))
       .then(if_awaited<http::rendered_ptr>(to, std::move(done)),
@@ -62,7 +66,8 @@ void read_from_consul(const open_request& to, const serving_parts& with,
         remaining > span{})
       return read_from_consul(to, with, std::move(read));
     auto source = source_of(with, read, *response);
-    to.answer(with.readers->count(response), &source);
+    auto client = [&] { return to.client(read.options.token); };
+    to.answer(with.readers->count(response, client), &source);
   };
   ask_forwarder(to, with, std::move(call), std::move(done));
 }

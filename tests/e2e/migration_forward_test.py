@@ -11,6 +11,7 @@ from jwt_issuer import Issuer, login
 from migrating import AS_ADMIN, CONSUL_TOKEN, PRAETOR_TOKEN, SLOW, Migration
 from node import (
     HTTP_PORT,
+    Node,
     check,
     contains,
     equal,
@@ -354,6 +355,23 @@ def faults(binary, home):
     equal(json.loads(finished.out)["Phase"], "none")
     server.check_alive()
     check(server.stop() >= 0, "the server stops without a crash")
+
+
+@test("no token obtains the default token of a server on either side")
+def blank_tokens(binary, home):
+    sides = Migration(binary, home).start()
+    for server in sides.consul, sides.leader():
+        until("the default token is set", lambda server=server: admin(
+            server, "PUT", "/v1/agent/token/default",
+            {"Token": CONSUL_TOKEN}).status == 200)
+    admin(sides.consul, "PUT", "/v1/kv/secret", b"x").ok()
+    agent = Node(binary, "-node=app", f"-retry-join={sides.leader().address}",
+                 config=sides.settings(), data_dir=home / "app").start()
+    for token in "", "%20", "+", "%09", "%0d%0a", "%00", "%c2%a0", "%e2%80%83":
+        for method, path in (("GET", "kv/secret"), ("PUT", "kv/secret"),
+                             ("PUT", "acl/token"), ("GET", "acl/tokens")):
+            response = agent.http(method, f"/v1/{path}?token={token}", {})
+            equal(response.status, 403, f"{method} {path} with {token!r}")
 
 
 if __name__ == "__main__":

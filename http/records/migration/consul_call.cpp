@@ -114,6 +114,14 @@ std::string consul_call::target(bool may_block) const {
   return text;
 }
 
+bool is_forwardable_token(std::string_view token) {
+  auto is_control = [](unsigned char c) { return c < ' ' || c == '\x7f'; };
+  auto is_visible = [](unsigned char c) { return c > ' ' && c <= '~'; };
+  return std::ranges::any_of(token, is_visible) &&
+         std::ranges::none_of(token, is_control) && !token.starts_with(' ') &&
+         !token.ends_with(' ');
+}
+
 bool reads_homed_data(const model::read_query& query) {
   using enum model::query_kind;
   constexpr std::array kinds = {kv_get,       kv_list,     kv_keys,

@@ -4,6 +4,7 @@
 // the home of their data. An error names the feature that Consul lacks.
 
 #include "http/action.hpp"
+#include "protocol/base/fair/client_id.hpp"
 
 namespace praetor::http {
 
@@ -22,10 +23,15 @@ struct consul_call {
   bool pretty = false;
   /// The session to create. Its body depends on the side that has its node.
   std::optional<model::session> session;
+  client_id client{};
 
   /// The encoded path and query. `may_block` adds the index and the wait.
   std::string target(bool may_block) const;
 };
+
+/// Whether Consul reads this token unchanged from a header. It trims ASCII and
+/// Unicode whitespace, and uses its agent's default token if nothing is left.
+bool is_forwardable_token(std::string_view token);
 
 /// Whether the query reads keys or sessions, of which praetor has no replica.
 bool reads_homed_data(const model::read_query& query);
