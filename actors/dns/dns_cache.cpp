@@ -34,24 +34,26 @@ std::string key_of(const std::string& query, dns::transport via) {
 } // namespace
 
 void dns_cache::keep(const std::string& scope, const std::string& query,
-                     dns::transport via, const std::string& reply,
-                     instant now) {
+                     dns::transport via, const std::string& reply, instant now,
+                     client_id client) {
   if (!dns::is_settled(reply))
     return;
-  if (replies_.size() >= dns_replies_kept_max)
-    replies_.clear();
-  replies_[scope + '\0' + key_of(query, via)] = {reply, now};
+  constexpr std::size_t entry_overhead = 512;
+  auto key = scope + '\0' + key_of(query, via);
+  replies_.put(key, client, entry_overhead + key.size() + reply.size(),
+               {reply, now});
+  replies_.find(key);
+  replies_.trim(dns_cache_bytes_max);
 }
 
 std::optional<std::string> dns_cache::find(const std::string& scope,
                                            const std::string& query,
                                            dns::transport via, instant now,
-                                           span age_max) const {
-  auto found = replies_.find(scope + '\0' + key_of(query, via));
-  if (found == replies_.end() ||
-      (age_max > span{} && now - found->second.at > age_max))
+                                           span age_max) {
+  auto* found = replies_.find(scope + '\0' + key_of(query, via));
+  if (!found || (age_max > span{} && now - found->at > age_max))
     return std::nullopt;
-  auto reply = found->second.reply;
+  auto reply = found->reply;
   dns::set_id(reply, dns::id_of(query));
   return reply;
 }

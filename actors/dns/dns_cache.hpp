@@ -5,27 +5,28 @@
 // ACL tokens.
 
 #include "dns/answer.hpp"
+#include "protocol/base/fair/fair_cache.hpp"
 #include "protocol/base/time.hpp"
 
 #include <optional>
 #include <string>
-#include <unordered_map>
 
 namespace praetor::actors {
 
-/// A flood of different queries starts the cache anew.
-inline constexpr std::size_t dns_replies_kept_max = 4096;
+/// Holds about 20,000 replies of the usual size.
+inline constexpr std::size_t dns_cache_bytes_max = std::size_t{16} << 20;
 
 class dns_cache {
 public:
   /// Keeps a reply that settles the query; SERVFAIL and the like are not kept.
   void keep(const std::string& scope, const std::string& query,
-            dns::transport via, const std::string& reply, instant now);
+            dns::transport via, const std::string& reply, instant now,
+            client_id client);
   /// The last reply to the same query, with the id of this one. Nothing when
   /// there is none or it is older than `age_max`; 0: any age will do.
   std::optional<std::string> find(const std::string& scope,
                                   const std::string& query, dns::transport via,
-                                  instant now, span age_max) const;
+                                  instant now, span age_max);
 
 private:
   struct kept {
@@ -33,7 +34,7 @@ private:
     instant at;
   };
 
-  std::unordered_map<std::string, kept> replies_;
+  fair_cache<std::string, kept> replies_;
 };
 
 } // namespace praetor::actors

@@ -1,5 +1,6 @@
 #include "actors/dns/dns_memory.hpp"
 
+#include "protocol/base/append.hpp"
 #include "storage/state/peering/table.hpp"
 
 #include <algorithm>
@@ -52,7 +53,7 @@ dns_memory::instances(const storage::state& state, std::string_view name,
   for (auto& one : instances)
     entries->push_back(catalog.entry_of(one));
   if (found == services_.end() && services_.size() >= dns_services_kept_max)
-    services_.clear();
+    services_.erase(services_.begin());
   if (services_.empty() || services_.size() >= next_sweep_size_)
     drop_outdated(state);
   services_[std::string(key)] = {std::string(name), std::string(peer), changed,

@@ -11,7 +11,7 @@
 
 namespace praetor::actors {
 
-/// The cache is cleared when it would exceed this number of services.
+/// Beyond this number of services, each new one evicts another.
 inline constexpr std::size_t dns_services_kept_max = 4096;
 
 class dns_memory {

@@ -170,10 +170,11 @@ void send_failure(const dns_responder_state& state,
 // Forwards a query outside our domain, and the reply as it comes.
 void recurse(dns_responder_ptr self, const pending_ptr& job) {
   cancel_timing(job->from);
-  if (!self->state.help.recursors)
+  auto lease = self->state.recursions.acquire(job->from.client);
+  if (!self->state.help.recursors || !lease)
     return send_failure(self->state, job->from);
   self->state.help.recursors->ask(*job->from.packet, job->from.via,
-                                  [=](std::string reply) {
+                                  [self, job, lease](std::string reply) {
                                     if (reply.empty())
                                       send_failure(self->state, job->from);
                                     else
@@ -195,12 +196,15 @@ void resolve(dns_responder_ptr self, const pending_ptr& job,
   };
   for (auto& name : names) {
     auto query = dns::make_address_query(name);
-    if (query.empty() || !self->state.help.recursors)
+    auto lease = self->state.recursions.acquire(job->from.client);
+    if (query.empty() || !self->state.help.recursors || !lease)
       arrived(name, "");
     else
       self->state.help.recursors->ask(
           std::move(query), dns::transport::udp,
-          [=](std::string reply) { arrived(name, std::move(reply)); });
+          [arrived, name, lease](std::string reply) {
+            arrived(name, std::move(reply));
+          });
   }
 }
 
@@ -337,11 +341,14 @@ void take_packet(dns_responder_state& state, const dns_question& question,
 void ask_server(dns_responder_ptr self, const cluster_client_actor& by,
                 const dns_question& question) {
   auto& state = self->state;
+  auto lease = state.forwards.acquire(question.client);
+  if (!lease)
+    return send_failure(state, question);
   request(self, by, at::resolve::value,
           remote_question{*question.packet, question.via, *state.rules,
                           token_for(state, question)})
       .then(
-          [=](const remote_packet& given) {
+          [self, question, lease](const remote_packet& given) {
             take_packet(self->state, question, given.bytes);
           },
           [=](caf::error&) { take_packet(self->state, question, {}); });

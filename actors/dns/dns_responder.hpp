@@ -9,6 +9,7 @@
 #include "actors/messages/remote_interfaces.hpp"
 #include "actors/runtime/loop.hpp"
 #include "dns/answer.hpp"
+#include "protocol/base/fair/fair_quota.hpp"
 
 #include <unordered_map>
 
@@ -88,6 +89,10 @@ struct dns_helpers {
   std::shared_ptr<const agent_cache> views = {};
 };
 
+/// Queries that wait for a server. It is below the limit on all forwarded
+/// requests, so that a flood of datagrams does not displace those of HTTP.
+inline constexpr std::size_t dns_forwards_max = 32'768;
+
 /// Answers DNS queries: one packet in, at most one out.
 struct dns_responder_state {
   dns_responder_state() = default;
@@ -97,6 +102,8 @@ struct dns_responder_state {
   prng chance{1};
   dns_helpers help;
   dns_cache cache;
+  fair_quota recursions{dns_recursions_max};
+  fair_quota forwards{dns_forwards_max};
 };
 
 using dns_responder_ptr =

@@ -137,15 +137,19 @@ void forward_dns_query(dns_responder_ptr self, const dns_question& question,
       [=, scope = reply_scope(status, token)](const remote_packet& reply) {
         if (scope && !reply.bytes.empty())
           self->state.cache.keep(*scope, *question.packet, question.via,
-                                 reply.bytes, self->state.help.time->now());
+                                 reply.bytes, self->state.help.time->now(),
+                                 question.client);
         if (!reply.bytes.empty())
           question.from->send(reply.bytes);
         else if (!repeat_last_reply(self, question, token))
           send_servfail(self, question);
       };
+  auto lease = state.forwards.acquire(question.client);
+  if (!lease)
+    return on_packet({});
   request(self, state.help.servers, at::resolve::value,
           remote_question{*question.packet, question.via, *state.rules, token})
-      .then(on_packet, [=](caf::error&) { on_packet({}); });
+      .then(on_packet, [on_packet, lease](caf::error&) { on_packet({}); });
 }
 
 bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,
@@ -155,6 +159,10 @@ bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,
 void fetch_dns_view(dns_responder_ptr self, const dns_question& question,
                     const std::string& token, fetched_views fetched,
                     view_query query) {
+  auto lease = self->state.forwards.acquire(question.client);
+  if (!lease)
+    return send_servfail(self, question);
+  query.client = question.client;
   query.request.ticket = self->state.chance.next();
   auto on_result = [=, fetched = std::move(fetched),
                     key = query.key](const view_result& found) mutable {
@@ -165,7 +173,9 @@ void fetch_dns_view(dns_responder_ptr self, const dns_question& question,
   };
   request(self, self->state.help.views->actor(), at::read::value,
           std::move(query))
-      .then(on_result, [=](caf::error&) { send_servfail(self, question); });
+      .then(on_result, [self, question, lease](caf::error&) {
+        send_servfail(self, question);
+      });
 }
 
 bool answer_with_fetched(dns_responder_ptr self, const dns_question& question,

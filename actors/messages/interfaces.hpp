@@ -18,6 +18,7 @@
 #include "actors/messages/watcher_list.hpp"
 #include "dns/answer.hpp"
 #include "http/action.hpp"
+#include "protocol/base/fair/client_id.hpp"
 #include "protocol/model/definition.hpp"
 #include "protocol/model/inspect.hpp"
 #include "protocol/model/local_codec.hpp"
@@ -437,6 +438,7 @@ struct dns_question {
   std::shared_ptr<const dns::settings> rules;
   /// The ACL token if another node asks; our own clients use the agent's.
   std::string token;
+  client_id client{};
 };
 
 struct dns_freshness;

@@ -3,6 +3,7 @@
 #include "actors/net/client_socket.hpp"
 #include "actors/runtime/caf/tell.hpp"
 #include "actors/runtime/turn.hpp"
+#include "protocol/base/fair/fair_quota.hpp"
 
 #include <array>
 #include <cstring>
@@ -51,6 +52,15 @@ union endpoint {
   sockaddr_in v4;
   sockaddr_in6 v6;
 };
+
+client_id dns_client_at(const endpoint& from) {
+  auto bytes_of = [](const auto& address) {
+    return std::string_view(reinterpret_cast<const char*>(&address),
+                            sizeof address);
+  };
+  return client_at(from.any.sa_family == AF_INET6 ? bytes_of(from.v6.sin6_addr)
+                                                  : bytes_of(from.v4.sin_addr));
+}
 
 // The local address that a query was sent to. The reply must come from it
 // (RFC 2181, section 4.1), and a socket that is bound to all addresses would
@@ -256,7 +266,8 @@ private:
         {std::make_shared<const std::string>(
              static_cast<const char*>(slots_[at].bytes.iov_base), size),
          dns::transport::udp,
-         std::make_shared<port>(replies_, slots_[at].from, head)});
+         std::make_shared<port>(replies_, slots_[at].from, head), nullptr, "",
+         dns_client_at(slots_[at].from)});
   }
 
   loop& loop_;
@@ -270,22 +281,17 @@ private:
   uv_poll_t poll_{};
 };
 
-std::size_t& open_connections() {
-  static thread_local std::size_t count = 0;
-  return count;
-}
-
 // One TCP client. Answers that come after its end find nobody.
 class tcp_client final : public client_socket {
 public:
-  tcp_client(loop& on, int socket, dns_responder_actor responder)
+  tcp_client(loop& on, int socket, dns_responder_actor responder,
+             client_id client, quota_lease lease)
       : client_socket(turns_of(on).clients, socket, stream_read_bytes),
-        answerer_(std::move(responder)), timer_(new uv_timer_t) {
+        answerer_(std::move(responder)), timer_(new uv_timer_t),
+        client_(client), lease_(std::move(lease)) {
     uv_timer_init(on.raw(), timer_);
     timer_->data = this;
-    ++open_connections();
   }
-  ~tcp_client() override { --open_connections(); }
 
   void start() {
     self_ = std::static_pointer_cast<tcp_client>(shared_from_this());
@@ -372,7 +378,8 @@ private:
       ++open_queries_;
       answerer_.ask({std::make_shared<const std::string>(
                          pending_, at + frame_head, length),
-                     dns::transport::tcp, std::make_shared<port>(self_)});
+                     dns::transport::tcp, std::make_shared<port>(self_),
+                     nullptr, "", client_});
       at += frame_head + length;
     }
     pending_.erase(0, at);
@@ -390,6 +397,8 @@ private:
 
   answerer answerer_;
   uv_timer_t* timer_;
+  client_id client_;
+  quota_lease lease_;
   std::string pending_; // less than one frame and what came with it
   std::size_t open_queries_ = 0;
   bool is_half_closed_ = false;
@@ -406,11 +415,18 @@ void serve_dns_udp(loop& on, int socket, dns_responder_actor responder) {
 
 void serve_dns_tcp(loop& on, int socket, dns_responder_actor responder) {
   PRAETOR_ASSERT(on.on_thread());
-  if (open_connections() >= dns_connections_max) {
+  static thread_local fair_quota connections(dns_connections_max);
+  endpoint peer{};
+  socklen_t size = sizeof peer;
+  ::getpeername(socket, &peer.any, &size); // fails only if the client has gone
+  auto client = dns_client_at(peer);
+  auto lease = connections.acquire(client);
+  if (!lease) {
     ::close(socket);
     return;
   }
-  std::make_shared<tcp_client>(on, socket, std::move(responder))->start();
+  std::make_shared<tcp_client>(on, socket, std::move(responder), client, lease)
+      ->start();
 }
 
 } // namespace praetor::actors::io

@@ -100,7 +100,7 @@ void dns_upstream::ask(std::string packet, dns::transport via,
                        std::function<void(std::string)> done) {
   PRAETOR_ASSERT(loop_.on_thread() && packet.size() >= dns::header_size);
   look_up_names();
-  if (!recursors_ || recursors_->empty() || *open_ >= dns_recursions_max)
+  if (!recursors_ || recursors_->empty())
     return loop_.post([done = std::move(done)] { done({}); });
   praetor::io::dns_exchange_options options;
   options.servers = recursors_;
@@ -114,10 +114,8 @@ void dns_upstream::ask(std::string packet, dns::transport via,
   options.via = via;
   if (via == dns::transport::udp)
     options.reply_bytes_max = dns::udp_reply_size_max(packet);
-  ++*open_;
-  auto finish = [open = open_, &on = loop_, done = std::move(done)](
-                    std::string reply, const std::string&) {
-    --*open;
+  auto finish = [&on = loop_, done = std::move(done)](std::string reply,
+                                                      const std::string&) {
     done(std::move(reply));
     on.drain();
   };

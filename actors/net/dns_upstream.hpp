@@ -47,8 +47,6 @@ private:
   std::shared_ptr<const praetor::io::socket_addresses> recursors_;
   span timeout_ = dns_recursor_timeout;
   bool has_random_order_ = false;
-  /// Queries under way. Their callbacks may outlive this object.
-  std::shared_ptr<std::size_t> open_ = std::make_shared<std::size_t>(0);
 };
 
 } // namespace praetor::actors::io
