@@ -22,6 +22,7 @@ inline constexpr int interpolation_depth_max = 50;
 struct interpolation_scope {
   std::map<std::string, std::string, std::less<>> names;
   std::vector<std::string> matches; // match(n); empty beyond the last
+  bool discards_result = false;     // only errors matter
 };
 
 class interpolation {

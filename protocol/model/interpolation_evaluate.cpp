@@ -241,11 +241,28 @@ private:
   const interpolation_scope& scope_;
 };
 
+// Joining cannot fail, so the parts need not be in memory together.
+status check_evaluation(const template_node& node,
+                        const interpolation_scope& scope) {
+  if (node.what != template_node::kind::join) {
+    auto evaluated = evaluation(scope).run(node);
+    return evaluated ? status() : status(evaluated.failure());
+  }
+  for (auto& child : node.children)
+    if (auto ok = check_evaluation(child, scope); !ok)
+      return ok;
+  return {};
+}
+
 } // namespace
 
 result<std::string>
 interpolation::evaluate(const interpolation_scope& scope) const {
   PRAETOR_ASSERT(root_);
+  if (scope.discards_result) {
+    auto ok = check_evaluation(*root_, scope);
+    return ok ? result(std::string()) : ok.failure();
+  }
   auto out = evaluation(scope).run(*root_);
   if (!out)
     return out.failure();

@@ -1,6 +1,7 @@
 #include "protocol/model/limit_checks.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/model/expansion_limits.hpp"
 #include "protocol/model/mesh/config_fields.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/request_limits.hpp"
@@ -10,13 +11,6 @@ namespace {
 
 // What a copy of a tag takes beside its text.
 constexpr std::size_t tag_overhead_bytes = 32;
-
-std::size_t stored_tag_bytes(const service& instance) {
-  auto bytes = instance.tags.size() * tag_overhead_bytes;
-  for (auto& tag : instance.tags)
-    bytes += tag.size();
-  return bytes;
-}
 
 // Config entries and JSON text are walked without knowledge of their kind, so a
 // field that is added to them has a limit from the start.
@@ -301,6 +295,25 @@ struct command_limits {
 
 } // namespace
 
+std::size_t stored_tag_bytes(const service& instance) {
+  auto bytes = instance.tags.size() * tag_overhead_bytes;
+  for (auto& tag : instance.tags)
+    bytes += tag.size();
+  return bytes;
+}
+
+std::size_t stored_name_bytes(const service& instance) {
+  return instance.id.size() + instance.name.size();
+}
+
+status check_copied_fields(const service& instance, std::size_t checks) {
+  auto ok = check_limit(limit_on::copied_tag_bytes, "Checks",
+                        checks * stored_tag_bytes(instance));
+  return ok ? check_limit(limit_on::copied_name_bytes, "Checks",
+                          checks * stored_name_bytes(instance))
+            : ok;
+}
+
 status check_limits(const command& proposed,
                     const service_finder& find_service) {
   PRAETOR_ASSERT(find_service);
@@ -330,9 +343,8 @@ status check_limits(const service_definition& definition) {
   }
   PRAETOR_ASSERT(aliases <= checks.size());
   checker.size(limit_on::alias_checks, "Checks", aliases);
-  checker.size(limit_on::copied_tag_bytes, "Checks",
-               checks.size() * stored_tag_bytes(definition.service));
-  return std::move(checker).outcome();
+  auto ok = std::move(checker).outcome();
+  return ok ? check_copied_fields(definition.service, checks.size()) : ok;
 }
 
 status check_limits(const check_definition& definition) {

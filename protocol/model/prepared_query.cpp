@@ -1,6 +1,7 @@
 #include "protocol/model/prepared_query.hpp"
 
 #include "protocol/base/duration.hpp"
+#include "protocol/model/expansion_limits.hpp"
 #include "protocol/model/interpolation.hpp"
 #include "protocol/model/metadata.hpp"
 #include "protocol/model/pattern_budget.hpp"
@@ -188,11 +189,30 @@ void unpack_service_peer(service_query& wanted) {
   wanted.service.resize(end);
 }
 
-result<prepared_query> render(const prepared_query& query,
-                              std::string_view name, pattern_compiler compile) {
+status check_template_size(const prepared_query& query, std::string_view name) {
+  if (!is_template(query))
+    return {};
+  expansion_budget budget(limit_on::template_bytes);
+  auto fields = query.wanted;
+  return visit_texts(fields, [&](auto&, auto& text) {
+    for (auto* variable : {"name.", "match"})
+      for (auto at = text.find(variable); at != text.npos;
+           at = text.find(variable, at + 1))
+        budget.spend(name.size());
+    return budget.check("the template");
+  });
+}
+
+namespace {
+
+result<prepared_query> evaluate_template(const prepared_query& query,
+                                         std::string_view name,
+                                         pattern_compiler compile,
+                                         bool is_trial) {
   PRAETOR_ASSERT(is_template(query));
   auto out = query;
   interpolation_scope scope;
+  scope.discards_result = is_trial;
   scope.names["name.full"] = name;
   scope.names["name.prefix"] = query.name;
   scope.names["name.suffix"] =
@@ -221,6 +241,15 @@ result<prepared_query> render(const prepared_query& query,
   return out;
 }
 
+} // namespace
+
+result<prepared_query> render(const prepared_query& query,
+                              std::string_view name, pattern_compiler compile) {
+  if (auto ok = check_template_size(query, name); !ok)
+    return ok.failure();
+  return evaluate_template(query, name, compile, false);
+}
+
 status check_template(const prepared_query& query, pattern_compiler compile) {
   if (!is_template(query))
     return {};
@@ -238,7 +267,8 @@ status check_template(const prepared_query& query, pattern_compiler compile) {
   if (!compile && !query.pattern.regexp.empty())
     return {};
   // A trial with the shortest name that the template stands for.
-  if (auto rendered = render(query, query.name, compile); !rendered)
+  if (auto rendered = evaluate_template(query, query.name, compile, true);
+      !rendered)
     return rendered.failure();
   return {};
 }
