@@ -3,6 +3,7 @@
 #include "protocol/base/assert.hpp"
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/mesh/chain_budget.hpp"
 #include "protocol/model/mesh/discovery_chain.hpp"
 #include "protocol/model/query.hpp"
 
@@ -93,9 +94,10 @@ status check_listeners(const config_entry& gateway,
 
 struct relations {
   std::set<std::string>& found;
+  bool is_complete = false; // also failover targets, and a service named "*"
 
   void add(const std::string& name) const {
-    if (!name.empty() && name != any_service)
+    if (!name.empty() && (is_complete || name != any_service))
       found.insert(name);
   }
   void operator()(const service_router& x) const {
@@ -111,8 +113,12 @@ struct relations {
   void operator()(const service_resolver& x) const {
     if (x.redirect)
       add(x.redirect->service);
-    for (auto& [subset, to] : x.failover)
+    for (auto& [subset, to] : x.failover) {
       add(to.service);
+      if (is_complete)
+        for (auto& target : to.targets)
+          add(target.service);
+    }
   }
   void operator()(const ingress_gateway& x) const {
     if (x.listeners)
@@ -124,6 +130,66 @@ struct relations {
   template <class Other>
   void operator()(const Other&) const {}
 };
+
+// The chains and ingress gateways that `check_change` validates.
+std::pair<std::set<std::string>, config_entry_list>
+direct_dependents(const entry_source& after, entry_kind kind,
+                  const std::string& name, const config_entry_ptr& next) {
+  PRAETOR_ASSERT(after.find(kind, name) == next);
+  bool is_global = kind == entry_kind::proxy_defaults;
+  std::set<std::string> services;
+  for (auto each : chain_kinds)
+    for (auto& entry : after.list(each))
+      if (is_global || names(*entry, name))
+        services.insert(entry->name);
+  config_entry_list gateways;
+  for (auto& gateway : after.list(entry_kind::ingress_gateway))
+    if (is_global || gateway == next || names(*gateway, name)) {
+      gateways.push_back(gateway);
+      auto all = related_services(*gateway);
+      services.insert(all.begin(), all.end());
+    }
+  return {std::move(services), std::move(gateways)};
+}
+
+// The folded names of all chains that may read the entries of the service.
+std::set<std::string> all_dependents(const entry_source& entries,
+                                     const std::string& service) {
+  std::multimap<std::string, config_entry_ptr> referrers;
+  for (auto kind : chain_kinds)
+    for (auto& entry : entries.list(kind)) {
+      std::set<std::string> targets;
+      std::visit(relations{targets, true}, entry->body);
+      for (auto& target : targets)
+        referrers.emplace(fold(target), entry);
+    }
+  std::set<std::string> dependents = {fold(service)};
+  std::set<config_entry_ptr> visited;
+  for (std::vector pending = {fold(service)}; !pending.empty();) {
+    auto [at, end] = referrers.equal_range(pending.back());
+    pending.pop_back();
+    for (; at != end; ++at)
+      if (visited.insert(at->second).second &&
+          dependents.insert(fold(at->second->name)).second)
+        pending.push_back(fold(at->second->name));
+  }
+  PRAETOR_ASSERT(dependents.size() <= visited.size() + 1);
+  return dependents;
+}
+
+// The destinations of L7 intentions whose chain the change may alter.
+std::set<std::string> dependents_with_permissions(const entry_source& entries,
+                                                  entry_kind kind,
+                                                  const std::string& name) {
+  auto services = entries.services_with_permissions();
+  if (services.empty() || kind == entry_kind::proxy_defaults)
+    return services;
+  auto dependents = all_dependents(entries, name);
+  std::erase_if(services, [&](auto& service) {
+    return !dependents.contains(fold(service));
+  });
+  return services;
+}
 
 } // namespace
 
@@ -141,10 +207,10 @@ status check_permitted(const entry_source& entries,
                        const std::string& service) {
   if (service == any_service)
     return {};
-  auto chain = compile_chain({service, "dc1", "dc1", "x", {}, {}, {}}, entries);
+  auto chain = chain_protocol(service, entries);
   if (!chain)
     return chain.failure();
-  auto& protocol = chain->protocol;
+  auto& protocol = *chain;
   if (is_http_like(protocol))
     return {};
   return bad_input("service " + quoted(service) + " has protocol " +
@@ -175,18 +241,7 @@ status check_change(const entry_source& entries, entry_kind kind,
     return {}; // no chain depends on these
   changed_source after(entries, kind, name, next);
   bool is_global = kind == entry_kind::proxy_defaults;
-  std::set<std::string> services;
-  for (auto each : chain_kinds)
-    for (auto& one : after.list(each))
-      if (is_global || names(*one, name))
-        services.insert(one->name);
-  config_entry_list gateways;
-  for (auto& one : after.list(entry_kind::ingress_gateway))
-    if (is_global || one == next || names(*one, name)) {
-      gateways.push_back(one);
-      auto all = related_services(*one);
-      services.insert(all.begin(), all.end());
-    }
+  auto [services, gateways] = direct_dependents(after, kind, name, next);
   std::vector<std::string> in_order(services.begin(), services.end());
   if (!is_global)
     in_order.insert(in_order.begin(), name);
@@ -194,21 +249,49 @@ status check_change(const entry_source& entries, entry_kind kind,
   for (auto& one : in_order) {
     if (protocols.contains(one))
       continue;
-    auto made = compile_chain({one, "dc1", "dc1", "x", {}, {}, {}}, after);
+    auto made = chain_protocol(one, after);
     if (!made)
       return made.failure();
-    PRAETOR_ASSERT(!made->protocol.empty());
-    protocols[one] = made->protocol;
+    PRAETOR_ASSERT(!made->empty());
+    protocols[one] = *made;
   }
   for (auto& one : gateways)
     if (auto ok = check_listeners(*one, protocols); !ok)
       return ok;
   // Only what this change breaks: others would have to wait for one another.
-  for (auto& service : entries.services_with_permissions())
+  for (auto& service : dependents_with_permissions(entries, kind, name))
     if (auto ok = check_permitted(after, service);
         !ok && check_permitted(entries, service))
       return ok;
   return {};
+}
+
+status check_chain_sizes(const entry_source& entries, entry_kind kind,
+                         const std::string& name,
+                         const config_entry_ptr& next) {
+  if (kind >= entry_kind::exported_services)
+    return {};
+  // An oversized chain of an earlier release must be removable step by step.
+  if (!next && (!entries.find(kind, name) || !measure_chain(name, entries)))
+    return {};
+  changed_source after(entries, kind, name, next);
+  auto services = direct_dependents(after, kind, name, next).first;
+  services.merge(all_dependents(after, name));
+  services.merge(dependents_with_permissions(entries, kind, name));
+  services.insert(name);
+  expansion_budget total(limit_on::compiled_bytes);
+  std::pair<std::size_t, std::string> largest;
+  for (auto& service : services) {
+    auto bytes = measure_chain(service, after);
+    if (!bytes)
+      return bytes.failure();
+    PRAETOR_ASSERT(*bytes <= limit_on::chain_bytes.max);
+    largest = std::max(largest, {*bytes, service});
+    if (!total.spend(*bytes))
+      break;
+  }
+  return total.check("the affected discovery chains, such as " +
+                     quoted(largest.second) + ",");
 }
 
 } // namespace praetor::model

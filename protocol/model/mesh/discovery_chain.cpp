@@ -1,12 +1,14 @@
 #include "protocol/model/mesh/discovery_chain.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/blake2b.hpp"
 #include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/mesh/chain_budget.hpp"
+#include "protocol/model/mesh/chain_graph.hpp"
 #include "protocol/model/mesh/chain_hash.hpp"
 #include "protocol/model/mesh/chain_place.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <set>
 #include <utility>
 
@@ -15,18 +17,17 @@ namespace {
 
 constexpr span connect_timeout_default = std::chrono::seconds(5);
 
-/// Limits for nested splitters and for the parts of one split: more than
-/// anybody can follow. Without them, entries that refer to one another could
-/// multiply without end.
-constexpr std::size_t chain_depth_max = 64;
-constexpr std::size_t chain_splits_max = 4096;
+// Longer IDs are replaced by their digest while a chain is only validated.
+constexpr std::size_t plain_id_bytes_max = 256;
+// What a node, a target or a route takes beside its text.
+constexpr std::size_t chain_item_bytes = 384;
 
-std::string joined(const std::vector<std::string>& steps) {
-  std::string out;
-  for (auto& one : steps)
-    out += (out.empty() ? "" : " -> ") + one;
-  return out;
-}
+// How much of a chain the compiler builds.
+enum class chain_detail : std::uint8_t {
+  complete,
+  target_ids, // succeeds exactly if `complete` does
+  nodes,      // likewise, unless a failover target is invalid
+};
 
 const std::string& or_else(const std::string& text, const std::string& other) {
   return text.empty() ? other : text;
@@ -36,8 +37,9 @@ class compiler {
   using place = chain_place;
 
 public:
-  compiler(const chain_request& asked, const entry_source& entries)
-      : asked_(asked), entries_(entries),
+  compiler(const chain_request& asked, const entry_source& entries,
+           chain_detail detail, expansion_budget& budget)
+      : asked_(asked), entries_(entries), detail_(detail), budget_(budget),
         skips_routes_(!asked.protocol.empty() &&
                       !is_http_like(asked.protocol)) {}
 
@@ -48,12 +50,9 @@ public:
     if (!start)
       return start.failure();
     out_.start = *start;
-    std::vector<std::string> way;
-    if (auto ok = check_circles(out_.start, way); !ok)
+    out_.service = asked_.service;
+    if (auto ok = flatten_chain(out_, budget_); !ok)
       return ok.failure();
-    if (auto ok = flatten_splitters(); !ok)
-      return ok.failure();
-    drop_unused();
     PRAETOR_ASSERT(out_.nodes.contains(out_.start));
     if (!is_http_like(out_.protocol) && routes_)
       return bad_input("discovery chain " + quoted(asked_.service) +
@@ -64,13 +63,22 @@ public:
       out_.protocol = asked_.protocol;
       changed_protocol();
     }
-    out_.service = asked_.service;
     out_.datacenter = asked_.datacenter;
     out_.customization = changed_.hash();
     return std::move(out_);
   }
 
+  bool has_invalid_failover() const { return has_invalid_failover_; }
+
 private:
+  error over_budget() const { return chain_too_large(asked_.service, budget_); }
+
+  std::string compact(std::string id) const {
+    if (detail_ == chain_detail::complete || id.size() <= plain_id_bytes_max)
+      return id;
+    return id.substr(0, plain_id_bytes_max) + blake2b_256(id);
+  }
+
   void changed_protocol() {
     changed_.protocol = asked_.protocol;
     changed_.is_any = true;
@@ -83,11 +91,16 @@ private:
   }
 
   status note_protocol(const std::string& service) {
+    if (consistent_.contains(service))
+      return {};
     auto protocol = protocol_of(entries_, service);
+    budget_.spend(protocol.size());
     if (out_.protocol.empty())
       out_.protocol = protocol;
-    if (out_.protocol == protocol)
+    if (out_.protocol == protocol) {
+      consistent_.insert(service);
       return {};
+    }
     return bad_input("discovery chain " + quoted(asked_.service) +
                      " uses inconsistent protocols; service " +
                      quoted(service) + " has " + quoted(protocol) +
@@ -120,7 +133,12 @@ private:
       auto next = follow(route);
       if (!next)
         return next;
-      all.push_back({route, *std::move(next)});
+      if (!budget_.spend(chain_item_bytes + next->size() +
+                         route_sizes_[*next].bytes))
+        return over_budget();
+      all.push_back(
+          {detail_ == chain_detail::complete ? route : service_route(),
+           *std::move(next)});
     }
     auto rest = split_or_resolve(place_of(router->name));
     if (!rest)
@@ -158,7 +176,8 @@ private:
     }
     if (!entry)
       return std::string();
-    chain_node node{service + "." + name_space, chain_splits()};
+    chain_node node{compact(service + "." + name_space), chain_splits()};
+    budget_.spend(service.size() + name_space.size());
     auto key = key_of(node);
     if (out_.nodes.contains(key))
       return key;
@@ -166,8 +185,9 @@ private:
       return bad_input("discovery chain " + quoted(asked_.service) +
                        " has more than " + std::to_string(chain_depth_max) +
                        " nested splitters");
-    keep(node); // ends a circle, which `check_circles` reports
+    keep(node); // ends a circle, which `flatten_chain` reports
     chain_splits all;
+    route_size total;
     for (auto& one : std::get<service_splitter>(entry->body).splits) {
       auto& target = or_else(one.service, service);
       auto& space = or_else(one.name_space, name_space);
@@ -178,8 +198,15 @@ private:
         next = resolve(place_of(target, one.subset, space));
       if (!next)
         return next;
+      auto [clusters, bytes] = route_sizes_[*next];
+      bytes += clusters * header_change_bytes(one);
+      total = {total.clusters + clusters, total.bytes + bytes};
+      if (!budget_.spend(sizeof(chain_split) + next->size() + bytes))
+        return over_budget();
       all.push_back({one.weight, *std::move(next)});
     }
+    PRAETOR_ASSERT(!budget_.is_exceeded() || all.empty());
+    route_sizes_[key] = total;
     PRAETOR_ASSERT(depth_ > 0);
     --depth_;
     routes_ = true;
@@ -192,17 +219,19 @@ private:
   result<std::pair<place, config_entry_ptr>> settle(place where) {
     std::vector<std::string> way;
     while (true) {
-      if (!where.peer.empty() || out_.nodes.contains("resolver:" + where.id()))
+      auto id = where.id();
+      if (!budget_.spend(sizeof(place) + id.size() + way.size()))
+        return over_budget();
+      if (!where.peer.empty() || out_.nodes.contains("resolver:" + compact(id)))
         return std::pair(where, config_entry_ptr());
       if (auto ok = note_protocol(where.service); !ok)
         return ok.failure();
       auto entry = entries_.find(entry_kind::service_resolver, where.service);
-      bool was_here =
-          std::find(way.begin(), way.end(), where.id()) != way.end();
-      way.push_back(where.id());
+      bool was_here = std::find(way.begin(), way.end(), id) != way.end();
+      way.push_back(id);
       if (was_here)
         return bad_input("detected circular resolver redirect: [" +
-                         joined(way) + "]");
+                         joined_steps(way) + "]");
       auto* body = entry ? &std::get<service_resolver>(entry->body) : nullptr;
       if (body && body->redirect &&
           (asked_.follows_peers || body->redirect->peer.empty())) {
@@ -211,7 +240,7 @@ private:
             {to.service, to.subset, to.name_space, to.datacenter, to.peer});
         if (!next.peer.empty()) // the redirecting entry sets the timeout
           return std::pair(next, entry);
-        if (next.id() != where.id()) {
+        if (next.id() != id) {
           where = std::move(next);
           continue;
         }
@@ -227,19 +256,23 @@ private:
     if (!settled)
       return settled.failure();
     auto& [where, entry] = *settled;
-    auto key = "resolver:" + where.id();
+    auto id = compact(where.id());
+    auto key = "resolver:" + id;
     if (out_.nodes.contains(key))
       return key;
     auto resolver = describe(where, entry);
     if (!resolver)
       return resolver.failure();
-    keep({where.id(), *resolver});
-    PRAETOR_ASSERT(out_.targets.contains(resolver->target));
+    keep({id, *resolver});
+    PRAETOR_ASSERT(out_.nodes.contains(key));
+    route_sizes_[key] = {1, sizeof(chain_split) + where.id().size() +
+                                hash_policy_bytes(entry)};
+    budget_.spend(chain_item_bytes + route_sizes_[key].bytes);
     auto targets = fail_over(where, entry);
     if (!targets)
       return targets.failure();
     resolver->failover = *std::move(targets);
-    return keep({where.id(), *std::move(resolver)});
+    return keep({id, *std::move(resolver)});
   }
 
   result<std::vector<std::string>> fail_over(const place& where,
@@ -260,19 +293,38 @@ private:
     PRAETOR_ASSERT(!datacenters.empty());
     for (auto& one : datacenters) {
       auto next = where.moved({to.service, to.subset, to.name_space, one});
+      if (!budget_.spend(sizeof(one) + next.service.size() + one.size()))
+        return over_budget();
       if (next.id() == where.id())
         continue;
+      auto described = described_;
       if (auto ok = add_failover(next, targets); !ok)
         return ok.failure();
+      // Without a redirect, a target is valid in all datacenters or in none.
+      if (detail_ == chain_detail::nodes && described_ > described &&
+          !has_redirect(next.service))
+        break;
     }
+    if (detail_ == chain_detail::nodes)
+      return targets;
     // A target that does not resolve is skipped. Failing would reject log
     // entries that servers of earlier releases apply.
-    for (auto& [service, subset, name_space, datacenter, peer] : to.targets)
+    for (auto& [service, subset, name_space, datacenter, peer] : to.targets) {
+      if (!budget_.spend(sizeof(place) + where.service.size() + service.size() +
+                         peer.size()))
+        return over_budget();
       if (auto next =
               where.moved({service, subset, name_space, datacenter, peer});
           (asked_.follows_peers || peer.empty()) && next.id() != where.id())
         (void)add_failover(next, targets);
+    }
     return targets;
+  }
+
+  bool has_redirect(const std::string& service) const {
+    auto* resolver =
+        entries_.body<service_resolver>(entry_kind::service_resolver, service);
+    return resolver && resolver->redirect;
   }
 
   status add_failover(const place& next, std::vector<std::string>& targets) {
@@ -280,11 +332,13 @@ private:
     if (!settled)
       return settled.failure();
     auto& [target, resolver] = *settled;
-    if (!out_.targets.contains(target.id()))
-      if (auto ok = describe(target, resolver); !ok)
+    if (!target_ids_.contains(compact(target.id())))
+      if (auto ok = describe(target, resolver); !ok) {
+        has_invalid_failover_ = true;
         return ok.failure();
-    PRAETOR_ASSERT(out_.targets.contains(target.id()));
-    targets.push_back(target.id());
+      }
+    if (detail_ == chain_detail::complete)
+      targets.push_back(target.id());
     return {};
   }
 
@@ -326,9 +380,20 @@ private:
     if (!target.external && where.datacenter != asked_.own_datacenter)
       target.mesh_gateway_mode = gateway_mode(own);
     PRAETOR_ASSERT(!target.id.empty());
-    out_.targets.insert_or_assign(target.id, target);
+    // The ID is also part of the key, the names and each reference.
+    constexpr std::size_t id_copies = 6;
+    if (!budget_.spend(chain_item_bytes + id_copies * target.id.size() +
+                       target.sni.size() + target.how.filter.size() +
+                       target.mesh_gateway_mode.size()))
+      return over_budget();
+    ++described_;
+    if (detail_ != chain_detail::nodes)
+      target_ids_.insert(compact(target.id));
     chain_resolver made;
-    made.target = target.id;
+    if (detail_ == chain_detail::complete) {
+      made.target = target.id;
+      out_.targets.insert_or_assign(made.target, std::move(target));
+    }
     made.is_default = body == usual;
     made.connect_timeout = body.connect_timeout > span{}
                                ? body.connect_timeout
@@ -367,98 +432,24 @@ private:
     return wanted;
   }
 
-  static std::vector<std::string> next_of(const chain_node& node) {
-    std::vector<std::string> found;
-    if (auto* routes = std::get_if<chain_routes>(&node.what))
-      for (auto& one : *routes)
-        found.push_back(one.next);
-    if (auto* splits = std::get_if<chain_splits>(&node.what))
-      for (auto& one : *splits)
-        found.push_back(one.next);
-    return found;
-  }
-
-  status check_circles(const std::string& key, std::vector<std::string>& way) {
-    if (straight_.contains(key))
-      return {};
-    bool was_here = std::find(way.begin(), way.end(), key) != way.end();
-    way.push_back(key);
-    if (was_here)
-      return bad_input("detected circular reference: [" + joined(way) + "]");
-    if (way.size() > chain_depth_max)
-      return bad_input("discovery chain " + quoted(asked_.service) +
-                       " has more than " + std::to_string(chain_depth_max) +
-                       " consecutive steps");
-    for (auto& one : next_of(out_.nodes.at(key)))
-      if (auto ok = check_circles(one, way); !ok)
-        return ok;
-    PRAETOR_ASSERT(way.back() == key);
-    way.pop_back();
-    straight_.insert(key);
-    return {};
-  }
-
-  // Replaces the splits that lead to other splitters by the splits of those.
-  // True if there were any.
-  bool flatten(chain_splits& splits) const {
-    chain_splits flat;
-    bool changed = false;
-    for (auto& one : splits) {
-      auto& next = out_.nodes.at(one.next);
-      auto* inner = std::get_if<chain_splits>(&next.what);
-      if (!inner) {
-        flat.push_back(one);
-        continue;
-      }
-      changed = true;
-      for (auto& each : *inner) {
-        auto share = std::lround(static_cast<double>(one.weight.hundredths) *
-                                 each.weight.hundredths / whole_traffic);
-        flat.push_back({{static_cast<int>(share)}, each.next});
-      }
-    }
-    splits = std::move(flat);
-    return changed;
-  }
-
-  status flatten_splitters() {
-    for (bool changed = true; std::exchange(changed, false);)
-      for (auto& [key, node] : out_.nodes) {
-        auto* splits = std::get_if<chain_splits>(&node.what);
-        if (!splits || !flatten(*splits))
-          continue;
-        changed = true;
-        if (splits->size() > chain_splits_max)
-          return bad_input("discovery chain " + quoted(asked_.service) +
-                           " splits its traffic into more than " +
-                           std::to_string(chain_splits_max) + " splits");
-      }
-    return {};
-  }
-
-  void drop_unused() {
-    std::set<std::string> used;
-    std::vector<std::string> left = {out_.start};
-    while (!left.empty()) {
-      auto key = std::move(left.back());
-      left.pop_back();
-      if (!used.insert(key).second)
-        continue;
-      auto& node = out_.nodes.at(key);
-      for (auto& one : next_of(node))
-        left.push_back(one);
-    }
-    std::erase_if(out_.nodes,
-                  [&](auto& one) { return !used.contains(one.first); });
-    PRAETOR_ASSERT(out_.nodes.contains(out_.start));
-  }
+  // What a proxy's route to a node consists of.
+  struct route_size {
+    std::size_t clusters = 0;
+    std::size_t bytes = 0;
+  };
 
   const chain_request& asked_;
   const entry_source& entries_;
-  bool skips_routes_;              // the client's protocol has no routes
-  bool routes_ = false;            // there is a router or splitter
-  std::size_t depth_ = 0;          // of the current splitter
-  std::set<std::string> straight_; // nodes that do not lead into a circle
+  chain_detail detail_;
+  expansion_budget& budget_;
+  bool skips_routes_;         // the client's protocol has no routes
+  bool routes_ = false;       // there is a router or splitter
+  std::size_t depth_ = 0;     // of the current splitter
+  std::size_t described_ = 0; // targets, with repetitions
+  bool has_invalid_failover_ = false;
+  std::set<std::string> target_ids_;
+  std::set<std::string> consistent_; // services with the chain's protocol
+  std::map<std::string, route_size> route_sizes_; // by node
   chain_customization changed_;
   compiled_chain out_;
 };
@@ -467,7 +458,38 @@ private:
 
 result<compiled_chain> compile_chain(const chain_request& asked,
                                      const entry_source& entries) {
-  return compiler(asked, entries).run();
+  // A write is checked without the reader's datacenter and trust domain, which
+  // make the names longer.
+  auto limit = limit_on::chain_bytes;
+  limit.max *= 2;
+  expansion_budget budget(limit);
+  return compiler(asked, entries, chain_detail::complete, budget).run();
+}
+
+result<std::string> chain_protocol(const std::string& service,
+                                   const entry_source& entries,
+                                   expansion_budget budget) {
+  const chain_request request{service, "dc1", "dc1", "x"};
+  compiler quick(request, entries, chain_detail::nodes, budget);
+  auto chain = quick.run();
+  // An invalid failover target passes if an earlier one has the same ID.
+  if (quick.has_invalid_failover())
+    chain = compiler(request, entries, chain_detail::target_ids, budget).run();
+  if (!chain)
+    return chain.failure();
+  PRAETOR_ASSERT(chain->targets.empty());
+  PRAETOR_ASSERT(!chain->protocol.empty());
+  return chain->protocol;
+}
+
+result<std::size_t> measure_chain(const std::string& service,
+                                  const entry_source& entries) {
+  const chain_request request{service, "dc1", "dc1", "x"};
+  expansion_budget budget(limit_on::chain_bytes);
+  (void)compiler(request, entries, chain_detail::target_ids, budget).run();
+  if (budget.is_exceeded())
+    return chain_too_large(service, budget);
+  return budget.spent();
 }
 
 } // namespace praetor::model

@@ -1,6 +1,7 @@
 #include "protocol/model/mesh/gateway_status.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/model/mesh/chain_budget.hpp"
 #include "protocol/model/query.hpp"
 
 #include <algorithm>
@@ -41,10 +42,9 @@ status_condition accept_route(const route_summary& route,
     return {"Accepted", false, "NoUpstreamServicesTargeted",
             "route must target at least one upstream service"};
   for (const auto& service : route.services) {
-    // The datacenter and the trust domain do not affect the protocol.
-    auto chain =
-        compile_chain({service, "dc1", "dc1", "x", {}, {}, {}}, entries);
-    if (!chain || chain->protocol != route.protocol)
+    auto chain = chain_protocol(service, entries,
+                                expansion_budget(limit_on::chain_bytes));
+    if (!chain || *chain != route.protocol)
       return {"Accepted", false, "InvalidDiscoveryChain",
               chain ? "route protocol does not match targeted service protocol"
                     : chain.failure().text};

@@ -1,0 +1,157 @@
+#include "protocol/model/mesh/chain_graph.hpp"
+
+#include "protocol/base/assert.hpp"
+#include "protocol/model/filter/filter_text.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+namespace praetor::model {
+namespace {
+
+std::vector<std::string> successors_of(const chain_node& node) {
+  std::vector<std::string> keys;
+  if (const auto* routes = std::get_if<chain_routes>(&node.what))
+    for (const auto& route : *routes)
+      keys.push_back(route.next);
+  if (const auto* splits = std::get_if<chain_splits>(&node.what))
+    for (const auto& split : *splits)
+      keys.push_back(split.next);
+  return keys;
+}
+
+status check_cycles(const compiled_chain& chain, const std::string& key,
+                    std::vector<std::string>& path,
+                    std::set<std::string>& acyclic) {
+  if (acyclic.contains(key))
+    return {};
+  const bool is_cycle = std::ranges::find(path, key) != path.end();
+  path.push_back(key);
+  if (is_cycle)
+    return bad_input("detected circular reference: [" + joined_steps(path) +
+                     "]");
+  if (path.size() > chain_depth_max)
+    return bad_input("discovery chain " + quoted(chain.service) +
+                     " has more than " + std::to_string(chain_depth_max) +
+                     " consecutive steps");
+  for (const auto& next : successors_of(chain.nodes.at(key)))
+    if (auto ok = check_cycles(chain, next, path, acyclic); !ok)
+      return ok;
+  PRAETOR_ASSERT(path.back() == key);
+  path.pop_back();
+  acyclic.insert(key);
+  return {};
+}
+
+// Replaces the splits that lead to other splitters by the splits of those. True
+// if there were any. Stops early above `chain_splits_max`.
+bool merge_inner_splits(const compiled_chain& chain, chain_splits& splits) {
+  chain_splits flat;
+  bool has_changed = false;
+  for (const auto& outer : splits) {
+    const auto* inner =
+        std::get_if<chain_splits>(&chain.nodes.at(outer.next).what);
+    if (inner == nullptr) {
+      flat.push_back(outer);
+      continue;
+    }
+    PRAETOR_ASSERT(inner != &splits);
+    has_changed = true;
+    for (const auto& split : *inner) {
+      auto share = std::lround(static_cast<double>(outer.weight.hundredths) *
+                               split.weight.hundredths / whole_traffic);
+      flat.push_back({{static_cast<int>(share)}, split.next});
+    }
+    if (flat.size() > chain_splits_max)
+      break;
+  }
+  splits = std::move(flat);
+  return has_changed;
+}
+
+void drop_unreachable(compiled_chain& chain) {
+  std::set<std::string> reached;
+  std::vector<std::string> pending = {chain.start};
+  while (!pending.empty()) {
+    auto key = std::move(pending.back());
+    pending.pop_back();
+    if (reached.insert(key).second)
+      for (auto& next : successors_of(chain.nodes.at(key)))
+        pending.push_back(std::move(next));
+  }
+  std::erase_if(chain.nodes,
+                [&](auto& node) { return !reached.contains(node.first); });
+  PRAETOR_ASSERT(chain.nodes.size() == reached.size());
+}
+
+} // namespace
+
+status flatten_chain(compiled_chain& chain, const expansion_budget& budget) {
+  // The compiler has counted the merged splits already.
+  if (budget.is_exceeded())
+    return chain_too_large(chain.service, budget);
+  std::vector<std::string> path;
+  std::set<std::string> acyclic;
+  if (auto ok = check_cycles(chain, chain.start, path, acyclic); !ok)
+    return ok;
+  PRAETOR_ASSERT(path.empty());
+  PRAETOR_ASSERT(acyclic.contains(chain.start));
+  for (bool has_changed = true; std::exchange(has_changed, false);)
+    for (auto& [key, node] : chain.nodes) {
+      auto* splits = std::get_if<chain_splits>(&node.what);
+      if (splits == nullptr || !merge_inner_splits(chain, *splits))
+        continue;
+      has_changed = true;
+      if (splits->size() > chain_splits_max)
+        return bad_input("discovery chain " + quoted(chain.service) +
+                         " splits its traffic into more than " +
+                         std::to_string(chain_splits_max) + " splits");
+    }
+  drop_unreachable(chain);
+  return {};
+}
+
+std::size_t header_change_bytes(const service_split& split) {
+  constexpr std::size_t header_overhead_bytes = 16;
+  std::size_t bytes = 0;
+  for (const auto* changes :
+       {&split.request_headers, &split.response_headers}) {
+    if (!*changes)
+      continue;
+    for (const auto* headers : {&(*changes)->add, &(*changes)->set})
+      for (const auto& [name, value] : *headers)
+        bytes += header_overhead_bytes + name.size() + value.size();
+    for (const auto& name : (*changes)->remove)
+      bytes += header_overhead_bytes + name.size();
+  }
+  return bytes;
+}
+
+std::size_t hash_policy_bytes(const config_entry_ptr& resolver) {
+  constexpr std::size_t policy_overhead_bytes = 16;
+  std::size_t bytes = 0;
+  if (resolver)
+    if (const auto& balancer =
+            std::get<service_resolver>(resolver->body).load_balancer)
+      for (const auto& policy : balancer->hash_policies)
+        bytes += policy_overhead_bytes + policy.field_value.size() +
+                 (policy.cookie ? policy.cookie->path.size() : 0);
+  return bytes;
+}
+
+std::string joined_steps(const std::vector<std::string>& steps) {
+  PRAETOR_ASSERT(steps.size() > 1);
+  std::string text;
+  for (const auto& step : steps)
+    text += (text.empty() ? "" : " -> ") + step;
+  return text;
+}
+
+error chain_too_large(const std::string& service,
+                      const expansion_budget& budget) {
+  PRAETOR_ASSERT(budget.is_exceeded());
+  return budget.check("discovery chain " + quoted(service)).failure();
+}
+
+} // namespace praetor::model
