@@ -20,11 +20,16 @@ struct mesh_call {
 std::set<mesh_call> calls_of(const storage::state& state,
                              const model::service& proxy) {
   std::set<mesh_call> out;
+  // Each call repeats the name, and no TLS server name can be this long.
+  constexpr std::size_t source_bytes_max = 1024;
+  if (proxy.proxy->destination_name.size() > source_bytes_max)
+    return out;
   if (proxy.kind == "ingress-gateway") {
     auto links = storage::mesh_records(
         state, {model::query_kind::gateway_services, proxy.name});
-    for (auto& one : std::get<model::gateway_link_list>(links->what))
-      out.insert({proxy.name, one.service, {}});
+    if (auto* list = std::get_if<model::gateway_link_list>(&links->what))
+      for (auto& one : *list)
+        out.insert({proxy.name, one.service, {}});
   }
   if (proxy.kind == "api-gateway")
     for (auto& service :

@@ -1,6 +1,9 @@
 #include "storage/state/catalog_table.hpp"
 
 #include "protocol/model/peering/peering.hpp"
+#include "storage/state/sessions_by_check.hpp"
+
+#include <set>
 
 namespace praetor::storage {
 
@@ -41,6 +44,8 @@ struct catalog_table::transition {
   model::change_set& changes;
   std::vector<model::session>* ended;
   std::optional<std::string> touched_node = {}; // by touch_services_of
+  std::set<std::array<std::string, 3>> touched_owners = {}; // by touch_check
+  sessions_by_check dependents = {};
 
   void tell(std::string topic) { changes.topics.push_back(std::move(topic)); }
 
@@ -205,6 +210,11 @@ status catalog_table::transition::put_service(const std::string& folded_node,
 
 void catalog_table::transition::touch_check(const std::string& folded_node,
                                             const model::check& record) {
+  // Topics contain names, so repeating them for each check could be costly.
+  if (!touched_owners
+           .insert({folded_node, record.service_id, record.service_name})
+           .second)
+    return;
   table.indexes_.checks = at;
   tell(model::topic::all_checks);
   tell(model::topic::node_checks(folded_node));
@@ -332,14 +342,8 @@ void catalog_table::transition::end_session(const session_ptr& session) {
 
 void catalog_table::transition::end_sessions_with_check(
     const std::string& folded_node, const std::string& check_id) {
-  for (auto& one : table.sessions_of_node(folded_node)) {
-    auto names = [&](const std::vector<std::string>& ids) {
-      return std::find(ids.begin(), ids.end(), check_id) != ids.end();
-    };
-    if (names(one->node_checks) || names(one->service_checks) ||
-        names(one->hidden_checks))
-      end_session(one);
-  }
+  for (auto& session : dependents.take(table, folded_node, check_id))
+    end_session(session);
 }
 
 status catalog_table::apply(modify_index at,

@@ -1,6 +1,8 @@
 #include "storage/state/mesh_reads.hpp"
 
 #include "protocol/base/duration.hpp"
+#include "protocol/model/expansion_limits.hpp"
+#include "storage/state/mesh_links.hpp"
 #include "storage/state/peering/mesh_exports.hpp"
 #include "storage/state/peering/table.hpp"
 #include "storage/state/virtual_ips/reads.hpp"
@@ -16,126 +18,6 @@ using model::read_query;
 
 namespace {
 
-constexpr auto consul_service = "consul";
-
-// A service named in a gateway's entry, and the link to it, whose own service
-// name is still empty.
-struct named_link {
-  std::string service;
-  model::gateway_link link;
-};
-
-std::vector<named_link> named_links(const model::config_entry& gateway) {
-  PRAETOR_ASSERT(!model::name_of(kind_of(gateway)).empty());
-  std::vector<named_link> found;
-  model::gateway_link link;
-  link.gateway = gateway.name;
-  link.kind = model::name_of(kind_of(gateway));
-  link.created = link.modified = gateway.linked;
-  if (auto* out = std::get_if<model::terminating_gateway>(&gateway.body)) {
-    for (std::size_t i = 0; out->services && i < out->services->size(); ++i) {
-      auto& one = (*out->services)[i];
-      link.ca_file = one.ca_file;
-      link.cert_file = one.cert_file;
-      link.key_file = one.key_file;
-      link.sni = one.sni;
-      found.push_back({one.name, link});
-    }
-    return found;
-  }
-  auto& listeners = std::get<model::ingress_gateway>(gateway.body).listeners;
-  for (std::size_t i = 0; listeners && i < listeners->size(); ++i) {
-    auto& listener = (*listeners)[i];
-    link.port = listener.port;
-    link.protocol = listener.protocol;
-    for (std::size_t n = 0; listener.services && n < listener.services->size();
-         ++n) {
-      auto& one = (*listener.services)[n];
-      link.hosts = one.hosts.value_or(std::vector<std::string>());
-      found.push_back({one.name, link});
-    }
-  }
-  return found;
-}
-
-bool has_wildcard(const model::config_entry& gateway) {
-  auto all = named_links(gateway);
-  return std::any_of(all.begin(), all.end(), [](auto& one) {
-    return one.service == model::any_service;
-  });
-}
-
-// The services that "*" stands for, which are all but proxies, gateways and
-// Consul itself, each with the index of its first instance.
-std::map<std::string, modify_index> usual_services(const state& from) {
-  std::map<std::string, modify_index> found;
-  from.catalog.each_service_from("", [&](auto&, auto& one) {
-    if (!one->kind.empty() || one->name == consul_service)
-      return true;
-    auto& since = found.try_emplace(one->name, one->created).first->second;
-    since = std::min(since, one->created);
-    PRAETOR_ASSERT(since <= newest_index(from));
-    return true;
-  });
-  return found;
-}
-
-bool has_destination(const model::config_entry_ptr& defaults) {
-  return defaults &&
-         std::get<model::service_defaults>(defaults->body).destination;
-}
-
-// A terminating gateway's wildcard also includes external destinations.
-std::map<std::string, modify_index> wildcard_services(const state& from,
-                                                      entry_kind gateway_kind) {
-  auto services = usual_services(from);
-  if (gateway_kind == entry_kind::terminating_gateway)
-    for (auto& defaults : mesh_of(from).list(entry_kind::service_defaults))
-      if (has_destination(defaults))
-        services.try_emplace(defaults->name, defaults->created);
-  return services;
-}
-
-// A wildcard in a listener includes only services with its protocol.
-bool fits(const state& from, const model::gateway_link& link) {
-  return link.protocol.empty() || !link.from_wildcard ||
-         protocol_of(mesh_of(from), link.service) == link.protocol;
-}
-
-model::gateway_link_list links_of(const state& from,
-                                  const model::config_entry& gateway) {
-  model::gateway_link_list found;
-  std::set<std::pair<std::string, int>> named;
-  auto all = named_links(gateway);
-  PRAETOR_ASSERT(all.empty() || all[0].link.gateway == gateway.name);
-  for (auto one = all.rbegin(); one != all.rend(); ++one) {
-    // Of a service named twice for one port, the last mention counts.
-    if (one->service == model::any_service ||
-        !named.emplace(model::fold(one->service), one->link.port).second)
-      continue;
-    found.push_back(one->link);
-    found.back().service = one->service;
-  }
-  for (auto& one : all) {
-    if (one.service != model::any_service)
-      continue;
-    for (auto& [service, since] : wildcard_services(from, kind_of(gateway))) {
-      if (named.contains({model::fold(service), one.link.port}))
-        continue;
-      auto link = one.link;
-      link.service = service;
-      link.from_wildcard = true;
-      link.created = link.modified = std::max(link.created, since);
-      found.push_back(std::move(link));
-    }
-  }
-  std::stable_sort(found.begin(), found.end(), [](auto& a, auto& b) {
-    return std::pair(model::fold(a.service), a.port) <
-           std::pair(model::fold(b.service), b.port);
-  });
-  return found;
-}
-
 model::config_entry_ptr gateway_named(const state& from,
                                       const std::string& name) {
   auto& mesh = mesh_of(from);
@@ -143,41 +25,13 @@ model::config_entry_ptr gateway_named(const state& from,
   return found ? found : mesh.find(entry_kind::terminating_gateway, name);
 }
 
-model::gateway_link_list find_links(const state& from,
-                                    const read_query& query) {
+result<model::gateway_link_list> find_links(const state& from,
+                                            const read_query& query) {
   auto gateway = gateway_named(from, query.name);
   if (!gateway)
-    return {};
+    return model::gateway_link_list();
   PRAETOR_ASSERT(gateway->linked <= mesh_of(from).links_changed());
-  auto found = links_of(from, *gateway);
-  std::erase_if(found, [&](auto& one) { return !fits(from, one); });
-  if (query.kind == query_kind::gateway_dump)
-    for (auto& link : found)
-      for (auto& one : from.catalog.instances(link.service))
-        link.instances.push_back(from.catalog.entry_of(one));
-  return found;
-}
-
-// Whether the service is linked to the gateway. A wildcard links only services
-// that are registered, and external destinations.
-bool is_behind(const state& from, const model::config_entry& gateway,
-               const std::string& service) {
-  auto all = named_links(gateway);
-  bool any = false;
-  for (auto& one : all) {
-    if (model::equal_folded(one.service, service))
-      return true;
-    any = any || one.service == model::any_service;
-  }
-  if (any && kind_of(gateway) == entry_kind::terminating_gateway &&
-      has_destination(
-          mesh_of(from).find(entry_kind::service_defaults, service)))
-    return true;
-  auto instances = any ? from.catalog.instances(service)
-                       : std::vector<catalog_table::service_ptr>();
-  return std::any_of(instances.begin(), instances.end(), [](auto& one) {
-    return one->kind.empty() && one->name != consul_service;
-  });
+  return gateway_links(from, *gateway, query.kind == query_kind::gateway_dump);
 }
 
 model::config_entry_list find_config_entries(const state& from,
@@ -194,37 +48,12 @@ model::config_entry_list find_config_entries(const state& from,
   return found ? model::config_entry_list{found} : model::config_entry_list();
 }
 
-// A wildcard stands for the usual services, and a service that is named several
-// times has the consumers of all its mentions.
-model::exported_services find_exports(const state& from,
-                                      const std::string& consumer) {
-  auto entry = mesh_of(from).find(entry_kind::exported_services,
-                                  model::default_partition);
-  if (!entry)
-    return {};
-  std::map<std::string, std::set<std::string>> peers;
-  auto add = [&](const std::string& service,
-                 const model::exported_service& by) {
-    for (auto& one : by.consumers)
-      if (service != consul_service && !one.peer.empty() &&
-          (consumer.empty() || one.peer == consumer))
-        peers[service].insert(one.peer);
-  };
-  for (auto& one : std::get<model::exported_services>(entry->body).services) {
-    if (one.name != model::any_service)
-      add(one.name, one);
-    else
-      for (auto& [service, since] : usual_services(from))
-        add(service, one);
-  }
-  model::exported_services found;
-  for (auto& [service, all] : peers) {
-    auto& added = found.services.emplace_back();
-    added.name = service;
-    for (auto& peer : all)
-      added.consumers.push_back({"", peer, ""});
-  }
-  return found;
+result<model::exported_services> find_exports(const state& from,
+                                              const std::string& consumer) {
+  auto* exports = mesh_of(from).body<model::exported_services>(
+      entry_kind::exported_services, model::default_partition);
+  return exports ? expand_exports(from, *exports, consumer)
+                 : model::exported_services();
 }
 
 bool exports_all(const mesh_table& mesh) {
@@ -254,10 +83,12 @@ model::intention_list find_intentions(const mesh_table& mesh,
   return found ? model::intention_list{found} : model::intention_list();
 }
 
-model::intention_matches find_matches(const state& from,
-                                      const read_query& query) {
+result<model::intention_matches> find_matches(const state& from,
+                                              const read_query& query) {
   bool by_source = query.option("by") == "source";
+  constexpr std::size_t intention_json_bytes = 512; // beside its own text
   model::intention_matches found;
+  model::expansion_budget repeated(model::limit_on::repeated_bytes);
   auto& mesh = mesh_of(from);
   auto all = by_source ? mesh.intentions() : model::intention_list();
   for (auto& [key, name] : query.options) {
@@ -273,6 +104,12 @@ model::intention_matches find_matches(const state& from,
     if (query.option("sources") == "local")
       std::erase_if(matching,
                     [](auto& rule) { return !peer_of(rule->source).empty(); });
+    if (found.size() == 1)
+      continue;
+    for (auto& rule : matching)
+      if (!repeated.spend(intention_json_bytes +
+                          encode_intention(*rule).size()))
+        return repeated.check("the matching intentions").failure();
   }
   return found;
 }
@@ -331,6 +168,13 @@ model::mesh_answer_ptr mesh_records(const state& from,
   PRAETOR_ASSERT(is_of_mesh(query.kind));
   auto& mesh = mesh_of(from);
   auto made = std::make_shared<model::mesh_answer>();
+  // Of the alternatives of an answer, only the chain can hold an error.
+  auto set_records = [&](auto records) {
+    if (records)
+      made->what = *std::move(records);
+    else
+      made->what = result<model::compiled_chain>(records.failure());
+  };
   switch (query.kind) {
   case query_kind::config_entry:
   case query_kind::config_entries:
@@ -345,7 +189,7 @@ model::mesh_answer_ptr mesh_records(const state& from,
     made->what = find_intentions(mesh, query);
     break;
   case query_kind::intention_match:
-    made->what = find_matches(from, query);
+    set_records(find_matches(from, query));
     break;
   case query_kind::discovery_chain:
     made->what = find_chain(from, query);
@@ -354,7 +198,7 @@ model::mesh_answer_ptr mesh_records(const state& from,
     made->what = mesh.authority();
     break;
   case query_kind::exported_services:
-    made->what = find_exports(from, query.option("consumer"));
+    set_records(find_exports(from, query.option("consumer")));
     break;
   case query_kind::federation_states:
     made->what = mesh.federation.states();
@@ -372,7 +216,7 @@ model::mesh_answer_ptr mesh_records(const state& from,
   case query_kind::peerings:
     break;
   default:
-    made->what = find_links(from, query);
+    set_records(find_links(from, query));
   }
   return made;
 }

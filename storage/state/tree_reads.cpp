@@ -1,6 +1,9 @@
 #include "storage/state/tree_reads.hpp"
 
 #include "protocol/model/acl/permitted.hpp"
+#include "protocol/model/expansion_limits.hpp"
+
+#include <algorithm>
 
 namespace praetor::storage {
 namespace {
@@ -63,12 +66,97 @@ private:
   std::size_t bytes_ = 0;
 };
 
+// The sum for the operations that return one record.
+class result_meter {
+public:
+  result_meter(const state& from, const model::authorizer* reader)
+      : from_(from), reader_(reader) {}
+
+  status check(const model::transaction& transaction) {
+    for (const model::any_operation& operation : transaction.operations)
+      if (!budget_.is_exceeded())
+        std::visit(*this, operation);
+    return budget_.check("The results of the transaction");
+  }
+
+  void operator()(const model::kv_operation& step) {
+    if (step.verb != model::kv_verb::get &&
+        step.verb != model::kv_verb::get_or_empty) {
+      written_bytes_ = std::max(written_bytes_, step.value.size() * 4 / 3);
+      return;
+    }
+    auto entry =
+        from_.shards[shard_of(step.key, from_.shards.size())].get(step.key);
+    budget_.spend(std::max(
+        written_bytes_, is_visible(entry) ? entry->value.size() * 4 / 3 : 0));
+  }
+  void operator()(const model::node_operation& step) {
+    auto& node = step.node;
+    add(step.verb, node,
+        node.id.empty() ? from_.catalog.node(node.name)
+                        : from_.catalog.node_by_id(node.id));
+  }
+  void operator()(const model::service_operation& step) {
+    add(step.verb, step.service,
+        from_.catalog.service(step.service.node, step.service.id));
+  }
+  void operator()(const model::check_operation& step) {
+    auto& check = step.check;
+    // A written check gets the name and the tags of its service.
+    if (auto owner = from_.catalog.service(check.node, check.service_id);
+        is_visible(owner))
+      written_bytes_ = std::max(written_bytes_, json_bytes(*owner));
+    add(step.verb, check, from_.catalog.check(check.node, check.id));
+  }
+  void operator()(const model::impossible_operation&) {}
+
+private:
+  // An estimate that allows for escapes, and for the indentation of list items.
+  static std::size_t json_bytes(model::transaction_result record) {
+    constexpr std::size_t escape_bytes = 6;
+    std::vector<model::transaction_result> records;
+    records.push_back(std::move(record));
+    std::size_t bytes = 0;
+    for (unsigned char c : model::encode(records))
+      bytes += c < ' ' || c > '~' || c == '<' || c == '>' || c == '&'
+                   ? escape_bytes
+                   : 1;
+    return bytes;
+  }
+
+  template <class Pointer>
+  bool is_visible(const Pointer& record) const {
+    return record && (!reader_ || may_see_result(*reader_, *record));
+  }
+
+  template <class Record>
+  void add(model::record_verb verb, const Record& operand,
+           const std::shared_ptr<const Record>& stored) {
+    if (verb == model::record_verb::get) {
+      budget_.spend(std::max(written_bytes_,
+                             is_visible(stored) ? json_bytes(*stored) : 0));
+    } else if (verb == model::record_verb::set ||
+               verb == model::record_verb::cas) {
+      written_bytes_ = std::max(written_bytes_, json_bytes(operand));
+      if (std::is_same_v<Record, model::check>)
+        budget_.spend(written_bytes_);
+    }
+  }
+
+  const state& from_;
+  const model::authorizer* reader_;
+  model::expansion_budget budget_{model::limit_on::txn_result_bytes};
+  // The largest record so far, which any later operation may return.
+  std::size_t written_bytes_ = 0;
+};
+
 } // namespace
 
 status check_tree_reads(const state& from,
                         const model::transaction& transaction,
                         const model::authorizer* who) {
-  return tree_meter(from, who).check(transaction);
+  auto ok = tree_meter(from, who).check(transaction);
+  return ok ? result_meter(from, who).check(transaction) : ok;
 }
 
 status bound_tree_reads(const state& from, model::transaction& transaction,
@@ -78,7 +166,7 @@ status bound_tree_reads(const state& from, model::transaction& transaction,
         kv && kv->verb == model::kv_verb::get_tree && who &&
         !who->allows_reading_below(kv->key))
       kv->key += no_key_suffix;
-  return tree_meter(from, nullptr).check(transaction);
+  return check_tree_reads(from, transaction, nullptr);
 }
 
 } // namespace praetor::storage

@@ -1,7 +1,6 @@
 #pragma once
 
-// Bounds the memory of the get-tree operations in a transaction before it runs.
-// Every other operation returns at most one record.
+// Bounds the memory of the results of a transaction before it runs.
 
 #include "protocol/model/acl/authorizer.hpp"
 #include "storage/state/store.hpp"

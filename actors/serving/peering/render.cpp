@@ -92,9 +92,10 @@ std::vector<std::string> listed_exports(const storage::state& state,
   auto answer =
       std::get<model::mesh_answer_ptr>(storage::evaluate(state, query).records);
   std::vector<std::string> names;
-  for (const auto& service :
-       std::get<model::exported_services>(answer->what).services)
-    names.push_back(service.name);
+  if (const auto* exports =
+          std::get_if<model::exported_services>(&answer->what))
+    for (const auto& service : exports->services)
+      names.push_back(service.name);
   return names;
 }
 
