@@ -4,6 +4,7 @@
 #include "http/scope.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/model/expansion_limits.hpp"
 #include "protocol/model/local_state.hpp"
 
 #include <array>
@@ -99,6 +100,16 @@ void lenient_reader::reject(std::string_view key,
   auto at = (path_.empty() ? "" : path_ + ".") + std::string(key);
   faults_.unknown.push_back("invalid config key " + in_quotes(at) +
                             (reason.empty() ? "" : ", ") + std::string(reason));
+}
+
+bool lenient_reader::count_item(const std::string& at, std::size_t bytes) {
+  model::expansion_budget budget(model::limit_on::decoded_bytes);
+  if (!budget.spend(faults_.item_bytes))
+    return false;
+  faults_.item_bytes += bytes;
+  if (!budget.spend(bytes))
+    faults_.values.push_back(budget.check(at).failure().text);
+  return !budget.is_exceeded();
 }
 
 void lenient_reader::default_scope() {

@@ -18,6 +18,7 @@ namespace praetor::http {
 struct lenient_faults {
   std::vector<std::string> values;
   std::vector<std::string> unknown; // each with its path
+  std::size_t item_bytes = 0;       // of all list items so far
 
   /// "2 error(s) decoding:\n\n* ..." or "1 error occurred: ..."; or nothing.
   std::string text() const;
@@ -72,6 +73,12 @@ public:
 private:
   using value = boost::json::value;
 
+  /// The path of every field and error below a map key repeats that key.
+  static constexpr std::size_t path_key_bytes_max = 128;
+
+  /// False, with a fault, once the lists exceed `decoded_bytes`.
+  bool count_item(const std::string& at, std::size_t bytes);
+
   void read(const value& given, const std::string& at, std::string& x);
   void read(const value& given, const std::string& at, bool& x);
   void read(const value& given, const std::string& at, int& x);
@@ -90,6 +97,8 @@ private:
     if (object && object->empty())
       return;
     for (std::size_t i = 0; i < (list ? list->size() : 1); ++i) {
+      if (!count_item(at, sizeof(T)))
+        return;
       auto& one = list ? (*list)[i] : given;
       auto& made = x.emplace_back();
       if (!one.is_null())
@@ -103,7 +112,9 @@ private:
       for (auto& [key, one] : *object) {
         auto& made = x[std::string(key)];
         if (!one.is_null())
-          read(one, at + "[" + std::string(key) + "]", made);
+          read(one,
+               at + "[" + std::string(key.substr(0, path_key_bytes_max)) + "]",
+               made);
       }
   }
   template <class T>

@@ -126,9 +126,14 @@ void fill_upstream(bj::object& one, const std::string& mesh_gateway_mode,
   if (!gateway.is_object())
     gateway.emplace_object();
   if (text_at(gateway.get_object(), "Mode").empty() &&
-      !mesh_gateway_mode.empty())
+      !mesh_gateway_mode.empty() && model::is_gateway_mode(mesh_gateway_mode))
     gateway.get_object()["Mode"] = mesh_gateway_mode;
   auto protocol = protocol_of(text_at(one, "DestinationName"), entries);
+  // An unknown protocol may be any text, and each upstream gets a copy.
+  constexpr std::size_t protocol_bytes_max = 64;
+  if (!protocol.is_string() ||
+      protocol.get_string().size() > protocol_bytes_max)
+    return;
   // A peer decides the protocol of its services.
   if (says_nothing(protocol) || !text_at(one, "DestinationPeer").empty())
     return;

@@ -7,6 +7,7 @@
 #include "http/records/encode_federation.hpp"
 #include "http/records/encode_operator.hpp"
 #include "http/records/instance_health.hpp"
+#include "http/records/repeated_nodes.hpp"
 #include "http/records/virtual_ips.hpp"
 #include "http/records/wan_addresses.hpp"
 #include "http/replies.hpp"
@@ -304,6 +305,14 @@ rendered_ptr render(const read_action& asked,
   auto* queries = std::get_if<model::prepared_list>(&answer.records);
   if (asked.query.kind == model::query_kind::prepared_get && queries->empty())
     return error_reply(404, "Query not found");
+  if (auto* instances = std::get_if<model::entry_list>(&answer.records);
+      instances && asked.form != read_form::summaries &&
+      asked.form != read_form::instance_health) {
+    bool has_checks = asked.query.kind != model::query_kind::catalog_service &&
+                      asked.query.kind != model::query_kind::catalog_connect;
+    if (auto ok = check_repeated_nodes(*instances, has_checks); !ok)
+      return error_reply(500, ok.failure().text);
+  }
   bool is_delta = asked.query.delta_after.has_value();
   if (!is_delta && is_missing(asked, answer)) {
     auto missing = std::make_shared<rendered>(*empty_reply(404));

@@ -2,6 +2,7 @@
 
 #include "http/json/write.hpp"
 #include "http/records/render.hpp"
+#include "http/records/repeated_nodes.hpp"
 #include "http/records/wan_addresses.hpp"
 #include "http/replies.hpp"
 
@@ -38,6 +39,8 @@ rendered_ptr told(std::string body, bool pretty) {
 
 rendered_ptr render(const query_action& asked,
                     const model::query_found& found) {
+  if (auto ok = check_repeated_nodes(found.entries, true); !ok)
+    return error_reply(500, ok.failure().text);
   std::string body;
   json_writer json(body, asked.pretty);
   json.begin_object();

@@ -6,6 +6,7 @@
 #include "http/routes/metadata.hpp"
 #include "http/routes/reads.hpp"
 #include "protocol/base/uuid.hpp"
+#include "protocol/model/expansion_limits.hpp"
 #include "protocol/model/local_state.hpp"
 
 namespace praetor::http::routes {
@@ -78,6 +79,11 @@ action catalog_register(const call& c) {
     return *other;
   if (auto fault = registration_fault(*given); !fault.empty())
     return refuse(500, fault);
+  // The command already has the node's name in each check.
+  if (auto ok = check_limit(model::limit_on::copied_name_bytes, "Checks",
+                            given->checks.size() * given->node.name.size());
+      !ok)
+    return refuse(413, ok.failure().text);
   write_action out;
   out.command = to_command(*std::move(given), c.node);
   out.response.pretty = pretty(c);

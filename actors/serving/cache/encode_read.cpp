@@ -4,6 +4,7 @@
 #include "http/pattern.hpp"
 #include "http/records/central_config.hpp"
 #include "http/replies.hpp"
+#include "protocol/model/expansion_limits.hpp"
 #include "protocol/model/filter/filter_answer.hpp"
 #include "storage/state/changes.hpp"
 #include "storage/state/deltas.hpp"
@@ -19,13 +20,16 @@ http::rendered_ptr refusal(const error& why) {
 }
 
 // What the configuration entries say of proxies, in their records.
-void add_defaults(model::answer_records& found,
-                  const storage::mesh_table& from) {
+status add_defaults(model::answer_records& found,
+                    const storage::mesh_table& from) {
+  model::expansion_budget budget(model::limit_on::repeated_bytes);
   auto merge = [&](std::shared_ptr<const model::service>& service) {
-    if (!http::takes_defaults(*service))
+    if (!http::takes_defaults(*service) || budget.is_exceeded())
       return;
     auto merged = std::make_shared<model::service>(*service);
     merged->proxy = http::with_defaults(*merged, from);
+    budget.spend(merged->proxy->config_json.size() +
+                 merged->proxy->expose_json.size());
     service = std::move(merged);
   };
   if (auto* node = std::get_if<model::node_services>(&found))
@@ -33,6 +37,7 @@ void add_defaults(model::answer_records& found,
   else
     for (auto& entry : std::get<model::entry_list>(found))
       merge(entry.service);
+  return budget.check("merge-central-config");
 }
 
 // How many records there are, of lists that lose those that may not be seen.
@@ -129,7 +134,8 @@ http::rendered_ptr encode_read(const http::read_action& asked,
   }
   storage::add_virtual_addresses(found.records, storage::mesh_of(state));
   if (merges_central_config(asked.query))
-    add_defaults(found.records, storage::mesh_of(state));
+    if (auto ok = add_defaults(found.records, storage::mesh_of(state)); !ok)
+      return http::error_reply(500, ok.failure().text);
   auto wanted =
       model::filtered(std::move(found), asked.query, http::compile_pattern);
   if (!wanted)
