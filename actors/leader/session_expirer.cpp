@@ -6,6 +6,7 @@
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/duration.hpp"
+#include "storage/state/expansions.hpp"
 #include "storage/state/migration/record.hpp"
 #include "storage/state/reaping.hpp"
 
@@ -95,42 +96,71 @@ std::optional<model::outcome> refusal(session_expirer_state& state,
   return refused;
 }
 
-// `origin` is there when another server follows the write.
+using write_promise = caf::typed_response_promise<model::outcome>;
+
+// Starts the waiting writes until one of them is proposed.
+void start_serial_writes(session_expirer_state& state) {
+  while (!state.serial_writes.empty() && !state.serial_writes.front()())
+    state.serial_writes.pop_front();
+}
+
+// False if the command is rejected at once. `origin` is there when another
+// server follows the write.
 template <class... Ts>
-caf::typed_response_promise<model::outcome>
-propose(session_expirer_ptr self, const proposal& given, const Ts&... origin) {
-  auto promise = self->make_response_promise<model::outcome>();
-  auto command = model::decode_logged(*given.data);
-  if (!command) {
-    model::outcome refused;
-    refused.failure = command.failure();
-    promise.deliver(std::move(refused));
-    return promise;
-  }
-  if (auto refused = refusal(self->state, command->what)) {
-    promise.deliver(std::move(*refused));
-    return promise;
-  }
-  auto whole = given;
-  bool has_ttl = model::begins_time(command->what);
-  if (has_ttl && !self->state.leads) {
-    // A new leader's clock is valid once it has applied the earlier terms.
-    model::outcome rejected;
-    rejected.failure = no_leader();
-    promise.deliver(std::move(rejected));
-    return promise;
+bool submit_write(session_expirer_ptr self, write_promise promise,
+                  proposal write, model::logged_command command, bool is_serial,
+                  const Ts&... origin) {
+  auto& state = self->state;
+  auto newest = state.readers->state.newest().shared();
+  auto rejection = refusal(state, command.what);
+  bool has_ttl = model::begins_time(command.what);
+  // A new leader's clock and state are valid once it has applied the earlier
+  // terms.
+  if (!rejection && (has_ttl || is_serial) && !state.leads)
+    rejection = {.failure = no_leader()};
+  if (!rejection && is_serial)
+    if (auto ok = storage::check_apply_cost(*newest, command.what); !ok)
+      rejection = {.failure = ok.failure()};
+  if (rejection) {
+    promise.deliver(*std::move(rejection));
+    return false;
   }
   if (has_ttl)
-    whole.data = with_time(self->state, *std::move(command)).data;
-  self->state.ttls_pending += has_ttl;
+    write.data = with_time(state, std::move(command)).data;
+  state.ttls_pending += has_ttl;
   auto finish = [=](auto response) mutable {
     self->state.ttls_pending -= has_ttl;
     promise.deliver(std::move(response));
+    if (is_serial) { // the published state includes the write by now
+      self->state.serial_writes.pop_front();
+      start_serial_writes(self->state);
+    }
   };
-  request(self, self->state.raft, at::propose::value, std::move(whole),
-          origin...)
+  request(self, state.raft, at::propose::value, std::move(write), origin...)
       .then([=](const model::outcome& done) mutable { finish(done); },
             [=](caf::error& why) mutable { finish(std::move(why)); });
+  return true;
+}
+
+template <class... Ts>
+write_promise propose(session_expirer_ptr self, const proposal& given,
+                      const Ts&... origin) {
+  auto& state = self->state;
+  auto promise = self->make_response_promise<model::outcome>();
+  auto command = model::decode_logged(*given.data);
+  auto newest = state.readers->state.newest().shared();
+  if (!command) {
+    promise.deliver(model::outcome{.failure = command.failure()});
+  } else if (storage::needs_serial_check(*newest, command->what)) {
+    state.serial_writes.emplace_back([=] {
+      return submit_write(self, promise, given,
+                          *model::decode_logged(*given.data), true, origin...);
+    });
+    if (state.serial_writes.size() == 1)
+      start_serial_writes(state);
+  } else {
+    submit_write(self, promise, given, *std::move(command), false, origin...);
+  }
   return promise;
 }
 

@@ -29,7 +29,9 @@ inline constexpr span tombstone_age_min = std::chrono::minutes(5);
 /// On the leader: ends sessions whose TTL has run out, and refuses locks during
 /// the lock delay that follows a session's end. Only the timers are here; the
 /// end of a session goes through the log. So does that of keys and sessions
-/// whose end is in the state (time_limits.hpp).
+/// whose end is in the state (time_limits.hpp). It also proposes, one at a
+/// time, the writes whose cost depends on one another
+/// (storage/state/expansions.hpp).
 struct session_expirer_state {
   session_expirer_state() = default;
   static inline const char* name = "session_expirer";
@@ -59,6 +61,11 @@ struct session_expirer_state {
   std::optional<wall_ns> next_end;
   timer_id end_timer;
   bool is_ending = false; // a proposal is under way
+
+  /// Each proposes one write, or rejects it and returns false. The first is in
+  /// progress. Their senders wait, so the limits on connections bound the
+  /// queue.
+  std::deque<std::function<bool()>> serial_writes;
 };
 
 using session_expirer_ptr =

@@ -67,7 +67,7 @@ void bootstrap_config_entries(caf::scheduled_actor* self,
         continue;
       }
     }
-    propose_mesh_change(self, context, entry->creation, report);
+    propose_mesh_change(self, context, entry->creation, report, true);
   }
 }
 
@@ -92,10 +92,11 @@ bool is_primary_datacenter(const agent_context& context) {
   return context.config().primary_datacenter == context.config().datacenter;
 }
 
-void propose_mesh_change(
-    caf::scheduled_actor* self, const agent_context& context,
-    const model::mesh_change& change,
-    const std::function<void(const model::outcome&)>& done) {
+void propose_mesh_change(caf::scheduled_actor* self,
+                         const agent_context& context,
+                         const model::mesh_change& change,
+                         const std::function<void(const model::outcome&)>& done,
+                         bool checks_cost) {
   if (context.published->gossip.has_older_servers() &&
       is_of_later_release(change))
     return done(failed_mesh_change(
@@ -108,12 +109,19 @@ void propose_mesh_change(
           failed_mesh_change(ok.failure().code, ok.failure().text.c_str()));
   auto bytes = std::make_shared<const std::string>(
       model::encode(model::mesh_command{model::encode_change(adapted)}));
-  request(self, context.cluster, at::propose::value, proposal{std::move(bytes)})
-      .then(done, [done](caf::error&) {
-        done(failed_mesh_change(errc::in_doubt,
-                                "the agent's RPC client has stopped; the "
-                                "write may or may not have been applied"));
-      });
+  auto send = [&](auto verb) {
+    request(self, context.cluster, verb, proposal{std::move(bytes)})
+        .then(done, [done](caf::error&) {
+          done(failed_mesh_change(errc::in_doubt,
+                                  "the agent's RPC client has stopped; the "
+                                  "write may or may not have been applied"));
+        });
+  };
+  // A secondary datacenter must store whatever the primary has accepted.
+  if (checks_cost)
+    send(at::lock::value);
+  else
+    send(at::propose::value);
 }
 
 bool is_ca_imported(const agent_context& context) {

@@ -23,10 +23,11 @@ span next_mesh_poll_delay(const agent_context& context);
 bool is_primary_datacenter(const agent_context& context);
 
 /// Proposes a change to Raft and passes the outcome to `done`.
-void propose_mesh_change(
-    caf::scheduled_actor* self, const agent_context& context,
-    const model::mesh_change& change,
-    const std::function<void(const model::outcome&)>& done);
+void propose_mesh_change(caf::scheduled_actor* self,
+                         const agent_context& context,
+                         const model::mesh_change& change,
+                         const std::function<void(const model::outcome&)>& done,
+                         bool checks_cost = false);
 
 /// On the leader, enables virtual IPs once all servers support them.
 void enable_virtual_ips(caf::scheduled_actor* self,
