@@ -135,7 +135,44 @@ message allowed_with_tokens(const permission& intention, bool default_allows) {
              : all_of({bearer_of(intention.tokens), any_of(allowed)});
 }
 
+// Each claim repeats the name of its provider.
+std::size_t token_rule_bytes(const std::vector<accepted_jwt>& tokens) {
+  constexpr std::size_t condition_bytes = 80;
+  constexpr std::size_t segment_bytes = 4;
+  std::size_t bytes = 0;
+  for (auto& token : tokens) {
+    bytes +=
+        (condition_bytes + token.provider.size()) * (1 + token.claims.size());
+    for (auto& [path, value] : token.claims) {
+      bytes += value.size();
+      for (auto& segment : path)
+        bytes += segment_bytes + segment.size();
+    }
+  }
+  return bytes;
+}
+
 } // namespace
+
+std::size_t request_rule_bytes(const std::vector<permission>& intentions) {
+  std::size_t total = 0;
+  for (auto& intention : intentions) {
+    total += token_rule_bytes(intention.tokens);
+    // Envoy gets either the allowed or the denied requests. Each of its rules
+    // excludes the earlier permissions that may decide otherwise.
+    std::size_t allowing = 0, denying = 0, as_allowed = 0, as_denied = 0;
+    for (auto& rule : intention.rules) {
+      auto bytes = request_like(rule.what).bytes().size();
+      total += 2 * bytes + token_rule_bytes(rule.tokens);
+      as_allowed += rule.is_allowed ? denying : 0;
+      as_denied += rule.is_allowed ? 0 : allowing;
+      allowing += rule.is_allowed ? bytes : 0;
+      denying += !rule.is_allowed || !rule.tokens.empty() ? bytes : 0;
+    }
+    total += std::max(as_allowed, as_denied);
+  }
+  return total;
+}
 
 // What holds for everybody whom no intention names is the rule, and Envoy is
 // told the exceptions: those that it allows, or those that it denies.

@@ -19,6 +19,10 @@ struct access {
   bool reads_header = false;
 };
 
+/// An estimate of the rules for permissions and JWTs, which is computed in
+/// linear time. Callers of `access_rules` keep it within `rbac_bytes`.
+std::size_t request_rule_bytes(const std::vector<permission>& intentions);
+
 /// config.rbac.v3.RBAC.
 protobuf::message access_rules(const access& given);
 

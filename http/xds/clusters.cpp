@@ -212,6 +212,8 @@ void add_clusters(plan& to, const upstream& of, const std::string& protocol) {
     if (!end)
       continue;
     auto ways = to.mesh.ways_of(of, *end, to.own);
+    if (ways.empty())
+      return;
     // Gateways go by the name in TLS, of which a cluster has one: so we choose
     // the destination, and not Envoy.
     if (std::ranges::any_of(

@@ -14,6 +14,7 @@ void plan::add(kind what, const std::string& name, const message& made,
                std::string_view guard) {
   out.resources[static_cast<std::size_t>(what)][name] =
       make_resource(made, guard);
+  added_bytes += made.bytes().size();
   if (what == kind::cluster) // it may replace that of another upstream
     out.sources.erase(name);
 }
@@ -33,6 +34,7 @@ std::optional<escape_hatch> plan::hatch(const settings& in, const char* key,
   auto text = in.text(key);
   if (text.empty())
     return {};
+  mesh.budget.spend(text.size());
   auto given = parse_json(text);
   auto made = given ? from_json(type, *given) : given.failure();
   if (made)
@@ -78,6 +80,7 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
 
   planner(made);
   extensions::apply_all(made);
+  made.complain(all.budget.fault());
   made.complain(all.ignored_setting);
   if (!made.own.value("EnvoyExtensions").is_null()) // they may edit endpoints
     made.out.sources.clear();

@@ -121,7 +121,34 @@ std::string json_format_fault(const boost::json::value& format) {
   return {};
 }
 
+// Searches the text instead of parsing it, because Envoy rewrites older forms
+// of commands in headers first, even after "%%".
+std::string forbidden_command(std::string_view format,
+                              std::initializer_list<const char*> names) {
+  for (std::string name : names)
+    if (format.find("%" + name + "(") != format.npos)
+      return "%" + name +
+             "% is not allowed, because it can reveal secrets of the proxy";
+  return {};
+}
+
 } // namespace
+
+std::string environment_fault(std::string_view format) {
+  // Envoy decodes such an argument as JSON, so escapes can spell any command.
+  if (format.find("_METADATA(") != format.npos &&
+      format.find('\\') != format.npos)
+    return "a backslash is not allowed together with a metadata command";
+  return forbidden_command(format, {"ENVIRONMENT", "CEL", "TYPED_CEL",
+                                    "COALESCE", "FILE_CONTENT", "SECRET"});
+}
+
+std::string caller_state_fault(std::string_view format) {
+  return forbidden_command(format,
+                           {"METADATA", "CLUSTER_METADATA", "DYNAMIC_METADATA",
+                            "UPSTREAM_METADATA", "FILTER_STATE",
+                            "UPSTREAM_FILTER_STATE", "PER_REQUEST_STATE"});
+}
 
 std::string format_string_fault(std::string_view format) {
   for (auto at = format.find('%'); at != format.npos; at = format.find('%')) {
@@ -156,7 +183,7 @@ std::string header_change_fault(std::string_view name, std::string_view value) {
     fault = "the name is not valid";
   else if (has_header_delimiter(value))
     fault = "the value must not contain NUL, CR or LF";
-  else
+  else if (fault = environment_fault(value); fault.empty())
     fault = format_string_fault(value);
   return fault.empty() ? "" : "header " + model::quoted(name) + ": " + fault;
 }

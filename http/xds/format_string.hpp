@@ -10,6 +10,19 @@
 
 namespace praetor::http::xds {
 
+/// Envoy's limits on the headers that one route adds, and on the name of a
+/// query parameter that it matches.
+inline constexpr std::size_t added_headers_max = 1000;
+inline constexpr std::size_t matched_name_bytes_max = 1024;
+
+/// Why a format that is sent over the network could reveal the environment of
+/// the proxy, which may have its ACL token; empty if it cannot.
+std::string environment_fault(std::string_view format);
+
+/// For routers and splitters, which run in the proxies of other teams: the
+/// format must not read what their filters have stored either.
+std::string caller_state_fault(std::string_view format);
+
 /// Why Envoy would reject the format; empty if it is valid. The arguments of
 /// commands are not checked.
 std::string format_string_fault(std::string_view format);
@@ -17,7 +30,7 @@ std::string format_string_fault(std::string_view format);
 /// Checks TextFormat and JSONFormat of AccessLogs. The fault names the field.
 std::string log_format_fault(const settings& access_logs);
 
-/// Why Envoy would not add, set or remove this header; empty if it would.
+/// Why Envoy would not or must not change this header; empty if it may.
 std::string header_change_fault(std::string_view name,
                                 std::string_view value = {});
 

@@ -15,6 +15,7 @@
 #include "http/xds/routes.hpp"
 #include "http/xds/stats.hpp"
 #include "http/xds/transparent/transparent.hpp"
+#include "protocol/model/query.hpp"
 
 namespace praetor::http::xds {
 
@@ -58,6 +59,8 @@ std::vector<destination> destinations_of(plan& to, const std::string& service,
   std::vector<destination> out = {{name, name, service, here}};
   if (auto* subsets = resolver.value("Subsets").if_object())
     for (auto& [key, how] : *subsets) {
+      if (!is_server_name(name)) // no client can select it
+        break;
       auto part = std::string(key) + "." + name;
       out.push_back({part, part, service, here, text_of(how, "Filter"),
                      truth_of(how, "OnlyPassing")});
@@ -72,15 +75,29 @@ std::map<std::string, instances> terminated_clusters(plan& to,
                                                      const settings& resolver) {
   std::map<std::string, instances> clusters;
   for (auto& subset : destinations_of(to, service, resolver))
-    clusters[subset.name] = to.mesh.instances_of(subset);
+    if (to.mesh.budget.has_room(service))
+      to.mesh.budget.spend(
+          service,
+          cluster_bytes(clusters[subset.name] = to.mesh.instances_of(subset)));
   for (auto& [name, address, port] : external_addresses(
            to.mesh, service, to.mesh.entry("service-defaults", service)))
     clusters[name] = {{address, port}};
   return clusters;
 }
 
+// Envoy rejects the listener of all services if one server name is repeated or
+// has a wildcard. The subset "a" of "b" has the same name as the service "a.b".
+bool claim_server_name(plan& to, const std::string& name,
+                       std::set<std::string>& claimed) {
+  if (name.find('*') == name.npos && claimed.insert(model::fold(name)).second)
+    return true;
+  to.complain("the server name " + name + " is not valid, or is used twice");
+  return false;
+}
+
 // The filter chains for one service outside the mesh.
-message terminate(plan& to, const boost::json::value& link) {
+message terminate(plan& to, const boost::json::value& link,
+                  std::set<std::string>& server_names) {
   auto service = service_of(link);
   auto* own = to.mesh.identity_of(service, mesh::need::optional);
   auto* permissions = to.mesh.permissions_of(service, mesh::need::optional);
@@ -115,7 +132,12 @@ message terminate(plan& to, const boost::json::value& link) {
   if (auto time = resolver.milliseconds("RequestTimeout"))
     action.duration_ms(envoy::route_action::timeout, time);
   message chains;
+  auto targets = destinations_of(to, service, resolver);
   for (auto& [name, endpoints] : terminated_clusters(to, service, resolver)) {
+    if (!to.mesh.budget.has_room(service) ||
+        !claim_server_name(to, name, server_names))
+      continue;
+    auto before = to.added_bytes + chains.bytes().size();
     auto made = gateway_cluster(to, name, endpoints, resolver);
     made.protocol = how.text("protocol");
     made.extra_fields = remote_keepalive(to);
@@ -132,9 +154,11 @@ message terminate(plan& to, const boost::json::value& link) {
         how,         safeguards.requests,
         action,      upstream_stat_prefix(service, to.mesh.agent.datacenter)};
     chains.merge(for_server_name(name, guard_service(to, guarded)));
-    for (auto& target : destinations_of(to, service, resolver))
+    for (auto& target : targets)
       if (target.name == name)
         chains.merge(guard_peers(to, service, guarded, target.subset));
+    to.mesh.budget.spend(service,
+                         to.added_bytes + chains.bytes().size() - before);
   }
   return chains;
 }
@@ -188,8 +212,9 @@ void plan_terminating_gateway(plan& to) {
     return;
   to.listener_guard = to.service; // a listener without services has one, too
   message chains;
+  std::set<std::string> server_names;
   for (auto& one : links_of(to))
-    chains.merge(terminate(to, one));
+    chains.merge(terminate(to, one, server_names));
   listen_by_names(to, chains);
 }
 
@@ -203,7 +228,11 @@ void plan_mesh_gateway(plan& to) {
       std::string service(each.key());
       auto resolver = listed_service(resolvers, service);
       for (auto& one : destinations_of(to, service, resolver))
-        if (auto& proxies = to.mesh.proxies_of(one); !proxies.empty())
+        if (!to.mesh.budget.has_room(service))
+          break;
+        else if (auto& proxies = to.mesh.proxies_of(one);
+                 to.mesh.budget.spend(service, cluster_bytes(proxies)) &&
+                 !proxies.empty())
           add_cluster(
               to, passthrough_gateway_cluster(to, one.name, proxies, resolver));
     }

@@ -12,6 +12,7 @@
 #include "http/xds/rate_limits.hpp"
 #include "http/xds/routes.hpp"
 #include "http/xds/stats.hpp"
+#include "protocol/model/expansion_limits.hpp"
 
 namespace praetor::http::xds {
 
@@ -41,9 +42,27 @@ constexpr const char* usual_log_line = R"json({
   "upstream_cluster": "%UPSTREAM_CLUSTER%", "upstream_host": "%UPSTREAM_HOST%"
 })json";
 
+// A registration needs only service:write, so with ACLs it decides neither
+// which file Envoy writes nor what it writes there.
+settings access_log_settings(plan& to) {
+  auto merged = to.own.part("AccessLogs");
+  if (!to.mesh.agent.has_acls || merged.text("Type") != "file")
+    return merged;
+  auto central = to.mesh.settings_of(to.service).part("AccessLogs");
+  auto formats = [](const settings& logs) {
+    return logs.text("TextFormat") + logs.text("JSONFormat");
+  };
+  if (merged.text("Path") == central.text("Path") &&
+      formats(merged) == formats(central))
+    return merged;
+  to.complain("Proxy.AccessLogs is ignored: with ACLs, only proxy-defaults can "
+              "set the path and the format of a log file");
+  return central;
+}
+
 // config.accesslog.v3.AccessLog; nothing if the proxy keeps none.
 std::optional<message> access_log(plan& to) {
-  auto how = to.own.part("AccessLogs");
+  auto how = access_log_settings(to);
   if (!how.flag("Enabled"))
     return {};
   if (auto fault = log_format_fault(how); !fault.empty()) {
@@ -63,6 +82,7 @@ std::optional<message> access_log(plan& to) {
     to.complain("AccessLogs.JSONFormat: must be a JSON object");
     return {};
   }
+  to.mesh.budget.spend(format.bytes().size() + how.text("Path").size());
   auto type = how.text("Type");
   if (type == "file" && how.text("Path").empty()) {
     to.complain("AccessLogs.Path: is required when Type is \"file\"");
@@ -222,9 +242,14 @@ message guard_requests(plan& to, const guarded_service& wanted) {
 message rules_of(plan& to, const std::vector<permission>& permissions,
                  bool sees_requests, const client_rules& clients) {
   bool is_peer = !clients.peer_domain.empty();
+  model::expansion_budget budget(model::limit_on::rbac_bytes);
+  if (sees_requests && !budget.spend(request_rule_bytes(permissions)))
+    to.fail_closed(budget.check("the intentions").failure().text,
+                   "all clients of their service are denied");
   return access_rules(
       {is_peer ? clients.peer_domain : to.mesh.trust()->trust_domain,
-       &permissions, to.mesh.agent.allows_by_default, sees_requests,
+       budget.is_exceeded() ? &deny_everybody : &permissions,
+       to.mesh.agent.allows_by_default, sees_requests,
        is_peer && sees_requests});
 }
 
@@ -252,6 +277,10 @@ void add_listener(plan& to, const std::string& name, const std::string& address,
   if (!bound)
     return to.complain("failed to add listener: " + whole +
                        ": Envoy listens only on IP addresses");
+  // A gateway repeats its filter chains for each of its addresses.
+  if (to.added_bytes > 2 * model::limit_on::proxy_bytes.max &&
+      !to.mesh.budget.spend(to.added_bytes))
+    return;
   message made;
   made.string(envoy::listener::name, whole)
       .embed(envoy::listener::address, address_of(*bound, port, socket_mode))

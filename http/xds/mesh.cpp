@@ -46,6 +46,16 @@ bool are_plain_endpoints(const instances& endpoints) {
   });
 }
 
+std::size_t cluster_bytes(const instances& endpoints) {
+  constexpr std::size_t empty_cluster_bytes = 1024; // with its blocking query
+  constexpr std::size_t endpoint_bytes = 32;
+  auto bytes = empty_cluster_bytes;
+  for (auto& endpoint : endpoints)
+    bytes += endpoint_bytes + endpoint.address.size() +
+             endpoint.virtual_address.size();
+  return bytes;
+}
+
 bool way::is_up() const {
   return std::ranges::any_of(places, &instance::is_healthy);
 }
@@ -231,6 +241,8 @@ std::vector<way> mesh::ways_of(const upstream& from, const resolver& to,
   ids.insert(ids.begin(), to.target);
   std::vector<way> out;
   for (auto& id : ids) {
+    if (!budget.has_room(from.name))
+      break;
     auto& where = from.chain->destinations.at(id);
     auto& one = out.emplace_back();
     if (where.peer.empty()) {
@@ -241,6 +253,7 @@ std::vector<way> mesh::ways_of(const upstream& from, const resolver& to,
     } else {
       one = way_to_peer(where);
     }
+    budget.spend(from.name, cluster_bytes(one.places));
     if (where.peer.empty() ? where.datacenter == agent.datacenter : !one.peer)
       continue;
     auto mode =

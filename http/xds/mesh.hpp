@@ -4,6 +4,7 @@
 // an upstream go. Envoy and the built-in proxy are both planned from this.
 // Results point into answers, and last for one round of planning.
 
+#include "http/xds/budget.hpp"
 #include "http/xds/inquiry.hpp"
 #include "http/xds/proxy.hpp"
 #include "http/xds/safeguards.hpp"
@@ -24,6 +25,7 @@ struct agent_facts {
   // For the version constraints of extensions; empty if unknown.
   std::string envoy_version = {};
   std::string domain = "consul."; // in the TLS names of servers
+  bool has_acls = false;
 };
 
 using instances = std::vector<instance>;
@@ -34,6 +36,9 @@ instance read_instance(const boost::json::value& entry, bool only_passing,
 
 /// Whether the instances affect nothing but the endpoints of their cluster.
 bool are_plain_endpoints(const instances& endpoints);
+
+/// Roughly what a cluster with these endpoints takes, for the budget.
+std::size_t cluster_bytes(const instances& endpoints);
 
 /// A service that a proxy calls.
 struct upstream {
@@ -111,7 +116,8 @@ public:
 
   /// `given` is an element of `Upstreams`; `own` are the proxy's settings.
   upstream upstream_of(const boost::json::value& given, const settings& own);
-  /// The first destination, then those that it fails over to.
+  /// The first destination, then those that it fails over to, as far as the
+  /// budget allows.
   std::vector<way> ways_of(const upstream& from, const resolver& to,
                            const settings& own);
 
@@ -131,6 +137,7 @@ public:
   agent_facts agent;
   /// A stored setting that had to be ignored, and why; empty if there is none.
   std::string ignored_setting;
+  proxy_budget budget;
 
 private:
   const instances& health(const char* path, const destination& where);

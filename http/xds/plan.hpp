@@ -24,7 +24,8 @@ struct plan {
   configuration out = {};
   /// The bytes that decide who may use the listeners that are added next.
   std::string listener_guard = {};
-  bool is_closed = false; // `out.fault` is about a security setting
+  bool is_closed = false;      // `out.fault` is about a security setting
+  std::size_t added_bytes = 0; // of all resources so far
 
   /// `guard` is as for `make_resource`.
   void add(kind what, const std::string& name, const protobuf::message& made,

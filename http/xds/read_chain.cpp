@@ -83,7 +83,8 @@ bool is_valid_match(const request_pattern& match) {
            re2::RE2(pattern.text, re2::RE2::Quiet).ok();
   };
   auto is_valid = [&](const field_pattern& field) {
-    return !has_header_delimiter(field.name) && compiles(field.value);
+    return field.name.size() <= matched_name_bytes_max &&
+           !has_header_delimiter(field.name) && compiles(field.value);
   };
   return compiles(match.path) && std::ranges::all_of(match.headers, is_valid) &&
          std::ranges::all_of(match.parameters, is_valid);

@@ -1,6 +1,7 @@
 // From the answers of the agent's HTTP API to what a proxy needs of them.
 
 #include "http/xds/mesh.hpp"
+#include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
 
 #include <algorithm>
@@ -119,6 +120,9 @@ read_instances(std::string_view body, bool only_passing, bool from_afar) {
                               : &member_of(*given, "Nodes");
   for (auto& one : elements_of(*all))
     out.push_back(read_instance(one, only_passing, from_afar));
+  // The path would name a socket on the caller's host.
+  std::erase_if(
+      out, [](auto& endpoint) { return is_socket_path(endpoint.address); });
   std::ranges::sort(out); // queries shuffle them
   return out;
 }

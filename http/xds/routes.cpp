@@ -6,6 +6,7 @@
 #include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
 #include "protocol/base/assert.hpp"
+#include "protocol/model/expansion_limits.hpp"
 
 namespace praetor::http::xds {
 
@@ -37,8 +38,21 @@ constexpr header_fields of_share = {
 };
 
 // Where several places change one header in the same way, the first decides.
-// Changes that Envoy would reject, which earlier releases stored, are left out.
-void change_headers(message& to, const settings& how, int add, int remove) {
+// Changes that Envoy would reject, or that reveal secrets, are skipped.
+// `report` is set for routers and splitters, and receives the reason.
+void change_headers(message& to, const settings& how, int add, int remove,
+                    std::string* report) {
+  std::size_t added = 0;
+  auto is_usable = [&](std::string_view name, std::string_view value) {
+    auto fault = header_change_fault(name, value);
+    if (report && fault.empty())
+      fault = caller_state_fault(value);
+    if (report && !fault.empty())
+      *report =
+          "a header of a service-router or service-splitter is skipped: " +
+          fault;
+    return fault.empty() && ++added <= added_headers_max;
+  };
   constexpr auto append = envoy::header_append_action::append_if_exists_or_add;
   constexpr auto overwrite =
       envoy::header_append_action::overwrite_if_exists_or_add;
@@ -51,7 +65,7 @@ void change_headers(message& to, const settings& how, int add, int remove) {
           if (auto* value = header.value().if_string())
             headers.emplace(header.key(), *value);
     for (auto [name, value] : headers)
-      if (header_change_fault(name, value).empty())
+      if (is_usable(name, value))
         to.embed(add,
                  message()
                      .embed(envoy::header_value_option::header,
@@ -66,11 +80,12 @@ void change_headers(message& to, const settings& how, int add, int remove) {
         to.string(remove, name.get_string());
 }
 
-void change_headers(message& to, const settings& how, header_fields in) {
+void change_headers(message& to, const settings& how, header_fields in,
+                    std::string* report = nullptr) {
   change_headers(to, how.part("RequestHeaders"), in.request_add,
-                 in.request_remove);
+                 in.request_remove, report);
   change_headers(to, how.part("ResponseHeaders"), in.response_add,
-                 in.response_remove);
+                 in.response_remove, report);
 }
 
 // The splits that lead to one share of the traffic, the outermost first.
@@ -100,15 +115,18 @@ void collect_splits(mesh& all, const std::string& service, split_path path,
 }
 
 // The split that a request or a response passes last decides.
-void change_split_headers(message& to, const split_path& path) {
+void change_split_headers(message& to, const split_path& path,
+                          std::string* report) {
   settings request;
   settings response;
   for (std::size_t i = 0; i < path.size(); ++i) {
     request.add(member_of(*path[path.size() - 1 - i], "RequestHeaders"));
     response.add(member_of(*path[i], "ResponseHeaders"));
   }
-  change_headers(to, request, of_share.request_add, of_share.request_remove);
-  change_headers(to, response, of_share.response_add, of_share.response_remove);
+  change_headers(to, request, of_share.request_add, of_share.request_remove,
+                 report);
+  change_headers(to, response, of_share.response_add, of_share.response_remove,
+                 report);
 }
 
 // A negative duration disables the timeout, for which Envoy uses 0.
@@ -147,8 +165,10 @@ message action_to(mesh& all, const chain& in, const std::string& node) {
                    .wrapper(envoy::cluster_weight::weight,
                             static_cast<std::uint64_t>(part * 10'000 + 0.5));
     if (paths.size() == shares.size())
-      change_split_headers(one, paths[i]);
+      change_split_headers(one, paths[i], &all.ignored_setting);
     clusters.embed(envoy::weighted_cluster::clusters, one);
+    if (clusters.bytes().size() > model::limit_on::proxy_service_bytes.max)
+      break; // `chain_routes` drops the route
   }
   return message().embed(envoy::route_action::weighted_clusters, clusters);
 }
@@ -220,7 +240,7 @@ message route_to(mesh& all, const chain& in, const route& from,
   auto out = message()
                  .embed(envoy::route::match, request_match(from.match))
                  .embed(envoy::route::route, action);
-  change_headers(out, later, of_route);
+  change_headers(out, later, of_route, &all.ignored_setting);
   return out;
 }
 
@@ -233,11 +253,17 @@ void add_timeout(message& action, std::string_view protocol,
 }
 
 void add_hash_policies(message& action, const settings& balancer) {
+  // Each route to the service has a copy of them.
+  constexpr std::size_t policies_bytes_max = 32 << 10;
+  const auto size_max = action.bytes().size() + policies_bytes_max;
   for (auto& given : elements_of(balancer.value("HashPolicies"))) {
     settings how{&given};
+    auto texts = how.text("FieldValue") + how.part("CookieConfig").text("Path");
+    if (action.bytes().size() + texts.size() > size_max)
+      break;
     auto field = how.text("Field");
     if (auto name = how.text("FieldValue");
-        !how.flag("SourceIP") && (name.empty() || has_header_delimiter(name)))
+        !how.flag("SourceIP") && (name.empty() || has_header_delimiter(texts)))
       continue;
     // A header, a cookie and a query parameter are named by the same field.
     static_assert(envoy::cookie_hash::name == envoy::header_hash::header_name);
@@ -283,9 +309,13 @@ std::vector<std::pair<route, message>> chain_routes(mesh& all, const chain& by,
                                                     std::string_view protocol) {
   std::vector<std::pair<route, message>> encoded;
   auto add = [&](route step, const settings& entry) {
+    if (!all.budget.has_room(by.service))
+      return;
     step.match.path.ignores_case =
         entry.part("Match").part("HTTP").flag("CaseInsensitive");
     encoded.emplace_back(step, route_to(all, by, step, protocol, entry));
+    if (!all.budget.spend(by.service, encoded.back().second.bytes().size()))
+      encoded.clear();
   };
   auto* routes = std::get_if<std::vector<route>>(&by.nodes.at(by.start));
   if (!routes) {

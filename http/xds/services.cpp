@@ -51,12 +51,14 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
     auto routed = *by;
     for (auto& [key, node] : by->nodes) {
       auto* end = std::get_if<resolver>(&node);
-      if (!end)
+      if (!end || !all.budget.has_room(name))
         continue;
       auto& first = by->destinations.at(end->target);
       std::vector<const instances*> places = {&all.instances_of(first)};
       for (auto& id : end->failover)
-        places.push_back(&all.instances_of(by->destinations.at(id)));
+        if (all.budget.spend(name, cluster_bytes(*places.back())))
+          places.push_back(&all.instances_of(by->destinations.at(id)));
+      all.budget.spend(name, cluster_bytes(*places.back()));
       routed.destinations.at(end->target).name = add_grpc_cluster(
           out.resources, first.name, places,
           settings{&all.entry("service-resolver", first.service)}.part(
@@ -65,6 +67,7 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
     add(kind::listener, name,
         listener_for(name, upstream_routes(all, routed, by->protocol)));
   }
+  out.fault = all.budget.fault();
   return out;
 }
 

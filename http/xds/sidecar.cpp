@@ -118,6 +118,8 @@ void add_exposed_paths(plan& to) {
       to.complain("Expose.Paths: " + one.text("Path") + " has no ListenerPort");
       continue;
     }
+    if (!to.mesh.budget.spend(to.own.text("LocalServiceAddress").size()))
+      break;
     auto port = one.port("LocalPathPort");
     auto protocol = one.text("Protocol", "http");
     auto cluster = "exposed_" + protocol + "_" + std::to_string(port);
@@ -131,6 +133,8 @@ void add_exposed_paths(plan& to) {
     is_check = is_check || one.flag("ParsedFromCheck");
   }
   for (auto& [port, one] : by_port) {
+    if (!to.mesh.budget.has_room())
+      return;
     auto name = "exposed_path_" + std::to_string(port);
     auto chain =
         forward_requests(to, name, virtual_host(name, {"*"}, one.first), name);
@@ -150,6 +154,8 @@ void add_exposed_paths(plan& to) {
 }
 
 void add_outbound(plan& to, const upstream& one) {
+  if (!to.mesh.budget.has_room())
+    return;
   auto filters = add_upstream(to, one);
   if (auto given = to.hatch(one.how, "envoy_listener_json", "Listener")) {
     auto name = settings{&given->given}.text("name", one.name);

@@ -100,8 +100,9 @@ std::string strict_json::header_text() const {
 
 std::string strict_json::format_string() const {
   auto string = text();
-  if (auto fault = format_string_fault(string); !fault.empty())
-    reject(fault);
+  for (auto check : {environment_fault, format_string_fault})
+    if (auto fault = check(string); !fault.empty())
+      reject(fault);
   return string;
 }
 

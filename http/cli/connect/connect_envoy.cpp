@@ -315,6 +315,11 @@ error become_envoy(const envoy_options& how, const std::string& bootstrap,
   for (auto& one : words)
     raw.push_back(one.data());
   raw.push_back(nullptr);
+  // Envoy has its token in the bootstrap, and routes from an agent of an
+  // earlier release can read its environment.
+  for (auto* name : {"CONSUL_HTTP_TOKEN", "PRAETOR_HTTP_TOKEN",
+                     "CONSUL_HTTP_AUTH", "PRAETOR_HTTP_AUTH"})
+    ::unsetenv(name);
   ::execvp(raw[0], raw.data());
   auto why = failed("Couldn't start envoy binary " + how.binary);
   ::unlink(path.c_str());

@@ -70,7 +70,7 @@ std::set<std::string_view> selected_names(plan& to,
   return names;
 }
 
-void apply_patch(plan& to, const property_patch& patch) {
+void apply_patch(plan& to, const property_patch& patch, proxy_budget& budget) {
   auto selected = selected_names(to, patch);
   for (auto& [name, content] : planned(to, patch.resource_kind)) {
     std::optional<bool> is_inbound;
@@ -83,7 +83,8 @@ void apply_patch(plan& to, const property_patch& patch) {
     // Listeners and routes are named SERVICE[?dc=DATACENTER][:ADDRESS:PORT].
     auto stem = name.substr(0, name.find_first_of("?:"));
     if (is_inbound == patch.is_inbound &&
-        (selected.empty() || selected.contains(without_hash(stem))))
+        (selected.empty() || selected.contains(without_hash(stem))) &&
+        budget.spend(patch.replacement.bytes().size()))
       content = revise_resource(content, patched(*content.bytes, patch));
   }
 }
@@ -146,7 +147,7 @@ std::string extend_chain(plan& to, const std::string& encoded,
 }
 
 void extend_listeners(plan& to, const extension& parsed,
-                      const result<extension>& bound) {
+                      const result<extension>& bound, proxy_budget& budget) {
   bool is_gateway = text_of(to.registration, "Kind") != "connect-proxy";
   // If Envoy rejects such a filter, the previous listener must not serve.
   std::string guard;
@@ -157,8 +158,13 @@ void extend_listeners(plan& to, const extension& parsed,
       continue;
     auto extend = [&](std::string_view listener, int number) {
       auto chains = payloads_of(listener, number);
-      for (auto& encoded : chains)
-        encoded = extend_chain(to, encoded, parsed, bound);
+      for (auto& encoded : chains) {
+        auto before = encoded.size();
+        encoded = budget.has_room() ? extend_chain(to, encoded, parsed, bound)
+                                    : extend_chain(to, encoded, parsed,
+                                                   bad_input(budget.fault()));
+        budget.spend(encoded.size() - std::min(before, encoded.size()));
+      }
       return with_payloads(listener, number, chains);
     };
     auto listener = extend(*content.bytes, envoy::listener::filter_chains);
@@ -175,6 +181,8 @@ bool is_for_all_proxies(plan& to, const boost::json::value& item) {
 } // namespace
 
 void apply_all(plan& to) {
+  // Separate from that of the services, which must not displace an authorizer.
+  proxy_budget budget;
   for (auto* item : listed_extensions(to.own)) {
     auto parsed = read_extension(*item);
     // The safeguards have closed the proxy if traffic must not bypass it.
@@ -189,14 +197,16 @@ void apply_all(plan& to) {
         own_kind != parsed->proxy_kind) {
       if (!is_for_all_proxies(to, *item))
         extend_listeners(to, *parsed,
-                         bad_input("ProxyType: does not match " + own_kind));
+                         bad_input("ProxyType: does not match " + own_kind),
+                         budget);
       continue;
     }
     if (parsed->patches.empty())
-      extend_listeners(to, *parsed, bind_target(to, *item, *parsed));
+      extend_listeners(to, *parsed, bind_target(to, *item, *parsed), budget);
     for (auto& patch : parsed->patches)
-      apply_patch(to, patch);
+      apply_patch(to, patch, budget);
   }
+  to.complain(budget.fault());
 }
 
 } // namespace praetor::http::xds::extensions

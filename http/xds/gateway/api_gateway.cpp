@@ -51,6 +51,11 @@ bool is_bound(const value& route, const std::string& gateway,
 // Fails if the route's certificate has no SDS cluster on this port.
 status add_rule(plan& to, const value& rule, const gateway_port& port,
                 routed_host& host) {
+  constexpr std::size_t item_bytes = 16;
+  if (!to.mesh.budget.spend(
+          item_bytes * (1 + elements_of(member_of(rule, "Matches")).size() +
+                        elements_of(member_of(rule, "Services")).size())))
+    return bad_input(to.mesh.budget.fault());
   for (const auto& service : elements_of(member_of(rule, "Services"))) {
     auto certificate = read_service_sds(service, port.tls);
     if (!certificate)

@@ -176,16 +176,20 @@ message routes_to_service(mesh& all, const request_pattern& match,
                           const settings& owners, const message& share) {
   auto service = owners.text("Name");
   const auto* target = service.empty() ? nullptr : all.chain_of(service);
-  if (target == nullptr) { // a less specific rule must not get its requests
+  auto reject_all = [&] { // a less specific rule must not get its requests
     constexpr unsigned unavailable = 503;
-    return message().embed(
+    auto rejection = message().embed(
         envoy::virtual_host::routes,
         message()
             .embed(envoy::route::match, request_match(match).merge(share))
             .embed(envoy::route::direct_response,
                    message().varint(envoy::direct_response_action::status,
                                     unavailable)));
-  }
+    all.budget.spend(sizeof match + rejection.bytes().size());
+    return rejection;
+  };
+  if (target == nullptr || !all.budget.has_room(service))
+    return reject_all();
   auto filters = owners.part("Filters");
   const bool rewrites = !filters.part("URLRewrite").text("Path").empty();
   const value headers = boost::json::object{
@@ -201,9 +205,11 @@ message routes_to_service(mesh& all, const request_pattern& match,
         fields.bytes(), envoy::route::match,
         {joint_match(match, rewrites, inner).merge(share).bytes()});
     change_route_headers(fields, {&headers});
+    if (!all.budget.spend(service, fields.bytes().size()))
+      break;
     routes.embed(envoy::virtual_host::routes, fields);
   }
-  return routes;
+  return all.budget.has_room(service) ? routes : reject_all();
 }
 
 message fraction_of_requests(std::uint64_t millionths) {
@@ -234,6 +240,8 @@ message routes_of_match(mesh& all, const request_pattern& match,
   message routes;
   double sum = 0;
   for (const auto& service : services) {
+    if (!all.budget.has_room())
+      break;
     sum += weight_of(service);
     auto limit = static_cast<std::uint64_t>(sum / total * all_requests);
     routes.merge(routes_to_service(all, match, {&service, &rule},
@@ -263,7 +271,8 @@ routes_of_rules(mesh& all,
   });
   protobuf::message routes;
   for (const auto& [match, rule] : matches)
-    routes.merge(http_rules::routes_of_match(all, match, *rule));
+    if (all.budget.has_room())
+      routes.merge(http_rules::routes_of_match(all, match, *rule));
   return routes;
 }
 

@@ -60,8 +60,11 @@ std::vector<std::string> ingress_domains(const std::string& service,
 
 void add_ingress_listener(plan& to, const boost::json::value& gateway,
                           const boost::json::value& fields,
-                          const std::vector<std::string>& services) {
+                          const std::vector<std::string>& services,
+                          std::set<std::string>& with_clusters) {
   const int port = settings{&fields}.port("Port");
+  if (port == 0 || number_of(fields, "Port") > UINT16_MAX)
+    return to.complain("Listeners: Port must be in the range 1-65535");
   clear_port_routes(to, port);
   auto tls = read_ingress_listener(gateway, fields);
   if (!tls)
@@ -79,7 +82,10 @@ void add_ingress_listener(plan& to, const boost::json::value& gateway,
     if (listed.is_null() || target.chain == nullptr ||
         has_requests(target.chain->protocol) != has_requests(protocol))
       continue;
-    add_clusters(to, target, target.chain->protocol);
+    if (!to.mesh.budget.has_room(service))
+      continue;
+    if (with_clusters.insert(service).second)
+      add_clusters(to, target, target.chain->protocol);
     if (!has_requests(protocol)) {
       listener.serve({"*"}, forward_to_chain(to, *target.chain),
                      default_certificates(*tls));
@@ -92,6 +98,8 @@ void add_ingress_listener(plan& to, const boost::json::value& gateway,
     auto host = virtual_host(service, domains,
                              upstream_routes(to.mesh, *target.chain, protocol),
                              target.how);
+    if (!to.mesh.budget.spend(host.bytes().size()))
+      break;
     auto certificate = *read_service_sds(listed, *tls);
     auto own_name = listener.name() + "_" + service;
     if (certificate.name.empty())
@@ -120,9 +128,14 @@ void plan_ingress_gateway(plan& to) {
     services_by_port[number_of(link, "Port")].push_back(
         text_of(member_of(link, "Service"), "Name"));
   const auto& gateway = to.mesh.entry("ingress-gateway", to.service);
-  for (const auto& listener : elements_of(member_of(gateway, "Listeners")))
+  // The last listener of a service decides the settings of its clusters.
+  auto listeners = elements_of(member_of(gateway, "Listeners"));
+  std::set<std::string> with_clusters;
+  std::for_each(listeners.rbegin(), listeners.rend(), [&](auto& listener) {
     add_ingress_listener(to, gateway, listener,
-                         services_by_port[number_of(listener, "Port")]);
+                         services_by_port[number_of(listener, "Port")],
+                         with_clusters);
+  });
 }
 
 } // namespace praetor::http::xds

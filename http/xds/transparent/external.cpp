@@ -31,6 +31,8 @@ external_addresses(mesh& view, const std::string& service,
         address.find_first_not_of(host_characters) != address.npos)
       continue;
     auto suffix = "." + view.sni_of(view.agent.datacenter, service);
+    if (suffix.size() > sni_bytes_max)
+      break;
     auto label = "destination." + address;
     std::replace_if(
         label.end() - std::ssize(address), label.end(),

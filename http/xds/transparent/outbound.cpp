@@ -116,8 +116,11 @@ void outbound_listener_builder::claim(const std::string& address, int port,
     return;
   auto text = format_address(ip);
   address_chain chain{reason, match_network(text, ip.bit_count()), filters};
-  auto& current =
-      ports_[port].by_address.try_emplace(text, chain).first->second;
+  auto& claimed = ports_[port].by_address;
+  if (reason != address_claim::reserved && !claimed.contains(text) &&
+      !plan_.mesh.budget.spend(filters.bytes().size()))
+    return;
+  auto& current = claimed.try_emplace(text, chain).first->second;
   if (reason < current.reason)
     current = std::move(chain);
 }
@@ -130,6 +133,8 @@ message outbound_listener_builder::client_tls(const std::string& sni,
 }
 
 void outbound_listener_builder::add_service(const boost::json::value& service) {
+  if (!plan_.mesh.budget.has_room())
+    return;
   auto name = text_of(service, "Name");
   auto peer = text_of(service, "Peer");
   boost::json::value definition =
@@ -205,6 +210,8 @@ void outbound_listener_builder::add_external(const upstream& source,
   auto gateways = plan_.mesh.proxies_of(
       {.service = service, .datacenter = plan_.mesh.agent.datacenter});
   std::erase_if(gateways, [](auto& proxy) { return !proxy.is_gateway; });
+  if (!plan_.mesh.budget.spend(service, name.size() + cluster_bytes(gateways)))
+    return;
   add_cluster(plan_, {.name = name,
                       .places = {&gateways},
                       .protocol = protocol,
@@ -274,8 +281,13 @@ message outbound_listener_builder::fields_of_port(int port,
 
 void outbound_listener_builder::finish() {
   auto fields = original_destination_filter();
-  for (const auto& [port, chains] : ports_)
-    fields.merge(fields_of_port(port, chains));
+  for (const auto& [port, chains] : ports_) {
+    auto port_fields = fields_of_port(port, chains);
+    if (port != any_port &&
+        !plan_.mesh.budget.spend(port_fields.bytes().size()))
+      break;
+    fields.merge(port_fields);
+  }
   if (has_passthrough_) {
     plan_.add(
         kind::cluster, passthrough_cluster,
