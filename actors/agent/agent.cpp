@@ -1,11 +1,13 @@
 #include "actors/agent/agent.hpp"
 
 #include "actors/acl/agent_access.hpp"
+#include "actors/agent/copy_limits.hpp"
 #include "actors/agent/sidecar.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/runnable.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/agent/services.hpp"
+#include "http/records/mesh_checks.hpp"
 #include "http/records/proxies.hpp"
 #include "http/replies.hpp"
 
@@ -88,6 +90,16 @@ struct call_handler {
           self,
           error_reply(sidecar.failure().code == errc::bad_input ? 400 : 500,
                       sidecar.failure().text));
+    auto fits =
+        check_local_copies(state().local, definition, asked.replace_checks);
+    if (fits && *sidecar)
+      fits = check_local_copies(state().local, **sidecar, true);
+    if (!fits)
+      return answer_now(self, error_reply(413, fits.failure().text));
+    auto& proxy = *sidecar ? (*sidecar)->service : definition.service;
+    if (auto warning = http::proxy_warning(proxy); !warning.empty())
+      log::warn("agent: invalid setting: {}",
+                http::warning_line("service " + proxy.name, warning));
     if (*sidecar) {
       if (auto no = refused(http::agent::register_service{**sidecar, false}))
         return answer_now(self, no);
@@ -142,6 +154,8 @@ struct call_handler {
       return answer_now(self, error_reply(400, "Bad check status"));
     if (auto fault = check_fault(definition); !fault.empty())
       return answer_now(self, error_reply(400, fault));
+    if (auto ok = check_local_copies(state().local, definition); !ok)
+      return answer_now(self, error_reply(413, ok.failure().text));
     return put_check(with_token(definition));
   }
 

@@ -66,8 +66,12 @@ status expand_server_addresses(std::vector<std::string>& addresses) {
 status finish_auto_config_client(agent_config& config) {
   auto& settings = config.tls.auto_config;
   const std::string key = "auto_config.enabled";
-  if (config.server)
-    return bad_input(key + " cannot be set to true for server agents");
+  if (config.server) {
+    config.warnings.push_back(
+        key + " cannot be set to true for server agents; it has no effect");
+    settings.enabled = false;
+    return {};
+  }
   if (config.tls.auto_encrypt_tls)
     return bad_input(key + " and auto_encrypt.tls are mutually exclusive");
   // Otherwise any host could collect the intro token and configure the agent.
@@ -100,10 +104,14 @@ status finish_auto_config_client(agent_config& config) {
 } // namespace
 
 status finish_auto_config(agent_config& config) {
-  const auto& settings = config.tls.auto_config;
+  auto& settings = config.tls.auto_config;
+  // Earlier releases ignored the block, so the agent must still start.
   if (settings.authorization.enabled)
-    if (auto ok = check_auto_config_server(config); !ok)
-      return ok;
+    if (auto ok = check_auto_config_server(config); !ok) {
+      config.warnings.push_back(ok.failure().text +
+                                "; no intro token is accepted");
+      settings.authorization.enabled = false;
+    }
   return settings.enabled ? finish_auto_config_client(config) : status();
 }
 

@@ -13,7 +13,6 @@
 #include "http/cloud/discover.hpp"
 #include "http/json/base64.hpp"
 #include "http/records/decode_mesh.hpp"
-#include "http/records/entries/proxy_values.hpp"
 #include "http/records/mesh_checks.hpp"
 #include "http/records/proxies.hpp"
 #include "protocol/base/ascii.hpp"
@@ -114,15 +113,13 @@ status check_config_entries(agent_config& config) {
       return bad_input(where + entry.failure().text);
     if (auto ok = check_entry(*entry); !ok)
       return bad_input(where + ok.failure().text);
-    if (auto ok = http::check_entry_rules(*entry); !ok) {
-      if (kind_of(*entry) > model::entry_kind::exported_services &&
-          kind_of(*entry) != model::entry_kind::mesh)
-        return bad_input(where + ok.failure().text);
-      // Agents of earlier releases started with such entries.
-      config.warnings.push_back(where + ok.failure().text);
-    }
-    if (auto ok = http::check_written_entry(*entry); !ok)
-      return bad_input(where + ok.failure().text);
+    // Agents of earlier releases started with such entries. Proxies fail closed
+    // if they cannot enforce one.
+    for (auto check : {http::check_entry_rules, http::check_written_entry})
+      if (auto ok = check(*entry); !ok)
+        config.warnings.push_back(where + ok.failure().text);
+    if (auto warning = http::entry_warning(*entry); !warning.empty())
+      config.warnings.push_back(where + warning);
   }
   return {};
 }
@@ -417,12 +414,13 @@ void check_service(const model::service_definition& definition,
 status check_proxies(agent_config& config) {
   for (auto& definition : config.services) {
     auto where = "service \"" + definition.service.name + "\": ";
-    auto fault = http::configured_proxy_fault(definition.service);
+    auto fault = http::stored_proxy_fault(definition.service);
     if (!fault.empty())
       return bad_input(where + fault);
     auto sidecar = read_sidecar(definition);
     auto& proxy = sidecar && *sidecar ? **sidecar : definition;
-    fault = http::entries::proxy_values_fault(*proxy.service.proxy);
+    auto ok = http::check_written_proxy(*proxy.service.proxy);
+    fault = ok ? http::proxy_warning(proxy.service) : ok.failure().text;
     if (!fault.empty())
       config.warnings.push_back(where + fault);
   }

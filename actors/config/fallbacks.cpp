@@ -5,15 +5,26 @@
 namespace praetor::actors {
 
 void downgrade_block_errors(reading_log& log, agent_config& config) {
-  const std::string block = "locality.";
+  // Earlier releases ignored these blocks. A misspelled rule for intro tokens
+  // would admit too many agents, so it remains an error.
+  auto is_tolerated = [](std::string_view key) {
+    return key.starts_with("locality.") || key.starts_with("peering.") ||
+           key.starts_with("limits.request_limits.") ||
+           (key.starts_with("auto_config.") &&
+            !key.starts_with("auto_config.authorization."));
+  };
   std::erase_if(log.unknown_keys, [&](const std::string& key) {
-    if (!key.starts_with(block))
+    if (!is_tolerated(key))
       return false;
     config.warnings.push_back(key + " has no effect: there is no such key");
     return true;
   });
   std::erase_if(log.wrong_types, [&](const std::string& message) {
-    if (!message.starts_with("wrong type for " + block))
+    const std::string prefix = "wrong type for ";
+    // The default of a switch may be less secure than what was meant.
+    if (!message.starts_with(prefix) ||
+        message.find(".enabled") != message.npos ||
+        !is_tolerated(message.substr(prefix.size())))
       return false;
     config.warnings.push_back(message + "; the setting has no effect");
     return true;
@@ -22,6 +33,12 @@ void downgrade_block_errors(reading_log& log, agent_config& config) {
 
 void replace_unusable_values(agent_config& config) {
   auto& warnings = config.warnings;
+  if (auto& mode = config.limits.request_limits.mode;
+      mode != "disabled" && mode != "permissive" && mode != "enforcing") {
+    warnings.push_back("limits.request_limits.mode has no effect: \"" + mode +
+                       R"(" is not "disabled", "permissive" or "enforcing")");
+    mode = "disabled";
+  }
   if (!config.server && config.limits.request_limits.mode != "disabled")
     warnings.emplace_back("limits.request_limits has no effect on a client "
                           "agent: set limits.rpc_rate instead");

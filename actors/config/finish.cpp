@@ -149,11 +149,6 @@ void derive_settings(config_draft& draft) {
   resolve_tls_blocks(draft);
   derive_prefixes(draft);
   replace_unusable_values(config);
-  if (const auto& mode = config.limits.request_limits.mode;
-      mode != "disabled" && mode != "permissive" && mode != "enforcing")
-    draft.bad_values.push_back(
-        "limits.request_limits.mode: \"" + mode +
-        R"(" is not "disabled", "permissive" or "enforcing")");
   warn_of_idle_settings(draft);
 }
 

@@ -2,7 +2,6 @@
 
 #include "http/records/decode.hpp"
 #include "http/records/later_records.hpp"
-#include "http/records/mesh_checks.hpp"
 #include "protocol/health/check.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/local_state.hpp"
@@ -125,8 +124,6 @@ read_sidecar(const model::service_definition& owner) {
   if (!faults.empty())
     return fail(errc::bad_input, model::joined_faults(faults));
   inherit_socket_path(owner.service, given->service);
-  if (auto ok = http::check_written_proxy(*given->service.proxy); !ok)
-    return bad_input("SidecarService." + ok.failure().text);
   if (auto fault = model::metadata_fault(given->service); !fault.empty())
     return fail(errc::conflict,
                 "Bad request: Invalid SidecarService: " + fault);

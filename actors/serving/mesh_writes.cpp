@@ -1,10 +1,85 @@
 #include "actors/serving/mesh_writes.hpp"
 
+#include "actors/base/log_line.hpp"
 #include "actors/serving/jwt_references.hpp"
+#include "http/records/encode_mesh.hpp"
+#include "http/records/mesh_checks.hpp"
+#include "http/xds/access.hpp"
+#include "protocol/model/expansion_limits.hpp"
 #include "protocol/model/mesh/permissive_tls.hpp"
 #include "storage/state/mesh_table.hpp"
 
 namespace praetor::actors {
+namespace {
+
+// Measures an intention as a proxy's agent does, from the JSON of the API.
+std::size_t rbac_bytes_of(const model::intention& intention) {
+  if (intention.permissions_json.empty() && intention.token_json.empty())
+    return 0;
+  std::string text;
+  http::json_writer json(text);
+  write(json, intention);
+  auto rules = http::xds::read_permissions(R"({"":[)" + text + "]}", true);
+  return rules ? http::xds::request_rule_bytes(*rules) : text.size();
+}
+
+// An intention without permissions, such as an urgent deny, always fits.
+status check_rbac_size(const model::mesh_change& change,
+                       const storage::mesh_table& mesh) {
+  const auto* set = std::get_if<model::intentions_set>(&change);
+  const auto* put = std::get_if<model::intention_put>(&change);
+  if (!set && !put)
+    return {};
+  auto written = set ? std::span(set->all) : std::span(&put->what, 1);
+  model::expansion_budget budget(model::limit_on::rbac_bytes);
+  for (const auto& intention : written)
+    if (!budget.spend(rbac_bytes_of(intention)))
+      break;
+  if (budget.spent() > 0 && (put || set->source))
+    for (const auto& other : mesh.intentions_for(written[0].destination))
+      if (other->source != written[0].source &&
+          !budget.spend(rbac_bytes_of(*other)))
+        break;
+  return budget.check("Permissions and JWT");
+}
+
+std::string service_warning(const model::service& instance) {
+  return instance.proxy ? http::warning_line("service " + instance.name,
+                                             http::proxy_warning(instance))
+                        : "";
+}
+
+} // namespace
+
+std::string write_warning(const model::command& command) {
+  if (const auto* write = std::get_if<model::catalog_register>(&command))
+    return write->service ? service_warning(*write->service) : "";
+  if (const auto* transaction = std::get_if<model::transaction>(&command))
+    for (const auto& operation : transaction->operations)
+      if (const auto* step = std::get_if<model::service_operation>(&operation))
+        if (auto warning = service_warning(step->service); !warning.empty())
+          return warning;
+  const auto* encoded = std::get_if<model::mesh_command>(&command);
+  if (!encoded)
+    return {};
+  auto change = model::decode_change(encoded->change);
+  const auto* put = change ? std::get_if<model::config_put>(&*change) : nullptr;
+  if (!put)
+    return {};
+  return http::warning_line(std::string(name_of(kind_of(put->entry))) + "/" +
+                                put->entry.name,
+                            http::entry_warning(put->entry));
+}
+
+http::rendered_ptr with_warning(http::rendered_ptr response,
+                                const std::string& warning) {
+  if (warning.empty() || response->status != 200)
+    return response;
+  log::warn("agent.server: invalid setting: {}", warning);
+  auto copy = std::make_shared<http::rendered>(*response);
+  copy->headers.push_back({"X-Praetor-Warning", warning});
+  return copy;
+}
 
 bool depends_on_mesh_state(const model::command& command) {
   const auto* encoded = std::get_if<model::mesh_command>(&command);
@@ -32,6 +107,8 @@ status prepare_mesh_write(model::mesh_command& command,
     ok = adapt_to_older_servers(*change);
   if (const auto* put = std::get_if<model::config_put>(&*change); ok && put)
     ok = check_permissive_tls(put->entry, mesh);
+  if (ok)
+    ok = check_rbac_size(*change, mesh);
   if (ok)
     command.change = model::encode_change(*change);
   return ok;

@@ -13,6 +13,7 @@
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "storage/state/acl_checks.hpp"
+#include "storage/state/expansions.hpp"
 #include "storage/state/name_checks.hpp"
 #include "storage/state/tree_reads.hpp"
 
@@ -177,6 +178,15 @@ std::shared_ptr<const std::string> encode_for(const open_request& to,
       when ? model::encode(when, asked.command) : model::encode(asked.command));
 }
 
+// The leader's session expirer knows the lock delays, counts the time, and
+// serializes the writes that could exceed a limit together.
+bool needs_leader_check(const serving_parts& with,
+                        const model::command& command) {
+  auto newest = with.readers->newest();
+  return takes_locks(command) || model::begins_time(command) ||
+         storage::needs_serial_check(*newest, command);
+}
+
 // A leader proposes to its own Raft peer. If that has just handed over, the
 // `leader_client` takes the write to the next leader.
 template <class Done>
@@ -216,6 +226,8 @@ status prepare_write(model::command& command, const storage::state& state,
   if (ok)
     ok = storage::check_names(command, state.catalog);
   if (ok)
+    ok = storage::check_expansions(state, command);
+  if (ok)
     ok = check_patterns(command);
   if (ok)
     ok = check_servers(command, servers);
@@ -251,28 +263,27 @@ void send_write(const open_request& to, const serving_parts& with,
   }
   auto followed = leave_for_log(to, with);
   proposal bytes{encode_for(to, with, asked), followed};
-  // The leader's session expirer knows the lock delays, and counts the time.
-  bool is_timed =
-      takes_locks(asked.command) || model::begins_time(asked.command);
+  bool is_checked_by_leader = needs_leader_check(with, asked.command);
   auto* metric = metric_of(asked.command);
   auto began = with.time->now();
-  auto done = [=, &with, spec = std::move(asked.response)](
-                  const model::outcome& outcome) {
-    come_back(to, with, followed, outcome);
-    auto now = with.time->now();
-    with.measured->time(metric, now - began, now);
-    if (spec.shows && outcome.failure.code == errc::ok)
-      return show_written(to, with, *spec.shows);
-    if (!who || outcome.results.empty())
-      return to.answer(http::render(spec, outcome));
-    auto seen = outcome;
-    permitted(*who, seen.results);
-    to.answer(http::render(spec, seen));
-  };
+  auto done =
+      [=, &with, spec = std::move(asked.response),
+       warning = write_warning(asked.command)](const model::outcome& outcome) {
+        come_back(to, with, followed, outcome);
+        auto now = with.time->now();
+        with.measured->time(metric, now - began, now);
+        if (spec.shows && outcome.failure.code == errc::ok)
+          return show_written(to, with, *spec.shows);
+        if (!who || outcome.results.empty())
+          return to.answer(with_warning(http::render(spec, outcome), warning));
+        auto seen = outcome;
+        permitted(*who, seen.results);
+        to.answer(with_warning(http::render(spec, seen), warning));
+      };
   auto awaited = if_awaited<model::outcome>(
       to, migrating ? retry_if_fenced(to, with, migrating, std::move(done))
                     : outcome_handler(std::move(done)));
-  if (is_timed)
+  if (is_checked_by_leader)
     request(to.actor(), with.cluster, at::lock::value, std::move(bytes))
         .then(std::move(awaited), answer_failure(to));
   else

@@ -185,6 +185,8 @@ int config_write(call& c) {
                     got.failure().text);
   if (got->body.find("true") == std::string::npos)
     return c.refuse("Config entry not updated: " + which);
+  if (auto& warning = got->headers["x-praetor-warning"]; !warning.empty())
+    c.to.err << "Warning: " << warning << "\n";
   return c.say("Config entry written: " + which);
 }
 

@@ -5,6 +5,8 @@
 #include "http/records/entries/proxy_values.hpp"
 #include "http/records/entries/rules.hpp"
 #include "http/records/permissions.hpp"
+#include "http/scope.hpp"
+#include "http/xds/extensions/extension.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/gateway/listener_tls.hpp"
 #include "http/xds/gateway/route_checks.hpp"
@@ -72,6 +74,8 @@ status at_most(const settings& from, const char* field, std::uint64_t limit) {
 // Compiles with RE2, as Envoy does.
 class pattern_checker {
 public:
+  bool checks_only_cost = false;
+
   status check(const value& owner, const std::string& field) {
     auto pattern = xds::text_of(owner, field);
     if (pattern.empty() || !seen_.insert(pattern).second)
@@ -83,6 +87,9 @@ public:
     options.set_log_errors(false);
     options.set_max_mem(compile_bytes_max);
     re2::RE2 compiled(pattern, options);
+    if (!compiled.ok() && checks_only_cost &&
+        compiled.error_code() != re2::RE2::ErrorPatternTooLarge)
+      return {};
     if (!compiled.ok())
       return bad_input(field +
                        ": invalid regular expression: " + compiled.error());
@@ -111,7 +118,8 @@ private:
 
 status check_match(const value& http, pattern_checker& patterns) {
   auto check_field = [&](const value& field) -> status {
-    if (xds::has_header_delimiter(xds::text_of(field, "Name")))
+    if (!patterns.checks_only_cost &&
+        xds::has_header_delimiter(xds::text_of(field, "Name")))
       return bad_input("Name: must not contain NUL, CR or LF");
     return patterns.check(field, "Regex");
   };
@@ -171,13 +179,19 @@ status check_access_logs(const settings& logs) {
 
 // What a registration, `service-defaults` and `proxy-defaults` have in common.
 status check_proxy_settings(const settings& proxy) {
-  if (auto ok = xds::check_transparent_settings(proxy); !ok)
-    return ok;
+  for (auto* list : proxy.values("EnvoyExtensions"))
+    if (auto ok = xds::extensions::check_written(*list); !ok)
+      return ok;
   if (auto limits = xds::read_instance_limits(proxy, {}); !limits)
     return limits.failure();
+  return first_failure(
+      {xds::check_extensions(proxy), xds::check_public_listener(proxy)});
+}
+
+status check_proxy_tuning(const settings& proxy) {
   auto upstreams = proxy.part("UpstreamConfig");
   return first_failure(
-      {xds::check_extensions(proxy), xds::check_public_listener(proxy),
+      {xds::check_transparent_settings(proxy),
        within("AccessLogs", check_access_logs(proxy.part("AccessLogs"))),
        at_most(proxy, "MaxRequestHeadersKB", xds::request_headers_kb_max),
        within("UpstreamConfig.Defaults",
@@ -202,27 +216,23 @@ status check_ingress_listener(const value& gateway, const value& listener) {
   if (!has_tls && *xds::read_tls_rules(tls) != xds::tls_rules{})
     return bad_input("TLS.Enabled: must be true for TLSMinVersion, "
                      "TLSMaxVersion and CipherSuites to take effect");
-  return each_of(member_of(listener, "Services"), "Services",
-                 [](auto& service) { return check_passive({&service}); });
+  return {};
 }
 
 status check_ingress(const value& gateway) {
   settings entry{&gateway};
-  return first_failure(
-      {within("TLS", check_tls(entry.part("TLS"))),
-       within("Defaults", check_passive(entry.part("Defaults"))),
-       each_of(member_of(gateway, "Listeners"), "Listeners",
-               [&](auto& listener) {
-                 return check_ingress_listener(gateway, listener);
-               })});
+  return first_failure({within("TLS", check_tls(entry.part("TLS"))),
+                        each_of(member_of(gateway, "Listeners"), "Listeners",
+                                [&](auto& listener) {
+                                  return check_ingress_listener(gateway,
+                                                                listener);
+                                })});
 }
 
 status check_api_gateway(const value& gateway) {
   auto check_listener = [&](const value& listener) -> status {
-    if (auto tls = xds::read_api_listener(gateway, listener); !tls)
-      return tls.failure();
-    return at_most({&listener}, "MaxRequestHeadersKB",
-                   xds::request_headers_kb_max);
+    auto tls = xds::read_api_listener(gateway, listener);
+    return tls ? status() : status(tls.failure());
   };
   return first_failure(
       {within("TLS", check_tls(settings{&gateway}.part("TLS"))),
@@ -248,6 +258,13 @@ status check_gateway_route(const value& route, pattern_checker& patterns) {
   return ok ? xds::check_http_route(route) : ok;
 }
 
+status check_router(const value& router, pattern_checker& patterns) {
+  return each_of(member_of(router, "Routes"), "Routes", [&](auto& route) {
+    auto& http = member_of(member_of(route, "Match"), "HTTP");
+    return within("Match.HTTP", check_match(http, patterns));
+  });
+}
+
 // `entry` is as the API shows it, and so as proxies read it.
 status check_fields(model::entry_kind kind, const value& entry) {
   pattern_checker patterns;
@@ -267,18 +284,63 @@ status check_fields(model::entry_kind kind, const value& entry) {
     return check_gateway_route(entry, patterns);
   case model::entry_kind::ingress_gateway:
     return check_ingress(entry);
-  case model::entry_kind::terminating_gateway:
-    return each_of(member_of(entry, "Services"), "Services", [](auto& link) {
-      return xds::check_linked_service({&link});
-    });
   case model::entry_kind::service_router:
-    return each_of(member_of(entry, "Routes"), "Routes", [&](auto& route) {
-      auto& http = member_of(member_of(route, "Match"), "HTTP");
-      return within("Match.HTTP", check_match(http, patterns));
-    });
+    patterns.checks_only_cost = true;
+    return check_router(entry, patterns);
   default:
     return {};
   }
+}
+
+// The mistakes that cause only a warning.
+status check_tolerated_fields(model::entry_kind kind, const value& entry) {
+  auto& listeners = member_of(entry, "Listeners");
+  auto check_services = [](const value& listener) {
+    return each_of(member_of(listener, "Services"), "Services",
+                   [](auto& service) { return check_passive({&service}); });
+  };
+  pattern_checker patterns;
+  switch (kind) {
+  case model::entry_kind::service_defaults:
+  case model::entry_kind::proxy_defaults:
+    return check_proxy_tuning({&entry, &member_of(entry, "Config")});
+  case model::entry_kind::api_gateway:
+    return each_of(listeners, "Listeners", [](auto& listener) {
+      return at_most({&listener}, "MaxRequestHeadersKB",
+                     xds::request_headers_kb_max);
+    });
+  case model::entry_kind::ingress_gateway:
+    return first_failure(
+        {within("Defaults", check_passive(settings{&entry}.part("Defaults"))),
+         each_of(listeners, "Listeners", check_services)});
+  case model::entry_kind::terminating_gateway:
+    return each_of(member_of(entry, "Services"), "Services", [](auto& link) {
+      auto ok = xds::check_linked_service({&link});
+      return ok ? ok
+                : bad_input(ok.failure().text +
+                            "; the gateway denies all clients of this service");
+    });
+  case model::entry_kind::service_router:
+    return check_router(entry, patterns);
+  default:
+    return {};
+  }
+}
+
+status check_as_json(const model::config_entry& entry,
+                     status (*check)(model::entry_kind, const value&)) {
+  std::string text;
+  json_writer json(text);
+  write(json, entry);
+  auto fields = parse_json(text);
+  return fields ? check(kind_of(entry), *fields) : fields.failure();
+}
+
+status check_upstream(const value& upstream) {
+  if (!is_default_scope(xds::text_of(upstream, "DestinationNamespace")))
+    return bad_input("DestinationNamespace: " + std::string(no_namespaces));
+  auto mode = xds::read_socket_mode({&upstream});
+  return mode ? status() : status(mode.failure());
 }
 
 } // namespace
@@ -287,21 +349,48 @@ status check_fields(model::entry_kind kind, const value& entry) {
 status check_entry_rules(const model::config_entry& entry) {
   if (auto ok = check_entry(entry); !ok)
     return ok;
-  auto fault = entries::first_fault(
-      {entries::defaults_fault(entry), entries::routing_fault(entry),
-       entries::gateway_fault(entry), entries::jwt_provider_fault(entry),
-       entries::proxy_values_fault(entry)});
+  auto fault = entries::first_fault({entries::security_fault(entry),
+                                     entries::gateway_fault(entry),
+                                     entries::jwt_provider_fault(entry)});
   return fault.empty() ? status() : status(bad_input(std::move(fault)));
 }
 
 status check_written_entry(const model::config_entry& entry) {
-  std::string text;
-  json_writer json(text);
-  write(json, entry);
-  auto fields = parse_json(text);
-  if (!fields)
-    return fields.failure();
-  return mesh_checks::check_fields(kind_of(entry), *fields);
+  return mesh_checks::check_as_json(entry, mesh_checks::check_fields);
+}
+
+std::string entry_warning(const model::config_entry& entry) {
+  auto ok =
+      mesh_checks::check_as_json(entry, mesh_checks::check_tolerated_fields);
+  return entries::first_fault(
+      {entries::defaults_fault(entry), entries::routing_fault(entry),
+       entries::gateway_warning(entry), entries::proxy_values_fault(entry),
+       ok ? "" : ok.failure().text});
+}
+
+std::string proxy_warning(const model::service& instance) {
+  using namespace mesh_checks;
+  if (!instance.proxy)
+    return {};
+  auto fields = parsed_or_null(instance.proxy->later_json);
+  auto config = parsed_or_null(instance.proxy->config_json);
+  auto ok = within("Proxy", check_proxy_tuning({&fields, &config}));
+  return ok ? entries::proxy_values_fault(*instance.proxy) : ok.failure().text;
+}
+
+std::string warning_line(std::string_view subject, std::string_view warning) {
+  constexpr std::size_t subject_bytes_max = 256;
+  constexpr std::size_t warning_bytes_max = 768;
+  if (warning.empty())
+    return {};
+  if (std::string_view list = "1 error occurred:\n\t* ";
+      warning.starts_with(list))
+    warning.remove_prefix(list.size());
+  std::string line(subject.substr(0, subject_bytes_max));
+  line.append(": ").append(warning.substr(0, warning_bytes_max));
+  std::ranges::replace_if(
+      line, [](char c) { return c < ' ' || c > '~'; }, ' ');
+  return line.erase(line.find_last_not_of(' ') + 1);
 }
 
 status check_written_intentions(std::span<const model::intention> sources) {
@@ -335,9 +424,8 @@ status check_written_proxy(const model::service_proxy& proxy) {
   if (!fields.is_null() || !config.is_null())
     if (auto ok = check_proxy_settings({&fields, &config}); !ok)
       return within("Proxy", ok);
-  return each_of(
-      parsed_or_null(proxy.upstreams_json), "Proxy.Upstreams",
-      [](auto& upstream) { return xds::read_socket_mode({&upstream}); });
+  return each_of(parsed_or_null(proxy.upstreams_json), "Proxy.Upstreams",
+                 check_upstream);
 }
 
 } // namespace praetor::http

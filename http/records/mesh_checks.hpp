@@ -1,9 +1,9 @@
 #pragma once
 
-// Validates, before they are proposed, the settings that only proxies act on:
-// one that protects a service takes effect or is rejected by name, and so is a
-// value for which Envoy would reject its configuration. Stored records never
-// pass these checks, since older releases accepted more.
+// Validates, before they are proposed, the settings that only proxies act on.
+// One that protects a service takes effect or is rejected by name. Other
+// mistakes that a release has accepted cause a warning, and proxies ignore the
+// value or use the nearest valid one. Stored records never pass these checks.
 
 #include "protocol/model/mesh/config_entry.hpp"
 #include "protocol/model/mesh/intention.hpp"
@@ -17,7 +17,7 @@ namespace praetor::http {
 inline constexpr std::size_t entry_pattern_bytes_max = 32 << 10;
 inline constexpr int entry_pattern_instructions_max = 100'000;
 
-/// Whether Consul would accept the entry. Includes `model::check_entry`.
+/// Those of Consul's rules that reject a write. Includes `model::check_entry`.
 status check_entry_rules(const model::config_entry& entry);
 /// Whether proxies can enforce the entry.
 status check_written_entry(const model::config_entry& entry);
@@ -25,5 +25,11 @@ status check_written_entry(const model::config_entry& entry);
 status check_written_intentions(std::span<const model::intention> sources);
 /// The field Proxy of a registration.
 status check_written_proxy(const model::service_proxy& proxy);
+
+/// The first mistake in an accepted write; empty if there is none.
+std::string entry_warning(const model::config_entry& entry);
+std::string proxy_warning(const model::service& instance);
+/// "SUBJECT: WARNING" for a log or a header; empty without a warning.
+std::string warning_line(std::string_view subject, std::string_view warning);
 
 } // namespace praetor::http

@@ -2,7 +2,6 @@
 
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
-#include "http/records/entries/proxy_values.hpp"
 #include "http/records/entries/rules.hpp"
 #include "http/records/mesh_checks.hpp"
 #include "http/scope.hpp"
@@ -120,13 +119,6 @@ void check_paths(const bj::array& all, faults& found) {
 } // namespace
 
 std::string proxy_fault(const model::service& what) {
-  if (auto fault = configured_proxy_fault(what); !fault.empty())
-    return fault;
-  auto fault = entries::proxy_values_fault(*what.proxy);
-  return fault.empty() ? fault : model::joined_faults({fault});
-}
-
-std::string configured_proxy_fault(const model::service& what) {
   if (auto fault = stored_proxy_fault(what); !fault.empty())
     return fault;
   auto ok = check_written_proxy(*what.proxy);

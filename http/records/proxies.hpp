@@ -11,11 +11,9 @@ namespace praetor::http {
 
 /// All faults as Go's multierror joins them; empty when there are none.
 std::string proxy_fault(const model::service& what);
-/// The faults for which an agent does not start with the service in its files.
-/// Earlier releases started with the others, so those only cause a warning.
-std::string configured_proxy_fault(const model::service& what);
-/// The faults for which a persisted registration is dropped. One with settings
-/// that cannot be enforced is kept, and its proxy fails closed.
+/// The faults for which a persisted registration is dropped, or an agent does
+/// not start with the service in its files. With the others, the proxy fails
+/// closed.
 std::string stored_proxy_fault(const model::service& what);
 
 } // namespace praetor::http

@@ -46,15 +46,19 @@ status validate_config_entry(const std::string& body) {
   if (!entry)
     return entry.failure();
   auto ok = check_entry_rules(*entry);
-  return ok ? check_written_entry(*entry) : ok;
+  if (ok)
+    ok = check_written_entry(*entry);
+  auto warning = ok ? entry_warning(*entry) : "";
+  return warning.empty() ? ok : bad_input(warning);
 }
 
 status validate_instance(const boost::json::value& service) {
   auto definition = decode_node_service(service);
   if (!definition)
     return definition.failure();
-  if (auto fault = proxy_fault(definition->service); !fault.empty())
-    return bad_input(fault);
+  for (auto check : {proxy_fault, proxy_warning})
+    if (auto fault = check(definition->service); !fault.empty())
+      return bad_input(fault);
   return model::check_limits(*definition);
 }
 

@@ -1,7 +1,6 @@
 // The rules for `service-defaults` and `proxy-defaults`.
 
 #include "http/records/entries/rules.hpp"
-#include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/local_state.hpp"
 
 #include <set>
@@ -13,23 +12,6 @@ std::string balance_fault(const char* field, const std::string& balance) {
   return is_one_of(balance, {"", "exact_balance"})
              ? ""
              : "invalid value for " + (field + (": " + balance));
-}
-
-std::string
-extensions_fault(const std::vector<model::envoy_extension>& extensions) {
-  return item_fault(
-      extensions, "invalid EnvoyExtensions", ": ",
-      [](auto& extension) -> std::string {
-        if (extension.name.empty())
-          return "Name is required";
-        if (is_one_of(extension.name,
-                      {"builtin/aws/lambda", "builtin/ext-authz", "builtin/lua",
-                       "builtin/otel-access-logging",
-                       "builtin/property-override", "builtin/wasm"}))
-          return {};
-        return "name " + model::quoted(extension.name) +
-               " is not a built-in extension";
-      });
 }
 
 std::string upstream_fault(const model::upstream_settings& upstream,
@@ -84,7 +66,6 @@ std::string service_fault(const model::service_defaults& defaults) {
     faults.push_back(upstreams_fault(*defaults.upstreams));
   else if (defaults.destination)
     faults.push_back(destination_fault(*defaults.destination));
-  faults.push_back(extensions_fault(defaults.extensions));
   std::erase(faults, "");
   return faults.empty() ? "" : model::joined_faults(faults);
 }
@@ -116,8 +97,6 @@ std::string limits_fault(const std::optional<model::upstream_limits>& limits) {
 }
 
 std::string defaults_fault(const model::config_entry& entry) {
-  if (auto* global = std::get_if<model::proxy_defaults>(&entry.body))
-    return extensions_fault(global->extensions);
   auto* defaults = std::get_if<model::service_defaults>(&entry.body);
   if (!defaults)
     return {};

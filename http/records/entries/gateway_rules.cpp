@@ -100,7 +100,7 @@ std::string fault_of(const model::api_gateway& gateway) {
   for (auto& listener : listeners)
     if (auto fault = fault_of(listener); !fault.empty())
       return fault;
-  return limits_fault(gateway.defaults);
+  return {};
 }
 
 std::string parents_fault(std::span<const model::resource_reference> parents) {
@@ -117,13 +117,19 @@ std::string parents_fault(std::span<const model::resource_reference> parents) {
 
 template <class Service>
 std::string backend_fault(const Service& service) {
-  if (service.name.empty())
-    return "missing required Name field";
   if (service.tls && service.tls->sds &&
       service.tls->sds->cert_resource.empty() &&
       !service.tls->sds->cluster_name.empty())
     return "TLS.SDS.CertResource is required if ClusterName is set";
-  return limits_fault(service.limits);
+  return {};
+}
+
+template <class Services>
+std::string backends_warning(const Services& services) {
+  return item_fault(items(services), "Service", ", ", [](auto& service) {
+    return service.name.empty() ? "missing required Name field"
+                                : limits_fault(service.limits);
+  });
 }
 
 template <class Services>
@@ -203,9 +209,13 @@ std::string filters_fault(const Owner& owner) {
 std::string rule_fault(const model::http_route_rule& rule) {
   return first_fault(
       {item_fault(items(rule.matches), "Match", ", ", match_fault),
-       backends_fault(rule.services), filters_fault(rule),
-       item_fault(items(rule.services), "Service", ", ",
-                  filters_fault<model::http_route_service>)});
+       backends_fault(rule.services)});
+}
+
+std::string rule_warning(const model::http_route_rule& rule) {
+  return first_fault({backends_warning(rule.services), filters_fault(rule),
+                      item_fault(items(rule.services), "Service", ", ",
+                                 filters_fault<model::http_route_service>)});
 }
 
 std::string fault_of(const model::http_route& route) {
@@ -273,7 +283,7 @@ std::string ingress_service_fault(const model::ingress_service& service,
        passive_check_fault(service.passive_check)});
 }
 
-std::string fault_of(const model::ingress_gateway& gateway) {
+std::string ingress_warning(const model::ingress_gateway& gateway) {
   for (auto& listener : items(gateway.listeners)) {
     auto place = "listener on port " + std::to_string(listener.port) + ")";
     if (listener.port <= 0 || listener.port > 65535)
@@ -299,6 +309,18 @@ std::string fault_of(const Other&) {
 }
 
 } // namespace
+
+std::string gateway_warning(const model::config_entry& entry) {
+  if (auto* gateway = std::get_if<model::ingress_gateway>(&entry.body))
+    return ingress_warning(*gateway);
+  if (auto* gateway = std::get_if<model::api_gateway>(&entry.body))
+    return limits_fault(gateway->defaults);
+  if (auto* route = std::get_if<model::tcp_route>(&entry.body))
+    return backends_warning(route->services);
+  auto* route = std::get_if<model::http_route>(&entry.body);
+  return route ? item_fault(items(route->rules), "Rule", ", ", rule_warning)
+               : "";
+}
 
 std::string gateway_fault(const model::config_entry& entry) {
   return std::visit([](auto& body) { return fault_of(body); }, entry.body);

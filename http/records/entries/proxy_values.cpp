@@ -3,8 +3,6 @@
 #include "http/records/encode_mesh.hpp"
 #include "http/records/entries/config_keys.hpp"
 #include "http/records/entries/rules.hpp"
-#include "http/scope.hpp"
-#include "http/xds/extensions/extension.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/parts.hpp"
@@ -149,18 +147,11 @@ std::string exposed_path_fault(const value& path) {
        prefixed("Protocol: ", choice_fault(protocol, {"http", "http2"}))});
 }
 
-std::string extension_list_fault(const value& owner) {
-  auto ok = xds::extensions::check_written(
-      xds::settings{&owner}.value("EnvoyExtensions"));
-  return ok ? "" : ok.failure().text;
-}
-
 // The fields that registrations and both kinds of defaults have.
 std::string shared_fault(const value& config, const value& expose,
                          const value& logs) {
   return first_fault(
       {prefixed("Config.", keys_fault(config, proxy_config_keys)),
-       prefixed("Config.", extension_list_fault(config)),
        item_fault(elements_of(member_of(expose, "Paths")), "Expose.Paths", ".",
                   exposed_path_fault),
        xds::log_format_fault({&logs})});
@@ -170,8 +161,6 @@ std::string registered_upstream_fault(const value& upstream) {
   bool has_socket = !text_of(upstream, "LocalBindSocketPath").empty();
   if (text_of(upstream, "DestinationName") == model::any_service)
     return "DestinationName: upstream destination name cannot be a wildcard";
-  if (!is_default_scope(text_of(upstream, "DestinationNamespace")))
-    return "DestinationNamespace: " + std::string(no_namespaces);
   if (has_socket && xds::number_of(upstream, "LocalBindPort") != 0)
     return "LocalBindSocketPath: cannot be combined with LocalBindPort";
   if (!has_socket && !text_of(upstream, "LocalBindSocketMode").empty())
@@ -210,7 +199,6 @@ std::string proxy_values_fault(const model::service_proxy& proxy) {
            prefixed("LocalServicePort: ",
                     proxy_values::number_fault(proxy.local_port, UINT16_MAX)),
            socket_fault(fields, "LocalServiceSocketPath"),
-           extension_list_fault(fields),
            gateway_mode_fault(proxy.mesh_gateway_mode),
            item_fault(elements_of(upstreams), "Upstreams", ".",
                       registered_upstream_fault)}));
@@ -231,7 +219,7 @@ std::string proxy_values_fault(const model::config_entry& entry) {
   if (!text_of(member_of(upstreams, "Defaults"), "Peer").empty())
     return "UpstreamConfig.Defaults.Peer: is valid only in Overrides";
   return first_fault(
-      {keys_fault(fields, proxy_config_keys), extension_list_fault(fields),
+      {keys_fault(fields, proxy_config_keys),
        shared_fault(member_of(fields, "Config"), member_of(fields, "Expose"),
                     member_of(fields, "AccessLogs")),
        prefixed("UpstreamConfig.Defaults.",

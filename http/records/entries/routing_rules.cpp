@@ -1,7 +1,6 @@
 // The rules for `service-router`, `service-splitter` and `service-resolver`.
 
 #include "http/records/entries/rules.hpp"
-#include "http/scope.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/parts.hpp"
 #include "protocol/base/duration.hpp"
@@ -12,24 +11,16 @@
 namespace praetor::http::entries {
 namespace {
 
-std::string scope_fault(const std::string& field, const std::string& name) {
-  return is_default_scope(name)
-             ? ""
-             : "Setting " + field + " requires Consul Enterprise";
-}
-
 // The fields that the destination of a route and a split have in common.
 template <class Target>
 std::string traffic_target_fault(const Target& target) {
   return first_fault(
-      {scope_fault("Namespace", target.name_space),
-       scope_fault("Partition", target.partition),
-       prefixed("RequestHeaders: ", headers_fault(target.request_headers)),
+      {prefixed("RequestHeaders: ", headers_fault(target.request_headers)),
        prefixed("ResponseHeaders: ", headers_fault(target.response_headers))});
 }
 
 std::string route_fault(const model::service_route& route) {
-  constexpr std::size_t parameter_bytes_max = 1024;
+  constexpr std::size_t parameter_bytes_max = xds::matched_name_bytes_max;
   if (auto http = route.match.value_or(model::route_match{}).http) {
     for (auto& method : http->methods)
       if (!is_http_method(method))
@@ -64,7 +55,7 @@ std::string redirect_fault(const model::service_redirect& redirect) {
     if (redirect.service.empty())
       return "Redirect.Peer defined without Redirect.Service";
   }
-  return prefixed("Redirect: ", scope_fault("Namespace", redirect.name_space));
+  return {};
 }
 
 // The text after `Bad Failover["SUBSET"]`.
@@ -88,11 +79,9 @@ std::string failover_fault(const std::string& name,
         !resolver.subsets.contains(target.subset))
       return "ServiceSubset " + model::quoted(target.subset) +
              " is not a valid subset of " + model::quoted(name);
-    return scope_fault("Namespace", target.name_space);
+    return {};
   };
-  return first_fault(
-      {prefixed(": ", scope_fault("Namespace", failover.name_space)),
-       item_fault(failover.targets, ".Targets", ": ", target_fault)});
+  return item_fault(failover.targets, ".Targets", ": ", target_fault);
 }
 
 std::string hash_policy_fault(const model::hash_policy& policy) {
@@ -187,7 +176,7 @@ std::string resolver_fault(const std::string& name,
 
 std::string
 headers_fault(const std::optional<model::header_modifiers>& changes) {
-  constexpr std::size_t added_headers_max = 1000;
+  using xds::added_headers_max;
   if (!changes)
     return {};
   if (changes->add.size() + changes->set.size() > added_headers_max)

@@ -2,7 +2,8 @@
 
 // Consul's Normalize and Validate rules for config entries, beyond those of
 // `model::check_entry`. They apply before an entry is proposed, and never to
-// stored entries. Errors are worded as in Consul.
+// stored entries. Errors are worded as in Consul. mesh_checks.cpp decides which
+// of them are only warnings.
 
 #include "protocol/model/mesh/config_entry.hpp"
 #include "protocol/model/peering/peering.hpp"
@@ -20,6 +21,9 @@ void normalize_input(model::config_entry& entry);
 std::string defaults_fault(const model::config_entry& entry);
 std::string routing_fault(const model::config_entry& entry);
 std::string gateway_fault(const model::config_entry& entry);
+std::string gateway_warning(const model::config_entry& entry);
+/// Namespaces and secrets in the routes of any kind, and Envoy extensions.
+std::string security_fault(const model::config_entry& entry);
 std::string jwt_provider_fault(const model::config_entry& entry);
 
 // -- shared by the rules ------------------------------------------------------
