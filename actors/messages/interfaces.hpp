@@ -60,10 +60,17 @@ typename Inspector::result_type inspect(Inspector& f, saved& x) {
   return f(upto, in_term);
 }
 
+/// Consecutive entries of the log on disk; none if they are unreadable. Local.
+struct stored_entries {
+  std::vector<raft::entry> entries;
+};
+
 using log_writer_actor = caf::typed_actor<
     /// Saves, syncs and answers, in order. After an error the writer is of no
     /// use, unless `is_disk_full` says that the same request may be repeated.
     caf::replies_to<at::save, save_request>::with<saved>,
+    /// Reads some entries, beginning at this index. Local.
+    caf::replies_to<at::read, log_index>::with<stored_entries>,
     /// How much room its disk has. Local.
     caf::replies_to<at::read>::with<storage::disk_space>>;
 
@@ -453,6 +460,7 @@ using dns_responder_actor = caf::typed_actor<
 } // namespace praetor::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::save_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::stored_entries)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::storage::disk_space)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::snapshot_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::snapshot_place)

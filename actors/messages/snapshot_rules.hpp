@@ -20,6 +20,9 @@ struct snapshot_rules {
   /// Entries before the snapshot that stay in the log, so that followers which
   /// are a little behind need no snapshot.
   std::uint64_t trailing = 10240;
+  /// Limits the size of those entries, unless the snapshot is larger. Beyond
+  /// that, sending the snapshot is cheaper.
+  std::uint64_t trailing_bytes = std::uint64_t{128} << 20;
 };
 
 } // namespace praetor::actors

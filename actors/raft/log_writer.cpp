@@ -49,6 +49,18 @@ status save(log_files& files, const save_request& what) {
   return drop(log, what.drop_upto);
 }
 
+stored_entries read_entries(const storage::wal& wal, log_index first) {
+  // Half of what may be queued for the connection to a follower.
+  constexpr std::size_t read_bytes_max = 4u << 20;
+  auto entries = wal.read(first, read_bytes_max);
+  if (entries)
+    return {*std::move(entries)};
+  log::error("agent.log: failed to read the Raft log for a follower; a "
+             "snapshot will replace these entries: {}",
+             entries.failure().text);
+  return {};
+}
+
 caf::error to_caf(const error& why) {
   return caf::make_error(caf::sec::runtime_error, why.text,
                          static_cast<std::uint8_t>(why.code));
@@ -80,6 +92,9 @@ log_writer_actor::behavior_type log_writer(log_writer_ptr self,
         self->quit();
         return to_caf(ok.failure());
       },
+      [=](at::read, log_index first) {
+        return read_entries(*self->state.files->log, first);
+      },
       [=](at::read) {
         auto& files = *self->state.files;
         auto room = files.disk->space(files.directory);
@@ -91,6 +106,7 @@ log_writer_actor::behavior_type log_writer(log_writer_ptr self,
 log_writer_actor::behavior_type no_log_writer(log_writer_ptr) {
   return {
       [](at::save, const save_request& what) { return end_of(what); },
+      [](at::read, log_index) { return stored_entries{}; },
       [](at::read) { return storage::disk_space{}; },
   };
 }

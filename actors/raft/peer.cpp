@@ -407,6 +407,8 @@ void perform(raft_peer_ptr self) {
   if (out.save_state || !out.save.empty() || state.drop_upto.value > 0)
     save(self, out);
   take_snapshot(self, out);
+  for (auto& load : out.load)
+    load_entries(self, load);
   if (!out.send.empty())
     send_messages(self, std::move(out.send));
   if (!out.apply.empty() && (state.undecided_until || !out.reports.empty()))

@@ -277,6 +277,8 @@ void apply(raft_peer_ptr self, std::vector<raft::entry> entries);
 /// Entries were applied: some may leave memory, a snapshot may be due.
 void after_apply(raft_peer_ptr self, const applied& done);
 void snapshot_if_due(raft_peer_ptr self);
+/// Reads evicted entries from disk for a follower.
+void load_entries(raft_peer_ptr self, const raft::entry_load& load);
 /// Fills a piece of a snapshot and sends it.
 void send_piece(raft_peer_ptr self, const raft::install_snapshot& message);
 /// Takes pieces of another server's snapshot, and it when they are all there.

@@ -39,13 +39,20 @@ void forget_applied(raft_peer_ptr self, const applied& done) {
   state.core->compact(upto);
 }
 
+std::uint64_t trailing_bytes_of(const raft_peer_state& state) {
+  return std::max(state.rules.trailing_bytes, state.snapshot_bytes);
+}
+
 bool snapshot_is_due(const raft_peer_state& state) {
   if (!state.snapshots || state.snapshot_under_way || state.refused_save)
     return false;
   if (state.snapshot_unreadable)
     return state.time->now() >= state.snapshot_due;
   // Who is being sent the newest snapshot but one would lose it to the next.
-  if (state.core->oldest_snapshot_in_use() < state.snapshot_index)
+  // But a transfer that is slower than the writes must not fill the disk.
+  if (state.core->oldest_snapshot_in_use() < state.snapshot_index &&
+      state.bytes_since <
+          raft::catch_up_bytes_factor * trailing_bytes_of(state))
     return false;
   auto applied = state.core->applied_index();
   if (state.bytes_since >=
@@ -68,9 +75,13 @@ void on_snapshot(raft_peer_ptr self, const snapshot_done& done) {
   state.snapshot_index = done.index;
   state.snapshot_bytes = done.bytes;
   if (done.index > state.core->entries().base_index())
-    state.core->compact(done.index);
+    state.core->compact(done.index, trailing_bytes_of(state));
   auto upto = state.core->entries().base_index();
-  state.drop_upto = done.older.value > 0 ? std::min(upto, done.older) : upto;
+  // A damaged log is of no use to the older snapshot, and would prevent a
+  // start.
+  auto needed_after = std::max(done.older, state.core->unreadable_index());
+  state.drop_upto = done.older.value > 0 ? std::min(upto, needed_after) : upto;
+  state.snapshot_unreadable = state.core->unreadable_index() > upto;
   perform(self);
 }
 
@@ -219,6 +230,18 @@ void snapshot_if_due(raft_peer_ptr self) {
             log::warn("agent.raft: failed to write a snapshot: {}",
                       self->system().render(why));
           });
+}
+
+void load_entries(raft_peer_ptr self, const raft::entry_load& load) {
+  request(self, self->state.writer, at::read::value, load.first)
+      .then(
+          [=](const stored_entries& stored) {
+            self->state.core->loaded(load, stored.entries);
+            if (stored.entries.empty())
+              replace_snapshot(self, self->state.snapshot_index);
+            perform(self);
+          },
+          [=](caf::error& why) { stop_on(self, "the log writer", why); });
 }
 
 void send_piece(raft_peer_ptr self, const raft::install_snapshot& message) {

@@ -27,6 +27,9 @@ constexpr int heartbeats_per_timeout = 4;
 // slow.
 constexpr std::size_t uncommitted_bytes_max = 64u << 20;
 
+// Followers that lag by more than this get their entries from disk.
+constexpr std::uint64_t resident_log_bytes_max = 32u << 20;
+
 // A lost server may have led in terms that only some of the survivors know. If
 // another one led in such a term again, two entries could have the same index
 // and term. Servers that can reach one another are never so far apart.
@@ -40,11 +43,15 @@ raft::settings make_settings(const agent_config& config,
   chosen.heartbeat = heartbeat_of(config);
   chosen.uncommitted_bytes_max = uncommitted_bytes_max;
   chosen.proposal_bytes_max = model::command_bytes_max;
+  if (!config.dev_mode)
+    chosen.resident_bytes_max = resident_log_bytes_max;
   return chosen;
 }
 
-// Nothing is kept, so a snapshot is only written when another server wants it.
-constexpr snapshot_rules never_due{UINT64_MAX, {}, UINT64_MAX, 0};
+// Nothing is stored, so a snapshot is only written when another server needs
+// it, or to release the memory of the log.
+constexpr snapshot_rules dev_snapshot_rules{
+    .entries = UINT64_MAX, .interval = {}, .trailing = 0};
 
 // What the core starts from.
 struct from_disk {
@@ -104,6 +111,25 @@ bool is_overtaken(const storage::recovered_wal& wal,
       });
 }
 
+// The log that a snapshot covers can be much larger than the state, so only the
+// commands after it are loaded.
+status load_commands(storage::recovered_wal& wal, log_index after) {
+  auto next =
+      std::ranges::upper_bound(wal.entries, after, {}, &raft::entry::index);
+  while (next != wal.entries.end()) {
+    auto stored = wal.log.read(next->index, SIZE_MAX);
+    if (!stored)
+      return stored.failure();
+    for (auto& entry : *stored) {
+      PRAETOR_ASSERT(next != wal.entries.end() && next->index == entry.index);
+      if (next->kind == raft::entry_kind::command)
+        next->data = std::move(entry.data);
+      ++next;
+    }
+  }
+  return {};
+}
+
 // The snapshot, and then the log behind it.
 status read_state(const std::string& directory, storage::recovered_wal& wal,
                   recovery_means& means, recovered_server& made,
@@ -145,6 +171,8 @@ status read_state(const std::string& directory, storage::recovered_wal& wal,
     if (auto ok = wal.log.reset(base.next()); !ok)
       return named("raft log", ok.failure());
   }
+  if (auto ok = load_commands(wal, base); !ok)
+    return named("raft log", ok.failure());
   auto log = raft::log::recover(base, state->meta.in_term, wal.entries);
   if (!log)
     return named("raft log", log.failure());
@@ -164,6 +192,7 @@ status read_files(const std::string& directory, recovery_means& means,
     return named("raft state", saved.failure());
   storage::wal_settings chosen;
   chosen.segment_bytes_max = means.log_segment_bytes;
+  chosen.loads_commands = false;
   auto wal = storage::wal::open(disk, directory + "/log", chosen);
   if (!wal)
     return named("raft log", wal.failure());
@@ -257,7 +286,7 @@ result<recovered_server> recover(const agent_config& config,
   if (config.dev_mode) {
     made.snapshots = std::make_shared<snapshot_files>(
         snapshot_files{std::make_unique<storage::memory_disk>(), "raft"});
-    made.rules = never_due;
+    made.rules = dev_snapshot_rules;
   } else if (auto ok =
                  read_files(config.data_dir + "/raft", means, made, found);
              !ok) {

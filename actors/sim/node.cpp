@@ -77,6 +77,9 @@ status node::start(const server_list& others) {
   means.adjust = [this](raft::settings& x) {
     if (chosen_.small_batches)
       x.append_entries_max = 1;
+    // Simulated commands are tiny, and followers must also be served from disk.
+    if (!chosen_.config.dev_mode)
+      x.resident_bytes_max = chosen_.segment_bytes / 4;
   };
   auto found = recover(chosen_.config, chosen_.id, std::move(means));
   lost_ = found ? lost_of(*found->core) : loss::none;

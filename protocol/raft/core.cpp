@@ -137,9 +137,11 @@ bool core::meet_term(const message& received) {
   out.chunks.swap(chunks_);
   out.install.swap(install_);
   out.send.swap(send_);
+  out.load.swap(load_);
   if (auto upto = applicable_index(); upto > applied_) {
     out.apply = log_.slice(applied_, upto);
     applied_ = upto;
+    log_.evict(applied_, settings_.resident_bytes_max);
   }
   take_reads(out);
   out.reports.swap(reports_);

@@ -97,9 +97,14 @@ public:
   /// entries waits.
   void saved(log_index upto, term in_term);
 
+  /// The result of an `output::load`; no entries if they are unreadable. The
+  /// follower then waits for the next compaction, and gets the snapshot.
+  void loaded(const entry_load& request, const std::vector<entry>& entries);
+
   /// Drops the entries that a durable snapshot at `upto` covers, except for
-  /// `settings::trailing_entries` of them. `upto` must be applied.
-  void compact(log_index upto);
+  /// `settings::trailing_entries` of them with at most `trailing_bytes`. `upto`
+  /// must be applied.
+  void compact(log_index upto, std::uint64_t trailing_bytes = UINT32_MAX);
 
   /// The snapshot of `output::install` is durable and loaded.
   void snapshot_installed();
@@ -137,6 +142,8 @@ public:
   /// so it must not answer reads (paper, section 8).
   bool has_committed_in_term() const;
   std::size_t uncommitted_bytes() const { return uncommitted_bytes_; }
+  /// The last entry that may be damaged on disk, or 0.
+  log_index unreadable_index() const { return unreadable_; }
   const log& entries() const { return log_; }
   const settings& chosen() const { return settings_; }
   /// Takes effect with the next compaction.
@@ -310,6 +317,9 @@ private:
   void on(const append_entries_reply& answer);
   void on_refusal(progress& of, const append_entries_reply& answer);
 
+  // loading.cpp
+  void request_evicted(const node_id& to, progress& follower);
+
   // following.cpp
   void on(const append_entries& sent);
   bool is_sound(const append_entries& sent) const;
@@ -347,12 +357,14 @@ private:
   report reported_;
   std::vector<report> reports_;
   std::vector<message> send_;
+  std::vector<entry_load> load_;
 
   log log_;
   log_index handed_;
   log_index saved_;
   log_index commit_;
   log_index applied_;
+  log_index unreadable_;
   /// The size of the entries after the commit index, with their overhead.
   std::size_t uncommitted_bytes_ = 0;
   /// The configurations of the log, by their index. The first one is in force

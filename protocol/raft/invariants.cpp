@@ -8,10 +8,17 @@
 namespace praetor::raft {
 namespace {
 
+bool is_same_entry(const log& a, const log& b, log_index index) {
+  if (index > std::max(a.evicted_index(), b.evicted_index()))
+    return a.at(index) == b.at(index);
+  return a.term_at(index) == b.term_at(index);
+}
+
 void check_indexes(const core& now) {
   auto base = now.entries().base_index();
   auto last = now.last_index();
   PRAETOR_ASSERT(base <= now.applied_index());
+  PRAETOR_ASSERT(now.entries().evicted_index() <= now.applied_index());
   PRAETOR_ASSERT(now.applied_index() <= now.commit_index());
   PRAETOR_ASSERT(now.applied_index() <= now.saved_index());
   PRAETOR_ASSERT(now.commit_index() <= last);
@@ -23,16 +30,20 @@ void check_log(const core& now) {
   auto& entries = now.entries();
   auto before = entries.base_term();
   std::size_t waiting = 0;
+  std::uint64_t resident = 0;
   auto i = entries.base_index();
   for (auto& one : entries) {
     i = i.next();
     PRAETOR_ASSERT(one.index == i);
     PRAETOR_ASSERT(one.in_term >= before);
     before = one.in_term;
+    if (i > entries.evicted_index())
+      resident += one.bytes().size();
     if (i > now.commit_index())
       waiting += one.bytes().size() + entry_overhead;
   }
   PRAETOR_ASSERT(before <= now.current_term());
+  PRAETOR_ASSERT(resident == entries.resident_bytes());
   PRAETOR_ASSERT(waiting == now.uncommitted_bytes());
 }
 
@@ -110,7 +121,7 @@ void check_step(const core& before, const core& after) {
   auto first =
       std::max(before.entries().base_index(), after.entries().base_index());
   for (auto i = first.next(); i <= before.commit_index(); i = i.next())
-    PRAETOR_ASSERT(before.entries().at(i) == after.entries().at(i));
+    PRAETOR_ASSERT(is_same_entry(before.entries(), after.entries(), i));
 }
 
 void check_pair(const core& one, const core& other) {
@@ -126,7 +137,7 @@ void check_pair(const core& one, const core& other) {
     auto& mine = a.at(i);
     auto& theirs = b.at(i);
     matched = matched || i <= committed || mine.in_term == theirs.in_term;
-    PRAETOR_ASSERT(!matched || mine == theirs);
+    PRAETOR_ASSERT(!matched || is_same_entry(a, b, i));
   }
 }
 

@@ -74,12 +74,15 @@ void log::append(entry one) {
   last_ = one.index;
   if (std::exchange(last_term_, one.in_term) != one.in_term)
     last_term_since_ = one.index;
+  resident_bytes_ += one.bytes().size();
   entries_.push_back(std::move(one));
 }
 
 void log::truncate_suffix(log_index from) {
-  PRAETOR_ASSERT(from > base_);
+  PRAETOR_ASSERT(from > evicted_index());
   PRAETOR_ASSERT(from <= last_index().next());
+  for (auto index = from; index <= last_; index = index.next())
+    resident_bytes_ -= at(index).bytes().size();
   entries_.resize(from.value - base_.value - 1);
   note_end();
   PRAETOR_ASSERT(last_index().next() == from);
@@ -92,12 +95,40 @@ void log::truncate_prefix(log_index upto) {
     return;
   auto last = last_index();
   base_term_ = at(upto).in_term;
-  entries_.erase(entries_.begin(),
-                 entries_.begin() +
-                     static_cast<std::ptrdiff_t>(upto.value - base_.value));
+  for (auto count = upto.value - base_.value; count > 0; --count) {
+    if (evicted_sizes_.empty())
+      resident_bytes_ -= entries_.front().bytes().size();
+    else
+      evicted_sizes_.pop_front();
+    entries_.pop_front();
+  }
   base_ = upto;
   note_end();
   PRAETOR_ASSERT(last_index() == last);
+}
+
+void log::evict(log_index upto, std::uint64_t bytes_max) {
+  PRAETOR_ASSERT(upto <= last_);
+  while (resident_bytes_ > bytes_max && evicted_index() < upto) {
+    auto& oldest = entries_[evicted_sizes_.size()];
+    evicted_sizes_.push_back(static_cast<std::uint32_t>(oldest.bytes().size()));
+    resident_bytes_ -= oldest.bytes().size();
+    if (oldest.kind == entry_kind::command)
+      oldest.data = nullptr;
+  }
+}
+
+log_index log::start_of_tail(log_index floor, log_index upto,
+                             std::uint64_t bytes_max) const {
+  PRAETOR_ASSERT(upto <= last_);
+  for (std::uint64_t bytes = 0; upto > std::max(floor, base_); --upto.value) {
+    auto position = upto.value - base_.value - 1;
+    bytes += upto <= evicted_index() ? evicted_sizes_[position]
+                                     : entries_[position].bytes().size();
+    if (bytes > bytes_max)
+      break;
+  }
+  return upto;
 }
 
 } // namespace praetor::raft

@@ -2,7 +2,8 @@
 
 // The entries after the last one that was dropped, in memory. Of that one, the
 // base, the log keeps the index and term. A log that never dropped any has the
-// base (0, 0).
+// base (0, 0). The data of the oldest commands may be evicted, and is then only
+// on disk.
 
 #include "protocol/base/result.hpp"
 #include "protocol/raft/entry.hpp"
@@ -50,6 +51,20 @@ public:
   /// Removes all up to `upto`, which becomes the base (paper, section 7).
   void truncate_prefix(log_index upto);
 
+  /// Commands up to this index have no data in memory. At least the base.
+  log_index evicted_index() const {
+    return {base_.value + evicted_sizes_.size()};
+  }
+  /// The size of the data of the entries after `evicted_index`.
+  std::uint64_t resident_bytes() const { return resident_bytes_; }
+  /// Evicts the oldest entries, but none after `upto`, until at most
+  /// `bytes_max` are resident.
+  void evict(log_index upto, std::uint64_t bytes_max);
+  /// The lowest index, not below `floor`, after which the entries up to `upto`
+  /// have at most `bytes_max` bytes, evicted or not.
+  log_index start_of_tail(log_index floor, log_index upto,
+                          std::uint64_t bytes_max) const;
+
   friend bool operator==(const log&, const log&) = default;
 
 private:
@@ -64,6 +79,9 @@ private:
   log_index last_term_since_; // the base at the earliest
   /// The entry at position i has the index base + 1 + i. Terms never decrease.
   std::deque<entry> entries_;
+  /// The data sizes of the first entries, which are evicted.
+  std::deque<std::uint32_t> evicted_sizes_;
+  std::uint64_t resident_bytes_ = 0;
 };
 
 } // namespace praetor::raft

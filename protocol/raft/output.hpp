@@ -73,6 +73,14 @@ struct read_answer {
   friend bool operator==(const read_answer&, const read_answer&) = default;
 };
 
+/// A follower needs evicted entries. The shell reads some from disk, beginning
+/// with `first`, and calls `core::loaded`.
+struct entry_load {
+  node_id follower;
+  log_index first;
+  friend bool operator==(const entry_load&, const entry_load&) = default;
+};
+
 struct output {
   /// Saved before the entries.
   std::optional<hard_state> save_state;
@@ -88,10 +96,12 @@ struct output {
   std::vector<entry> apply;
   std::vector<read_answer> reads;
   std::vector<report> reports;
+  std::vector<entry_load> load;
 
   bool empty() const {
     return !save_state && save.empty() && chunks.empty() && !install &&
-           send.empty() && apply.empty() && reads.empty() && reports.empty();
+           send.empty() && apply.empty() && reads.empty() && reports.empty() &&
+           load.empty();
   }
   friend bool operator==(const output&, const output&) = default;
 };

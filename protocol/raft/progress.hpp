@@ -40,6 +40,8 @@ struct progress {
   std::deque<log_index> in_flight;
   /// While probing: a probe is unanswered.
   bool is_asked = false;
+  /// The shell is reading evicted entries for this follower.
+  bool is_loading = false;
   bool heartbeat_due = false;
   /// When the timer last made one due.
   std::optional<instant> heartbeat_at;

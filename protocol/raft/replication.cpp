@@ -112,6 +112,8 @@ void core::send_appends(const node_id& to, progress& of) {
   if (of.how == sending::snapshot) {
     if (std::exchange(of.chunk_due, false))
       send_chunk(to, of);
+  } else if (held && of.next <= log_.evicted_index()) {
+    request_evicted(to, of);
   } else if (held) {
     while (of.next <= log_.last_index() &&
            of.has_room(settings_.in_flight_max)) {
@@ -162,6 +164,7 @@ void core::send_append(const node_id& to, progress& of, log_index upto) {
   of.commit_sent = commit_;
   if (upto >= of.next) {
     PRAETOR_ASSERT(known.has_value());
+    PRAETOR_ASSERT(previous.index >= log_.evicted_index());
     made.entries = log_.slice(previous.index, upto);
     of.sent(upto);
   }

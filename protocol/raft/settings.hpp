@@ -25,6 +25,14 @@ inline constexpr int lease_margin_divisor = 10;
 /// for it. Without any it would need the next snapshot at once; without a limit
 /// a follower that hangs would fill the memory.
 inline constexpr std::uint64_t held_for_snapshot_max = 1u << 20;
+/// For a follower that is catching up, the log retains this many times the
+/// bytes that it retains for one that is down.
+inline constexpr std::uint64_t catch_up_bytes_factor = 8;
+
+/// Evicted entries are loaded for a follower only while fewer appends than this
+/// are unacknowledged, so that a slow follower does not bring the log back into
+/// memory.
+inline constexpr std::size_t loaded_in_flight_max = 4;
 
 /// A leader whose disk completes no write for this long, while the other disks
 /// work, transfers leadership. Fsyncs of up to 1.5 s cause no election.
@@ -65,6 +73,9 @@ struct settings {
   std::uint64_t promotion_lag_max = 1024;
   /// The limit of waiting reads.
   std::size_t reads_max = 1u << 16;
+  /// Beyond this size, the data of applied entries is evicted from memory. A
+  /// shell that sets it must serve `output::load`.
+  std::uint64_t resident_bytes_max = UINT64_MAX;
 
   friend bool operator==(const settings&, const settings&) = default;
 };

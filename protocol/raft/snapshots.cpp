@@ -19,12 +19,14 @@ snapshot_mark core::mark_at(log_index at) const {
   return {{at, *in_term}, std::prev(after)->second};
 }
 
-void core::compact(log_index upto) {
+void core::compact(log_index upto, std::uint64_t trailing_bytes) {
   PRAETOR_ASSERT(upto >= log_.base_index());
   PRAETOR_ASSERT(upto <= applied_);
   if (upto > snapshot_.last.index)
     snapshot_ = mark_at(upto);
-  auto cut = upto.value - std::min(upto.value, settings_.trailing_entries);
+  log_index by_count{upto.value -
+                     std::min(upto.value, settings_.trailing_entries)};
+  auto cut = log_.start_of_tail(by_count, upto, trailing_bytes).value;
   // A follower that is being sent a snapshot needs the entries after it next.
   // If they were dropped, it would get one snapshot after another and never
   // catch up.
@@ -32,6 +34,11 @@ void core::compact(log_index upto) {
   for (auto& [id, of] : lead_.followers)
     if (of.how == sending::snapshot)
       cut = std::min(cut, std::max(held, of.snapshot.last.index.value));
+    else if (is_responsive(of))
+      cut = std::min(cut, std::max(by_count, of.match).value);
+  cut = log_.start_of_tail(std::max(log_index{cut}, unreadable_), upto,
+                           catch_up_bytes_factor * trailing_bytes)
+            .value;
   if (cut <= log_.base_index().value)
     return;
   log_.truncate_prefix({cut});

@@ -52,6 +52,9 @@ struct wal_settings {
   /// A batch of this size is written without waiting for `sync`. This limits
   /// the buffer, and larger batches would not make the disk faster.
   std::size_t batch_bytes_max = std::size_t{4} << 20;
+  /// If false, `open` returns commands without their data, for a caller that
+  /// uses `read` for those that it needs.
+  bool loads_commands = true;
 };
 
 struct recovered_wal;
@@ -79,6 +82,11 @@ public:
   /// Removes everything; the next entry will be `first`. Used when a snapshot
   /// reaches beyond the log.
   status reset(log_index first);
+
+  /// Reads durable entries from `first` on: at least one, and no more once they
+  /// have `bytes_max` bytes or their segment ends.
+  result<std::vector<raft::entry>> read(log_index first,
+                                        std::size_t bytes_max) const;
 
   /// The first index in the log; one past the last if it is empty.
   log_index first_index() const;

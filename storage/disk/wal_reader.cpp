@@ -6,6 +6,7 @@
 #include "storage/disk/wal.hpp"
 #include "storage/disk/wal_format.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace praetor::storage {
@@ -26,6 +27,9 @@ public:
       : disk_(on), found_{wal(on, std::move(directory), chosen), {}, 0, {}} {}
 
   result<recovered_wal> run();
+  /// The entries in the first `size` bytes of a segment, which are durable.
+  result<std::vector<raft::entry>> read_durable(log_index first,
+                                                std::uint64_t size);
 
 private:
   wal& log() { return found_.log; }
@@ -49,6 +53,50 @@ private:
 result<recovered_wal> wal::open(disk& on, std::string directory,
                                 wal_settings chosen) {
   return wal_reader(on, std::move(directory), chosen).run();
+}
+
+result<std::vector<raft::entry>> wal::read(log_index first,
+                                           std::size_t bytes_max) const {
+  auto missing = [&] {
+    return fail(errc::not_found, directory_ + ": entry " +
+                                     std::to_string(first.value) +
+                                     " is missing");
+  };
+  auto after = std::ranges::upper_bound(segments_, first, {}, &segment::first);
+  if (after == segments_.begin())
+    return missing();
+  const auto& holder = *std::prev(after);
+  auto stored =
+      wal_reader(*disk_, directory_, {}).read_durable(holder.first, holder.end);
+  if (!stored)
+    return stored;
+  std::vector<raft::entry> entries;
+  std::size_t bytes = 0;
+  for (auto& entry : *stored)
+    if (entry.index == first || (entry.index > first && bytes < bytes_max)) {
+      bytes += entry_size(entry);
+      entries.push_back(std::move(entry));
+    }
+  if (entries.empty())
+    return missing();
+  return entries;
+}
+
+result<std::vector<raft::entry>> wal_reader::read_durable(log_index first,
+                                                          std::uint64_t size) {
+  auto file = disk_.open(log().path_of(first), open_mode::existing);
+  if (!file)
+    return file.failure();
+  auto bytes = (*file)->read_at(0, size);
+  if (!bytes)
+    return bytes.failure();
+  if (bytes->size() < size)
+    return corrupt(first, bytes->size(), "the segment is truncated");
+  log().segments_.push_back({first, segment_header_size});
+  log().next_ = first;
+  if (auto read = read_batches(first, false, *bytes); !read)
+    return read.failure();
+  return std::move(found_.entries);
 }
 
 result<recovered_wal> wal_reader::run() {
@@ -172,6 +220,10 @@ status wal_reader::take_batch(const batch_place& place,
   PRAETOR_ASSERT(entries.size() == before + header.count);
   PRAETOR_ASSERT(entries[before].index == next);
   next = entries.back().index.next();
+  if (!log().settings_.loads_commands)
+    for (auto& entry : std::span(entries).subspan(before))
+      if (entry.kind == raft::entry_kind::command)
+        entry.data = nullptr;
   return {};
 }
 

@@ -505,4 +505,21 @@ TEST_CASE("whichever call fails first, and wherever the crash tears, what was "
   }
 }
 
+TEST_CASE("an open log reads each entry again, also after a truncation") {
+  simulated_disk disk;
+  auto log = open(disk).log;
+  fill(log, run_of(1, 9));
+  REQUIRE(log.truncate_suffix({8}));
+  fill(log, run_of(8, 12, 2));
+  for (std::uint64_t index = 1; index <= 12; ++index)
+    CHECK(log.read({index}, 1).value() ==
+          run_of(index, index, index < 8 ? 1 : 2));
+  CHECK(log.read({1}, SIZE_MAX).value() == run_of(1, 3));
+  CHECK(log.read({13}, 1).failure().code == errc::not_found);
+  auto file = disk.open(segment(1), storage::open_mode::existing);
+  REQUIRE((*file)->write_at(60, "damage"));
+  CHECK(log.read({1}, 1).failure().code == errc::corrupt);
+  CHECK_FALSE(log.poison());
+}
+
 } // namespace wal_test
