@@ -51,6 +51,9 @@ inline constexpr span undecided_wait = std::chrono::seconds(2);
 /// Writes that may wait for a transfer of leadership; more are rejected.
 inline constexpr std::size_t deferred_proposals_max = 65'536;
 
+/// A restore without a new part for this long has lost the server that sent it.
+inline constexpr span restore_stall_max = std::chrono::seconds(30);
+
 using outcome_promise = caf::typed_response_promise<model::outcome>;
 
 /// The sender of a write that is in the log.
@@ -99,6 +102,14 @@ struct pending_change {
 struct proposed_entries {
   log_index upto;
   instant since{};
+};
+
+/// The restore that is passing through the log.
+struct restore_progress {
+  std::string id;
+  std::uint64_t part_count = 0;
+  instant stalled_at{}; // unless another part is applied
+  term aborted_in{};
 };
 
 /// What one Raft peer holds between two messages.
@@ -182,6 +193,7 @@ struct raft_peer_state : raft_peer_parts {
   bool is_storing_history = false;
   std::uint64_t history_batch = 0; // the number of the one stored last
   log_index drop_upto; // what the writer is to be told with the next save
+  restore_progress restore;
 };
 
 using raft_peer_ptr = io::pinned_ptr<raft_peer_actor, raft_peer_state>;
@@ -277,6 +289,8 @@ void apply(raft_peer_ptr self, std::vector<raft::entry> entries);
 /// Entries were applied: some may leave memory, a snapshot may be due.
 void after_apply(raft_peer_ptr self, const applied& done);
 void snapshot_if_due(raft_peer_ptr self);
+/// Tracks a restore in progress. The leader aborts one that has stalled.
+void watch_restore(raft_peer_ptr self);
 /// Reads evicted entries from disk for a follower.
 void load_entries(raft_peer_ptr self, const raft::entry_load& load);
 /// Fills a piece of a snapshot and sends it.

@@ -48,6 +48,9 @@ bool snapshot_is_due(const raft_peer_state& state) {
     return false;
   if (state.snapshot_unreadable)
     return state.time->now() >= state.snapshot_due;
+  // A restore is about to replace the state.
+  if (state.time->now() < state.restore.stalled_at)
+    return false;
   // Who is being sent the newest snapshot but one would lose it to the next.
   // But a transfer that is slower than the writes must not fill the disk.
   if (state.core->oldest_snapshot_in_use() < state.snapshot_index &&
@@ -196,11 +199,38 @@ void after_apply(raft_peer_ptr self, const applied& done) {
   snapshot_if_due(self);
 }
 
+void watch_restore(raft_peer_ptr self) {
+  auto& state = self->state;
+  auto newest = state.readers->state.newest();
+  const auto& restore = newest->restoring;
+  auto& seen = state.restore;
+  auto now = state.time->now();
+  if (restore.part_count() == 0) {
+    seen = {};
+    return;
+  }
+  if (seen.id != restore.id || seen.part_count != restore.part_count())
+    seen = {restore.id, restore.part_count(), now + restore_stall_max};
+  if (!state.leads || now < seen.stalled_at ||
+      seen.aborted_in == state.core->current_term())
+    return;
+  if (!state.core->propose(std::make_shared<const std::string>(
+          model::encode(model::restore_abort{restore.id}))))
+    return;
+  log::warn("agent.snapshot: aborting an incomplete restore; the state is "
+            "unchanged: received_bytes={}",
+            restore.bytes);
+  seen.aborted_in = state.core->current_term();
+  flush_soon(self);
+}
+
 void snapshot_if_due(raft_peer_ptr self) {
   auto& state = self->state;
   if (!snapshot_is_due(state))
     return;
-  auto newest = state.readers->state.newest();
+  auto newest = state.readers->state.newest().shared();
+  if (newest->restoring.checkpoint)
+    newest = state_ptr(newest->restoring.checkpoint);
   log_index at{newest->applied};
   auto in_term = state.core->entries().term_at(at);
   bool is_news = at > state.snapshot_index ||
@@ -216,8 +246,8 @@ void snapshot_if_due(raft_peer_ptr self) {
       state.snapshot_unreadable ||
       !state.readers->gossip.allows(gossip::feature_id::current_api);
   request(self, state.snapshots, at::snapshot::value,
-          snapshot_request{std::move(newest).shared(), *in_term,
-                           std::move(members), is_self_contained})
+          snapshot_request{std::move(newest), *in_term, std::move(members),
+                           is_self_contained})
       .then(
           [self, began = state.time->now()](const snapshot_done& done) {
             time_since(self->state, "raft.snapshot.takeSnapshot", began);

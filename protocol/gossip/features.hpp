@@ -22,7 +22,11 @@ struct feature {
 };
 
 /// A position in `features`.
-enum class feature_id : std::uint8_t { later_records, current_api };
+enum class feature_id : std::uint8_t {
+  later_records,
+  current_api,
+  large_restores
+};
 
 /// New formats on the disk and between nodes go here.
 inline constexpr std::array features = {
@@ -33,6 +37,8 @@ inline constexpr std::array features = {
     feature{"current-api", "ft_ca", "current_api_since",
             "templated policies and other writes of the Consul 1.22 API, and "
             "Raft snapshots that refer to history files"},
+    feature{"large-restores", "ft_lr", "large_restores_since",
+            "restoring snapshots of more than 256 MiB"},
 };
 
 /// The value of a server that never ran an earlier release.

@@ -185,8 +185,11 @@ void state_encoder::add_limits(const limit_table& from) {
 }
 
 void state_encoder::add_parts() {
-  for (auto& part : what_.restoring.parts) {
-    const part_fields one{what_.restoring.id, *part};
+  const auto& parts = what_.restoring.parts;
+  while (next_part_ < parts.size()) {
+    if (is_full())
+      return;
+    const part_fields one{what_.restoring.id, *parts[next_part_++]};
     add(state_record::restore_part,
         [&](archive::writer& out) { fields(out, one); });
   }

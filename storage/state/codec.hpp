@@ -102,6 +102,7 @@ private:
   std::optional<state_record> stage_ = state_record::begin;
   std::size_t shard_ = 0; // for keys and tombstones
   std::string from_;      // the first key of the stage that is not encoded yet
+  std::size_t next_part_ = 0; // of a restore in progress
   std::uint64_t records_ = 0;
   std::string ready_; // encoded bytes; `given_` of them were returned
   std::size_t given_ = 0;

@@ -1,4 +1,5 @@
 // Replaces the state by another one, which arrives through the log in parts.
+// Each part is decoded when it is applied, so the last one only swaps states.
 
 #include "storage/state/codec.hpp"
 
@@ -24,7 +25,11 @@ public:
     if (ready_)
       inflateEnd(&stream_);
   }
-  inflater(const inflater&) = delete;
+  inflater(const inflater& other) : ended_(other.ended_) {
+    ready_ =
+        other.ready_ &&
+        inflateCopy(&stream_, const_cast<z_stream*>(&other.stream_)) == Z_OK;
+  }
   inflater& operator=(const inflater&) = delete;
 
   status feed(std::string_view bytes, state_decoder& to) {
@@ -45,7 +50,7 @@ public:
       auto ok = to.feed({out_.data(), out_.size() - stream_.avail_out});
       if (!ok)
         return ok;
-    } while (stream_.avail_in > 0 || stream_.avail_out == 0);
+    } while (stream_.avail_in > 0 || (stream_.avail_out == 0 && !ended_));
     return {};
   }
   bool ended() const { return ended_; }
@@ -56,17 +61,6 @@ private:
   bool ended_ = false;
   std::string out_ = std::string(inflate_step_bytes, '\0');
 };
-
-result<state> read_parts(const state::restore& from, std::size_t shards) {
-  inflater compressed;
-  state_decoder decoder(shards);
-  for (auto& part : from.parts)
-    if (auto ok = compressed.feed(*part, decoder); !ok)
-      return ok.failure();
-  if (!compressed.ended())
-    return corrupt_restore("the compressed state is truncated");
-  return std::move(decoder).finish();
-}
 
 // Indexes that clients have seen must never go back, and the restored records
 // keep the indexes that they were saved with. So every later change needs an
@@ -90,28 +84,79 @@ void take_over(state& on, modify_index at, state made) {
 
 } // namespace
 
+/// Reports a failure only at the end, as all releases must agree on the outcome
+/// of each part.
+class restore_decoder {
+public:
+  explicit restore_decoder(std::size_t shard_count) : records_(shard_count) {}
+
+  void feed(std::string_view part) {
+    if (outcome_)
+      outcome_ = compressed_.feed(part, records_);
+  }
+
+  result<state> finish() && {
+    if (!outcome_)
+      return outcome_.failure();
+    if (!compressed_.ended())
+      return corrupt_restore("the compressed state is truncated");
+    return std::move(records_).finish();
+  }
+
+private:
+  inflater compressed_;
+  state_decoder records_;
+  status outcome_;
+};
+
+namespace {
+
+// Copies of the state share the decoder, so each part gets a copy of it.
+std::shared_ptr<restore_decoder> resume_decoding(const state& on) {
+  if (on.restoring.decoder)
+    return std::make_shared<restore_decoder>(*on.restoring.decoder);
+  PRAETOR_ASSERT(on.restoring.released_parts == 0);
+  auto decoder = std::make_shared<restore_decoder>(on.shards.size());
+  for (const auto& part : on.restoring.parts)
+    decoder->feed(*part);
+  return decoder;
+}
+
+void record_part(state& on, const std::string& part) {
+  auto& restore = on.restoring;
+  if (restore.bytes + part.size() <= restore_bytes_max) {
+    restore.parts.push_back(std::make_shared<const std::string>(part));
+  } else {
+    if (!restore.checkpoint)
+      restore.checkpoint = std::make_shared<const state>(on);
+    restore.released_parts += std::exchange(restore.parts, {}).size() + 1;
+  }
+  restore.bytes += part.size();
+  PRAETOR_ASSERT(restore.parts.empty() == (restore.checkpoint != nullptr));
+}
+
+} // namespace
+
 status apply_restore(state& on, modify_index at,
                      const model::restore_part& part,
                      model::change_set& changes) {
   auto& now = on.restoring;
   if (part.number == 0)
     now = {part.id, {}, 0};
-  if (now.id != part.id || now.parts.size() != part.number)
-    return fail(errc::conflict, "restore: another restore began before chunk " +
-                                    std::to_string(part.number) +
-                                    " of this one was applied; try again");
-  now.bytes += part.bytes.size();
-  if (now.bytes > restore_bytes_max) {
-    now = {};
-    return fail(errc::too_large,
-                "restore: the compressed state exceeds the limit of " +
-                    std::to_string(restore_bytes_max) + " bytes");
-  }
-  PRAETOR_ASSERT(now.bytes <= restore_bytes_max);
-  now.parts.push_back(std::make_shared<const std::string>(part.bytes));
-  if (!part.last)
+  if (now.id != part.id || now.part_count() != part.number)
+    return fail(
+        errc::conflict,
+        "restore: it timed out, or another restore began, before chunk " +
+            std::to_string(part.number) + " was applied; try again");
+  auto decoder = resume_decoding(on);
+  decoder->feed(part.bytes);
+  if (!part.last) {
+    record_part(on, part.bytes);
+    now.decoder = std::move(decoder);
     return {};
-  auto made = read_parts(std::exchange(now, {}), on.shards.size());
+  }
+  now = {};
+  auto made = std::move(*decoder).finish();
   if (!made)
     return made.failure();
   constexpr auto index_max = UINT64_MAX / 2;

@@ -25,6 +25,7 @@ namespace praetor::storage {
 inline constexpr std::size_t kv_shards_default = 4;
 
 class mesh_table;
+class restore_decoder;
 struct peering_table;
 
 struct state {
@@ -36,6 +37,14 @@ struct state {
     std::string id;
     std::vector<std::shared_ptr<const std::string>> parts;
     std::uint64_t bytes = 0;
+    /// Has read all parts so far. Null in a state from a Raft snapshot.
+    std::shared_ptr<const restore_decoder> decoder = {};
+    /// Above `restore_bytes_max`, parts are only counted, so the state cannot
+    /// be encoded. Raft snapshots use `checkpoint`, the last state that can be.
+    std::uint64_t released_parts = 0;
+    std::shared_ptr<const state> checkpoint = {};
+
+    std::uint64_t part_count() const { return released_parts + parts.size(); }
   };
 
   std::vector<kv_table> shards;
@@ -71,9 +80,8 @@ inline modify_index newest_index(const state& of) {
   return of.applied + of.ahead;
 }
 
-/// The largest compressed state that can be restored. It is in memory until the
-/// last part arrives. This is twice the largest store that is recommended for a
-/// cluster, compressed to a quarter.
+/// The compressed bytes of a restore that a state retains until the last part
+/// arrives. A larger restore requires the feature `large-restores`.
 inline constexpr std::size_t restore_bytes_max = std::size_t{256} << 20;
 
 /// One part of it, small enough that its log entry does not delay others.
@@ -101,7 +109,7 @@ status apply_restore(state& on, modify_index at,
                      const model::restore_part& part,
                      model::change_set& changes);
 
-/// Compresses the stream of a state for the parts of a restore.
+/// Returns the bytes as a zlib stream.
 std::string compress_state(std::string_view bytes);
 
 /// Applies one operation to one shard, as `apply` does; `at` is the change's

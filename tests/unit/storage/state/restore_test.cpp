@@ -144,6 +144,42 @@ TEST_CASE("a restore that is under way is in the snapshots of the log") {
   CHECK(test::all_answers(w.now) == test::all_answers(*again));
 }
 
+TEST_CASE("copies of a state continue a restore independently") {
+  auto bytes = compress_state(encode(grown(tests::seed() + 3, 300)));
+  auto half = bytes.size() / 2;
+  world original;
+  original.run(model::restore_part{"r", 0, false, bytes.substr(0, half)});
+  auto copy = original;
+  for (auto* side : {&original, &copy})
+    CHECK(side->run(model::restore_part{"r", 1, true, bytes.substr(half)})
+              .failure.text == "");
+  CHECK(test::all_answers(original.now) == test::all_answers(copy.now));
+}
+
+TEST_CASE("a large restore releases its parts, and replays from a checkpoint") {
+  auto bytes = compress_state(encode(grown(tests::seed() + 5, 100)));
+  world live;
+  live.run(model::restore_part{"r", 0, false, bytes.substr(0, 20)});
+  live.now.restoring.bytes = restore_bytes_max;
+  const std::vector<model::restore_part> later = {
+      {"r", 1, false, bytes.substr(20, 20)},
+      {"r", 2, false, bytes.substr(40, 20)},
+      {"r", 3, true, bytes.substr(60)}};
+  live.run(later[0]);
+  live.run(later[1]);
+  CHECK(live.now.restoring.parts.empty());
+  REQUIRE(live.now.restoring.checkpoint);
+  state_decoder decoder;
+  REQUIRE(decoder.feed(encode(*live.now.restoring.checkpoint)));
+  world restarted{std::move(decoder).finish().value()};
+  CHECK(restarted.now.applied == 1);
+  for (const auto& part : later)
+    CHECK(restarted.run(part).failure.text == "");
+  CHECK(live.run(later[2]).failure.text == "");
+  CHECK_FALSE(live.now.restoring.checkpoint);
+  CHECK(test::all_answers(live.now) == test::all_answers(restarted.now));
+}
+
 TEST_CASE("parts out of order, or of another restore, are refused") {
   world w;
   w.put("a", "stays");
