@@ -8,6 +8,7 @@
 #include "http/migration_action.hpp"
 #include "http/node_context.hpp"
 #include "http/read_options.hpp"
+#include "http/transfer_step.hpp"
 #include "protocol/base/outlined_variant.hpp"
 #include "protocol/model/acl/authorizer.hpp"
 #include "protocol/model/command.hpp"
@@ -404,6 +405,7 @@ struct snapshot_action {
   std::vector<std::string> only = {};
   bool pretty = false;
   bool is_dry_run = false;
+  transfer_step step = {};
 };
 
 /// Stream the log lines of at least this level until the client goes.

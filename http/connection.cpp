@@ -121,9 +121,38 @@ std::shared_ptr<request> connection::next_shared() {
   head_only_ = out->head_only;
   http10_ = out->http10;
   reader_->handed_out = true;
-  if (is_read)
+  if (is_read) {
     reader_.reset();
+  } else if (has_more_body()) {
+    reader_->current.body.clear();
+    pump();
+  }
   return out;
+}
+
+bool connection::has_more_body() const {
+  return open_ && reader_ && !reader_->discarding;
+}
+
+std::optional<connection::body_chunk> connection::take_body_chunk() {
+  if (!has_more_body() || !reader_->has_body_chunk())
+    return std::nullopt;
+  body_chunk chunk{std::exchange(reader_->current.body, {}),
+                   reader_->is_done()};
+  if (chunk.is_last)
+    reader_.reset();
+  pump();
+  return chunk;
+}
+
+// A client that writes its whole body before it reads must get the response.
+void connection::discard_streamed_body() {
+  if (!has_more_body())
+    return;
+  reader_->discarding = true;
+  reader_->drain_max = streamed_body;
+  if (reader_->is_done())
+    reader_.reset();
 }
 
 bool connection::wants_read() const {
@@ -149,7 +178,8 @@ std::size_t connection::consume(std::string_view in) {
   std::size_t used = 0;
   while (used < in.size() && !input_ended_) {
     bool draining = reader_ && reader_->discarding;
-    if (((ready_ || open_) && !draining) || awaits_leave())
+    bool fills_chunk = has_more_body() && !reader_->has_body_chunk();
+    if (((ready_ || open_) && !draining && !fills_chunk) || awaits_leave())
       break;
     if (!reader_)
       reader_ = std::make_unique<reader>(*limits_);
@@ -283,7 +313,7 @@ std::size_t connection::read_body(std::string_view in) {
   bool overlong = false;
   error_code failure;
   while (used < in.size() && !reading.is_done() && !failure && !overlong &&
-         !reading.awaits_leave) {
+         !reading.awaits_leave && !reading.has_body_chunk()) {
     auto rest = in.substr(used);
     bool at_border = reading.at_chunk_border();
     if (at_border && rest.size() < chunked_end_bytes)
@@ -301,15 +331,16 @@ std::size_t connection::read_body(std::string_view in) {
   }
   bool failed =
       overlong || (failure && failure != beast::http::error::need_more);
-  if (reading.discarding || (reading.is_done() && !failed))
+  if (reading.discarding ||
+      ((reading.is_done() || reading.has_body_chunk()) && !failed))
     on_body_read(); // too large comes first, also if it went wrong later
   if (failed && !input_ended_)
     refuse({400});
   return used;
 }
 
-/// The body is complete, or it has become too large, or more of one that is
-/// too large was thrown away.
+/// The body or a chunk of it is complete, or it has become too large, or more
+/// of one that is too large was thrown away.
 void connection::on_body_read() {
   auto& reading = *reader_;
   if (!ready_ && !open_ && !reading.handed_out) {
@@ -319,7 +350,7 @@ void connection::on_body_read() {
   }
   if (reading.discarding && drained_ > reading.drain_max)
     stop_input();
-  else if (reading.is_done() && !ready_)
+  else if (reading.is_done() && !ready_ && !has_more_body())
     reader_.reset(); // drained, after the request was handed out
 }
 

@@ -18,6 +18,7 @@
 // destroy the answer on its way.
 
 #include "http/message.hpp"
+#include "http/transfer_step.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -29,6 +30,10 @@
 #include <vector>
 
 namespace praetor::http {
+
+/// As the limit of a body: it may have any size, because its request is handed
+/// out with the first chunk of it.
+inline constexpr std::uint64_t streamed_body = UINT64_MAX;
 
 /// Shared by all connections of a listener; must outlive them.
 struct limits {
@@ -51,6 +56,8 @@ struct limits {
   std::size_t chunk_line_bytes = 16 * 1024;
   /// How much may wait behind an open request before wants_read() says no.
   std::size_t read_ahead_bytes = 64 * 1024;
+  /// How much of a `streamed_body` is buffered.
+  std::size_t body_chunk_bytes = transfer_chunk_bytes;
 };
 
 class connection {
@@ -84,7 +91,17 @@ public:
   /// The same where it was read, or null.
   std::shared_ptr<request> next_shared();
 
-  /// Answers the open request.
+  /// Whether the open request has more body for `take_body_chunk`. A framing
+  /// error makes this false before the last chunk.
+  bool has_more_body() const;
+  struct body_chunk {
+    std::string bytes;
+    bool is_last = false;
+  };
+  /// Nothing until a whole chunk or the end of the body has arrived.
+  std::optional<body_chunk> take_body_chunk();
+
+  /// Answers the open request. The rest of its body is discarded.
   void respond(response&& answer);
 
   /// More of a body whose response was a chunked_stream.
@@ -124,6 +141,7 @@ private:
   bool refuse(const refusal& why);
   void stop_input();
   void finish_answer();
+  void discard_streamed_body();
   std::string& tail(std::size_t body_size = 0);
 
   const limits* limits_;

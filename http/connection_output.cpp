@@ -31,6 +31,7 @@ void append_chunk_size(std::string& out, std::size_t bytes) {
 void connection::respond(response&& answer) {
   PRAETOR_ASSERT(open_);
   PRAETOR_ASSERT(!streaming_);
+  discard_streamed_body();
   if (answer.close || (answer.chunked_stream && http10_))
     keep_alive_ = false; // a client of HTTP/1.0 reads such a body to the end
   answer_form form{http10_, head_only_, keep_alive_, {}};

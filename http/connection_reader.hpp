@@ -52,6 +52,12 @@ public:
   /// How much of the body is thrown away before the connection ends.
   std::uint64_t drain_max = 0;
 
+  /// Parsing pauses until this chunk of a streamed body is taken.
+  bool has_body_chunk() const {
+    return body_max == streamed_body && !discarding && !awaits_leave &&
+           (is_done() || current.body.size() >= bounds_.body_chunk_bytes);
+  }
+
   /// Beast must see chunked_end_bytes here.
   bool at_chunk_border() const { return chunked() && chunk_left_ == 0; }
 

@@ -75,4 +75,57 @@ status write_new_file(const std::string& name, std::string_view bytes) {
   return write_file(name, bytes, O_EXCL, for_all);
 }
 
+file_stream::file_stream(std::string name, const char* mode)
+    : name_(std::move(name)),
+      file_(std::fopen(name_.c_str(), mode), std::fclose) {}
+
+error file_stream::failure(const char* operation) const {
+  return fail(errc::io, std::string(operation) + " " + name_ + ": " +
+                            health::system_error_text(errno));
+}
+
+result<file_stream> file_stream::open(const std::string& name) {
+  file_stream stream(name, "rbe");
+  if (!stream.file_)
+    return stream.failure("open");
+  struct stat about {};
+  if (::fstat(::fileno(stream.file_.get()), &about) == 0 &&
+      S_ISDIR(about.st_mode))
+    return fail(errc::io, "read " + name + ": is a directory");
+  return stream;
+}
+
+result<file_stream> file_stream::create_secret(const std::string& name) {
+  if (auto ok = write_secret_file(name, {}, if_there::replace); !ok)
+    return ok.failure();
+  file_stream stream(name, "r+be");
+  if (!stream.file_)
+    return stream.failure("open");
+  return stream;
+}
+
+std::optional<std::uint64_t> file_stream::size() const {
+  struct stat about {};
+  if (::fstat(::fileno(file_.get()), &about) != 0 || !S_ISREG(about.st_mode))
+    return std::nullopt;
+  return about.st_size;
+}
+
+result<std::size_t> file_stream::read(std::span<char> buffer) {
+  auto count = std::fread(buffer.data(), 1, buffer.size(), file_.get());
+  if (std::ferror(file_.get()) != 0)
+    return failure("read");
+  return count;
+}
+
+status file_stream::write(std::string_view bytes) {
+  return write_all(::fileno(file_.get()), bytes) ? status() : failure("write");
+}
+
+// Some network file systems do not support syncing.
+status file_stream::sync() {
+  bool is_synced = ::fsync(::fileno(file_.get())) == 0 || errno == EINVAL;
+  return is_synced ? status() : failure("sync");
+}
+
 } // namespace praetor::http

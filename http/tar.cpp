@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 namespace praetor::http {
 namespace {
@@ -50,9 +51,16 @@ void write_field(std::string& header, header_field field,
   header.replace(field.offset, value.size(), value);
 }
 
-// Writes zero-padded octal digits and a terminating NUL.
+// Writes zero-padded octal digits and a terminating NUL, or big-endian binary
+// as GNU tar does if the digits do not fit.
 void write_number(std::string& header, header_field field,
                   std::uint64_t value) {
+  if (value >> (3 * (field.size - 1)) != 0) {
+    header[field.offset] = '\x80';
+    for (auto end = field.offset + field.size; value > 0; value >>= 8)
+      header[--end] = static_cast<char>(value);
+    return;
+  }
   std::string digits(field.size, '0');
   digits.back() = '\0';
   for (auto position = field.size - 1; value > 0; value /= 8) {
@@ -92,14 +100,14 @@ std::uint64_t compute_checksum(std::string_view header) {
   return sum;
 }
 
-std::string make_header(const tar_entry& entry,
+std::string make_header(std::string_view file_name, std::uint64_t file_size,
                         const tar_attributes& attributes) {
   std::string header(block_bytes, '\0');
-  write_field(header, name, entry.name);
+  write_field(header, name, file_name);
   write_number(header, mode, attributes.mode);
   write_number(header, uid, 0);
   write_number(header, gid, 0);
-  write_number(header, size, entry.content.size());
+  write_number(header, size, file_size);
   write_number(header, mtime,
                static_cast<std::uint64_t>(attributes.modified_unix_seconds));
   write_field(header, typeflag, regular_file);
@@ -118,7 +126,6 @@ std::string make_header(const tar_entry& entry,
 
 std::string write_tar(std::span<const tar_entry> entries,
                       const tar_attributes& attributes) {
-  // A snapshot can have hundreds of megabytes, so allocate only once.
   auto archive_bytes = ustar::trailer_bytes;
   for (const auto& entry : entries)
     archive_bytes +=
@@ -126,7 +133,7 @@ std::string write_tar(std::span<const tar_entry> entries,
   std::string archive;
   archive.reserve(archive_bytes);
   for (const auto& entry : entries) {
-    archive += ustar::make_header(entry, attributes);
+    archive += tar_header(entry.name, entry.content.size(), attributes);
     archive += entry.content;
     archive.resize(ustar::padded_size(archive.size()), '\0');
   }
@@ -135,30 +142,68 @@ std::string write_tar(std::span<const tar_entry> entries,
   return archive;
 }
 
-result<std::optional<tar_entry>> tar_reader::next() {
-  while (!unread_.empty()) {
-    if (unread_.size() < ustar::block_bytes)
-      return bad_input("unexpected EOF");
-    auto header = unread_.substr(0, ustar::block_bytes);
-    bool is_trailer = header.find_first_not_of('\0') == header.npos;
-    if (is_trailer)
-      break;
-    auto checksum = ustar::read_number(header, ustar::checksum);
-    auto size = ustar::read_number(header, ustar::size);
-    if (checksum != ustar::compute_checksum(header) || !size)
-      return bad_input("archive/tar: invalid tar header");
-    auto body = unread_.substr(ustar::block_bytes);
-    if (*size > body.size())
-      return bad_input("unexpected EOF");
-    unread_ = body.substr(std::min(ustar::padded_size(*size), body.size()));
-    auto type = ustar::read_field(header, ustar::typeflag);
-    if (type == ustar::pax_header || type == ustar::pax_global_header)
-      continue;
-    auto name = ustar::read_field(header, ustar::name);
-    return std::optional(
-        tar_entry{name.substr(0, name.find('\0')), body.substr(0, *size)});
+std::string tar_header(std::string_view name, std::uint64_t size,
+                       const tar_attributes& attributes) {
+  return ustar::make_header(name, size, attributes);
+}
+
+std::string tar_padding(std::uint64_t size) {
+  std::string zeros(ustar::padded_size(size) - size, '\0');
+  return zeros;
+}
+
+status tar_reader::feed(std::string_view bytes, const visitor& visit) {
+  auto take = [&](std::uint64_t size_max) {
+    auto taken = bytes.substr(0, size_max);
+    bytes.remove_prefix(taken.size());
+    return taken;
+  };
+  while (!bytes.empty() && !has_ended_) {
+    if (offset_ < size_) {
+      auto content = take(size_ - offset_);
+      if (name_)
+        visit({*name_, size_, offset_, content});
+      offset_ += content.size();
+    } else if (padding_ > 0) {
+      padding_ -= take(padding_).size();
+    } else {
+      header_ += take(ustar::block_bytes - header_.size());
+      if (header_.size() == ustar::block_bytes)
+        if (auto ok = read_header(visit); !ok)
+          return ok;
+    }
   }
-  return std::optional<tar_entry>();
+  return {};
+}
+
+status tar_reader::read_header(const visitor& visit) {
+  auto header = std::exchange(header_, {});
+  has_ended_ = header.find_first_not_of('\0') == header.npos;
+  if (has_ended_)
+    return {};
+  auto checksum = ustar::read_number(header, ustar::checksum);
+  auto size = ustar::read_number(header, ustar::size);
+  if (checksum != ustar::compute_checksum(header) || !size)
+    return bad_input("archive/tar: invalid tar header");
+  size_ = *size;
+  offset_ = 0;
+  padding_ = ustar::padded_size(size_) - size_;
+  name_.reset();
+  auto type = ustar::read_field(header, ustar::typeflag);
+  if (type == ustar::pax_header || type == ustar::pax_global_header)
+    return {};
+  auto name = ustar::read_field(header, ustar::name);
+  name = name.substr(0, name.find('\0'));
+  name_ = name;
+  if (size_ == 0)
+    visit({name, 0, 0, {}});
+  return {};
+}
+
+status tar_reader::finish() const {
+  if (offset_ < size_ || !header_.empty())
+    return bad_input("unexpected EOF");
+  return {};
 }
 
 } // namespace praetor::http

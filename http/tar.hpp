@@ -1,12 +1,13 @@
 #pragma once
 
-// Writes and reads tar archives in memory (POSIX.1-1988, ustar). Snapshots and
+// Writes and reads tar archives (POSIX.1-1988, ustar). Snapshots and
 // debug bundles use them, compressed with http/gzip.hpp.
 
 #include "protocol/base/result.hpp"
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -33,17 +34,39 @@ struct tar_attributes {
 std::string write_tar(std::span<const tar_entry> entries,
                       const tar_attributes& attributes);
 
-/// Iterates over the entries of an archive. The input may be untrusted.
+/// For an archive that is streamed: the bytes before and after the content of a
+/// file of `size` bytes. `write_tar` adds the last files.
+std::string tar_header(std::string_view name, std::uint64_t size,
+                       const tar_attributes& attributes);
+std::string tar_padding(std::uint64_t size);
+
+/// Consecutive bytes of a file in an archive. An empty file has one chunk.
+struct tar_chunk {
+  std::string_view name;
+  std::uint64_t file_size = 0;
+  std::uint64_t offset = 0;
+  std::string_view bytes;
+};
+
+/// Reads an untrusted archive that arrives in pieces of any size. Skips pax
+/// extended headers. Errors have the texts of Go's archive/tar.
 class tar_reader {
 public:
-  explicit tar_reader(std::string_view archive) : unread_(archive) {}
+  using visitor = std::function<void(const tar_chunk&)>;
 
-  /// The next entry, which points into the archive; nothing at the end. Skips
-  /// pax extended headers. Errors have the texts of Go's archive/tar.
-  result<std::optional<tar_entry>> next();
+  status feed(std::string_view bytes, const visitor& visit);
+  /// Fails if the archive ends within a header or a file.
+  status finish() const;
 
 private:
-  std::string_view unread_;
+  status read_header(const visitor& visit);
+
+  std::string header_;              // until it is complete
+  std::optional<std::string> name_; // none: the content is skipped
+  std::uint64_t size_ = 0;
+  std::uint64_t offset_ = 0;
+  std::size_t padding_ = 0;
+  bool has_ended_ = false;
 };
 
 } // namespace praetor::http

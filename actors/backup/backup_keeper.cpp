@@ -59,17 +59,6 @@ void ask(backup_keeper_ptr self, pending_reply<Reply> asked,
   });
 }
 
-void write(backup_keeper_ptr self, const http::rendered_ptr& made) {
-  if (made->status != 200)
-    return fail_backup(self,
-                       made->body ? *made->body : "the snapshot is empty");
-  ask<backup_outcome>(
-      self,
-      request(self, self->state.writer, at::save::value,
-              backup_request{made->body, made->index, self->state.wall()}),
-      [=](const backup_outcome& done) { finish(self, done); });
-}
-
 // The state here has all that was committed, and this node still leads.
 void archive(backup_keeper_ptr self, const read_index_reply& fresh) {
   auto& state = self->state;
@@ -79,11 +68,11 @@ void archive(backup_keeper_ptr self, const read_index_reply& fresh) {
   if (!leads->is_leader)
     return fail_backup(self, "this server is no longer the leader");
   auto newest = state.readers->state.newest();
-  ask<http::rendered_ptr>(
-      self,
-      request(self, state.archiver, at::save::value,
-              archive_request{std::move(newest).shared(), leads->in_term}),
-      [=](const http::rendered_ptr& made) { write(self, made); });
+  ask<backup_outcome>(self,
+                      request(self, state.writer, at::save::value,
+                              backup_request{std::move(newest).shared(),
+                                             leads->in_term, state.wall()}),
+                      [=](const backup_outcome& done) { finish(self, done); });
 }
 
 void tick(backup_keeper_ptr self, std::uint64_t timer) {
@@ -128,7 +117,7 @@ backup_keeper(backup_keeper_ptr self,
 
 void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
                          const agent_config& config, const server& core,
-                         snapshot_archiver_actor archiver,
+
                          std::shared_ptr<backup_reports> reports) {
   auto& wanted = config.backups;
   if (wanted.path.empty() || !config.server)
@@ -139,7 +128,6 @@ void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
   folder->retain = static_cast<std::size_t>(wanted.retain);
   auto made = std::make_shared<backup_keeper_parts>();
   made->cluster = core.cluster;
-  made->archiver = std::move(archiver);
   made->writer = system.spawn<caf::detached>(backup_writer, std::move(folder));
   made->readers = core.readers;
   made->reports = std::move(reports);

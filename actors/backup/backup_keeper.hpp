@@ -21,7 +21,6 @@ using backup_keeper_actor = caf::typed_actor<
 struct backup_keeper_parts {
   backup_keeper_parts() = default;
   cluster_client_actor cluster;
-  snapshot_archiver_actor archiver;
   backup_writer_actor writer;
   std::shared_ptr<shared_state> readers;
   std::shared_ptr<backup_reports> reports;
@@ -55,7 +54,7 @@ backup_keeper(backup_keeper_ptr self,
 /// Spawns one on a server's loop, if the configuration has a folder.
 void spawn_backup_keeper(caf::actor_system& system, io::loop& on,
                          const agent_config& config, const server& core,
-                         snapshot_archiver_actor archiver,
+
                          std::shared_ptr<backup_reports> reports);
 
 } // namespace praetor::actors

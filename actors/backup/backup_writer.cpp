@@ -13,33 +13,46 @@ backup_outcome look(const backup_folder& in) {
   return {*found};
 }
 
-// Only a state that can be restored, and is the one that was saved, counts as a
-// backup.
-status restore_into_memory(std::string_view bytes, modify_index index) {
-  auto opened = open_archive(bytes);
-  if (!opened)
-    return fail(errc::corrupt,
-                "failed to verify the backup: it cannot be restored: " +
-                    opened.failure().text);
-  auto found = storage::newest_index(opened->state);
-  if (found != index)
-    return fail(errc::corrupt, "failed to verify the backup: it has index " +
-                                   std::to_string(found) + " instead of " +
-                                   std::to_string(index));
-  return {};
+// Decoding a state takes several times the memory of its encoding, so a larger
+// backup is only split into its records.
+constexpr std::uint64_t trial_restore_bytes_max = std::uint64_t{8} << 20;
+
+status verify_backup(const storage::file& written,
+                     const http::archive_facts& expected) {
+  bool is_restored = expected.size <= trial_restore_bytes_max;
+  storage::state_decoder decoder;
+  storage::record_scanner scanner(true, [](const storage::scanned_record&) {});
+  http::archive_reader reader([&](const http::state_chunk& chunk) {
+    return is_restored ? decoder.feed(chunk.bytes) : scanner.feed(chunk.bytes);
+  });
+  auto read = storage::read_in_chunks(
+      written, [&](std::string_view bytes) { return reader.feed(bytes); });
+  auto facts = read ? reader.finish() : read.failure();
+  if (!facts)
+    return facts.failure();
+  if (*facts != expected)
+    return fail(errc::corrupt, "it contains snapshot " + facts->id +
+                                   " instead of " + expected.id);
+  if (!is_restored)
+    return scanner.finish();
+  auto restored = std::move(decoder).finish();
+  return restored ? status() : restored.failure();
 }
 
 backup_outcome save(const backup_folder& in, const backup_request& asked) {
-  auto made =
-      storage::write_backup(*in.disk, in.path, asked.now, *asked.archive,
-                            [&](std::string_view bytes) {
-                              return restore_into_memory(bytes, asked.index);
-                            });
+  archive_encoder encoder(*asked.state, asked.in_term, asked.now / 1'000'000);
+  auto made = storage::write_backup(
+      *in.disk, in.path, asked.now, [&] { return encoder.next(); },
+      [&](const storage::file& written) {
+        auto ok = verify_backup(written, encoder.facts());
+        return ok ? ok : named("failed to verify the backup", ok.failure());
+      });
   if (!made)
     return {{}, made.failure()};
   log::info("agent.snapshot: wrote and verified a backup: file={}/{} index={} "
             "bytes={}",
-            in.path, backup_name(made->made), asked.index, made->bytes);
+            in.path, backup_name(made->made), encoder.facts().index,
+            made->bytes);
   auto removed = storage::remove_old_backups(*in.disk, in.path, in.retain);
   if (!removed)
     log::warn("agent.snapshot: failed to remove old backups: {}",

@@ -8,10 +8,10 @@
 
 namespace praetor::actors {
 
-/// The bytes of an archive that is to become a backup. Local.
+/// A state that is to become a backup. Local.
 struct backup_request {
-  std::shared_ptr<const std::string> archive;
-  modify_index index = 0; // of the state in it
+  state_ptr state;
+  std::uint64_t in_term = 0;
   wall_ns now = 0;
 };
 
@@ -24,7 +24,7 @@ struct backup_outcome {
 using backup_writer_actor = caf::typed_actor<
     /// Looks for the newest backup.
     caf::replies_to<at::read>::with<backup_outcome>,
-    /// Writes a backup, restores it into memory, and removes the oldest ones.
+    /// Writes a backup, verifies it, and removes the oldest ones.
     caf::replies_to<at::save, backup_request>::with<backup_outcome>>;
 
 struct backup_folder {

@@ -63,7 +63,8 @@ bool is_unknown_part(const storage::state_part& part,
 }
 
 // The commands of all parts, or the answer that refuses the request.
-http::rendered_ptr plan_parts(const part_request& asked, part_job& job) {
+http::rendered_ptr plan_parts(const part_request& asked,
+                              const opened_archive& archive, part_job& job) {
   std::vector<storage::state_part> parts;
   for (auto& name : asked.only) {
     auto part = storage::parse_state_part(name);
@@ -71,21 +72,17 @@ http::rendered_ptr plan_parts(const part_request& asked, part_job& job) {
       return http::error_reply(400, part.failure().text);
     parts.push_back(*std::move(part));
   }
-  auto archive = open_archive(*asked.archive);
-  if (!archive)
-    return http::error_reply(500, archive.failure().text);
   http::json_writer json(job.report, asked.pretty);
   json.begin_array();
   storage::restore_rehearsal rehearsal(*asked.now, asked.prepare);
   std::vector<std::string> summaries;
   for (std::size_t i = 0; i < parts.size(); ++i) {
-    auto plan = storage::plan_restore(archive->state, rehearsal.current(),
+    auto plan = storage::plan_restore(archive.state, rehearsal.current(),
                                       parts[i], {asked.secret, asked.time});
     // An earlier part of the request may have removed all records of this one.
     if (is_unknown_part(parts[i], plan) &&
-        is_unknown_part(
-            parts[i],
-            storage::plan_restore(archive->state, *asked.now, parts[i], {})))
+        is_unknown_part(parts[i], storage::plan_restore(
+                                      archive.state, *asked.now, parts[i], {})))
       return http::error_reply(
           400, "failed to restore \"" + asked.only[i] +
                    "\": it matches no restorable record in the snapshot or in "
@@ -116,12 +113,13 @@ http::rendered_ptr plan_parts(const part_request& asked, part_job& job) {
 } // namespace
 
 caf::typed_response_promise<http::rendered_ptr>
-restore_parts(snapshot_archiver_ptr self, const part_request& asked) {
+restore_parts(snapshot_archiver_ptr self, const part_request& asked,
+              const opened_archive& archive) {
   auto job = std::make_shared<part_job>();
   job->promise = self->make_response_promise<http::rendered_ptr>();
   job->pretty = asked.pretty;
   auto promise = job->promise;
-  if (auto refused = plan_parts(asked, *job))
+  if (auto refused = plan_parts(asked, archive, *job))
     promise.deliver(refused);
   else
     go_on(self, job);

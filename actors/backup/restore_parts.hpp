@@ -8,6 +8,7 @@ namespace praetor::actors {
 /// answers what changed. Those that fail are tried again after the others, as
 /// long as that helps.
 caf::typed_response_promise<http::rendered_ptr>
-restore_parts(snapshot_archiver_ptr self, const part_request& asked);
+restore_parts(snapshot_archiver_ptr self, const part_request& asked,
+              const opened_archive& archive);
 
 } // namespace praetor::actors

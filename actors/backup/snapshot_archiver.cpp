@@ -6,7 +6,7 @@
 
 #include "actors/backup/restore_keys.hpp"
 #include "actors/backup/restore_parts.hpp"
-#include "actors/backup/state_archive.hpp"
+#include "actors/backup/restore_spool.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/runtime/caf/ask.hpp"
@@ -18,29 +18,49 @@
 namespace praetor::actors {
 namespace {
 
-constexpr const char* left_out_header = "X-Praetor-Left-Out";
+void schedule_sweep(snapshot_archiver_ptr self) {
+  auto& state = self->state;
+  if (!state.transfers.empty() && !std::exchange(state.is_sweep_due, true))
+    self->delayed_send(self, transfer_sweep_interval, at::tick::value);
+}
+
+void sweep_transfers(snapshot_archiver_ptr self) {
+  self->state.is_sweep_due = false;
+  self->state.transfers.sweep();
+  schedule_sweep(self);
+}
 
 http::rendered_ptr save(snapshot_archiver_ptr self,
                         const archive_request& asked) {
-  auto made = make_archive(
-      *asked.state, asked.in_term, self->state.parts.wall_clock(),
-      asked.for_consul ? archive_reader::consul : archive_reader::praetor);
-  if (!made)
-    return http::error_reply(500, made.failure().text);
-  log::info("agent.snapshot: saved snapshot {} ({} bytes)", made->facts.id,
-            made->bytes.size());
-  auto out = std::make_shared<http::rendered>();
-  out->content_type = "application/x-gzip";
-  out->index = made->facts.index;
-  if (!made->left_out.empty())
-    out->headers.push_back({left_out_header, made->left_out});
-  out->body = std::make_shared<const std::string>(std::move(made->bytes));
-  return out;
+  auto response =
+      self->state.transfers.send(asked, self->state.parts.wall_clock());
+  schedule_sweep(self);
+  return response;
+}
+
+// Takes a chunk of an archive, and calls `install` after the last one.
+template <class Request, class Install>
+caf::typed_response_promise<http::rendered_ptr>
+receive_archive(snapshot_archiver_ptr self, const Request& upload,
+                Install install) {
+  auto received = self->state.transfers.receive(upload.step, *upload.archive);
+  schedule_sweep(self);
+  if (auto* archive = std::get_if<opened_archive>(&received))
+    return install(self, upload, std::move(*archive));
+  auto promise = self->make_response_promise<http::rendered_ptr>();
+  promise.deliver(std::get<http::rendered_ptr>(received));
+  return promise;
+}
+
+bool is_feature_enabled(snapshot_archiver_ptr self,
+                        gossip::feature_id feature) {
+  const auto& cluster = self->state.parts.cluster_state;
+  return !cluster || cluster->gossip.allows(feature);
 }
 
 struct restoring {
   std::string id;
-  std::string bytes;    // compressed
+  std::unique_ptr<restore_spool> spool;
   std::string left_out; // reported to the client
   std::uint64_t next = 0;
   model::stamp when;
@@ -62,7 +82,7 @@ void give_up(snapshot_archiver_ptr self, const restoring_ptr& job,
 
 void finish(const restoring_ptr& job) {
   log::info("agent.snapshot: restored a snapshot of {} compressed bytes",
-            job->bytes.size());
+            job->spool->compressed_bytes());
   // Clients expect an empty body, so a header says what was left out.
   auto answer = std::make_shared<http::rendered>(*http::empty_reply(200));
   if (!job->left_out.empty()) {
@@ -78,9 +98,11 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
   model::restore_part part;
   part.id = job->id;
   part.number = job->next++;
-  auto from = part.number * storage::restore_part_bytes_max;
-  part.bytes = job->bytes.substr(from, storage::restore_part_bytes_max);
-  part.last = from + part.bytes.size() == job->bytes.size();
+  auto bytes = job->spool->read_part();
+  if (!bytes)
+    return give_up(self, job, bytes.failure().text);
+  part.bytes = *std::move(bytes);
+  part.last = job->spool->is_read();
   bool last = part.last;
   model::command command(std::move(part));
   proposal one{std::make_shared<const std::string>(
@@ -88,7 +110,12 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
   request(self, self->state.parts.cluster, at::propose::value, std::move(one))
       .then(
           [=](const model::outcome& done) {
-            if (done.failure.code != errc::ok)
+            if (done.failure.code == errc::in_doubt && !last)
+              give_up(self, job,
+                      "the restore was interrupted and changed nothing; try "
+                      "again (" +
+                          done.failure.text + ")");
+            else if (done.failure.code != errc::ok)
               give_up(self, job, done.failure.text);
             else if (last)
               finish(job);
@@ -100,42 +127,55 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
           });
 }
 
-caf::typed_response_promise<http::rendered_ptr>
-restore(snapshot_archiver_ptr self, const full_restore_request& given) {
-  auto promise = self->make_response_promise<http::rendered_ptr>();
-  auto stream = open_archive(*given.archive);
-  if (!stream) {
-    promise.deliver(http::error_reply(500, stream.failure().text));
-    return promise;
+void spool_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
+  auto reject = [&](int code, const std::string& cause) {
+    job->promise.deliver(
+        http::error_reply(code, "failed to restore the snapshot: " + cause +
+                                    "; nothing was changed"));
+  };
+  if (auto ok = job->spool->write_part(); !ok)
+    return reject(500, ok.failure().text);
+  if (job->spool->compressed_bytes() > storage::restore_bytes_max &&
+      !is_feature_enabled(self, gossip::feature_id::large_restores))
+    return reject(
+        503, "more than " + std::to_string(storage::restore_bytes_max >> 20) +
+                 " MiB of compressed state require the large-restores "
+                 "feature (see 'praetor operator features')");
+  if (job->spool->is_written()) {
+    self->state.parts.release_memory();
+    return send_next(self, job);
   }
-  if (!given.when)
-    drop_key_history(*stream);
+  request(self, snapshot_archiver_actor(self), at::flush::value)
+      .then([=](bool) { spool_next(self, job); },
+            [=](caf::error& why) { job->promise.deliver(why); });
+}
+
+caf::typed_response_promise<http::rendered_ptr>
+restore_whole(snapshot_archiver_ptr self, const full_restore_request& given,
+              opened_archive archive) {
+  auto promise = self->make_response_promise<http::rendered_ptr>();
+  // Servers that record no history may be unable to read it.
+  if (!given.when && archive.state.journal.is_kept())
+    archive.state.journal.end();
   // Older servers could not decode the state, and would continue with theirs.
-  if (auto& cluster = self->state.parts.cluster_state;
-      cluster && !cluster->gossip.allows(gossip::feature_id::current_api) &&
-      (mesh_of(stream->state).virtual_ips.is_enabled() ||
-       stream->state.peerings)) {
+  if (!is_feature_enabled(self, gossip::feature_id::current_api) &&
+      (mesh_of(archive.state).virtual_ips.is_enabled() ||
+       archive.state.peerings)) {
     promise.deliver(http::error_reply(
         503,
         "failed to restore the snapshot: its virtual IPs or peerings "
         "require the current-api feature (see 'praetor operator features')"));
     return promise;
   }
-  stream->state = storage::state(); // takes memory, and was only a check
+  const auto& parts = self->state.parts;
   auto job = std::make_shared<restoring>();
-  job->id = self->state.parts.make_id();
-  job->bytes = storage::compress_state(stream->stream);
-  job->left_out = std::move(stream->left_out);
+  job->id = parts.make_id();
+  job->spool = std::make_unique<restore_spool>(std::move(archive.state),
+                                               *parts.disk, parts.data_dir);
+  job->left_out = std::move(archive.left_out);
   job->when = given.when;
   job->promise = promise;
-  if (job->bytes.size() > storage::restore_bytes_max)
-    promise.deliver(
-        http::error_reply(413, "the snapshot is too large to restore: " +
-                                   std::to_string(job->bytes.size()) +
-                                   " compressed bytes exceed the limit of " +
-                                   std::to_string(storage::restore_bytes_max)));
-  else
-    send_next(self, job);
+  spool_next(self, job);
   return promise;
 }
 
@@ -146,13 +186,20 @@ snapshot_archiver(snapshot_archiver_ptr self,
                   std::shared_ptr<snapshot_archiver_parts> parts) {
   PRAETOR_ASSERT(parts && parts->cluster);
   self->state.parts = *parts;
+  self->state.transfers = archive_transfers(
+      [parts] { return parts->server_id + "/" + parts->make_id(); });
   return {
+      [=](at::unwatch, const std::string& id) {
+        self->state.transfers.cancel(id);
+      },
+      [=](at::tick) { sweep_transfers(self); },
+      [](at::flush) { return true; },
       [=](at::save, const archive_request& asked) { return save(self, asked); },
       [=](at::install, const full_restore_request& given) {
-        return restore(self, given);
+        return receive_archive(self, given, restore_whole);
       },
       [=](at::install, const part_request& asked) {
-        return restore_parts(self, asked);
+        return receive_archive(self, asked, restore_parts);
       },
       [=](at::install, const keys_request& asked) {
         return restore_keys(self, asked);
@@ -160,16 +207,15 @@ snapshot_archiver(snapshot_archiver_ptr self,
   };
 }
 
-snapshot_archiver_actor
-spawn_snapshot_archiver(caf::actor_system& system, cluster_client_actor cluster,
-                        const http::node_context& about,
-                        std::shared_ptr<const shared_state> cluster_state) {
+std::shared_ptr<snapshot_archiver_parts>
+make_archiver_parts(cluster_client_actor cluster,
+                    const http::node_context& about, node_id server_id) {
   auto parts = std::make_shared<snapshot_archiver_parts>();
   parts->cluster = std::move(cluster);
-  parts->cluster_state = std::move(cluster_state);
+  parts->server_id = std::move(server_id);
   parts->make_id = about.make_id;
   parts->wall_clock = wall_now_ms;
-  return system.spawn(snapshot_archiver, std::move(parts));
+  return parts;
 }
 
 } // namespace praetor::actors

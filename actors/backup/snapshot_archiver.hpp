@@ -1,7 +1,9 @@
 #pragma once
 
+#include "actors/backup/transfers.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/messages/shared_state.hpp"
+#include "storage/disk/memory_disk.hpp"
 
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
@@ -17,28 +19,36 @@ struct snapshot_archiver_parts {
   std::function<std::string()> make_id;
   /// For the feature gates; null: all servers run this release.
   std::shared_ptr<const shared_state> cluster_state = {};
+  node_id server_id = {};
+  /// Holds the temporary file of a restore.
+  std::shared_ptr<storage::disk> disk =
+      std::make_shared<storage::memory_disk>();
+  std::string data_dir = {};
+  /// Returns free heap memory to the system. Other threads cannot reuse it.
+  std::function<void()> release_memory = [] {};
 };
 
 struct snapshot_archiver_state {
   snapshot_archiver_state() = default;
   static inline const char* name = "snapshot_archiver";
   snapshot_archiver_parts parts;
+  archive_transfers transfers;
+  bool is_sweep_due = false;
 };
 
 using snapshot_archiver_ptr =
     snapshot_archiver_actor::stateful_pointer<snapshot_archiver_state>;
 
-/// Encodes and decodes the whole state, which is slow, so it runs on CAF's pool
-/// instead of a loop.
+/// Encodes and decodes the whole state, which is slow, so it must not run on a
+/// loop.
 snapshot_archiver_actor::behavior_type
 snapshot_archiver(snapshot_archiver_ptr self,
                   std::shared_ptr<snapshot_archiver_parts> parts);
 
-/// Spawns one that uses the machine's clock.
-snapshot_archiver_actor
-spawn_snapshot_archiver(caf::actor_system& system, cluster_client_actor cluster,
-                        const http::node_context& about,
-                        std::shared_ptr<const shared_state> cluster_state = {});
+/// Dependencies with the machine's clock.
+std::shared_ptr<snapshot_archiver_parts>
+make_archiver_parts(cluster_client_actor cluster,
+                    const http::node_context& about, node_id server_id);
 
 } // namespace praetor::actors
 

@@ -1,17 +1,19 @@
 #include "actors/backup/state_archive.hpp"
 
 #include "actors/backup/consul_tools.hpp"
+#include "actors/base/host_limits.hpp"
+#include "http/transfer_step.hpp"
 #include "storage/consul/archive_writer.hpp"
-#include "storage/consul/state.hpp"
-#include "storage/state/codec.hpp"
 #include "storage/state/history/read_intact.hpp"
+
+#include <uv.h>
 
 namespace praetor::actors {
 namespace {
 
 constexpr const char* producer = "praetor";
 
-std::string encode(storage::state what) {
+storage::state archived_part_of(storage::state what) {
   // A restore that is under way does not belong in an archive.
   what.restoring = {};
   // A restore starts a new change history, but existing keys retain their
@@ -28,11 +30,7 @@ std::string encode(storage::state what) {
   if (versions.bytes() > 0)
     what.journal.begin(storage::newest_index(what), std::move(versions));
   what.migration = nullptr; // a restore ignores it
-  storage::state_encoder encoder(std::move(what));
-  std::string out;
-  for (auto chunk = encoder.next(); !chunk.empty(); chunk = encoder.next())
-    out += chunk;
-  return out;
+  return what;
 }
 
 // Records by the names of their kinds, for a person.
@@ -44,68 +42,110 @@ std::string listing(const std::map<std::string, std::uint64_t>& counts) {
   return out;
 }
 
-// Converts an archive that Consul made.
-result<opened_archive> open_foreign(http::state_archive archive) {
-  auto read = storage::read_consul_state(archive.state);
-  if (!read)
-    return read.failure();
-  auto stream = encode(read->made);
-  return opened_archive{std::move(archive.facts), std::move(read->made),
-                        std::move(stream), listing(read->left_out)};
+// A state takes at least the memory of its encoding. Small ones always pass,
+// because the resident memory includes free parts of the heap.
+status check_memory_for(std::uint64_t state_bytes) {
+  auto limit = uv_get_total_memory();
+  if (auto container = container_memory_max(); container > 0)
+    limit = std::min(limit, container);
+  std::size_t resident = 0;
+  if (state_bytes <= limit / 8 || limit == 0 ||
+      uv_resident_set_memory(&resident) != 0)
+    return {};
+  auto available = limit - std::min<std::uint64_t>(limit, resident);
+  if (state_bytes <= available)
+    return {};
+  return fail(errc::too_large,
+              "failed to read the snapshot: its state needs at least " +
+                  std::to_string(state_bytes >> 20) +
+                  " MiB of memory, but this server has only " +
+                  std::to_string(available >> 20) + " MiB left");
 }
 
 } // namespace
 
-result<made_archive> make_archive(const storage::state& what,
-                                  std::uint64_t in_term, std::int64_t now_ms,
-                                  archive_reader who) {
-  made_archive out;
-  auto& facts = out.facts;
-  facts.index = storage::newest_index(what);
-  facts.term = in_term;
-  facts.id = std::to_string(facts.term) + "-" + std::to_string(facts.index) +
-             "-" + std::to_string(now_ms);
-  std::string state;
-  if (who == archive_reader::consul) {
-    auto made = storage::write_consul_state(what, consul_tools());
-    out.left_out = listing(made.left_out);
-    state = std::move(made.bytes);
-  } else {
-    facts.producer = producer;
-    state = encode(what);
+archive_encoder::archive_encoder(const storage::state& contents,
+                                 std::uint64_t in_term, std::int64_t now_ms,
+                                 archive_format format)
+    : contents_(format == archive_format::consul ? contents
+                                                 : archived_part_of(contents)) {
+  facts_.index = storage::newest_index(contents);
+  facts_.term = in_term;
+  facts_.id = std::to_string(facts_.term) + "-" + std::to_string(facts_.index) +
+              "-" + std::to_string(now_ms);
+  if (format == archive_format::praetor)
+    facts_.producer = producer;
+  for (auto measured = begin_stream(format); auto size = measured().size();)
+    facts_.size += size;
+  next_state_chunk_ = begin_stream(format);
+  writer_ = std::make_unique<http::archive_writer>(facts_, now_ms / 1000);
+}
+
+std::function<std::string()>
+archive_encoder::begin_stream(archive_format format) {
+  if (format == archive_format::praetor)
+    return [encoder = std::make_shared<storage::state_encoder>(contents_)] {
+      return encoder->next();
+    };
+  auto encoder = std::make_shared<storage::consul_state_encoder>(
+      contents_, consul_tools());
+  return [this, encoder] {
+    auto chunk = encoder->next();
+    if (chunk.empty())
+      left_out_ = listing(encoder->left_out());
+    return chunk;
+  };
+}
+
+std::string archive_encoder::next() {
+  if (is_complete())
+    return {};
+  // Bounds the time of one call for a state that compresses very well.
+  constexpr auto input_bytes_max = 16 * http::transfer_chunk_bytes;
+  std::size_t input_bytes = 0;
+  while (writer_->output_size() == 0 ||
+         (writer_->output_size() < http::transfer_chunk_bytes &&
+          input_bytes < input_bytes_max)) {
+    auto chunk = next_state_chunk_();
+    if (chunk.empty()) {
+      writer_->finish();
+      return std::exchange(writer_, nullptr)->take_output();
+    }
+    input_bytes += chunk.size();
+    writer_->write(chunk);
   }
-  out.bytes = http::write_archive(facts, state, now_ms / 1000);
-  if (out.bytes.size() > http::archive_bytes_max)
-    return fail(errc::too_large, "the snapshot is too large: " +
-                                     std::to_string(out.bytes.size()) +
-                                     " bytes exceed the restore limit of " +
-                                     std::to_string(http::archive_bytes_max));
-  return out;
+  return writer_->take_output();
 }
 
-result<opened_archive> open_archive(std::string_view bytes) {
-  auto archive = http::read_archive(bytes);
-  if (!archive)
-    return archive.failure();
-  if (archive->facts.producer != producer)
-    return open_foreign(*std::move(archive));
-  storage::state_decoder decoder;
-  if (auto ok = decoder.feed(archive->state); !ok)
-    return ok.failure();
-  auto made = std::move(decoder).finish();
-  if (!made)
-    return made.failure();
-  return opened_archive{std::move(archive->facts),
-                        *std::move(made),
-                        std::move(archive->state),
-                        {}};
+status archive_decoder::feed(std::string_view bytes) {
+  auto ok = reader_.feed(bytes);
+  return ok ? memory_check_.value_or(ok) : ok;
 }
 
-void drop_key_history(opened_archive& archive) {
-  if (!archive.state.journal.is_kept())
-    return;
-  archive.state.journal.end();
-  archive.stream = encode(archive.state);
+status archive_decoder::decode(const http::state_chunk& chunk) {
+  if (!memory_check_)
+    memory_check_ = check_memory_for(chunk.state_size);
+  if (!*memory_check_)
+    return *memory_check_;
+  is_native_ = chunk.is_native;
+  return is_native_ ? native_.feed(chunk.bytes) : consul_.feed(chunk.bytes);
+}
+
+result<opened_archive> archive_decoder::finish() {
+  auto facts = reader_.finish();
+  if (!facts)
+    return facts.failure();
+  if (is_native_) {
+    auto decoded = std::move(native_).finish();
+    if (!decoded)
+      return decoded.failure();
+    return opened_archive{*std::move(facts), *std::move(decoded), {}};
+  }
+  auto imported = consul_.finish();
+  if (!imported)
+    return imported.failure();
+  return opened_archive{*std::move(facts), std::move(imported->made),
+                        listing(imported->left_out)};
 }
 
 } // namespace praetor::actors

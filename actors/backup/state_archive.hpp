@@ -1,43 +1,65 @@
 #pragma once
 
-// Archives of the whole state, the backups of operators: how one is made, and
-// what is in one, whoever made it.
+// Converts between a state and a snapshot archive, in praetor's format or in
+// Consul's. Neither direction holds the archive in memory.
 
 #include "http/records/snapshot_archive.hpp"
-#include "storage/state/store.hpp"
+#include "storage/consul/state.hpp"
+#include "storage/state/codec.hpp"
 
 #include <string>
 #include <string_view>
 
 namespace praetor::actors {
 
-/// Who is to restore an archive.
-enum class archive_reader : std::uint8_t { praetor, consul };
+enum class archive_format : std::uint8_t { praetor, consul };
 
-struct made_archive {
-  http::archive_facts facts;
-  std::string bytes;
-  std::string left_out; // records that the reader does not keep
+class archive_encoder {
+public:
+  /// Encodes the state once to measure it. `now_ms` is the time in milliseconds
+  /// since 1970, for the archive's ID.
+  archive_encoder(const storage::state& contents, std::uint64_t in_term,
+                  std::int64_t now_ms,
+                  archive_format format = archive_format::praetor);
+
+  const http::archive_facts& facts() const { return facts_; }
+  /// The records that the format cannot represent.
+  const std::string& left_out() const { return left_out_; }
+  /// The next bytes, about `http::transfer_chunk_bytes`; none at the end.
+  std::string next();
+  bool is_complete() const { return !writer_; }
+
+private:
+  std::function<std::string()> begin_stream(archive_format format);
+
+  storage::state contents_;
+  http::archive_facts facts_;
+  std::string left_out_;
+  std::function<std::string()> next_state_chunk_;
+  std::unique_ptr<http::archive_writer> writer_;
 };
-
-/// `now_ms` is the time in milliseconds since 1970, for the archive's name. An
-/// archive that would be too large to restore is refused.
-result<made_archive> make_archive(const storage::state& what,
-                                  std::uint64_t in_term, std::int64_t now_ms,
-                                  archive_reader who = archive_reader::praetor);
 
 struct opened_archive {
   http::archive_facts facts;
   storage::state state;
-  std::string stream;   // the encoded state
-  std::string left_out; // records of the archive that praetor does not keep
+  std::string left_out; // records of the archive that praetor does not support
 };
 
-/// Decodes the whole archive, one of Consul's included.
-result<opened_archive> open_archive(std::string_view bytes);
+class archive_decoder {
+public:
+  /// Fails early if the state cannot fit into this process's memory.
+  status feed(std::string_view bytes);
+  result<opened_archive> finish();
 
-/// For a cluster that records no history, whose servers may be unable to read
-/// it.
-void drop_key_history(opened_archive& archive);
+private:
+  status decode(const http::state_chunk& chunk);
+
+  storage::state_decoder native_;
+  storage::consul_state_decoder consul_;
+  bool is_native_ = false;
+  std::optional<status> memory_check_;
+  http::archive_reader reader_{
+      [this](const http::state_chunk& chunk) { return decode(chunk); }};
+};
 
 } // namespace praetor::actors

@@ -62,7 +62,7 @@ constexpr setting node_table[] = {
              "means 10240."),
     FIXED("snapshot.path", config.backups.path,
           "Directory to which the leader writes scheduled backups. Each backup "
-          "is verified by restoring it in memory. If empty, scheduled backups "
+          "is verified by reading it back. If empty, scheduled backups "
           "are disabled."),
     FIXED("snapshot.interval", config.backups.interval,
           "Time between scheduled backups."),

@@ -59,8 +59,9 @@ void front::complete(serving_parts& with,
   with.chance = prng(random_seed());
   if (config_.server) {
     with.wall = wall_;
-    with.snapshot_archiver =
-        spawn_snapshot_archiver(net_.system(), with.cluster, context);
+    with.snapshot_archiver = net_.system().spawn(
+        snapshot_archiver,
+        make_archiver_parts(with.cluster, context, config_.node_id));
     actors_.push_back(
         caf::actor_cast<caf::weak_actor_ptr>(with.snapshot_archiver));
   } else {

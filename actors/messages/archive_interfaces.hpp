@@ -19,12 +19,14 @@ struct archive_request {
   state_ptr state;
   std::uint64_t in_term = 0;
   bool for_consul = false;
+  http::transfer_step step = {};
 };
 
 /// An archive that is to replace the whole state. Local.
 struct full_restore_request {
   std::shared_ptr<const std::string> archive;
-  model::stamp when; // none: the cluster records no history
+  model::stamp when;             // none: the cluster records no history
+  http::transfer_step step = {}; // of which `archive` is the chunk
 };
 
 /// Parts of an archive that are to be restored. Local.
@@ -39,6 +41,7 @@ struct part_request {
   bool pretty = false;
   bool is_dry_run = false;
   model::stamp when;
+  http::transfer_step step = {}; // of which `archive` is the chunk
 };
 
 /// Keys that are restored from the journal. Local.
@@ -52,7 +55,13 @@ struct keys_request {
 /// Makes and restores archives of the whole state, the backups of operators,
 /// and restores earlier versions of keys.
 using snapshot_archiver_actor = caf::typed_actor<
-    /// Makes an archive. Local.
+    /// Cancels the transfer with this ID.
+    caf::reacts_to<at::unwatch, std::string>,
+    /// To itself: expire idle transfers.
+    caf::reacts_to<at::tick>,
+    /// To itself: the response resumes a long job after the waiting messages.
+    caf::replies_to<at::flush>::with<bool>,
+    /// Responds with the next chunk of an archive. Local.
     caf::replies_to<at::save, archive_request>::with<http::rendered_ptr>,
     /// Replaces the whole state by that of an archive, through the log. Answers
     /// once that is done, or why it failed. Local.

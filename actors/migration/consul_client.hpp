@@ -16,6 +16,7 @@
 #include <caf/typed_actor.hpp>
 
 #include <array>
+#include <deque>
 
 namespace praetor::actors {
 
@@ -47,6 +48,9 @@ struct consul_request {
   client_id client{};
   /// Replaces the record's connection, which does not exist before the start.
   std::shared_ptr<const model::consul_connection> connection;
+  /// Receives the body of a response with status 200, which may then take half
+  /// of the memory. The sender must not access it until the response arrives.
+  std::shared_ptr<std::deque<std::string>> body_chunks;
 };
 
 struct consul_response {

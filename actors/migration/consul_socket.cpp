@@ -10,7 +10,7 @@
 namespace praetor::actors {
 namespace {
 
-// The largest response is a snapshot archive.
+// The largest response, apart from a snapshot archive, is the list of all keys.
 constexpr std::uint64_t consul_body_bytes_max = std::uint64_t{512} << 20;
 
 // The time for all addresses of a host name, and then for the TLS handshake.
@@ -42,7 +42,11 @@ public:
               headers.text() + "\r\n" + request.body;
     auto& parser = parser_.emplace();
     parser.eager(true);
-    parser.body_limit(consul_body_bytes_max);
+    body_chunks_ = request.body_chunks;
+    if (body_chunks_)
+      body_chunks_->clear(); // of an earlier attempt
+    parser.body_limit(body_chunks_ ? uv_get_total_memory() / 2
+                                   : consul_body_bytes_max);
     if (is_connected_ && !is_over())
       flush();
   }
@@ -103,6 +107,10 @@ private:
       return fail("invalid HTTP response: " + code.message());
     if (received_.size() > consul_body_bytes_max)
       return fail("invalid HTTP response: a chunk header does not end");
+    if (body_chunks_ && parser_->get().result_int() == 200) {
+      body_chunks_->push_back(parser_->get().body());
+      parser_->get().body().clear();
+    }
     if (parser_->is_done())
       deliver(*parser_);
   }
@@ -118,6 +126,7 @@ private:
     bool is_reusable = parser.keep_alive() && received_.empty();
     auto message = parser.release();
     parser_.reset();
+    body_chunks_.reset();
     consul_response response;
     response.status = static_cast<int>(message.result_int());
     for (const auto& field : message)
@@ -148,6 +157,7 @@ private:
   std::optional<praetor::io::tls_context> tls_context_;
   std::optional<praetor::io::tls_client> tls_;
   std::optional<response_parser> parser_; // while a request is pending
+  std::shared_ptr<std::deque<std::string>> body_chunks_;
   std::string unsent_;
   std::string received_;
   bool is_connected_ = false;

@@ -7,6 +7,7 @@
 #include "actors/backup/backup_keeper.hpp"
 #include "actors/backup/snapshot_archiver.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/base/own_disk.hpp"
 #include "actors/base/random.hpp"
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
@@ -18,6 +19,7 @@
 #include "actors/node/carrier.hpp"
 #include "actors/node/last_seen.hpp"
 #include "actors/node/parts.hpp"
+#include "actors/node/trim_memory.hpp"
 #include "actors/offline/consul_folder.hpp"
 #include "actors/serving/blocking_queries.hpp"
 #include "actors/serving/cache/long_reader.hpp"
@@ -202,6 +204,20 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
                  caf::actor_cast<leadership_listener_actor>(own));
 }
 
+snapshot_archiver_actor
+node::parts::spawn_archiver(const http::node_context& context) {
+  if (!config.server)
+    return {};
+  auto deps = make_archiver_parts(core.cluster, context, id);
+  deps->cluster_state = core.readers;
+  deps->release_memory = give_back_memory;
+  if (!config.dev_mode) {
+    deps->disk = make_own_disk();
+    deps->data_dir = config.data_dir;
+  }
+  return system.spawn<caf::detached>(snapshot_archiver, std::move(deps));
+}
+
 void node::parts::spawn_lanes() {
   auto looks = make_node_context(config);
   looks.debug = [this] { return live_config->load()->enable_debug; };
@@ -212,6 +228,7 @@ void node::parts::spawn_lanes() {
   auto networks =
       std::make_shared<const network_list>(config.http.allow_write_from);
   auto cached = std::make_shared<asked_before>();
+  auto archiver = spawn_archiver(*node_context);
   audit_trail trail;
   if (audited) {
     trail.is_enforced = audited->is_enforced();
@@ -243,8 +260,7 @@ void node::parts::spawn_lanes() {
                        services.time, random_seed());
     services.cluster = core.cluster;
     services.raft = core.raft;
-    services.snapshot_archiver = spawn_snapshot_archiver(
-        system, core.cluster, *node_context, core.readers);
+    services.snapshot_archiver = archiver;
     services.chance = prng(random_seed());
     services.datacenters = gossip.datacenters;
     one->cache->ask_rights_of({guard, core.cluster, gossip.datacenters});
@@ -406,9 +422,8 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
   parts.watches.start(parts.system, *parts.loops.front(),
                       parts.per_loop.front()->services);
   parts.spawn_rpc_server();
-  spawn_backup_keeper(
-      parts.system, *parts.loops.front(), parts.config, parts.core,
-      parts.per_loop.front()->services.snapshot_archiver, parts.backups);
+  spawn_backup_keeper(parts.system, *parts.loops.front(), parts.config,
+                      parts.core, parts.backups);
   parts.spawn_signer();
   parts.carrier->start();
   parts.spawn_dns();

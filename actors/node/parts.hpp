@@ -117,6 +117,8 @@ public:
   void spawn_bootstrapper();
   void spawn_agent(std::function<void()> on_leave, reload_handler on_reload);
   void spawn_lanes();
+  /// Null on a client agent.
+  snapshot_archiver_actor spawn_archiver(const http::node_context& context);
   void spawn_dns();
   void serve();
 };

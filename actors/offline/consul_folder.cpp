@@ -26,12 +26,10 @@ namespace {
 namespace fs = std::filesystem;
 namespace json = boost::json;
 
-/// All of a state is in memory while it is read.
-constexpr std::size_t state_bytes_max = std::size_t{8} << 30;
 constexpr std::size_t meta_bytes_max = std::size_t{1} << 20;
 
 // CRC-64 with the polynomial of ECMA-182, reflected: Go's `crc64.ECMA`.
-std::uint64_t crc64(std::string_view bytes) {
+std::uint64_t crc64(std::uint64_t previous, std::string_view bytes) {
   static const auto table = [] {
     std::array<std::uint64_t, 256> made{};
     for (std::uint64_t i = 0; i < made.size(); ++i) {
@@ -42,7 +40,7 @@ std::uint64_t crc64(std::string_view bytes) {
     }
     return made;
   }();
-  auto crc = ~std::uint64_t{0};
+  auto crc = ~previous;
   for (auto c : bytes)
     crc = table[(crc ^ static_cast<unsigned char>(c)) & 0xff] ^ crc >> 8;
   return ~crc;
@@ -57,7 +55,7 @@ std::string base64_of(std::uint64_t number) {
 
 // -- the log -----------------------------------------------------------------
 
-// The file of a log, open for reading alone.
+// The file of a log or a snapshot, open for reading alone.
 class raft_db {
 public:
   raft_db(const raft_db&) = delete;
@@ -165,12 +163,23 @@ result<snapshot> read_meta(const std::string& folder) {
 
 result<storage::consul_state> read_state(const snapshot& from) {
   auto path = from.folder + "/state.bin";
-  auto bytes = storage::posix_disk().read_all(path, state_bytes_max);
-  if (!bytes)
-    return bytes.failure();
-  if (bytes->size() != from.size || base64_of(crc64(*bytes)) != from.crc)
+  auto file = raft_db::open(path);
+  if (!file)
+    return file.failure();
+  auto source = raft_db::source_of(*std::move(file));
+  constexpr std::size_t chunk_bytes = std::size_t{1} << 20;
+  storage::consul_state_decoder decoder;
+  std::uint64_t crc = 0;
+  for (std::uint64_t offset = 0; offset < source.size; offset += chunk_bytes) {
+    auto chunk = source.read(offset, chunk_bytes);
+    auto ok = chunk ? decoder.feed(*chunk) : chunk.failure();
+    if (!ok)
+      return named(path, ok.failure());
+    crc = crc64(crc, *chunk);
+  }
+  if (source.size != from.size || base64_of(crc) != from.crc)
     return fail(errc::corrupt, path + " does not match its checksum");
-  auto read = storage::read_consul_state(*bytes);
+  auto read = decoder.finish();
   if (!read)
     return named(path, read.failure());
   return read;

@@ -79,34 +79,46 @@ json::value snapshot_record_json(const storage::scanned_record& record) {
 
 } // namespace
 
-status measure_snapshot(const http::state_archive& archive,
+status measure_snapshot(const http::cli::snapshot_source& source,
                         const http::cli::record_size_visitor& visit) {
-  auto scan = archive.facts.producer.empty() ? storage::scan_consul_records
-                                             : storage::scan_native_records;
-  return scan(archive.state, [&](const storage::scanned_record& record) {
-    visit(record.type, record.size, record.key);
+  std::optional<storage::record_scanner> scanner;
+  auto ok = source([&](const http::state_chunk& chunk) {
+    if (!scanner)
+      scanner.emplace(chunk.is_native,
+                      [&](const storage::scanned_record& record) {
+                        visit(record.type, record.size, record.key);
+                      });
+    return scanner->feed(chunk.bytes);
   });
+  return ok && scanner ? scanner->finish() : ok;
 }
 
-status decode_snapshot(const http::state_archive& archive,
+status decode_snapshot(const http::cli::snapshot_source& source,
                        const http::cli::streams& console) {
-  auto print = [&](const storage::scanned_record& record) {
-    console.out << http::compact(snapshot_record_json(record)) << '\n';
-  };
-  if (archive.facts.producer.empty())
-    return storage::scan_consul_records(archive.state, print);
+  storage::record_scanner printer(
+      false, [&](const storage::scanned_record& record) {
+        console.out << http::compact(snapshot_record_json(record)) << '\n';
+      });
   storage::state_decoder decoder;
-  if (auto ok = decoder.feed(archive.state); !ok)
-    return ok;
+  bool is_native = false;
+  auto read = source([&](const http::state_chunk& chunk) {
+    is_native = chunk.is_native;
+    return is_native ? decoder.feed(chunk.bytes) : printer.feed(chunk.bytes);
+  });
+  if (!read || !is_native)
+    return read ? printer.finish() : read;
   auto state = std::move(decoder).finish();
   if (!state)
     return state.failure();
-  auto converted = storage::write_consul_state(*state, consul_tools());
-  for (const auto& [kind, count] : converted.left_out)
+  storage::consul_state_encoder encoder(*state, consul_tools());
+  for (auto chunk = encoder.next(); !chunk.empty(); chunk = encoder.next())
+    if (auto ok = printer.feed(chunk); !ok)
+      return ok;
+  for (const auto& [kind, count] : encoder.left_out())
     console.err << "[WARN] The snapshot contains records that are not shown in "
                    "full: "
                 << kind << " (" << count << ")\n";
-  return storage::scan_consul_records(converted.bytes, print);
+  return printer.finish();
 }
 
 } // namespace praetor::actors

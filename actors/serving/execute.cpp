@@ -60,6 +60,11 @@ bool is_for_leader(const http::action& what) {
          is_fresh(std::get_if<http::transaction_read>(&what));
 }
 
+bool continues_transfer(const http::action& action) {
+  const auto* snapshot = std::get_if<http::snapshot_action>(&action);
+  return snapshot != nullptr && !snapshot->step.id.empty();
+}
+
 bool is_known_elsewhere(const http::action& what, const shared_state& source) {
   if (needs_peering_streams(what))
     return source.raft.current_leadership()->has_remote_leader();

@@ -27,7 +27,7 @@ void execute(const open_request& to, const serving_parts& with,
 /// Asks the agent, or the servers where only they know.
 void execute(const open_request& to, const serving_parts& with,
              http::agent_action&& asked);
-/// `body` is the archive that is restored.
+/// `body` is the archive that is restored, or a chunk of it.
 void execute(const open_request& to, const serving_parts& with,
              http::snapshot_action&& asked, std::string body);
 
@@ -46,6 +46,9 @@ bool is_for_others(const http::action& what);
 bool is_for_others(const http::agent::request& asked);
 /// Whether Consul's servers would ask the leader. Only an error shows it.
 bool is_for_leader(const http::action& what);
+/// Whether it is a later step of a snapshot transfer. Only the server of the
+/// first step can execute it.
+bool continues_transfer(const http::action& action);
 /// Whether the leader alone can tell, and another server leads.
 bool is_known_elsewhere(const http::action& what, const shared_state& source);
 

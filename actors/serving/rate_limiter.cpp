@@ -75,7 +75,7 @@ http::rendered_ptr apply_rate_limit(const serving_parts& with,
                                     const http::request& request,
                                     const http::routed& routed) {
   if (!with.rate_limiter || !with.rate_limiter->is_enabled() ||
-      !needs_server(routed.what))
+      !needs_server(routed.what) || continues_transfer(routed.what))
     return nullptr;
   for (auto prefix : rate_exempt_paths)
     if (request.path.starts_with(prefix))

@@ -11,6 +11,8 @@
 #include "actors/serving/peering/requests.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
 
+#include <caf/send.hpp>
+
 namespace praetor::actors {
 namespace {
 
@@ -107,16 +109,18 @@ void read(const open_request& to, const serving_parts& with, Action&& asked) {
 }
 
 void send_archive(const open_request& to, const serving_parts& with,
-                  const http::read_options& options, bool for_consul) {
+                  const http::snapshot_action& save) {
+  bool for_consul = save.use == http::snapshot_use::save_for_consul;
   auto newest = with.readers->newest();
   auto term = with.readers->source().raft.current_leadership()->in_term;
   auto done = [=, &with](const http::rendered_ptr& made) {
     auto what = with.readers->count(made);
-    auto source = source_of(with, options, *what);
+    auto source = source_of(with, save.options, *what);
     to.answer(what, what->status == 200 ? &source : nullptr);
   };
-  request(to.actor(), with.snapshot_archiver, at::save::value,
-          archive_request{std::move(newest).shared(), term, for_consul})
+  request(
+      to.actor(), with.snapshot_archiver, at::save::value,
+      archive_request{std::move(newest).shared(), term, for_consul, save.step})
       .then(if_awaited<http::rendered_ptr>(to, done), answer_failure(to));
 }
 
@@ -133,6 +137,7 @@ void install_parts(const open_request& to, const serving_parts& with,
                    std::shared_ptr<const std::string> archive) {
   part_request what;
   what.archive = std::move(archive);
+  what.step = asked.step;
   what.only = std::move(asked.only);
   what.now = with.readers->newest().shared();
   what.is_dry_run = asked.is_dry_run;
@@ -199,6 +204,13 @@ void execute(const open_request& to, const serving_parts& with,
 // control.
 void execute(const open_request& to, const serving_parts& with,
              http::snapshot_action&& asked, std::string body) {
+  if (asked.step.type == http::transfer_step::kind::cancel) {
+    caf::anon_send(with.snapshot_archiver, at::unwatch::value, asked.step.id);
+    return to.answer(http::empty_reply(200));
+  }
+  // The first step has chosen the state, so a download survives the leader.
+  if (!asked.step.id.empty() && asked.use != http::snapshot_use::restore)
+    asked.options.level = http::consistency::stale;
   auto archive = std::make_shared<std::string>(std::move(body));
   // A stale snapshot must be possible without a leader, to prepare a recovery.
   bool allows_stale = asked.use != http::snapshot_use::restore &&
@@ -220,11 +232,10 @@ void execute(const open_request& to, const serving_parts& with,
           });
         if (asked.use == http::snapshot_use::restore)
           return install_archive(
-              to, with, {archive, stamp_of(to, with, asked.options.token)});
-        bool for_consul = asked.use == http::snapshot_use::save_for_consul;
-        when_fresh(to, with, asked.options, [=, &with] {
-          send_archive(to, with, asked.options, for_consul);
-        });
+              to, with,
+              {archive, stamp_of(to, with, asked.options.token), asked.step});
+        when_fresh(to, with, asked.options,
+                   [=, &with] { send_archive(to, with, asked); });
       },
       allows_stale);
 }

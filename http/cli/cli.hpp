@@ -78,6 +78,9 @@ class proxy_engine;
 using record_size_visitor = std::function<void(
     std::string_view type, std::size_t size, std::string_view key)>;
 
+/// Passes the state of a snapshot file to the visitor, and verifies the file.
+using snapshot_source = std::function<status(const state_visitor&)>;
+
 /// Commands that do the work of a node themselves, and so are in actors/ as
 /// well. The first two work on the data folder of an agent that is stopped, and
 /// return the exit code.
@@ -91,11 +94,11 @@ struct node_commands {
   /// Replaces address templates, such as `{{ GetPrivateIP }}`.
   std::function<result<std::string>(const std::string&)> expand_address = {};
   /// Visits every record of a snapshot.
-  std::function<status(const state_archive&, const record_size_visitor&)>
+  std::function<status(const snapshot_source&, const record_size_visitor&)>
       measure_snapshot = {};
   /// Prints every record of a snapshot as a line of JSON.
-  std::function<status(const state_archive&, const streams&)> decode_snapshot =
-      {};
+  std::function<status(const snapshot_source&, const streams&)>
+      decode_snapshot = {};
 };
 
 /// Runs the command that the arguments (without argv[0]) name, and returns

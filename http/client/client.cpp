@@ -35,6 +35,12 @@ std::size_t on_body(char* data, std::size_t size, std::size_t count,
   return t.got.body.size() > t.what->response_bytes_max ? 0 : bytes.size();
 }
 
+std::size_t on_upload(char* buffer, std::size_t size, std::size_t count,
+                      void* context) {
+  auto& t = *static_cast<transfer*>(context);
+  return t.what->source({buffer, size * count}).value_or(CURL_READFUNC_ABORT);
+}
+
 std::size_t on_header(char* data, std::size_t size, std::size_t count,
                       void* context) {
   auto& t = *static_cast<transfer*>(context);
@@ -164,7 +170,15 @@ void set_request(CURL* handle, transfer& t, char* detail) {
   curl().easy_setopt(handle, CURLOPT_NOPROGRESS, 0L);
   curl().easy_setopt(handle, CURLOPT_XFERINFOFUNCTION, on_progress);
   curl().easy_setopt(handle, CURLOPT_XFERINFODATA, &t);
-  if (what.method == "PUT" || what.method == "POST" || !what.body.empty()) {
+  if (what.source) {
+    curl().easy_setopt(handle, CURLOPT_UPLOAD, 1L);
+    curl().easy_setopt(handle, CURLOPT_READFUNCTION, on_upload);
+    curl().easy_setopt(handle, CURLOPT_READDATA, &t);
+    if (what.source_bytes)
+      curl().easy_setopt(handle, CURLOPT_INFILESIZE_LARGE,
+                         static_cast<curl_off_t>(*what.source_bytes));
+  } else if (what.method == "PUT" || what.method == "POST" ||
+             !what.body.empty()) {
     curl().easy_setopt(handle, CURLOPT_POSTFIELDSIZE_LARGE,
                        static_cast<curl_off_t>(what.body.size()));
     curl().easy_setopt(handle, CURLOPT_POSTFIELDS, what.body.data());

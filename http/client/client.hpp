@@ -10,6 +10,8 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -32,6 +34,10 @@ struct request {
   std::vector<std::string> headers = {};  // each "Name: value"
   std::chrono::milliseconds timeout = {}; // of the whole call; 0: none
   std::size_t response_bytes_max = std::string::npos;
+  /// Supplies the body instead of `body`: fills the buffer and returns the
+  /// number of bytes, which is 0 at the end. Nothing cancels the call.
+  std::function<std::optional<std::size_t>(std::span<char>)> source = {};
+  std::optional<std::uint64_t> source_bytes = {}; // if known in advance
 };
 
 struct response {

@@ -7,18 +7,12 @@
 #include "protocol/base/result.hpp"
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
 namespace praetor::http {
-
-/// Compressed bytes of an archive that is restored. The log has the same
-/// limit (storage::restore_bytes_max): all of it is in memory.
-inline constexpr std::size_t archive_bytes_max = std::size_t{256} << 20;
-
-/// What it may decompress to: few states shrink to less than a quarter, and
-/// what was made to burst stops here.
-inline constexpr std::size_t archive_plain_bytes_max = std::size_t{1} << 30;
 
 struct archive_facts {
   std::string id; // "term-index-milliseconds"
@@ -30,18 +24,53 @@ struct archive_facts {
   friend bool operator==(const archive_facts&, const archive_facts&) = default;
 };
 
-struct state_archive {
-  archive_facts facts;
-  std::string state;
+/// Writes an archive while its state is being encoded.
+class archive_writer {
+public:
+  /// `facts.size` must be the size of the state, because tar needs it first.
+  /// `modified` is in seconds since 1970.
+  archive_writer(const archive_facts& facts, std::int64_t modified);
+  ~archive_writer();
+
+  void write(std::string_view state);
+  void finish();
+  std::size_t output_size() const;
+  std::string take_output();
+
+private:
+  struct streams;
+  std::unique_ptr<streams> streams_;
+};
+
+/// The next bytes of `state.bin`. They are unverified until the archive ends.
+struct state_chunk {
+  std::string_view bytes;
+  std::uint64_t state_size = 0;
+  bool is_native = false;               // otherwise in Consul's format
+  const archive_facts* facts = nullptr; // null if `meta.json` comes later
+};
+using state_visitor = std::function<status(const state_chunk&)>;
+
+/// Reads an archive that arrives in pieces of any size. Errors are Consul's.
+class archive_reader {
+public:
+  /// A failure of `visit` ends the visits. Only `finish` reports it, because a
+  /// wrong checksum would be the better explanation.
+  explicit archive_reader(state_visitor visit = {});
+  ~archive_reader();
+
+  status feed(std::string_view bytes);
+  /// Succeeds if the archive is complete and its checksums are correct.
+  result<archive_facts> finish();
+
+private:
+  class parser;
+  std::unique_ptr<parser> parser_;
 };
 
 /// The bytes of an archive; `modified` in seconds since 1970.
 std::string write_archive(archive_facts facts, std::string_view state,
                           std::int64_t modified);
-
-/// What is in an archive, when all of it is there and unharmed. Errors are
-/// Consul's.
-result<state_archive> read_archive(std::string_view bytes);
 
 /// SHA-256 (FIPS 180-4) in lower-case hexadecimal digits.
 std::string sha256(std::string_view bytes);

@@ -3,8 +3,8 @@
 
 #include "http/routes/bodies.hpp"
 
+#include "http/connection.hpp"
 #include "http/options.hpp"
-#include "http/records/snapshot_archive.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
 #include <algorithm>
@@ -41,8 +41,7 @@ constexpr body_limit of_transaction = {
 constexpr body_limit of_login = {
     [](const body_settings&) { return credentials_bytes_max; }, {}};
 constexpr body_limit of_archive = {
-    [](const body_settings&) -> std::uint64_t { return archive_bytes_max; },
-    {}};
+    [](const body_settings&) -> std::uint64_t { return streamed_body; }, {}};
 
 /// Who may send more than `open_body_bytes_max`.
 enum class sender : std::uint8_t {

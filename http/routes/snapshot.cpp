@@ -22,7 +22,11 @@ action parse_snapshot_request(const call& c) {
   auto use = restores             ? snapshot_use::restore
              : format == "consul" ? snapshot_use::save_for_consul
                                   : snapshot_use::save;
-  return snapshot_action{use, parsed.read, {}, parsed.pretty};
+  const auto* header = c.from.find_header(transfer_header);
+  auto step = header ? parse_transfer_step(*header) : transfer_step();
+  if (!step)
+    return refuse(400, std::string("Invalid header ") + transfer_header);
+  return snapshot_action{use, parsed.read, {}, parsed.pretty, false, *step};
 }
 
 } // namespace

@@ -339,9 +339,6 @@ void judge_backups(const backup_facts& made, findings& out) {
                    "The last successful backup is " +
                        counted(*made.age_seconds / day, "day") + " old.",
                    advice});
-  judge_usage("backups", "Backup size", made.size,
-              "Delete unused keys: a backup over the limit cannot be restored.",
-              out);
 }
 
 void judge_dns(const dns_facts& dns, findings& out) {

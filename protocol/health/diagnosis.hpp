@@ -64,7 +64,6 @@ struct voter_facts {
 struct backup_facts {
   bool are_made = false;
   std::optional<std::uint64_t> age_seconds; // of the last good one
-  usage size;          // of that one, and of the largest that can be restored
   std::string failure; // why the latest attempt failed; empty: it did not
 };
 

@@ -4,8 +4,11 @@
 #include "storage/consul/map_writer.hpp"
 #include "storage/consul/msgpack.hpp"
 #include "storage/consul/state.hpp"
+#include "storage/state/codec.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
+
+#include <deque>
 
 namespace praetor::storage {
 
@@ -27,27 +30,45 @@ wall_ns time_in(const std::string& text) {
   return found ? *found : 0;
 }
 
-class exporter {
+} // namespace
+
+// Tables that can be large are queued as steps, which `next` runs on demand.
+class consul_exporter {
 public:
-  exporter(const state& from, const consul_tools& tools)
+  consul_exporter(const state& from, const consul_tools& tools)
       : from_(from), tools_(tools) {
     PRAETOR_ASSERT(tools.from_json && tools.sha256);
   }
 
-  consul_archive run() && {
+  void begin() {
     add_header();
     add_catalog();
     add_acl();
     add_keys();
     add_all(consul_kind::prepared_query, from_.queries.all());
-    add_autopilot();
+    then([this] { add_autopilot(); });
     add_mesh();
     if (auto peers = all_peers(from_); !peers.empty())
       out_.left_out["peerings"] = peers.size();
-    add_indexes();
+    then([this] { add_indexes(); });
     PRAETOR_ASSERT(!out_.bytes.empty());
-    return std::move(out_);
   }
+
+  std::string next() {
+    while (!steps_.empty() && !is_full())
+      if (steps_.front()())
+        steps_.pop_front();
+    return std::exchange(out_.bytes, {});
+  }
+
+  std::string remainder() {
+    std::string bytes;
+    for (auto chunk = next(); !chunk.empty(); chunk = next())
+      bytes += chunk;
+    return bytes;
+  }
+
+  const left_out_counts& left_out() const { return out_.left_out; }
 
   result<std::string> run_on(const rollback_base& base) && {
     add_header();
@@ -58,14 +79,48 @@ public:
     add_keys();
     add_all(consul_kind::prepared_query, from_.queries.all());
     if (!base.keeps_intentions)
-      for (auto& intention : mesh_of(from_).intentions())
-        add_intention(*intention);
-    add_index("acl-token-bootstrap", from_.acl.indexes().bootstrap);
-    add_index(rollback_marker_index, newest_index(from_));
-    return std::move(out_.bytes);
+      for_each(mesh_of(from_).intentions(),
+               [this](auto& intention) { add_intention(*intention); });
+    then([this] {
+      add_index("acl-token-bootstrap", from_.acl.indexes().bootstrap);
+      add_index(rollback_marker_index, newest_index(from_));
+    });
+    return remainder();
   }
 
 private:
+  bool is_full() const { return out_.bytes.size() >= state_chunk_bytes_max; }
+
+  void then(const std::function<void()>& write) {
+    steps_.emplace_back([write] {
+      write();
+      return true;
+    });
+  }
+
+  template <class Records, class Write>
+  void for_each(Records records, Write write) {
+    steps_.emplace_back([records = std::move(records), write,
+                         position = std::size_t{0}]() mutable {
+      if (position < records.size())
+        write(records[position++]);
+      return position == records.size();
+    });
+  }
+
+  // `scan` visits the keys of a tree from a given one on.
+  template <class Scan, class Write>
+  void for_each_key(Scan scan, Write write) {
+    steps_.emplace_back([this, scan, write, from = std::string()]() mutable {
+      scan(std::string(from), [&](const std::string& key, auto& value) {
+        write(key, value);
+        from = key + '\0';
+        return !is_full();
+      });
+      return !is_full();
+    });
+  }
+
   void add_header() {
     map_writer header(tools_);
     header.add("LastIndex", newest_index(from_));
@@ -123,7 +178,7 @@ private:
 
   void add_catalog() {
     auto& catalog = from_.catalog;
-    for (auto& node : catalog.nodes()) {
+    for_each(catalog.nodes(), [this, &catalog](auto& node) {
       add(consul_kind::registration, registration_of(*node));
       for (auto& one : catalog.services_of_node(node->name)) {
         auto record = registration_of(*node);
@@ -135,20 +190,18 @@ private:
         record.add("Check", *one);
         add(consul_kind::registration, record);
       }
-    }
-    for (auto& one : catalog.coordinates()) {
+    });
+    for_each(catalog.coordinates(), [this](auto& one) {
       out_.bytes += static_cast<char>(consul_kind::coordinates);
       msgpack_writer(out_.bytes).list(1);
       out_.bytes += map_writer::map_of(*one, tools_);
-    }
-    for (auto& one : catalog.sessions())
-      add(consul_kind::session, *one);
+    });
+    add_all(consul_kind::session, catalog.sessions());
   }
 
   template <class Records>
   void add_all(consul_kind kind, const Records& all) {
-    for (auto& one : all)
-      add(kind, *one);
+    for_each(all, [this, kind](auto& record) { add(kind, *record); });
   }
 
   void add_acl() {
@@ -168,7 +221,10 @@ private:
       // Consul would keep them for ever.
       if (!shard.limits().empty())
         out_.left_out["keys with a TTL"] += shard.limits().size();
-      shard.each("", [&](auto& one) {
+      auto keys = [&shard](const std::string& from, auto visit) {
+        shard.each_from(from, visit);
+      };
+      for_each_key(keys, [this, &shard](auto&, auto& one) {
         if (shard.limits().find(one->key))
           return true;
         map_writer record(tools_);
@@ -182,7 +238,10 @@ private:
         record.add("ModifyIndex", one->modified);
         return add(consul_kind::kv, record);
       });
-      shard.each_tombstone_from("", [&](auto& key, auto at) {
+      auto tombstones = [&shard](const std::string& from, auto visit) {
+        shard.each_tombstone_from(from, visit);
+      };
+      for_each_key(tombstones, [this](auto& key, auto at) {
         map_writer record(tools_);
         record.add("Key", key);
         record.add("ModifyIndex", std::uint64_t{at});
@@ -214,12 +273,11 @@ private:
 
   void add_mesh() {
     auto& mesh = mesh_of(from_);
-    for (auto& one : mesh.entries())
-      add_entry(*one);
-    for (auto& one : mesh.intentions())
-      add_intention(*one);
+    for_each(mesh.entries(), [this](auto& entry) { add_entry(*entry); });
+    for_each(mesh.intentions(),
+             [this](auto& intention) { add_intention(*intention); });
     if (mesh.authority())
-      add_authority(*mesh.authority());
+      then([this, &mesh] { add_authority(*mesh.authority()); });
   }
 
   // A record of bytes: the kind, then the request that would write the entry.
@@ -375,13 +433,30 @@ private:
   const state& from_;
   const consul_tools& tools_;
   consul_archive out_;
+  std::deque<std::function<bool()>> steps_; // each returns true when complete
 };
 
-} // namespace
+consul_state_encoder::consul_state_encoder(const state& from,
+                                           const consul_tools& tools)
+    : exporter_(std::make_unique<consul_exporter>(from, tools)) {
+  exporter_->begin();
+}
+
+consul_state_encoder::~consul_state_encoder() = default;
+
+std::string consul_state_encoder::next() {
+  return exporter_->next();
+}
+
+const left_out_counts& consul_state_encoder::left_out() const {
+  return exporter_->left_out();
+}
 
 consul_archive write_consul_state(const state& from,
                                   const consul_tools& tools) {
-  return exporter(from, tools).run();
+  consul_exporter exporter(from, tools);
+  exporter.begin();
+  return {exporter.remainder(), exporter.left_out()};
 }
 
 bool fits_consul_1_8(const model::intention& intention) {
@@ -393,7 +468,7 @@ result<std::string> write_rollback_state(state from, const rollback_base& base,
                                          const consul_tools& tools) {
   for (auto& shard : from.shards)
     shard.clear_limits();
-  return exporter(from, tools).run_on(base);
+  return consul_exporter(from, tools).run_on(base);
 }
 
 } // namespace praetor::storage

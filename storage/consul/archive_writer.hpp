@@ -28,6 +28,25 @@ struct consul_archive {
   left_out_counts left_out;
 };
 
+class consul_exporter;
+
+/// Encodes a state in chunks.
+class consul_state_encoder {
+public:
+  /// Both arguments must outlive the encoder.
+  consul_state_encoder(const state& from, const consul_tools& tools);
+  ~consul_state_encoder();
+
+  /// The next bytes; none at the end.
+  std::string next();
+  /// Complete once all bytes were returned.
+  const left_out_counts& left_out() const;
+
+private:
+  std::unique_ptr<consul_exporter> exporter_;
+};
+
+/// Encodes a state at once.
 consul_archive write_consul_state(const state& from, const consul_tools& tools);
 
 /// Whether the intention depends only on the names of local services.

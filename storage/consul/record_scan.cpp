@@ -5,6 +5,7 @@
 #include "storage/state/codec.hpp"
 
 #include <map>
+#include <utility>
 
 namespace praetor::storage {
 namespace {
@@ -101,46 +102,85 @@ std::string_view native_record_type(state_record kind, byte_reader body) {
 
 } // namespace
 
-status scan_consul_records(std::string_view bytes,
-                           const scanned_record_visitor& visit) {
-  PRAETOR_ASSERT(visit);
-  auto uncounted = bytes.size();
-  if (auto header = read_msgpack(bytes); !header)
-    return named("invalid header", header.failure());
-  while (!bytes.empty()) {
-    auto type = consul_record_type(static_cast<unsigned char>(bytes[0]));
-    bytes.remove_prefix(1);
-    auto data = read_msgpack(bytes);
-    if (!data)
-      return named("invalid record of type " + type, data.failure());
-    PRAETOR_ASSERT(bytes.size() < uncounted);
-    auto key = type == "KVS" ? data->text("Key") : "";
-    visit({type, uncounted - bytes.size(), key, &*data});
-    uncounted = bytes.size();
+record_scanner::record_scanner(bool is_native, scanned_record_visitor visit)
+    : is_native_(is_native), visit_(std::move(visit)),
+      needs_header_(!is_native) {
+  PRAETOR_ASSERT(visit_);
+}
+
+// Consul's records have no length, so one that fails to parse counts as
+// incomplete until it exceeds the limit. Doubling the input before each attempt
+// makes the total cost linear.
+status record_scanner::feed(std::string_view bytes) {
+  pending_ += bytes;
+  if (pending_.size() < retry_size_)
+    return {};
+  auto scanned = scan_pending();
+  retry_size_ = 2 * pending_.size();
+  return pending_.size() > state_record_bytes_max + sizeof(std::uint32_t)
+             ? scanned
+             : status();
+}
+
+status record_scanner::finish() {
+  return scan_pending();
+}
+
+status record_scanner::scan_pending() {
+  std::string_view unread = pending_;
+  while (!unread.empty() || needs_header_) {
+    auto size =
+        is_native_ ? scan_native_record(unread) : scan_consul_record(unread);
+    if (!size) {
+      pending_.erase(0, pending_.size() - unread.size());
+      return size.failure();
+    }
+    PRAETOR_ASSERT(*size > 0 && *size <= unread.size());
+    unread.remove_prefix(*size);
   }
+  pending_.clear();
   return {};
 }
 
-status scan_native_records(std::string_view bytes,
-                           const scanned_record_visitor& visit) {
-  PRAETOR_ASSERT(visit);
-  while (!bytes.empty()) {
-    byte_reader frame(bytes);
-    auto length = frame.u32();
-    if (frame.failed() || length == 0 || length > frame.left())
-      return fail(errc::corrupt,
-                  "invalid record length: " + std::to_string(length) +
-                      " with " + std::to_string(frame.left()) +
-                      " bytes remaining");
-    auto size = sizeof length + length;
-    PRAETOR_ASSERT(size <= bytes.size());
-    byte_reader body(bytes.substr(sizeof length, length));
-    auto kind = static_cast<state_record>(body.u8());
-    auto type = native_record_type(kind, body);
-    visit({type, size, kind == state_record::kv_entry ? body.view() : ""});
-    bytes.remove_prefix(size);
+result<std::size_t> record_scanner::scan_consul_record(std::string_view bytes) {
+  auto unread = bytes;
+  if (needs_header_) {
+    auto header = read_msgpack(unread);
+    if (!header)
+      return named("invalid header", header.failure());
+    needs_header_ = false;
+    last_index_ = header->number("LastIndex");
+    return header_size_ = bytes.size() - unread.size();
   }
-  return {};
+  PRAETOR_ASSERT(!bytes.empty());
+  unsigned kind = static_cast<unsigned char>(bytes[0]);
+  auto type = consul_record_type(kind);
+  unread.remove_prefix(1);
+  auto data = read_msgpack(unread);
+  if (!data)
+    return named("invalid record of type " + type, data.failure());
+  bytes.remove_suffix(unread.size());
+  auto key = type == "KVS" ? data->text("Key") : "";
+  visit_({type, bytes.size() + std::exchange(header_size_, 0), key, &*data,
+          kind, bytes});
+  return bytes.size();
+}
+
+result<std::size_t> record_scanner::scan_native_record(std::string_view bytes) {
+  byte_reader frame(bytes);
+  auto length = frame.u32();
+  if (frame.failed() || length == 0 || length > frame.left())
+    return fail(errc::corrupt,
+                "invalid record length: " + std::to_string(length) + " with " +
+                    std::to_string(frame.left()) + " bytes remaining");
+  auto size = sizeof length + length;
+  PRAETOR_ASSERT(size <= bytes.size());
+  byte_reader body(bytes.substr(sizeof length, length));
+  auto kind = static_cast<state_record>(body.u8());
+  auto type = native_record_type(kind, body);
+  visit_({type, size, kind == state_record::kv_entry ? body.view() : "",
+          nullptr, static_cast<unsigned>(kind), bytes.substr(0, size)});
+  return size;
 }
 
 } // namespace praetor::storage

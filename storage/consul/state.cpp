@@ -16,34 +16,25 @@ error corrupt_archive(const std::string& why) {
   return fail(errc::corrupt, "failed to read Consul's state: " + why);
 }
 
+} // namespace
+
 // Records are collected first: a state is filled in another order, and needs
 // to know the newest change of every kind before.
-class importer {
+class consul_state_decoder::importer {
 public:
-  status read(std::string_view bytes) {
-    auto header = read_msgpack(bytes);
-    if (!header)
-      return corrupt_archive(header.failure().text);
-    newest_ = header->number("LastIndex");
-    while (!bytes.empty()) {
-      auto kind = static_cast<unsigned char>(bytes[0]);
-      bytes.remove_prefix(1);
-      auto record = read_msgpack(bytes);
-      if (!record)
-        return corrupt_archive("a record of kind " + std::to_string(kind) +
-                               ": " + record.failure().text);
-      if (consul_kind{kind} == consul_kind::system_metadata &&
-          record->text("Key") == "intention-format")
-        out_.has_intention_entries = record->text("Value") == "config-entry";
-      if (const auto* scope = foreign_scope(consul_kind{kind}, *record))
-        leave_out(scope);
-      else if (!is_consul_bookkeeping(consul_kind{kind}))
-        take(kind, *record);
-    }
-    return {};
+  void read(unsigned number, const msgpack_value& record) {
+    auto kind = static_cast<consul_kind>(number);
+    if (kind == consul_kind::system_metadata &&
+        record.text("Key") == "intention-format")
+      out_.has_intention_entries = record.text("Value") == "config-entry";
+    if (const auto* scope = foreign_scope(kind, record))
+      leave_out(scope);
+    else if (!is_consul_bookkeeping(kind))
+      take(number, record);
   }
 
-  result<consul_state> finish() {
+  result<consul_state> finish(modify_index last_index) {
+    raise(newest_, last_index);
     auto& made = out_.made;
     raise_newest();
     PRAETOR_ASSERT(made.applied == 0);
@@ -433,13 +424,33 @@ private:
   bool has_ca_root_ = false;
 };
 
-} // namespace
+consul_state_decoder::consul_state_decoder(
+    const scanned_record_visitor& observe)
+    : importer_(std::make_unique<importer>()),
+      scanner_(false, [this, observe](const scanned_record& record) {
+        importer_->read(record.kind, *record.data);
+        if (observe)
+          observe(record);
+      }) {}
+
+consul_state_decoder::~consul_state_decoder() = default;
+
+status consul_state_decoder::feed(std::string_view bytes) {
+  auto ok = scanner_.feed(bytes);
+  return ok ? ok : corrupt_archive(ok.failure().text);
+}
+
+result<consul_state> consul_state_decoder::finish() {
+  if (auto ok = scanner_.finish(); !ok)
+    return corrupt_archive(ok.failure().text);
+  return importer_->finish(scanner_.last_index());
+}
 
 result<consul_state> read_consul_state(std::string_view bytes) {
-  importer from;
-  if (auto ok = from.read(bytes); !ok)
+  consul_state_decoder decoder;
+  if (auto ok = decoder.feed(bytes); !ok)
     return ok.failure();
-  return from.finish();
+  return decoder.finish();
 }
 
 } // namespace praetor::storage

@@ -6,6 +6,7 @@
 // and the restore tells them.
 
 #include "storage/consul/kinds.hpp"
+#include "storage/consul/record_scan.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::storage {
@@ -24,6 +25,23 @@ struct consul_state {
   bool has_intention_entries = false;
 };
 
+/// Decodes a `state.bin` that arrives in pieces of any size.
+class consul_state_decoder {
+public:
+  /// `observe` also gets each record.
+  explicit consul_state_decoder(const scanned_record_visitor& observe = {});
+  ~consul_state_decoder();
+
+  status feed(std::string_view bytes);
+  result<consul_state> finish();
+
+private:
+  class importer;
+  std::unique_ptr<importer> importer_;
+  record_scanner scanner_;
+};
+
+/// Decodes a `state.bin` that is in memory.
 result<consul_state> read_consul_state(std::string_view bytes);
 
 } // namespace praetor::storage

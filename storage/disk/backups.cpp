@@ -3,15 +3,25 @@
 namespace praetor::storage {
 namespace {
 
-status write_aside(disk& on, const std::string& path, std::string_view bytes,
-                   const std::function<status(std::string_view)>& verify) {
-  if (auto ok = write_and_sync(on, path, bytes); !ok)
-    return ok;
-  auto written = on.read_all(path, bytes.size());
-  if (!written)
-    return written.failure();
-  PRAETOR_ASSERT(written->size() <= bytes.size());
-  return verify(*written);
+// Each chunk is synced, because one sync of gigabytes could stall the Raft log
+// on the same disk.
+result<std::uint64_t>
+write_aside(disk& on, const std::string& path,
+            const std::function<std::string()>& next_chunk,
+            const std::function<status(const file&)>& verify) {
+  auto opened = on.open(path, open_mode::create_or_open);
+  if (!opened)
+    return opened.failure();
+  auto& output = **opened;
+  auto ok = output.truncate(0);
+  for (auto chunk = next_chunk(); ok && !chunk.empty(); chunk = next_chunk()) {
+    ok = output.append(chunk);
+    if (ok)
+      ok = output.sync();
+  }
+  if (ok)
+    ok = verify(output);
+  return ok ? output.size() : ok.failure();
 }
 
 } // namespace
@@ -33,24 +43,23 @@ result<std::optional<backup>> find_backup(disk& on, const std::string& folder) {
   return std::optional(backup{*newest, *bytes});
 }
 
-result<backup>
-write_backup(disk& on, const std::string& folder, wall_ns now,
-             std::string_view bytes,
-             const std::function<status(std::string_view)>& verify) {
-  PRAETOR_ASSERT(!folder.empty() && !bytes.empty());
+result<backup> write_backup(disk& on, const std::string& folder, wall_ns now,
+                            const std::function<std::string()>& next_chunk,
+                            const std::function<status(const file&)>& verify) {
+  PRAETOR_ASSERT(!folder.empty());
   if (auto there = on.list(folder); !there)
     return there.failure();
   auto aside = folder + "/" + incomplete_backup_name(now);
-  auto done = write_aside(on, aside, bytes, verify);
-  if (done)
-    done = on.rename(aside, folder + "/" + backup_name(now));
+  auto size = write_aside(on, aside, next_chunk, verify);
+  auto done =
+      size ? on.rename(aside, folder + "/" + backup_name(now)) : size.failure();
   if (!done) {
     (void)on.remove(aside);
     return done.failure();
   }
   if (auto ok = on.sync_directory(folder); !ok)
     return ok.failure();
-  return backup{now, bytes.size()};
+  return backup{now, *size};
 }
 
 status remove_old_backups(disk& on, const std::string& folder,

@@ -21,12 +21,12 @@ struct backup {
 result<std::optional<backup>> find_backup(disk& on, const std::string& folder);
 
 /// Writes a backup into the folder, which must exist: a folder that is missing
-/// may be a disk that is not mounted. `verify` gets the bytes as they were read
-/// again; if it fails, or anything else, no backup is there.
-result<backup>
-write_backup(disk& on, const std::string& folder, wall_ns now,
-             std::string_view bytes,
-             const std::function<status(std::string_view)>& verify);
+/// may be a disk that is not mounted. `next_chunk` returns no bytes at the end.
+/// `verify` reads the file again; if it fails, or anything else, no backup is
+/// there.
+result<backup> write_backup(disk& on, const std::string& folder, wall_ns now,
+                            const std::function<std::string()>& next_chunk,
+                            const std::function<status(const file&)>& verify);
 
 /// Removes what `old_backups` names.
 status remove_old_backups(disk& on, const std::string& folder,

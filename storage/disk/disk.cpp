@@ -48,6 +48,19 @@ status replace_file(disk& on, const std::string& directory,
   return on.sync_directory(directory);
 }
 
+status read_in_chunks(const file& from,
+                      const std::function<status(std::string_view)>& visit) {
+  constexpr std::size_t chunk_bytes = std::size_t{1} << 20;
+  for (std::uint64_t offset = 0;; offset += chunk_bytes) {
+    auto chunk = from.read_at(offset, chunk_bytes);
+    if (!chunk)
+      return chunk.failure();
+    PRAETOR_ASSERT(chunk->size() <= chunk_bytes);
+    if (auto ok = visit(*chunk); !ok || chunk->size() < chunk_bytes)
+      return ok;
+  }
+}
+
 std::string directory_of(const std::string& path) {
   auto slash = path.rfind('/');
   if (slash == std::string::npos)

@@ -24,6 +24,7 @@
 #include "protocol/base/result.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -105,6 +106,10 @@ status write_and_sync(disk& on, const std::string& path,
 /// this fails.
 status replace_file(disk& on, const std::string& directory,
                     const std::string& name, std::string_view bytes);
+
+/// Passes a whole file to `visit` in chunks, and stops at the first failure.
+status read_in_chunks(const file& from,
+                      const std::function<status(std::string_view)>& visit);
 
 /// The directory of a path; "." for a plain name.
 std::string directory_of(const std::string& path);

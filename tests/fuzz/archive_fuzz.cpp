@@ -3,7 +3,9 @@
 
 #include "http/gzip.hpp"
 #include "http/records/snapshot_archive.hpp"
+#include "http/transfer_step.hpp"
 #include "protocol/base/assert.hpp"
+#include "tests/support/whole_archive.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -15,12 +17,17 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   std::string_view bytes(reinterpret_cast<const char*>(data), size);
   for (auto& archive : {std::string(bytes), http::gzip(bytes)}) {
-    auto found = http::read_archive(archive);
+    auto found = tests::read_archive(archive);
+    PRAETOR_ASSERT(found.has_value() ==
+                   tests::read_archive(archive, 3).has_value());
     if (!found)
       continue;
     auto again =
-        http::read_archive(http::write_archive(found->facts, found->state, 0));
+        tests::read_archive(http::write_archive(found->facts, found->state, 0));
     PRAETOR_ASSERT(again && again->state == found->state);
   }
+  if (auto step = http::parse_transfer_step(bytes))
+    PRAETOR_ASSERT(http::parse_transfer_step(encode_transfer_step(*step)) ==
+                   step);
   return 0;
 }

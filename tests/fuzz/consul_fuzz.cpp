@@ -15,10 +15,12 @@ using namespace praetor;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   std::string_view bytes(reinterpret_cast<const char*>(data), size);
-  for (auto scan :
-       {storage::scan_consul_records, storage::scan_native_records}) {
+  for (bool is_native : {false, true}) {
     std::size_t total = 0;
-    auto ok = scan(bytes, [&](auto& record) { total += record.size; });
+    storage::record_scanner scanner(
+        is_native, [&](auto& record) { total += record.size; });
+    bool ok = scanner.feed(bytes.substr(0, size / 3)) &&
+              scanner.feed(bytes.substr(size / 3)) && scanner.finish();
     PRAETOR_ASSERT(ok && total > 0 ? total == size : total <= size);
   }
   auto found = storage::read_consul_state(bytes);

@@ -13,7 +13,7 @@ namespace {
 constexpr span cutover_drain_time = std::chrono::milliseconds(150);
 constexpr span cutover_pause_max = std::chrono::seconds(20);
 // Consul builds a list in memory, and does not compress it.
-constexpr std::size_t listed_state_bytes_max = http::archive_bytes_max / 2;
+constexpr std::size_t listed_state_bytes_max = std::size_t{128} << 20;
 
 status enter_phase(mover_round& round, model::migration_phase phase) {
   auto record = round.record();
@@ -116,7 +116,7 @@ status pause_and_switch(mover_round& round, consul_replica& replica,
   if (auto entered = enter_phase(round, sealed); !entered)
     return entered;
   auto consul = read_sealed_state(
-      round, replica, precopied.archive.state.size() < listed_state_bytes_max);
+      round, replica, precopied.facts.size < listed_state_bytes_max);
   if (!consul)
     return consul.failure();
   const auto& keys = consul->state;

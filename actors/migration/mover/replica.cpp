@@ -46,6 +46,29 @@ std::vector<std::string> own_acl_ids(const storage::state& local) {
   return ids ? *ids : storage::acl_ids(local.acl);
 }
 
+// Releases each chunk of the archive once it is decoded.
+result<consul_snapshot>
+decode_consul_snapshot(std::deque<std::string>& chunks) {
+  std::string other_records = "\x80"; // an empty header
+  storage::consul_state_decoder decoder(
+      [&](const storage::scanned_record& record) {
+        if (record.kind != static_cast<unsigned>(storage::consul_kind::kv))
+          other_records += record.bytes;
+      });
+  http::archive_reader reader([&](const http::state_chunk& chunk) {
+    return decoder.feed(chunk.bytes);
+  });
+  for (; !chunks.empty(); chunks.pop_front())
+    if (auto ok = reader.feed(chunks.front()); !ok)
+      return ok.failure();
+  auto facts = reader.finish();
+  auto content = facts ? decoder.finish() : facts.failure();
+  if (!content)
+    return content.failure();
+  return consul_snapshot{*std::move(facts), std::move(other_records),
+                         *std::move(content)};
+}
+
 } // namespace
 
 result<modify_index> consul_replica::read_index(const mover_round& round,
@@ -92,25 +115,24 @@ result<consul_snapshot> consul_replica::read_snapshot(mover_round& round) {
   auto auth_methods_index = read_index(round, auth_methods_probe);
   if (!auth_methods_index)
     return auth_methods_index.failure();
-  auto response = round.call(
-      {.target = "/v1/snapshot", .timeout = consul_snapshot_timeout});
+  auto chunks = std::make_shared<std::deque<std::string>>();
+  auto response = round.call({.target = "/v1/snapshot",
+                              .timeout = consul_snapshot_timeout,
+                              .body_chunks = chunks});
   if (!response.is_ok())
     return fail(errc::unavailable, action + ": " + response.error_text());
-  auto archive = http::read_archive(*response.body);
-  if (!archive)
-    return named(action, archive.failure());
-  auto content = storage::read_consul_state(archive->state);
-  if (!content)
-    return content.failure();
-  auto& state = content->made;
-  state.applied = std::max(state.applied, archive->facts.index);
+  auto snapshot = decode_consul_snapshot(*chunks);
+  if (!snapshot)
+    return named(action, snapshot.failure());
+  auto& state = snapshot->content.made;
+  state.applied = std::max(state.applied, snapshot->facts.index);
   if (*auth_methods_index != 0)
     if (auto read = read_consul_auth_methods(round, state.acl); !read)
       return read.failure();
   if (auto raised = round.stay_above(state.applied); !raised)
     return raised.failure();
-  unsupported_ = unsupported_records(content->left_out);
-  return consul_snapshot{*std::move(archive), *std::move(content)};
+  unsupported_ = unsupported_records(snapshot->content.left_out);
+  return snapshot;
 }
 
 result<consul_snapshot> consul_replica::reload(mover_round& round) {

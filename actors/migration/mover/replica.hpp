@@ -11,7 +11,9 @@
 namespace praetor::actors {
 
 struct consul_snapshot {
-  http::state_archive archive;
+  http::archive_facts facts;
+  /// Consul's `state.bin` without the keys, as the base of a rollback.
+  std::string other_records;
   storage::consul_state content;
 };
 

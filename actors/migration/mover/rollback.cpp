@@ -102,11 +102,11 @@ result<std::string> rollback_archive(const storage::state& local,
     return sessions.failure();
   auto state = storage::write_rollback_state(
       local,
-      {base.archive.state, *sessions, base.content.has_intention_entries},
+      {base.other_records, *sessions, base.content.has_intention_entries},
       consul_tools());
   if (!state)
     return state;
-  auto facts = base.archive.facts;
+  auto facts = base.facts;
   facts.index = newest_index(local);
   return http::write_archive(facts, *state, 0);
 }

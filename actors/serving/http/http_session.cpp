@@ -15,6 +15,7 @@
 #include "actors/serving/http/event_stream.hpp"
 #include "actors/serving/http/log_follower.hpp"
 #include "actors/serving/http/session_deadline.hpp"
+#include "actors/serving/http/snapshot_stream.hpp"
 #include "actors/serving/http/view_requests.hpp"
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rate_limiter.hpp"
@@ -70,6 +71,8 @@ void complete_request(http_session_ptr self, const http::rendered_ptr& response,
     };
     return audit_response(self, active_token(state), response, send);
   }
+  if (active.snapshot && begin_snapshot_download(self, *response, source))
+    return;
   auto completed = std::move(active.request);
   if (log::is_read(log::level::debug))
     log::debug("agent.http: Request finished: method={} url={} from={}",
@@ -88,6 +91,8 @@ void send_response(http_session_ptr self, const http::rendered_ptr& response,
                    const http::read_source* source = nullptr,
                    bool matched = true) {
   auto& active = self->state.active();
+  if (active.snapshot && finish_snapshot_step(self, *response))
+    return;
   if (!matched || !takes_long_to_compress(*active.request, *response) ||
       is_stream_part(*response))
     return complete_request(self, response, source, matched);
@@ -269,6 +274,8 @@ void execute_route(http_session_ptr self, http::routed&& routed) {
   auto& shared = services.readers->source();
   bool lacks_state = services.has_no_state || shared.is_lagging_follower() ||
                      is_known_elsewhere(action, shared);
+  if (continues_transfer(action))
+    lacks_state = state.active().snapshot->via.has_value();
   if (lacks_state && needs_server(action))
     return forward_to_server(self);
   auto& active = state.active();
@@ -319,6 +326,7 @@ void start_active_request(http_session_ptr self) {
   ++state.request_id;
   auto& started = *state.active().request;
   state.times.begin(*state.services, started);
+  begin_snapshot_stream(state);
   auto token = active_token(state);
   if (state.services->audit && http::is_write(started))
     audit_write(self, token, [=] { route_request(self, token); });
@@ -348,6 +356,8 @@ void drain_connection(http_session_ptr self) {
 // and deadline. Runs after every event that may allow progress.
 void pump(http_session_ptr self) {
   auto& state = self->state;
+  if (prepare_snapshot_step(self))
+    route_request(self, active_token(state));
   int started = 0;
   while (!state.is<active_request>() && started < requests_per_message &&
          !state.has_output_backlog() && activate_next_request(self)) {
@@ -384,6 +394,7 @@ void cancel_active_request(http_session_ptr self) {
     else
       self->send(services.cluster, at::unwatch::value, forwarded->ticket);
   }
+  cancel_snapshot_stream(self);
   audit_disconnect(services, state.active());
   state.times.abandon(services);
 }

@@ -1,5 +1,7 @@
 #include "actors/serving/http/session_deadline.hpp"
 
+#include "actors/serving/http/snapshot_stream.hpp"
+
 namespace praetor::actors {
 namespace {
 
@@ -61,8 +63,9 @@ void clear_deadline(http_session_state& state) {
 void update_deadline(http_session_ptr self, bool has_backlog) {
   auto& state = self->state;
   bool is_idle = state.connection->idle();
-  bool is_receiving =
-      !is_idle && !state.connection->is_open() && !state.is<active_request>();
+  bool is_receiving = (!is_idle && !state.connection->is_open() &&
+                       !state.is<active_request>()) ||
+                      awaits_snapshot_chunk(state);
   bool has_idle_deadline =
       state.deadline.is_set() &&
       state.deadline.purpose == deadline_purpose::next_request;

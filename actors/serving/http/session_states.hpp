@@ -127,6 +127,23 @@ struct awaiting_request {};
 /// Reading is paused until the request's token is known to allow a large body.
 struct authorizing_body {};
 
+/// A request that sends or receives its archive in steps (snapshot_stream.hpp).
+struct snapshot_stream {
+  enum class direction : std::uint8_t {
+    download,
+    upload,
+    /// The server is of an earlier release, and needs the archive in one step.
+    buffered_upload,
+  };
+
+  direction mode = direction::download;
+  std::string id = {};      // empty until the first step has its response
+  std::uint64_t offset = 0; // of the next chunk
+  bool is_between_steps = false;
+  /// The relay of the first step; none if this server has executed it.
+  std::optional<request_stage::forwarded::relay> via = {};
+};
+
 /// A request has been received and its response is not queued yet.
 struct active_request {
   std::shared_ptr<http::request> request;
@@ -135,6 +152,7 @@ struct active_request {
   bool continues_event_stream = false;
   request_stage::any stage = request_stage::executing{};
   std::unique_ptr<audit_note> audit = nullptr; // null unless it is audited
+  std::unique_ptr<snapshot_stream> snapshot = nullptr;
 };
 
 /// An event stream is open, and its next query has not started yet.

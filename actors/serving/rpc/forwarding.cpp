@@ -10,7 +10,8 @@ namespace {
 
 // Those that the routes read, and what names the trace.
 constexpr const char* forwarded_headers[] = {"Accept", "Cache-Control",
-                                             "Last-Event-ID", trace_header};
+                                             "Last-Event-ID", trace_header,
+                                             http::transfer_header};
 constexpr const char* token_header = "X-Consul-Token";
 
 } // namespace

@@ -319,7 +319,8 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   else if (auto* where = std::get_if<http::forward_action>(&what))
     forward(self, to, *where, asked);
   else if (is_known_elsewhere(what, source) ||
-           (source.is_lagging_follower() && needs_server(what)))
+           (source.is_lagging_follower() && needs_server(what) &&
+            !continues_transfer(what)))
     forward_to_leader(self, to, asked);
   else if (!one.acl_datacenter.empty())
     execute_for_secondary(to, *state.with, std::move(what), token);

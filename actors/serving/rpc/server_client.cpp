@@ -115,8 +115,8 @@ bool is_over_limit(server_client_state& state) {
 
 void begin(server_client_ptr self, bool changes_nothing,
            std::function<void(const job_ptr&)> how,
-           std::function<void(error)> give_up) {
-  if (is_over_limit(self->state))
+           std::function<void(error)> give_up, bool is_limited = true) {
+  if (is_limited && is_over_limit(self->state))
     return give_up(fail(errc::unavailable, rate_exceeded));
   auto one = std::make_shared<client_job>();
   one->until = self->state.time->now() + self->state.leader_wait;
@@ -275,11 +275,12 @@ void send_call(server_client_ptr self, read_batch::group group) {
     for (auto& client : rpc->clients)
       client.deliver(shared_reply);
   };
+  bool is_later_step = select_transfer_server(self->state, rpc->request);
   begin(
       self, is_repeatable(rpc->request),
       [=](const job_ptr& job) {
         auto& request = rpc->request;
-        bool is_quick = !may_take_long(request);
+        bool is_quick = !may_take_long(request) && !is_later_step;
         job->ticket = request.ticket;
         job->is_watched = job->is_watched && is_quick;
         job->may_time_out = is_quick && !follows_changes(request) &&
@@ -302,7 +303,8 @@ void send_call(server_client_ptr self, read_batch::group group) {
             },
             at::call::value, request);
       },
-      [finish](error cause) { finish(failure_reply(std::move(cause))); });
+      [finish](error cause) { finish(failure_reply(std::move(cause))); },
+      !is_later_step);
 }
 
 void flush_reads(server_client_ptr self) {

@@ -133,6 +133,10 @@ server_client(server_client_ptr self,
 // -- server_client.cpp, for server_failover.cpp
 
 void tick_soon(server_client_ptr self);
+/// Returns true if the request continues a snapshot transfer. If its server is
+/// in this datacenter, it becomes the first one.
+bool select_transfer_server(server_client_state& state,
+                            const remote_request& request);
 
 // -- server_failover.cpp
 

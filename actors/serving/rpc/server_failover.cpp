@@ -231,4 +231,24 @@ void check_attempts(server_client_ptr self) {
     begin_suspicion(self, server);
 }
 
+bool select_transfer_server(server_client_state& state,
+                            const remote_request& request) {
+  auto header = std::ranges::find(request.headers,
+                                  std::string_view(http::transfer_header),
+                                  &http::header::name);
+  if (header == request.headers.end() ||
+      !request.target.starts_with("/v1/snapshot"))
+    return false;
+  auto step = http::parse_transfer_step(header->value);
+  if (!step || step->id.empty())
+    return false;
+  auto owner = std::ranges::find(state.servers, step->server(),
+                                 &server_client_state::server::id);
+  if (owner != state.servers.end()) {
+    std::rotate(state.servers.begin(), owner, state.servers.end());
+    state.rebalance_due = state.time->now() + rebalance_interval;
+  }
+  return true;
+}
+
 } // namespace praetor::actors

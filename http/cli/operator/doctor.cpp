@@ -9,7 +9,6 @@
 #include "http/cli/operator/features.hpp"
 #include "http/cli/text.hpp"
 #include "http/options.hpp"
-#include "http/records/snapshot_archive.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/gossip/agent_tokens.hpp"
 #include "protocol/gossip/member_incidents.hpp"
@@ -186,7 +185,6 @@ health::backup_facts backups_from(const json::value& told) {
   if (!last.is_object())
     return out;
   out.age_seconds = number_of(last, "AgeSeconds");
-  out.size = {number_of(last, "Size"), archive_bytes_max};
   return out;
 }
 

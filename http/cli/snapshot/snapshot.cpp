@@ -3,7 +3,6 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/snapshot/snapshot_file.hpp"
 #include "http/cli/text.hpp"
-#include "http/records/snapshot_archive.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -110,17 +109,9 @@ int snapshot_save(call& c) {
   auto ask = api->read("/v1/snapshot");
   if (for_consul)
     ask.query.emplace_back("format", format);
-  auto got = api->call_ok(ask);
+  auto got = save_snapshot(*api, ask, *path, *path + ".unverified", c.to.err);
   if (!got)
-    return c.refuse("Error saving snapshot: " + got.failure().text);
-  if (for_consul) {
-    auto archive = read_archive(got->body);
-    if (archive && !archive->facts.producer.empty())
-      return c.refuse("Error saving snapshot: the servers' version does not "
-                      "support -format=consul; upgrade the servers first");
-  }
-  if (auto ok = write_snapshot(*path, *path + ".unverified", got->body); !ok)
-    return c.refuse(ok.failure().text);
+    return c.refuse(got.failure().text);
   tell_left_out(c, *got, for_consul ? "Consul 1.8" : "praetor");
   auto index = got->headers["x-consul-index"];
   return c.say("Saved and verified snapshot to index " +
@@ -144,16 +135,15 @@ int snapshot_restore(call& c) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
-  auto bytes = client::read_file(c.arguments()[0]);
-  if (!bytes)
-    return c.refuse("Error opening snapshot file: " + bytes.failure().text);
+  auto file = file_stream::open(c.arguments()[0]);
+  if (!file)
+    return c.refuse("Error opening snapshot file: " + file.failure().text);
   auto ask = api->write("PUT", only.empty() ? "/v1/snapshot"
                                : is_dry_run ? "/v1/snapshot/plan"
                                             : "/v1/snapshot/part");
   for (auto& part : only)
     ask.query.emplace_back("only", part);
-  ask.body = std::move(*bytes);
-  auto done = api->call_ok(ask);
+  auto done = upload_snapshot(*api, ask, *file, c.to.err);
   if (!done)
     return c.refuse("Error restoring snapshot: " + done.failure().text);
   auto parts = parse_json(done->body); // a full restore has none

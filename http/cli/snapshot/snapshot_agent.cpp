@@ -88,16 +88,13 @@ status snapshot_saver::save() {
     return there.failure();
   auto ask = api_.read("/v1/snapshot");
   ask.stop = &stop_requested();
-  auto got = api_.call_ok(ask);
-  if (!got)
-    return got.failure();
   auto made = now();
   fs::path folder(given_.path);
-  if (auto ok = write_snapshot((folder / backup_name(made)).string(),
-                               (folder / incomplete_backup_name(made)).string(),
-                               got->body);
+  if (auto ok = save_snapshot(api_, ask, (folder / backup_name(made)).string(),
+                              (folder / incomplete_backup_name(made)).string(),
+                              c_.to.err);
       !ok)
-    return ok;
+    return ok.failure();
   say("INFO", "Saved snapshot: id=" + std::to_string(made));
   there->push_back(backup_name(made));
   for (auto& name :

@@ -1,13 +1,59 @@
 #include "http/cli/snapshot/snapshot_file.hpp"
 
-#include "http/file.hpp"
+#include "http/cli/snapshot/progress_line.hpp"
 #include "http/records/snapshot_archive.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 
 namespace praetor::http::cli {
+namespace {
+
+result<client::response> download_snapshot(const client::client& api,
+                                           client::request& request,
+                                           const std::string& path,
+                                           std::ostream& errors) {
+  constexpr const char* write_error = "Error writing unverified snapshot file";
+  auto file = file_stream::create_secret(path);
+  if (!file)
+    return named(write_error, file.failure());
+  progress_line progress(errors, "Saving snapshot");
+  status written;
+  request.sink = [&](std::string_view bytes) {
+    progress.advance(bytes.size());
+    written = file->write(bytes);
+    return written.has_value();
+  };
+  auto response = api.call_ok(request);
+  request.sink = nullptr;
+  if (response)
+    written = file->sync();
+  if (!written)
+    return named(write_error, written.failure());
+  return response ? response
+                  : named("Error saving snapshot", response.failure());
+}
+
+status verify_download(const client::request& request, const std::string& path,
+                       std::ostream& errors) {
+  auto file = file_stream::open(path);
+  if (!file)
+    return named("Error opening snapshot file for verify", file.failure());
+  auto facts = read_snapshot(*file, errors);
+  if (!facts)
+    return named("Error verifying snapshot file", facts.failure());
+  const std::pair<std::string, std::string> for_consul("format", "consul");
+  if (std::ranges::count(request.query, for_consul) > 0 &&
+      !facts->producer.empty())
+    return fail(errc::unsupported,
+                "Error saving snapshot: the servers' version does not support "
+                "-format=consul; upgrade the servers first");
+  return {};
+}
+
+} // namespace
 
 std::optional<int> parse_file_name(call& c) {
   if (auto code = c.parse())
@@ -19,26 +65,62 @@ std::optional<int> parse_file_name(call& c) {
   return std::nullopt;
 }
 
-status write_snapshot(const std::string& name, const std::string& unverified,
-                      std::string_view bytes) {
-  auto give_up = [&](const std::string& why) {
-    static_cast<void>(std::remove(unverified.c_str()));
-    return fail(errc::io, why);
+result<archive_facts> read_snapshot(file_stream& file, std::ostream& errors,
+                                    const state_visitor& visit) {
+  progress_line progress(errors, "Verifying snapshot", file.size());
+  archive_reader reader(visit);
+  std::string buffer(std::size_t{256} << 10, '\0');
+  for (;;) {
+    auto size = file.read(buffer);
+    if (!size)
+      return size.failure();
+    if (*size == 0)
+      return reader.finish();
+    if (auto ok = reader.feed({buffer.data(), *size}); !ok)
+      return ok.failure();
+    progress.advance(*size);
+  }
+}
+
+result<client::response> save_snapshot(const client::client& api,
+                                       client::request request,
+                                       const std::string& name,
+                                       const std::string& unverified,
+                                       std::ostream& errors) {
+  auto response = download_snapshot(api, request, unverified, errors);
+  auto ok = response ? verify_download(request, unverified, errors)
+                     : response.failure();
+  if (ok && std::rename(unverified.c_str(), name.c_str()) != 0)
+    ok = fail(errc::io, "Error renaming \"" + unverified + "\" to \"" + name +
+                            "\": " + std::strerror(errno));
+  if (ok)
+    return response;
+  static_cast<void>(std::remove(unverified.c_str()));
+  return ok.failure();
+}
+
+result<client::response> upload_snapshot(const client::client& api,
+                                         client::request request,
+                                         file_stream& file,
+                                         std::ostream& errors) {
+  request.source_bytes = file.size();
+  progress_line progress(errors, "Uploading snapshot", request.source_bytes);
+  status read;
+  std::uint64_t sent = 0;
+  request.source = [&](std::span<char> buffer) -> std::optional<std::size_t> {
+    auto size = file.read(buffer);
+    if (!size) {
+      read = size.failure();
+      return std::nullopt;
+    }
+    sent += *size;
+    progress.advance(*size);
+    if (*size == 0 || sent == request.source_bytes)
+      progress.show("Uploaded; waiting for the servers");
+    return *size;
   };
-  auto saved = write_secret_file(unverified, bytes, if_there::replace);
-  if (!saved)
-    return give_up("Error writing unverified snapshot file: " +
-                   saved.failure().text);
-  auto written = read_file(unverified);
-  if (!written)
-    return give_up("Error opening snapshot file for verify: " +
-                   written.failure().text);
-  if (auto archive = read_archive(*written); !archive)
-    return give_up("Error verifying snapshot file: " + archive.failure().text);
-  if (std::rename(unverified.c_str(), name.c_str()) != 0)
-    return give_up("Error renaming \"" + unverified + "\" to \"" + name +
-                   "\": " + std::strerror(errno));
-  return {};
+  auto response = api.call_ok(request);
+  return read ? response : read.failure();
 }
 
 } // namespace praetor::http::cli

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "http/cli/call.hpp"
+#include "http/file.hpp"
 
 #include <string>
 #include <string_view>
@@ -11,10 +12,24 @@ namespace praetor::http::cli {
 /// Returns an exit code if the command is over.
 std::optional<int> parse_file_name(call& c);
 
-/// Writes a snapshot under another name, reads it again and renames it, so that
-/// an incomplete one never has the name that was asked for. Nothing is left of
-/// one that fails.
-status write_snapshot(const std::string& name, const std::string& unverified,
-                      std::string_view bytes);
+/// Reads and verifies an archive, and passes its state to `visit`. Progress
+/// goes to `errors`, if that is a terminal.
+result<archive_facts> read_snapshot(file_stream& file, std::ostream& errors,
+                                    const state_visitor& visit = {});
+
+/// Downloads a snapshot into the file `unverified`, reads it again and renames
+/// it, so that an incomplete one never has the final name. Nothing is left of
+/// one that fails. The response has no body.
+result<client::response> save_snapshot(const client::client& api,
+                                       client::request request,
+                                       const std::string& name,
+                                       const std::string& unverified,
+                                       std::ostream& errors);
+
+/// Sends the request with the file as its body.
+result<client::response> upload_snapshot(const client::client& api,
+                                         client::request request,
+                                         file_stream& file,
+                                         std::ostream& errors);
 
 } // namespace praetor::http::cli

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <sstream>
 
 namespace praetor::http::cli {
 namespace json = boost::json;
@@ -88,14 +89,26 @@ std::string_view leading_segments(std::string_view key, std::uint64_t depth) {
   return key;
 }
 
-result<state_archive> load_snapshot_file(const std::string& path) {
-  auto bytes = client::read_file(path);
-  if (!bytes)
-    return named("Error opening snapshot file", bytes.failure());
-  auto archive = read_archive(*bytes);
-  if (!archive)
-    return named("Error verifying snapshot", archive.failure());
-  return archive;
+// Reads the command's file once, because it may be a pipe.
+result<archive_facts> extract_snapshot(
+    call& c, std::ostream& progress,
+    const std::function<status(const snapshot_source&)>& extract,
+    const std::function<void(const archive_facts&)>& on_verified = {}) {
+  auto file = file_stream::open(c.arguments()[0]);
+  if (!file)
+    return named("Error opening snapshot file", file.failure());
+  result<archive_facts> facts = archive_facts();
+  auto extracted = extract([&](const state_visitor& visit) -> status {
+    facts = read_snapshot(*file, progress, visit);
+    if (facts && on_verified)
+      on_verified(*facts);
+    return facts ? status() : facts.failure();
+  });
+  if (!facts)
+    return named("Error verifying snapshot", facts.failure());
+  if (!extracted)
+    return named("Error extracting snapshot data", extracted.failure());
+  return facts;
 }
 
 json::object snapshot_metadata(const archive_facts& facts) {
@@ -125,21 +138,21 @@ int snapshot_inspect(call& c) {
   if (kv_depth == 0)
     return c.misuse("-kvdepth must be at least 1");
   kv_details = kv_details || kv_depth != default_depth || !kv_filter.empty();
-  auto archive = load_snapshot_file(c.arguments()[0]);
-  if (!archive)
-    return c.refuse(archive.failure().text);
   size_breakdown types;
   size_breakdown keys;
-  auto ok = c.node.measure_snapshot(
-      *archive,
-      [&](std::string_view type, std::size_t size, std::string_view key) {
-        types.add(type, size);
-        if (kv_details && !key.empty() && key.starts_with(kv_filter))
-          keys.add(leading_segments(key, kv_depth), size);
+  auto count = [&](std::string_view type, std::size_t size,
+                   std::string_view key) {
+    types.add(type, size);
+    if (kv_details && !key.empty() && key.starts_with(kv_filter))
+      keys.add(leading_segments(key, kv_depth), size);
+  };
+  auto facts =
+      extract_snapshot(c, c.to.err, [&](const snapshot_source& source) {
+        return c.node.measure_snapshot(source, count);
       });
-  if (!ok)
-    return c.refuse("Error extracting snapshot data: " + ok.failure().text);
-  auto metadata = snapshot_metadata(archive->facts);
+  if (!facts)
+    return c.refuse(facts.failure().text);
+  auto metadata = snapshot_metadata(*facts);
   if (c.wants_json())
     return c.say(indented({{"Meta", metadata},
                            {"Stats", types.to_json()},
@@ -150,7 +163,7 @@ int snapshot_inspect(call& c) {
   std::vector<row> rows;
   for (const auto& [name, value] : metadata)
     rows.push_back(
-        {std::string(name), name == "ID" ? archive->facts.id : compact(value)});
+        {std::string(name), name == "ID" ? facts->id : compact(value)});
   c.to.out << tabbed(rows, inspect_column_gap) << types.to_table("Type")
            << keys.to_table("Key Name");
   return 0;
@@ -159,14 +172,26 @@ int snapshot_inspect(call& c) {
 int snapshot_decode(call& c) {
   if (auto code = parse_file_name(c))
     return *code;
-  auto archive = load_snapshot_file(c.arguments()[0]);
-  if (!archive)
-    return c.refuse(archive.failure().text);
-  c.say(compact({{"Data", snapshot_metadata(archive->facts)},
-                 {"Type", "SnapshotHeader"}}));
-  auto ok = c.node.decode_snapshot(*archive, c.to);
-  return ok ? 0
-            : c.refuse("Error extracting snapshot data: " + ok.failure().text);
+  bool has_header = false;
+  auto print_header = [&](const archive_facts& facts) {
+    if (!std::exchange(has_header, true))
+      c.say(compact(
+          {{"Data", snapshot_metadata(facts)}, {"Type", "SnapshotHeader"}}));
+  };
+  // Consul's records are printed while the file is being read.
+  auto decode = [&](const snapshot_source& source) {
+    auto with_header = [&](const state_visitor& visit) {
+      return source([&](const state_chunk& chunk) {
+        if (!chunk.is_native && chunk.facts != nullptr)
+          print_header(*chunk.facts);
+        return visit(chunk);
+      });
+    };
+    return c.node.decode_snapshot(with_header, c.to);
+  };
+  std::ostringstream no_progress; // it would mix with the records
+  auto facts = extract_snapshot(c, no_progress, decode, print_header);
+  return facts ? 0 : c.refuse(facts.failure().text);
 }
 
 } // namespace praetor::http::cli

@@ -14,17 +14,31 @@ std::string archive_of(const std::vector<tar_entry>& entries) {
   return write_tar(entries, {.mode = 0644, .modified_unix_seconds = 9});
 }
 
-// Returns "NAME=CONTENT;" for each entry, followed by the error if any.
+// Returns "NAME=CONTENT;" for each entry, or the error.
 std::string list_entries(std::string_view archive) {
   std::string listing;
-  for (tar_reader reader(archive);;) {
-    auto next = reader.next();
-    if (!next)
-      return listing + next.failure().text;
-    const auto& entry = *next;
-    if (!entry)
-      return listing;
-    listing.append(entry->name).append("=").append(entry->content).append(";");
+  tar_reader reader;
+  auto list = [&](const tar_chunk& chunk) {
+    if (chunk.offset == 0)
+      listing.append(chunk.name).append("=");
+    listing += chunk.bytes;
+    if (chunk.offset + chunk.bytes.size() == chunk.file_size)
+      listing += ";";
+  };
+  for (std::size_t offset = 0; offset < archive.size(); offset += 7)
+    if (auto ok = reader.feed(archive.substr(offset, 7), list); !ok)
+      return ok.failure().text;
+  auto ok = reader.finish();
+  return ok ? listing : ok.failure().text;
+}
+
+TEST_CASE("a tar header holds a size of 8 GiB or more") {
+  for (std::uint64_t size : {(1ULL << 33) - 1, 1ULL << 33, 1ULL << 45}) {
+    std::uint64_t decoded = 0;
+    CHECK(tar_reader().feed(
+        tar_header("a", size, {}) + "x",
+        [&](const tar_chunk& chunk) { decoded = chunk.file_size; }));
+    CHECK(decoded == size);
   }
 }
 

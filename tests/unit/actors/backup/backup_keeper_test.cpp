@@ -1,6 +1,5 @@
 #include "actors/backup/backup_keeper.hpp"
 
-#include "actors/backup/snapshot_archiver.hpp"
 #include "storage/disk/simulated_disk.hpp"
 #include "tests/support/stand_ins.hpp"
 
@@ -34,16 +33,11 @@ struct keeper_fixture {
     leadership now;
     now.leader_known = now.is_leader = true;
     raft.readers->raft.set_leadership(now);
-    auto archiving = std::make_shared<snapshot_archiver_parts>();
-    archiving->cluster = raft.gate();
-    archiving->wall_clock = [this] { return wall() / 1'000'000; };
-    archiving->make_id = [] { return std::string("id"); };
     auto made = std::make_shared<backup_keeper_parts>();
     made->cluster = world.stand_in<cluster_client_actor>([](auto*) {
       return caf::message_handler{
           [](at::read, read_mode) { return read_index_reply{}; }};
     });
-    made->archiver = world.spawn(snapshot_archiver, std::move(archiving));
     made->writer = world.spawn(backup_writer, folder);
     made->readers = raft.readers;
     made->reports = reports;

@@ -3,6 +3,7 @@
 #include "http/gzip.hpp"
 #include "http/records/snapshot_archive.hpp"
 #include "tests/support/stand_ins.hpp"
+#include "tests/support/whole_archive.hpp"
 
 #include <doctest/doctest.h>
 
@@ -63,7 +64,7 @@ TEST_CASE_FIXTURE(snapshot_archiver_fixture,
                   "came later is gone") {
   raft.set_key("a", "old");
   auto archive = save();
-  auto read = http::read_archive(archive);
+  auto read = tests::read_archive(archive);
   REQUIRE(read);
   CHECK(read->facts.id == "7-1-1700000000123");
   CHECK(read->facts.producer == "praetor");

@@ -1,6 +1,6 @@
 #include "http/routes/bodies.hpp"
 
-#include "http/records/snapshot_archive.hpp"
+#include "http/connection.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "tests/unit/http/routing.hpp"
 
@@ -30,7 +30,7 @@ TEST_CASE("each limit of a body follows its setting") {
   CHECK(body_bytes_max("/v1/kv/a", set) == 1'000'000);
   CHECK(body_setting("/v1/kv/a") == "limits.kv_max_value_size");
   CHECK(body_bytes_max("/v1/txn", set) == 2'000'000);
-  CHECK(body_bytes_max("/v1/snapshot", set) == archive_bytes_max);
+  CHECK(body_bytes_max("/v1/snapshot", set) == streamed_body);
   CHECK(body_setting("/v1/snapshot").empty());
   CHECK(body_bytes_max("/v1/session/create", set) > 2'000'000);
   CHECK(body_bytes_max("/v1/acl/login", {}) < 100'000);

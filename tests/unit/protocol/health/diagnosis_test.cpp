@@ -17,7 +17,7 @@ cluster_facts healthy_cluster() {
     server.clock_ms = 0;
     facts.members.push_back({name, true});
   }
-  facts.backups = {true, 60, {1000, 1u << 20}, ""};
+  facts.backups = {true, 60, ""};
   return facts;
 }
 
@@ -67,12 +67,10 @@ TEST_CASE("slow disks and limits nearly reached are named") {
   facts.agents[1].disk = {99, 100};
   facts.agents[1].descriptors = {950, 1000};
   facts.agents[1].memory = {899, 1000};
-  facts.backups.size.used = 1u << 20;
   CHECK(
       found_in(facts) ==
       lines{
           "error disk-space: Disk space on b: 99% of the limit is in use.",
-          "error backups: Backup size: 100% of the limit is in use.",
           "warning disk-latency: Disk writes on a take 80 ms on average.",
           "warning descriptors: Open files on b: 95% of the limit is in use."});
 }

@@ -15,10 +15,20 @@ struct folder {
     REQUIRE(disk.sync_directory("b").has_value());
   }
   result<backup> write(wall_ns now, status verdict = {}) {
-    return write_backup(disk, "b", now, bytes, [&](std::string_view read) {
-      seen = read;
-      return verdict;
-    });
+    std::size_t offset = 0;
+    auto next_chunk = [&] {
+      auto chunk = bytes.substr(offset, 2000);
+      offset += chunk.size();
+      return chunk;
+    };
+    return write_backup(disk, "b", now, next_chunk,
+                        [&](const file& written) -> status {
+                          auto read = written.read_at(0, 9999);
+                          if (!read)
+                            return read.failure();
+                          seen = *read;
+                          return verdict;
+                        });
   }
   std::vector<std::string> names() { return *disk.list("b"); }
 
