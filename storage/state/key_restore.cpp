@@ -20,8 +20,8 @@ model::kv_list keys_now(const state& on, const model::keys_restore& what) {
   return found ? model::kv_list{std::move(found)} : model::kv_list();
 }
 
-bool is_same(const model::kv_entry& now, std::string_view value,
-             std::uint64_t flags) {
+bool has_contents(const model::kv_entry& now, std::string_view value,
+                  std::uint64_t flags) {
   return now.value == value && now.flags == flags;
 }
 
@@ -42,7 +42,7 @@ std::vector<step> steps_of(const state& on, const model::keys_restore& what) {
   std::vector<step> steps;
   for (auto& [key, value, flags] : what.there) {
     auto old = shard_with(on, key).get(key);
-    if (!old || !is_same(*old, value, flags))
+    if (!old || !has_contents(*old, value, flags))
       steps.push_back({{model::kv_verb::set, key, value, flags}, old});
   }
   for (auto& key : what.gone)
@@ -109,7 +109,7 @@ model::keys_restore differing_keys(const state& now, model::keys_restore what,
     for (; next != here.end() && (*next)->key < one->key; ++next)
       what.gone.push_back((*next)->key);
     bool is_here = next != here.end() && (*next)->key == one->key;
-    if (!is_here || !is_same(**next, one->value, one->flags))
+    if (!is_here || !has_contents(**next, one->value, one->flags))
       what.there.push_back({one->key, one->value, one->flags});
     if (is_here)
       ++next;

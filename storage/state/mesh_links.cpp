@@ -9,7 +9,7 @@ namespace {
 
 using model::entry_kind;
 
-constexpr auto consul_service = "consul";
+constexpr auto server_service = "consul";
 
 // A service or a wildcard in a gateway's entry.
 struct service_mention {
@@ -77,7 +77,7 @@ bool fits_wildcard(const std::string& service) {
 }
 
 bool is_usual(const model::service& instance) {
-  return instance.kind.empty() && instance.name != consul_service;
+  return instance.kind.empty() && instance.name != server_service;
 }
 
 bool has_destination(const model::config_entry_ptr& defaults) {
@@ -214,7 +214,7 @@ expand_exports(const state& from, const model::exported_services& exports,
     }
   model::exported_services expanded;
   for (const auto& [service, names] : peers) {
-    if (names.empty() || service == consul_service)
+    if (names.empty() || service == server_service)
       continue;
     auto& added = expanded.services.emplace_back();
     added.name = service;
