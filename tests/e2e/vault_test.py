@@ -18,8 +18,8 @@ import hashicorp
 from cluster import Cluster, certificates
 from isolation import isolate_network
 from migrating import Migration, install_consul
-from node import (DEADLINE, Node, Skipped, check, contains, equal, main,
-                  random_address, run, test, until)
+from node import (DEADLINE, Node, Skipped, check, contains, equal,
+                  has_current_api, main, random_address, run, test, until)
 from peered import Side, peer
 
 CONFIGURATION = "/v1/connect/ca/configuration"
@@ -340,6 +340,27 @@ def restored_copy(binary, home):
               not in leaf(copy, f"s{next(names)}"), SLOW, 0.5)
         verify(home, leaf(copy, "web"), root)
         equal(vault.shared_parts(), before)
+
+
+@test("servers of two releases sign with one engine")
+def mixed_releases(binary, home, released):
+    with Vault(home) as vault:
+        cluster = Cluster(released, home, config={"connect": {"enabled": True}})
+        new = cluster.others(cluster.leader())[0]
+        new.binary = binary
+        active_root(new.restart())
+        until("three members", lambda: len(new.get("/v1/agent/members")) == 3)
+        if not has_current_api(released):
+            contains(configure(new, "vault", vault.ca_config()).text,
+                     "all servers to be upgraded")
+            return
+        for path in "root", "second":
+            configure(new, "vault", vault.ca_config(root_pki_path=path)).ok()
+            root = vault.certificate(path)
+            for node in cluster.nodes:
+                until("the new root",
+                      lambda node=node, root=root: active_root(node) == root)
+                verify(home, leaf(node, path), root)
 
 
 @test("Vault stores its data, takes its lock and registers its service",
