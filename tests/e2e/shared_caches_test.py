@@ -4,7 +4,7 @@
 import contextlib
 import socket
 
-from advisories import ROOT, acl_settings, grant, start_with_acls
+from advisories import ROOT, Client, acl_settings, grant, start_with_acls
 from node import (
     DEADLINE,
     DNS_PORT,
@@ -52,7 +52,7 @@ def _(binary, home):
     equal((len(agent.get(WEB)), len(agent.get(f"{WEB}&dc=dc2"))), (0, 1))
 
 
-@test("a client that invents tokens does not evict the views of others")
+@test("a client without a valid token evicts only its own views")
 def _(binary, home):
     root = start_with_acls(binary)
     agent = Node(binary, "-node=app", f"-retry-join={root.node.address}",
@@ -60,6 +60,9 @@ def _(binary, home):
     paths = [f"{WEB}&tag={tag}" for tag in range(100)]
     for path in paths:
         cache_status(root.at(agent), path)
+        cache_status(Client(agent), path)
+    equal([cache_status(Client(agent), paths[age]) for age in (-64, -65)],
+          ["HIT", "MISS"])
     with agent.connect() as flood:
         for number in range(4200):
             flood.sendall(f"GET /v1/agent/connect/ca/roots?token={number} "

@@ -23,6 +23,11 @@ void send_view_result(const open_request& call, const http::request& request,
   call.answer(response, &source);
 }
 
+bool is_anonymous(const http_services& services, const http::request& request) {
+  auto token = token_for(services, request);
+  return services.access && (token.empty() || token == model::anonymous_secret);
+}
+
 // Completes the request that the view sends to the servers.
 void add_fetch_details(http_session_state& session, const open_request& call,
                        view_query& query) {
@@ -73,6 +78,9 @@ bool serve_from_view(http_session_state& session, const open_request& call,
   query->client = call.client(services.access && verifies_token(received)
                                   ? http::token_of(received)
                                   : "");
+  if (!is_from_proxy && is_anonymous(services, received))
+    query->anonymous_path =
+        client_at(session.stream->peer_address() + model::fold(received.path));
   active.stage = request_stage::forwarded{
       query->request.ticket, request_stage::forwarded::relay::agent_cache};
   auto on_result = [&session, call](const view_result& found) {

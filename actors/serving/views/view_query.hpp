@@ -30,6 +30,8 @@ struct view_query {
   /// fields are filled in only after a cache miss.
   remote_request request;
   client_id client{}; // set only after a cache miss
+  /// Identifies an anonymous client together with the path that it reads.
+  std::optional<client_id> anonymous_path = {};
 };
 
 /// Returns nothing if no view serves the request. The agent's proxies get

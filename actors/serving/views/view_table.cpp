@@ -7,18 +7,20 @@ std::optional<view_result> view_table::find(const view_query& query,
   auto entry = views_.find(query.key);
   if (entry == views_.end())
     return std::nullopt;
-  stored_.find(&entry->first);
+  mark_used(entry->first);
   return entry->second.view.find(query, now);
 }
 
 void view_table::add_client(const view_query& query, instant now) {
   auto entry = views_.find(query.key);
   if (entry == views_.end())
-    entry = views_
-                .emplace(query.key, slot{.view = {context_, query, now},
-                                         .client = query.client})
-                .first;
-  stored_.find(&entry->first);
+    entry =
+        views_
+            .emplace(query.key, slot{.view = {context_, query, now},
+                                     .client = query.client,
+                                     .anonymous_path = query.anonymous_path})
+            .first;
+  mark_used(entry->first);
   entry->second.view.add_client(query, now);
   account(entry, now);
 }
@@ -53,6 +55,11 @@ void view_table::advance(instant now) {
   }
 }
 
+void view_table::mark_used(const std::string& key) {
+  stored_.find(&key);
+  anonymous_.find(&key);
+}
+
 // Updates the indexes after a change of the view, or drops the view.
 void view_table::account(slot_map::iterator entry, instant now) {
   auto& key = entry->first;
@@ -68,6 +75,10 @@ void view_table::account(slot_map::iterator entry, instant now) {
     stored_.put(&key, changed.client, std::max(changed.bytes, cost_min));
   else
     stored_.erase(&key);
+  if (is_stored && changed.anonymous_path)
+    anonymous_.put(&key, *changed.anonymous_path, 1);
+  else
+    anonymous_.erase(&key);
   deadlines_.erase({changed.deadline, key});
   if (is_obsolete) {
     changed.view.cancel_fetch(now);
@@ -79,12 +90,16 @@ void view_table::account(slot_map::iterator entry, instant now) {
 }
 
 void view_table::enforce_limits(instant now) {
-  while (bytes_ > context_.settings.bytes_max ||
-         stored_.size() > context_.settings.views_max) {
-    auto victim = views_.find(*stored_.victim());
+  auto evict = [&](const std::string* key) {
+    auto victim = views_.find(*key);
     victim->second.view.evict();
     account(victim, now);
-  }
+  };
+  while (anonymous_.largest_share() > anonymous_views_per_path_max)
+    evict(anonymous_.victim());
+  while (bytes_ > context_.settings.bytes_max ||
+         stored_.size() > context_.settings.views_max)
+    evict(stored_.victim());
 }
 
 } // namespace praetor::actors

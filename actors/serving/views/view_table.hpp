@@ -11,6 +11,10 @@
 
 namespace praetor::actors {
 
+/// Views of one path for one anonymous client. They differ in parameters such
+/// as a filter, and one change makes a server render each of them.
+inline constexpr std::size_t anonymous_views_per_path_max = 64;
+
 class view_table {
 public:
   view_table(view_settings settings, std::uint64_t seed)
@@ -42,15 +46,18 @@ private:
     instant deadline{};
     std::size_t bytes = 0;
     client_id client{}; // that has created the view
+    std::optional<client_id> anonymous_path = {};
   };
   using slot_map = std::unordered_map<std::string, slot>;
 
+  void mark_used(const std::string& key);
   void account(slot_map::iterator entry, instant now);
   void enforce_limits(instant now);
 
   view_context context_;
   slot_map views_;
   fair_cache<const std::string*> stored_; // the keys of views with a snapshot
+  fair_cache<const std::string*> anonymous_; // those with an `anonymous_path`
   std::set<std::pair<instant, std::string_view>> deadlines_;
   std::size_t bytes_ = 0;
 };

@@ -28,6 +28,10 @@ public:
 
   std::size_t size() const { return entries_.size(); }
   std::size_t cost() const { return cost_; }
+  /// The cost of the client that holds the most.
+  std::size_t largest_share() const {
+    return by_cost_.empty() ? 0 : by_cost_.rbegin()->first;
+  }
   bool contains(const Key& key) const { return entries_.contains(key); }
 
   /// Marks the entry as used. Returns null if there is none.
