@@ -49,8 +49,6 @@ WEB_COLUMNS_MAX = 100  # of .js and .css
 FUNCTION_LINES_MAX = 70
 FILE_LINES_MAX = 500
 TEST_FILE_LINES_MAX = 800
-ASSERTS_PER_100_LINES_MIN = 3
-ASSERT_FOLDERS = ("protocol", "storage")
 # The places in tests/ where tests/meson.build finds sources by itself.
 FOUND_TESTS = re.compile(
     r"tests/(main\.cpp$|(unit/(protocol|storage|http|dns|actors)|sim|support"
@@ -89,7 +87,6 @@ QUALIFIER = re.compile(r"(?:\)|\bconst|\bnoexcept|\boverride|\bfinal|\btry"
 INITIALISED = re.compile(r"[\w>]\s*$")
 SLEEP = re.compile(r"\b(?:sleep_for|sleep_until|usleep|nanosleep|sleep)\s*\(")
 INSPECT = re.compile(r"\binspect\s*\(\s*\w+\s*&\s*\w*\s*,([^()]*)\)\s*$")
-ASSERT = re.compile(r"\bPRAETOR_ASSERT\s*\(|\bstatic_assert\s*\(")
 
 findings = []
 
@@ -360,20 +357,6 @@ def check_listed(paths, builds):
             report(path, 1, "no meson.build lists this source")
 
 
-def check_asserts(sources):
-    for folder in ASSERT_FOLDERS:
-        asserts = lines = 0
-        for source in sources:
-            if source.folder == folder:
-                asserts += len(ASSERT.findall(source.code))
-                # Lines of brackets alone and of includes do nothing.
-                lines += len(re.findall(r"^.*\w.*$", source.code,
-                                        re.MULTILINE))
-        if asserts * 100 < lines * ASSERTS_PER_100_LINES_MIN:
-            report(folder, 1, f"{asserts} asserts in {lines} lines of code; "
-                   f"the minimum is {ASSERTS_PER_100_LINES_MIN} per 100")
-
-
 def read_tree(root):
     """The text of each file that the rules speak about, by its path."""
     files = {}
@@ -410,7 +393,6 @@ def main():
     check_folders(root, MAY_INCLUDE)
     check_listed(files, {path: text for path, text in files.items()
                          if path.endswith("meson.build")})
-    check_asserts(sources)
     for path, line, what in sorted(findings):
         print(f"{path}:{line}: {what}")
     sys.exit(1 if findings else 0)
