@@ -59,7 +59,7 @@ constexpr setting node_table[] = {
         "than 64 MiB. 0s means 30s."),
     RELOADED("raft_trailing_logs", config.raft_trailing_logs,
              "Number of Raft log entries that are retained after a snapshot. 0 "
-             "means 10240."),
+             "means 10240. Their bytes are limited too."),
     FIXED("snapshot.path", config.backups.path,
           "Directory to which the leader writes scheduled backups. Each backup "
           "is verified by reading it back. If empty, scheduled backups "
