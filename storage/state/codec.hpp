@@ -116,9 +116,6 @@ public:
 
   /// The part of the journal that was decoded so far.
   const journal& history() const { return made_.journal; }
-  /// The number of repairs so far. Earlier releases reject a stream that needs
-  /// any.
-  std::uint64_t repairs() const { return repairer_->count(); }
   /// Takes the next bytes. After an error, every further call returns the same.
   status feed(std::string_view bytes);
   /// The state, if the stream was complete.

@@ -11,6 +11,12 @@ auto& repair_logger() {
   return logger;
 }
 
+void log_repair(const std::string& repair) {
+  PRAETOR_ASSERT(!repair.empty());
+  if (repair_logger() != nullptr)
+    repair_logger()(repair);
+}
+
 bool has_service_index(const catalog_table& catalog, const std::string& name) {
   bool is_found = false;
   catalog.each_service_index_from(name, [&](const std::string& first, auto) {
@@ -27,13 +33,6 @@ void set_repair_logger(void (*logger)(const std::string&)) {
   repair_logger() = logger;
 }
 
-void state_repairer::report(const std::string& repair) {
-  PRAETOR_ASSERT(!repair.empty());
-  ++count_;
-  if (repair_logger() != nullptr)
-    repair_logger()(repair);
-}
-
 status state_repairer::restore(catalog_table& into, model::service record) {
   if (has_zero_byte({record.node, record.id, record.name}) &&
       !has_service_index(into, model::fold(record.name))) {
@@ -41,8 +40,9 @@ status state_repairer::restore(catalog_table& into, model::service record) {
                                              into.services_changed());
         !ok)
       return ok;
-    report("rebuilt the missing index of service " +
-           model::quoted(record.name));
+    PRAETOR_ASSERT(has_service_index(into, model::fold(record.name)));
+    log_repair("rebuilt the missing index of service " +
+               model::quoted(record.name));
   }
   return into.restore(std::move(record));
 }
@@ -52,9 +52,9 @@ status state_repairer::restore(catalog_table& into, model::check record) {
       !has_zero_byte({record.node, record.id, record.service_id}) ||
       into.service(record.node, record.service_id))
     return into.restore(std::move(record));
-  report("dropped check " + model::quoted(record.id) + " on node " +
-         model::quoted(record.node) + ", because its service instance " +
-         model::quoted(record.service_id) + " does not exist");
+  log_repair("dropped check " + model::quoted(record.id) + " on node " +
+             model::quoted(record.node) + ", because its service instance " +
+             model::quoted(record.service_id) + " does not exist");
   auto key = record_key({record.node, record.id});
   dropped_checks_[key] =
       std::make_shared<const model::check>(std::move(record));
@@ -66,7 +66,8 @@ status state_repairer::restore_acl(state& into, std::string_view bytes) {
   auto repaired = ok ? std::nullopt : restore_misdated_acl(into.acl, bytes);
   if (!repaired)
     return ok;
-  report("lowered the CreateIndex of ACL " + *repaired + " to its ModifyIndex");
+  log_repair("lowered the CreateIndex of ACL " + *repaired +
+             " to its ModifyIndex");
   return {};
 }
 

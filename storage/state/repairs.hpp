@@ -28,13 +28,9 @@ public:
   /// The change history of the stream can still refer to a dropped check.
   catalog_table::check_ptr dropped_check(std::string_view node,
                                          std::string_view id) const;
-  std::uint64_t count() const { return count_; }
 
 private:
-  void report(const std::string& repair);
-
   std::map<std::string, catalog_table::check_ptr> dropped_checks_;
-  std::uint64_t count_ = 0;
 };
 
 /// Restores an ACL record whose only fault is a `CreateIndex` above its
