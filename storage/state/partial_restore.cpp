@@ -144,9 +144,15 @@ void planner::instance(const model::service& was) {
   if (here && !model::equal_folded(here->name, was.name))
     here = nullptr; // its checks belong to another service
   auto checks_here = here ? checks_of(now_, *here) : checks;
-  if (here && is_same(*here, was) &&
+  // A registration takes the spelling of the node's name from the catalog.
+  auto is_equal = [](auto record, const auto& other) {
+    PRAETOR_ASSERT(model::equal_folded(record.node, other.node));
+    record.node = other.node;
+    return is_same(std::move(record), other);
+  };
+  if (here && is_equal(*here, was) &&
       std::equal(checks.begin(), checks.end(), checks_here.begin(),
-                 checks_here.end(), is_same<model::check>)) {
+                 checks_here.end(), is_equal)) {
     ++plan_.unchanged;
     return;
   }
@@ -164,6 +170,7 @@ void planner::instance(const model::service& was) {
   all.service = was;
   all.checks = std::move(checks);
   for (auto& check : checks_here) {
+    PRAETOR_ASSERT(check.service_id == was.id);
     // A check that has moved between instances returns with its registration.
     auto archived = old_.catalog.check(was.node, check.id);
     auto owner = archived ? old_.catalog.service(was.node, archived->service_id)
@@ -245,6 +252,7 @@ void planner::entries_if(bool is_mesh_entry) {
 void planner::intentions_to(const model::intention_end& destination) {
   auto archived = mesh_of(old_).intentions_for(destination);
   auto current = mesh_of(now_).intentions_for(destination);
+  PRAETOR_ASSERT(!archived.empty());
   auto has_http_rules = [](auto& rule) {
     return !rule->permissions_json.empty() || !rule->token_json.empty();
   };

@@ -126,6 +126,16 @@ TEST_CASE("whatever has happened, each part is restored, and twice is once") {
       auto archived = one.now;
       for (int i = 0; i < 200; ++i)
         one.run(test::random_command(random, one.now, one.now.applied + 1));
+      // Sessions and the checks of other owners can be conflicts.
+      if (part == "service/web") {
+        for (auto& check : one.now.catalog.checks_in_state(""))
+          if (auto owner =
+                  one.now.catalog.service(check->node, check->service_id);
+              !owner || model::fold(owner->name) != "web")
+            one.run(model::catalog_deregister{check->node, "", check->id});
+        for (auto& session : one.now.catalog.sessions())
+          one.run(model::session_destroy{session->id});
+      }
       one.restore(archived, part);
       auto again = plan_restore(archived, one.now, *parse_state_part(part), {});
       CHECK(again.written == 0);
