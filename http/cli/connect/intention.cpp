@@ -37,9 +37,11 @@ std::string local_time(const std::string& text) {
           std::strftime(out, sizeof out, "%A, %d-%b-%y %H:%M:%S %Z", &parts)};
 }
 
-std::string without_usual_space(const std::string& name) {
+std::string without_usual_space(const std::string& text) {
   auto prefix = std::string(usual_space) + "/";
-  return name.starts_with(prefix) ? name.substr(prefix.size()) : name;
+  return text.starts_with(prefix)
+             ? model::qualified_service(text.substr(prefix.size()))
+             : text;
 }
 
 result<std::vector<json::value>>

@@ -3,7 +3,9 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/kv/kv_entries.hpp"
 #include "http/json/base64.hpp"
+#include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/model/filter/filter_text.hpp"
 
 #include <ostream>
 
@@ -237,7 +239,9 @@ int kv_import(call& c) {
     if (auto done = yes_or_no(*api, what); !done)
       return c.refuse("Error! Failed writing data for key " + entry.key + ": " +
                       done.failure().text);
-    c.say("Imported: " + entry.key);
+    c.say("Imported: " + (model::invalid_utf8(entry.key).empty()
+                              ? entry.key
+                              : encode_path(entry.key)));
   }
   return 0;
 }
