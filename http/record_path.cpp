@@ -64,6 +64,16 @@ std::string encode_record_path(std::string_view path) {
                                : encode_name(path);
 }
 
+status check_addressable(std::string_view field, std::string_view name) {
+  // Leaves space for the other headers in a request head of 1 MiB.
+  constexpr std::size_t encoded_bytes_max = 1'000'000;
+  if (encode_name(name).size() <= encoded_bytes_max)
+    return {};
+  return bad_input(std::string(field) + ": exceeds the limit of " +
+                   std::to_string(encoded_bytes_max) +
+                   " bytes when it is percent-encoded");
+}
+
 bool has_literal_name(const request& from) {
   return (is_key_path(from.path) || is_record_path(from.path)) &&
          is_clean_path(from.raw_path);

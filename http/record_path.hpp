@@ -4,6 +4,7 @@
 // names that a path would normalize to another name, such as "a/../b".
 
 #include "http/message.hpp"
+#include "protocol/base/result.hpp"
 
 #include <string>
 #include <string_view>
@@ -19,6 +20,9 @@ std::string encode_name(std::string_view name);
 
 /// Applies `encode_name` to a whole path.
 std::string encode_record_path(std::string_view path);
+
+/// Fails if the name is too long for the path that would delete its record.
+status check_addressable(std::string_view field, std::string_view name);
 
 /// Whether the request addresses a record, so that its path must not be
 /// normalized: the client has escaped every segment that would change.

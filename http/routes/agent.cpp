@@ -1,6 +1,7 @@
 // /v1/agent/
 
 #include "http/json/write.hpp"
+#include "http/record_path.hpp"
 #include "http/records/decode.hpp"
 #include "http/records/decode_acl.hpp"
 #include "http/routes/routes.hpp"
@@ -61,30 +62,30 @@ status check_with_sidecar(const model::service_definition& definition) {
   return model::check_limits(*sidecar);
 }
 
-// The catalog rejects these names, so the agent could never sync them.
-std::string zero_byte_error(const model::check_definition& check) {
-  const auto& id = check.id.empty() ? check.name : check.id;
-  return id.find('\0') == id.npos ? ""
-                                  : "CheckID: must not contain a zero byte";
+// The agent could never sync a name with a zero byte to the catalog.
+status check_local_name(const std::string& field, const std::string& name) {
+  if (name.find('\0') != std::string::npos)
+    return bad_input(field + ": must not contain a zero byte");
+  return check_addressable(field, name);
 }
 
-std::string zero_byte_error(const model::service_definition& definition) {
+status check_local_names(const model::service_definition& definition) {
   const auto& service = definition.service;
   for (auto [field, name] :
        {std::pair{"Name", &service.name},
         {"ID", &service.id},
         {"Proxy.DestinationServiceName", &service.proxy->destination_name}})
-    if (name->find('\0') != name->npos)
-      return std::string(field) + ": must not contain a zero byte";
+    if (auto ok = check_local_name(field, *name); !ok)
+      return ok;
   for (const auto& check : definition.checks)
-    if (auto why = zero_byte_error(check); !why.empty() && !check.id.empty())
-      return why;
+    if (auto ok = check_local_name("CheckID", check.id); !ok)
+      return ok;
   if (definition.sidecar_json.empty())
     return {};
   auto sidecar = read_agent_service(definition.sidecar_json);
   if (sidecar)
     sidecar->sidecar_json.clear(); // a nested sidecar is rejected later
-  return sidecar ? zero_byte_error(*sidecar) : "";
+  return sidecar ? check_local_names(*sidecar) : status();
 }
 
 action update(const call& c, const char* status) {
@@ -224,8 +225,8 @@ action agent_service_register(const call& c) {
     return refuse(400, fault);
   if (auto ok = check_with_sidecar(*definition); !ok)
     return refuse(413, ok.failure().text);
-  if (auto why = zero_byte_error(*definition); !why.empty())
-    return refuse(400, why);
+  if (auto ok = check_local_names(*definition); !ok)
+    return refuse(400, ok.failure().text);
   bool replace = false;
   if (c.from.has_query("replace-existing-checks")) {
     auto text = c.from.query_value("replace-existing-checks");
@@ -257,8 +258,9 @@ action agent_check_register(const call& c) {
     return decode_failed(definition.failure());
   if (auto ok = model::check_limits(*definition); !ok)
     return refuse(413, ok.failure().text);
-  if (auto why = zero_byte_error(*definition); !why.empty())
-    return refuse(400, why);
+  const auto& id = definition->id.empty() ? definition->name : definition->id;
+  if (auto ok = check_local_name("CheckID", id); !ok)
+    return refuse(400, ok.failure().text);
   return ask(c, agent::register_check{*std::move(definition)});
 }
 

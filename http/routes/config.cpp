@@ -1,5 +1,6 @@
 // /v1/config: configuration entries
 
+#include "http/record_path.hpp"
 #include "http/records/mesh_checks.hpp"
 #include "http/routes/mesh_writes.hpp"
 #include "http/routes/reads.hpp"
@@ -71,6 +72,8 @@ action config_apply(const call& c) {
   for (auto check : {check_entry_rules, check_written_entry})
     if (auto ok = check(*entry); !ok)
       return refuse(500, ok.failure().text);
+  if (auto ok = check_addressable("Name", entry->name); !ok)
+    return refuse(400, ok.failure().text);
   model::config_put command;
   command.entry = *std::move(entry);
   if (!condition)

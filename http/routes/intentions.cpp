@@ -1,5 +1,6 @@
 // /v1/connect/intentions
 
+#include "http/record_path.hpp"
 #include "http/records/entries/service_intentions.hpp"
 #include "http/routes/default_intention.hpp"
 #include "http/routes/mesh_writes.hpp"
@@ -184,6 +185,8 @@ action service_intentions_put(const call& c, service_intentions_entry entry,
                               std::optional<modify_index> condition) {
   if (!entry.fault.empty())
     return refuse(500, entry.fault);
+  if (auto ok = check_addressable("Name", entry.name); !ok)
+    return refuse(400, ok.failure().text);
   model::intentions_set change{model::entry_destination(entry.name)};
   change.all = std::move(entry.sources);
   change.conditional = condition.has_value();
