@@ -75,12 +75,17 @@ status check_addressable(std::string_view field, std::string_view name) {
 }
 
 bool has_literal_name(const request& from) {
+  // An application that escapes untrusted input must not create such keys
+  // unknowingly (CVE-2025-11392).
+  if (from.verb == method::put && from.path.starts_with("/v1/kv/") &&
+      !from.has_query(literal_parameter))
+    return false;
   return (is_key_path(from.path) || is_record_path(from.path)) &&
          is_clean_path(from.raw_path);
 }
 
 bool allows_unprintable(const request& from) {
-  return is_key_path(from.path) ? from.has_query(unprintable_parameter)
+  return is_key_path(from.path) ? from.has_query(literal_parameter)
                                 : is_record_path(from.path);
 }
 

@@ -11,8 +11,8 @@
 
 namespace praetor::http {
 
-/// The query parameter that allows unprintable characters in a key's path.
-inline constexpr const char* unprintable_parameter = "unprintable";
+/// The query parameter that allows any key in a path.
+inline constexpr const char* literal_parameter = "literal";
 
 /// Encodes the text that follows a slash in a path. Unlike `encode_path`, it
 /// also escapes empty segments, "." and "..".
@@ -29,7 +29,7 @@ status check_addressable(std::string_view field, std::string_view name);
 bool has_literal_name(const request& from);
 
 /// Whether the path may have unprintable characters. Consul rejects them in
-/// keys, so these need `unprintable_parameter`.
+/// keys, so these need `literal_parameter`.
 bool allows_unprintable(const request& from);
 
 } // namespace praetor::http

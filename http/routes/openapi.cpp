@@ -73,6 +73,9 @@ constexpr parameter parameters[] = {
      "Return only changes of this kind, such as key, service or check"},
     {"last", "integer", "Return only this number of the most recent changes"},
     {"limit", "integer", "The maximum number of results"},
+    {"literal", "flag",
+     "Accept a key with unprintable characters, or write one with escaped "
+     "empty or dot segments"},
     {"local-only", "boolean", "Query only the local agent"},
     {"logjson", "flag", "Format each log line as JSON"},
     {"loglevel", "string", "The log level: trace, debug, info, warn or err"},
@@ -134,7 +137,6 @@ constexpr parameter parameters[] = {
     {"ttl", "string",
      "Delete the key after this duration (such as 30s) unless it is written or "
      "renewed"},
-    {"unprintable", "flag", "Accept a key with unprintable characters"},
     {"wait", "string", "The maximum duration of a blocking query, such as 30s"},
     {"wan", "flag", "Use the WAN gossip pool instead of the LAN pool"},
 };

@@ -116,7 +116,7 @@ function with_query(path, query) {
   if (place.datacenter !== place.own) given.set('dc', place.datacenter);
   for (const name in query) if (query[name] != null) given.set(name, query[name]);
   if (path.startsWith('/v1/kv') && UNPRINTABLE.test(decodeURIComponent(path)))
-    given.set('unprintable', '');
+    given.set('literal', '');
   return given.size ? `${path}?${given}` : path;
 }
 

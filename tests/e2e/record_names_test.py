@@ -44,6 +44,7 @@ def keys(binary, home):
         equal(node.cli("kv", "get", "/" + name).ok().out, name + "\n")
         node.cli("kv", "history", "/" + name).ok()
         node.cli("kv", "delete", "/" + name).ok()
+    equal(node.cli("kv", "put", "a/../b", "1").code, 1, "kv put")
     node.cli("kv", "delete", "-recurse", "z").ok()
     equal(node.get("/v1/kv/?keys"), ["ledger"])
     node.cli("kv", "import", "-", stdin=exported).ok()
@@ -87,7 +88,7 @@ def forwarded(binary, home):
                  {"Name": name, "Service": {"Service": name}}).ok()
         for path in ("catalog/node/{}?", "health/service/{}?cached",
                      "config/service-defaults/{}?", "query/{}/execute?cached",
-                     "kv/{}?unprintable&index=1"):
+                     "kv/{}?literal&index=1"):
             found = node.get(f"/v1/{path.format(escaped(name))}&dc=dc2")
             contains(json.dumps(found), json.dumps(name), path)
 

@@ -110,8 +110,8 @@ std::string plain_key(const std::string& key) {
 }
 
 client::request for_any_key(client::request request) {
-  if (has_unprintable(request.path))
-    request.query.emplace_back(unprintable_parameter, "");
+  if (has_unprintable(request.path) || !is_clean_path(request.path))
+    request.query.emplace_back(literal_parameter, "");
   return request;
 }
 

@@ -16,7 +16,7 @@ namespace praetor::http::cli {
 /// Removes one leading slash, as Consul does for reads.
 std::string plain_key(const std::string& key);
 
-/// Lets the request address a stored key that has unprintable characters.
+/// Lets the request address a key that the agent would reject or normalize.
 client::request for_any_key(client::request request);
 
 struct kv_import_entry {
