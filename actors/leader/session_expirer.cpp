@@ -98,68 +98,93 @@ std::optional<model::outcome> refusal(session_expirer_state& state,
 
 using write_promise = caf::typed_response_promise<model::outcome>;
 
-// Starts the waiting writes until one of them is proposed.
-void start_serial_writes(session_expirer_state& state) {
-  while (!state.serial_writes.empty() && !state.serial_writes.front()())
-    state.serial_writes.pop_front();
-}
-
-// False if the command is rejected at once. `origin` is there when another
-// server follows the write.
-template <class... Ts>
-bool submit_write(session_expirer_ptr self, write_promise promise,
-                  proposal write, model::logged_command command, bool is_serial,
+// `origin` is there when another server follows the write. `done` gets the
+// outcome or an error of CAF.
+template <class Done, class... Ts>
+void submit_write(session_expirer_ptr self, proposal write,
+                  model::logged_command command, Done done,
                   const Ts&... origin) {
   auto& state = self->state;
-  auto newest = state.readers->state.newest().shared();
-  auto rejection = refusal(state, command.what);
+  if (auto rejection = refusal(state, command.what))
+    return done(*std::move(rejection));
   bool has_ttl = model::begins_time(command.what);
-  // A new leader's clock and state are valid once it has applied the earlier
-  // terms.
-  if (!rejection && (has_ttl || is_serial) && !state.leads)
-    rejection = {.failure = no_leader()};
-  if (!rejection && is_serial)
-    if (auto ok = storage::check_apply_cost(*newest, command.what); !ok)
-      rejection = {.failure = ok.failure()};
-  if (rejection) {
-    promise.deliver(*std::move(rejection));
-    return false;
-  }
+  // A new leader's clock is valid once it has applied the earlier terms.
+  if (has_ttl && !state.leads)
+    return done(model::outcome{.failure = no_leader()});
   if (has_ttl)
     write.data = with_time(state, std::move(command)).data;
   state.ttls_pending += has_ttl;
   auto finish = [=](auto response) mutable {
     self->state.ttls_pending -= has_ttl;
-    promise.deliver(std::move(response));
-    if (is_serial) { // the published state includes the write by now
-      self->state.serial_writes.pop_front();
-      start_serial_writes(self->state);
-    }
+    done(std::move(response));
   };
   request(self, state.raft, at::propose::value, std::move(write), origin...)
-      .then([=](const model::outcome& done) mutable { finish(done); },
+      .then([=](const model::outcome& outcome) mutable { finish(outcome); },
             [=](caf::error& why) mutable { finish(std::move(why)); });
-  return true;
+}
+
+using cost_checker_actor = caf::typed_actor<
+    caf::replies_to<at::propose, proposal>::with<model::outcome>>;
+
+// Runs on the CAF worker, because compiling chains would delay heartbeats.
+cost_checker_actor::behavior_type
+cost_checker(std::shared_ptr<const storage::state> state) {
+  return {[state](at::propose, const proposal& write) {
+    auto command = model::decode_logged(*write.data);
+    PRAETOR_ASSERT(command);
+    auto ok = storage::check_apply_cost(*state, command->what);
+    return ok ? model::outcome() : model::outcome{.failure = ok.failure()};
+  }};
+}
+
+// Checks and proposes the first of `serial_writes`. The next one starts after
+// the response, when the published state includes this one.
+template <class... Ts>
+void start_serial_write(session_expirer_ptr self, write_promise promise,
+                        const proposal& write, const Ts&... origin) {
+  auto done = [=](auto response) mutable {
+    promise.deliver(std::move(response));
+    auto& queue = self->state.serial_writes;
+    queue.pop_front();
+    if (!queue.empty())
+      queue.front()();
+  };
+  // A new leader's state is current once it has applied the earlier terms.
+  auto checked = [=, is_current = self->state.leads](
+                     const model::outcome& verdict) mutable {
+    if (!is_current)
+      done(model::outcome{.failure = no_leader()});
+    else if (verdict.failure.code != errc::ok)
+      done(verdict);
+    else
+      submit_write(self, write, *model::decode_logged(*write.data), done,
+                   origin...);
+  };
+  auto checker = self->system().spawn(
+      cost_checker, self->state.readers->state.newest().shared());
+  request(self, checker, at::propose::value, proposal{write.data})
+      .then(checked, [=](caf::error& why) mutable { done(std::move(why)); });
 }
 
 template <class... Ts>
 write_promise propose(session_expirer_ptr self, const proposal& given,
                       const Ts&... origin) {
-  auto& state = self->state;
+  auto& queue = self->state.serial_writes;
   auto promise = self->make_response_promise<model::outcome>();
+  auto respond = [promise](auto response) mutable {
+    promise.deliver(std::move(response));
+  };
   auto command = model::decode_logged(*given.data);
-  auto newest = state.readers->state.newest().shared();
+  auto newest = self->state.readers->state.newest();
   if (!command) {
-    promise.deliver(model::outcome{.failure = command.failure()});
+    respond(model::outcome{.failure = command.failure()});
   } else if (storage::needs_serial_check(*newest, command->what)) {
-    state.serial_writes.emplace_back([=] {
-      return submit_write(self, promise, given,
-                          *model::decode_logged(*given.data), true, origin...);
-    });
-    if (state.serial_writes.size() == 1)
-      start_serial_writes(state);
+    queue.emplace_back(
+        [=] { start_serial_write(self, promise, given, origin...); });
+    if (queue.size() == 1)
+      queue.front()();
   } else {
-    submit_write(self, promise, given, *std::move(command), false, origin...);
+    submit_write(self, given, *std::move(command), respond, origin...);
   }
   return promise;
 }

@@ -62,10 +62,9 @@ struct session_expirer_state {
   timer_id end_timer;
   bool is_ending = false; // a proposal is under way
 
-  /// Each proposes one write, or rejects it and returns false. The first is in
-  /// progress. Their senders wait, so the limits on connections bound the
-  /// queue.
-  std::deque<std::function<bool()>> serial_writes;
+  /// Each starts one write; the first is in progress. Their senders wait, so
+  /// the limits on connections bound the queue.
+  std::deque<std::function<void()>> serial_writes;
 };
 
 using session_expirer_ptr =

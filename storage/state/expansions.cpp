@@ -185,6 +185,8 @@ status check_expansions(const state& current, const model::command& command) {
 }
 
 bool needs_serial_check(const state& current, const model::command& command) {
+  // Intentions take this path too, so that they stay in order with the entries
+  // that set their protocol.
   return std::holds_alternative<model::mesh_command>(command) ||
          copy_meter(current.catalog, command).can_race();
 }
