@@ -33,8 +33,9 @@ inline constexpr request_limit chain_bytes{
     "chain_bytes", 16 << 20, "bytes", "one discovery chain",
     "routes, splits, subsets and failover targets multiply"};
 inline constexpr request_limit compiled_bytes{
-    "compiled_bytes", 128 << 20, "bytes",
-    "all discovery chains that one write affects",
+    "compiled_bytes", 32 << 20, "bytes",
+    "all discovery chains that one write affects; eight times as much for "
+    "`proxy-defaults`",
     "every server compiles them"};
 inline constexpr request_limit link_bytes{
     "link_bytes", 32 << 20, "bytes",

@@ -92,7 +92,7 @@ result<std::string> text_of(const std::vector<hcl_item>& items,
 
 /// A rule as written, before it is checked.
 struct written_rule {
-  std::string name;
+  const std::string& name; // in the document; many rules can share it
   std::string policy;
   std::string intentions;
   bool is_in_list = false; // {"key": {"NAME": [{"policy": ...}]}}
@@ -246,10 +246,14 @@ private:
         if (inner.value.kind == hcl_kind::object)
           if (auto ok = add(label.value, inner.value.items); !ok)
             return ok;
+        std::set<std::pair<std::string, std::string>> distinct;
         for (auto& body : inner.value.elements) {
           if (!add(label.value, body.items))
             out.push_back({label.value, "", ""});
           out.back().is_in_list = true;
+          if (!distinct.emplace(out.back().policy, out.back().intentions)
+                   .second)
+            out.pop_back();
         }
       }
     }
@@ -302,12 +306,14 @@ private:
 
   static error refusal(const resource_words& about, const std::string& what,
                        const written_rule& one, const std::string& level) {
+    constexpr std::size_t shown_bytes_max = 1024;
     auto allowed = about.what == resource::key ? "read, list, write or deny"
                                                : "read, write or deny";
-    return fail(errc::bad_input, "Invalid " + what + ": " + quoted_name(level) +
-                                     " in the rule for " +
-                                     quoted_name(one.name) + "; must be " +
-                                     allowed);
+    return fail(errc::bad_input,
+                "Invalid " + what + ": " + quoted_name(level) +
+                    " in the rule for " +
+                    quoted_name(one.name.substr(0, shown_bytes_max)) +
+                    "; must be " + allowed);
   }
 
   const std::vector<hcl_item>& items_;

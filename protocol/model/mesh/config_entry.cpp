@@ -247,14 +247,16 @@ struct checker {
       return "Name is required";
     if (x.splits.empty())
       return "no splits configured";
-    std::set<std::array<std::string, 3>> seen;
+    std::set<std::array<std::string_view, 3>> seen;
     std::int64_t sum = 0;
     for (auto& one : x.splits) {
       auto& service = one.service.empty() ? name : one.service;
       bool may_repeat =
           !is_strict && (one.request_headers || one.response_headers);
+      // The own name may be long, so it is neither copied nor compared.
+      auto other = one.service == name ? std::string_view() : one.service;
       if (!may_repeat &&
-          !seen.insert({service, one.subset, one.name_space}).second)
+          !seen.insert({other, one.subset, one.name_space}).second)
         return "split destination occurs more than once: service=" +
                quoted(service) + ", subset=" + quoted(one.subset) +
                ", namespace=" + quoted(one.name_space);

@@ -279,7 +279,10 @@ status check_chain_sizes(const entry_source& entries, entry_kind kind,
   services.merge(all_dependents(after, name));
   services.merge(dependents_with_permissions(entries, kind, name));
   services.insert(name);
-  expansion_budget total(limit_on::compiled_bytes);
+  auto limit = limit_on::compiled_bytes;
+  if (kind == entry_kind::proxy_defaults) // it affects the whole mesh
+    limit.max *= 8;
+  expansion_budget total(limit);
   std::pair<std::size_t, std::string> largest;
   for (auto& service : services) {
     auto bytes = measure_chain(service, after);

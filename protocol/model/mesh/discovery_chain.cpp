@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/blake2b.hpp"
+#include "protocol/base/uuid.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/chain_budget.hpp"
 #include "protocol/model/mesh/chain_graph.hpp"
@@ -76,7 +77,7 @@ private:
   std::string compact(std::string id) const {
     if (detail_ == chain_detail::complete || id.size() <= plain_id_bytes_max)
       return id;
-    return id.substr(0, plain_id_bytes_max) + blake2b_256(id);
+    return id.substr(0, plain_id_bytes_max) + to_hex(blake2b_256(id));
   }
 
   void changed_protocol() {

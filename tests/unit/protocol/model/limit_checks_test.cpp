@@ -1,5 +1,6 @@
 #include "protocol/model/limit_checks.hpp"
 
+#include "protocol/model/expansion_limits.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/request_limits.hpp"
 
@@ -7,6 +8,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <span>
 
 namespace limit_checks_test {
 
@@ -37,9 +39,9 @@ std::string json_list(std::size_t count, const std::string& item) {
   return text + "]";
 }
 
-TEST_CASE("the page of limits shows the table of the code") {
+void check_table(std::span<const request_limit* const> limits) {
   std::string table = "|---|---|---|---|\n";
-  for (auto* limit : request_limits)
+  for (auto* limit : limits)
     table += "| `" + std::string(limit->name) + "` | " +
              std::to_string(limit->max) + " " + std::string(limit->unit) +
              " | " + std::string(limit->applies_to) + " | " +
@@ -47,6 +49,11 @@ TEST_CASE("the page of limits shows the table of the code") {
   bool is_shown =
       read_source("docs/limits.md").find(table + "\n") != table.npos;
   CHECK_MESSAGE(is_shown, "docs/limits.md must have:\n" << table);
+}
+
+TEST_CASE("the page of limits shows the tables of the code") {
+  check_table(request_limits);
+  check_table(expansion_limits);
 }
 
 TEST_CASE("every limit is a row of the table") {

@@ -1,5 +1,6 @@
 #include "protocol/model/mesh/discovery_chain.hpp"
 
+#include "protocol/model/mesh/chain_budget.hpp"
 #include "protocol/model/mesh/chain_hash.hpp"
 #include "protocol/model/query.hpp"
 
@@ -244,6 +245,47 @@ TEST_CASE("entries that multiply one another are refused") {
     last = name;
   }
   CHECK(fault.find("more than") != std::string::npos);
+}
+
+service_resolver failing_over(int subsets, int datacenters) {
+  service_resolver resolver;
+  for (int i = 0; i < subsets; ++i)
+    resolver.subsets["v" + std::to_string(i)];
+  for (int i = 0; i < datacenters; ++i)
+    resolver.failover["*"].datacenters.push_back("d" + std::to_string(i));
+  return resolver;
+}
+
+TEST_CASE("an oversized chain applies, but cannot be proposed or read") {
+  some_entries entries;
+  entries.http({"web"});
+  auto resolver = failing_over(1000, 1000);
+  service_splitter splitter;
+  for (auto& [name, subset] : resolver.subsets)
+    splitter.splits.push_back({{10}, "", name});
+  REQUIRE(entries.put("web", resolver) == "");
+  auto kind = entry_kind::service_splitter;
+  auto entry =
+      std::make_shared<const config_entry>(config_entry{"web", splitter});
+  CHECK_FALSE(check_chain_sizes(entries, kind, "web", entry));
+  CHECK(entries.put("web", splitter) == "");
+  CHECK(compile_chain(ask("web"), entries).failure().code == errc::too_large);
+  CHECK(
+      chain_protocol("web", entries, expansion_budget(limit_on::chain_bytes)));
+  CHECK(check_chain_sizes(entries, kind, "web", nullptr));
+}
+
+TEST_CASE("as in earlier releases, a failover target with a known ID passes") {
+  some_entries entries;
+  entries.http({"web", "db", "x.db"});
+  auto resolver = failing_over(2, 0);
+  resolver.failover["v0"] = {"x.db"};
+  resolver.failover["v1"] = {"db", "x"}; // db has no such subset
+  REQUIRE(entries.put("web", resolver) == "");
+  CHECK(entries.put("web", split({{{5000}, "", "v0"}, {{5000}, "", "v1"}})) ==
+        "");
+  CHECK(entries.put("web", split({{{5000}, "", "v1"}, {{5000}, "", "v0"}})) !=
+        "");
 }
 
 } // namespace discovery_chain_test
