@@ -15,6 +15,7 @@
 #include "http/xds/routes.hpp"
 #include "http/xds/stats.hpp"
 #include "http/xds/transparent/transparent.hpp"
+#include "protocol/base/ip_address.hpp"
 #include "protocol/model/query.hpp"
 
 namespace praetor::http::xds {
@@ -85,6 +86,27 @@ std::map<std::string, instances> terminated_clusters(plan& to,
   return clusters;
 }
 
+// Envoy's admin API needs no credentials, and shows the proxy's ACL token. The
+// CLI and Nomad bind it to loopback, from port 19000 on. A host name may
+// resolve to loopback too.
+void drop_admin_endpoints(plan& to, const std::string& service,
+                          instances& endpoints) {
+  constexpr int port_min = 19000;
+  constexpr int port_max = 19009;
+  auto may_be_admin = [](const instance& endpoint) {
+    if (endpoint.port < port_min || endpoint.port > port_max)
+      return false;
+    auto ip = parse_ip_address(endpoint.address);
+    // The first byte of "0.0.0.0", "::" and "::1" is 0.
+    return !ip || ip->unmapped().bytes[0] == 0 ||
+           ip->unmapped().bytes[0] == 127;
+  };
+  if (std::erase_if(endpoints, may_be_admin) > 0)
+    to.complain("an address of " + service +
+                " is skipped, because it may be Envoy's admin API: use a port "
+                "outside 19000-19009, TLS, or a non-loopback IP address");
+}
+
 // Envoy rejects the listener of all services if one server name is repeated or
 // has a wildcard. The subset "a" of "b" has the same name as the service "a.b".
 bool claim_server_name(plan& to, const std::string& name,
@@ -137,6 +159,8 @@ message terminate(plan& to, const boost::json::value& link,
     if (!to.mesh.budget.has_room(service) ||
         !claim_server_name(to, name, server_names))
       continue;
+    if (to.mesh.agent.has_acls && text_of(link, "CAFile").empty())
+      drop_admin_endpoints(to, service, endpoints);
     auto before = to.added_bytes + chains.bytes().size();
     auto made = gateway_cluster(to, name, endpoints, resolver);
     made.protocol = how.text("protocol");

@@ -47,7 +47,7 @@ void change_headers(message& to, const settings& how, int add, int remove,
     auto fault = header_change_fault(name, value);
     if (report && fault.empty())
       fault = caller_state_fault(value);
-    if (report && !fault.empty())
+    if (report && report->empty() && !fault.empty())
       *report =
           "a header of a service-router or service-splitter is skipped: " +
           fault;

@@ -69,4 +69,60 @@ TEST_CASE("a format has only Envoy's commands and escaped percent signs") {
     CHECK(format_string_fault(format) != "");
 }
 
+std::string repeated(int count, const std::string& item) {
+  auto text = item;
+  for (int i = 1; i < count; ++i)
+    text += "," + item;
+  return text;
+}
+
+TEST_CASE_FIXTURE(stored, "a router reads no secret of the caller") {
+  bodies[db_chain] = R"({"Chain":{"ServiceName":"db","Protocol":"http",
+    "StartNode":"r","Targets":{"t":{"Service":"db","Name":"name.db"}},"Nodes":{
+    "end":{"Resolver":{"Target":"t"}},"r":{"Routes":[{"NextNode":"end"}]}}}})";
+  bodies["/v1/config/service-router/db"] = R"({"Routes":[{"Destination":{
+    "RequestHeaders":{"Set":{"a":"%ENVIRONMENT(secret)%","b":"%HOSTNAME%",
+    "c":"%FILTER_STATE(secret)%"}}}}]})";
+  CHECK(mentions(kind::route, "db", "%HOSTNAME%"));
+  CHECK(!mentions(kind::route, "db", "secret"));
+}
+
+TEST_CASE_FIXTURE(stored, "oversized routes do not hold intentions back") {
+  bodies[db_chain] = R"({"Chain":{"ServiceName":"db","Protocol":"http",
+    "StartNode":"r","Targets":{"t":{"Service":"db","Name":")" +
+                     std::string(10'000, 'n') + R"("}},"Nodes":{
+    "end":{"Resolver":{"Target":"t"}},"s":{"Splits":[)" +
+                     repeated(100, R"({"Weight":1,"NextNode":"end"})") +
+                     R"(]},"r":{"Routes":[)" +
+                     repeated(100, R"({"NextNode":"s"})") + "]}}}}";
+  bodies[intentions] = R"({"web":[{"SourceName":"shop","Action":"deny"}]})";
+  CHECK(resource(kind::route, "db").size() < 100);
+  CHECK(fault.ends_with("(proxy_service_bytes)"));
+  CHECK(mentions(kind::listener, "public_listener:0.0.0.0:21000", "shop"));
+}
+
+TEST_CASE_FIXTURE(stored, "oversized intentions deny all clients") {
+  bodies[own_defaults] = R"({"Protocol":"http"})";
+  bodies[intentions] = R"({"web":[{"SourceName":"*","Action":"deny"}]})";
+  auto denying = resource(kind::route, "public_listener");
+  auto match =
+      R"(","HTTP":{"Header":[{"Name":")" + std::string(400, 'a') + "\"}]}}";
+  bodies[intentions] = R"({"web":[{"SourceName":"shop","Permissions":[)" +
+                       repeated(512, R"({"Action":"allow)" + match +
+                                         R"(,{"Action":"deny)" + match) +
+                       "]}]}";
+  CHECK((resource(kind::route, "public_listener") == denying));
+  CHECK(fault.find("(rbac_bytes)") != fault.npos);
+}
+
+TEST_CASE_FIXTURE(stored, "a log format is not copied without bound") {
+  bodies[self] = sidecar(R"("AccessLogs":{"Enabled":true,"TextFormat":")" +
+                         std::string(400'000, 'a') + "\"},");
+  bodies[self].insert(
+      bodies[self].rfind("{\"Dest"),
+      repeated(200, R"({"DestinationName":"db","LocalBindPort":1})") + ",");
+  CHECK(mentions(kind::listener, "public_listener:0.0.0.0:21000", "aaa"));
+  CHECK(fault.ends_with("(proxy_bytes)"));
+}
+
 } // namespace xds_stored_values_test
