@@ -1,8 +1,29 @@
 #include "actors/config/fallbacks.hpp"
 
+#include "http/json/read.hpp"
+#include "http/pki/mesh_certificates.hpp"
 #include "protocol/base/duration.hpp"
 
 namespace praetor::actors {
+namespace {
+
+// Earlier releases ignored this key.
+void drop_invalid_root_ttl(agent_config& config) {
+  auto settings = http::parse_json(config.connect.ca_config_json);
+  if (!settings || !settings->is_object())
+    return;
+  for (const auto& [key, value] : settings->get_object())
+    if (http::authority_config_key(key) == "RootCertTTL" && value.is_string() &&
+        !parse_duration(value.get_string())) {
+      config.warnings.emplace_back("connect.ca_config.root_cert_ttl has no "
+                                   "effect: it is not a duration");
+      settings->get_object().erase(std::string(key));
+      config.connect.ca_config_json = http::canonical_json(*settings);
+      return;
+    }
+}
+
+} // namespace
 
 void downgrade_block_errors(reading_log& log, agent_config& config) {
   // Earlier releases ignored these blocks. A misspelled rule for intro tokens
@@ -32,6 +53,7 @@ void downgrade_block_errors(reading_log& log, agent_config& config) {
 }
 
 void replace_unusable_values(agent_config& config) {
+  drop_invalid_root_ttl(config);
   auto& warnings = config.warnings;
   if (auto& mode = config.limits.request_limits.mode;
       mode != "disabled" && mode != "permissive" && mode != "enforcing") {

@@ -277,6 +277,11 @@ void add_listener(plan& to, const std::string& name, const std::string& address,
   if (!bound)
     return to.complain("failed to add listener: " + whole +
                        ": Envoy listens only on IP addresses");
+  constexpr std::size_t socket_path_bytes_max = 107;
+  if (bound->size() > socket_path_bytes_max || bound->find('\0') != bound->npos)
+    return to.complain(
+        "failed to add listener: " + name +
+        ": the socket path must have at most 107 bytes, and no NUL");
   // A gateway repeats its filter chains for each of its addresses.
   if (to.added_bytes > 2 * model::limit_on::proxy_bytes.max &&
       !to.mesh.budget.spend(to.added_bytes))

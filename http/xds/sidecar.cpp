@@ -154,6 +154,8 @@ void add_exposed_paths(plan& to) {
 }
 
 void add_outbound(plan& to, const upstream& one) {
+  if (one.name == "*") // xDS would take the name of its routes as a wildcard
+    return to.complain("Upstreams: DestinationName cannot be a wildcard");
   if (!to.mesh.budget.has_room())
     return;
   auto filters = add_upstream(to, one);

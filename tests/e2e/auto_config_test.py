@@ -231,7 +231,7 @@ def _(binary, home):
         "X-Consul-Token": saved["acl.tokens.agent"]}).status, 403)
 
 
-@test("incomplete or insecure settings are rejected by name")
+@test("incomplete or insecure settings are reported by name")
 def _(binary, home):
     site = Site(binary, home)
     server = site.server()
@@ -242,18 +242,22 @@ def _(binary, home):
     client = functools.partial(site.client, "web", server)
     for node, cause in (
             (client(verify_outgoing=False), "verify_outgoing"),
-            (client(server=True), "server agents"),
             (client(auto_encrypt={"tls": True}), "auto_encrypt.tls"),
             (client(auto_config={"enabled": True}), "intro_token_file"),
             (client(auto_config={"enabled": True, "intro_token": "a"}),
-             "server_addresses"),
+             "server_addresses")):
+        equal(node.launch().wait(), 1, cause)
+        contains(node.log(), cause)
+    for node, cause in (
             (client(**site.settings), "client agents"),
-            (site.server(cert_file=""), "cert_file"),
+            (site.server(cert_file="", key_file="", verify_incoming=False),
+             "cert_file"),
             (authorizer(jwt_validation_pub_keys=[]), "exactly one of"),
             (authorizer(claim_assertions=[""]), "claim_assertions"),
             (authorizer(claim_assertions=["other == 1"]), "claim_assertions")):
-        equal(node.launch().wait(), 1, cause)
+        node.launch().until_log("no intro token is accepted")
         contains(node.log(), cause)
+        node.kill()
 
 
 if __name__ == "__main__":

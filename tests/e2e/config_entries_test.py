@@ -93,7 +93,7 @@ def round_trip(binary, home):
     compare()
 
 
-@test("an entry that violates a rule of Consul is rejected with the reason")
+@test("an entry that violates a rule of Consul gets an error or a warning")
 def rules(binary):
     node = Node(binary).start()
     permissions = [{"Action": "deny", "HTTP": {"PathExact": "/"}}]
@@ -137,9 +137,12 @@ def rules(binary):
     }
     for kind, violations in cases.items():
         for fields, reason in violations:
-            contains(node.http("PUT", "/v1/config", entry(kind, **fields)).text,
-                     reason)
-        equal(node.get(f"/v1/config/{kind}"), [])
+            before = node.get(f"/v1/config/{kind}")
+            response = node.http("PUT", "/v1/config", entry(kind, **fields))
+            warning = response.headers.get("X-Praetor-Warning")
+            contains(warning or response.text, reason)
+            equal(node.get(f"/v1/config/{kind}") != before, bool(warning))
+        node.put("/v1/config", entry("service-defaults", Protocol="http"))
 
 
 @test("failover targets are in the discovery chain, in order")

@@ -18,7 +18,7 @@ import re
 
 import mesh_fields
 from mesh_field_names import all_fields
-from mesh_fields import Adds, Bootstraps, Invalid, Rejected, Removes
+from mesh_fields import Adds, Bootstraps, Invalid, Rejected, Removes, Warned
 from node import Node, check, contains, equal, main, run, test, until
 from proxies import Sidecar, envoy, state_of
 
@@ -151,8 +151,25 @@ class Fixture(contextlib.ExitStack):
         if matches:
             run(envoy(), "--mode", "validate", "--config-yaml", text).ok()
 
+    def check_warning(self, row):
+        equal(self.store(), "", "the error")
+        self.wait_for_envoy(self.proxy, "", True)
+        start = len(self.node.log())
+        equal(self.store(row.given, {row.field: row.value}), "", "the error")
+        warning = row.error or re.findall(r"\w+", row.field)[-1]
+        until(f"a warning with {warning}",
+              lambda: warning in self.node.log()[start:])
+        until("Envoy's response",
+              lambda: state_of(self.node, self.proxy)["Status"] != "behind")
+        equal(self.store(), "", "the error")
+        self.wait_for_envoy(self.proxy, "", True)
+        log = self.node.log()[start:]
+        check("proxy rejected" not in log, log)
+
     def check_row(self, row):
-        if isinstance(row, Rejected):
+        if isinstance(row, Warned):
+            self.check_warning(row)
+        elif isinstance(row, Rejected):
             contains(self.store(row.given, {row.field: row.value}),
                      row.error or re.findall(r"\w+", row.field)[-1],
                      f"the error for {row.value!r}")

@@ -75,6 +75,11 @@ class Invalid(Rejected):
     """Only this value is rejected, so the field needs another row."""
 
 
+class Warned(Invalid):
+    """The write succeeds, because a release has accepted the value. The agent
+    logs `error`, and Envoy accepts its configuration."""
+
+
 @dataclasses.dataclass
 class NotForEnvoy:
     """The field, with all fields in it, does not configure Envoy in Consul

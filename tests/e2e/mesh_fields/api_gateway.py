@@ -4,7 +4,7 @@ import base64
 
 from gateway_support import Certificate, sds_server
 
-from mesh_fields import Adds, Invalid, NotForEnvoy, Rejected, Removes
+from mesh_fields import Adds, Invalid, NotForEnvoy, Rejected, Removes, Warned
 from mesh_fields.gateways import (
     gateway,
     header_rows,
@@ -112,7 +112,7 @@ ROWS = [
     Removes(f"{LISTENER}.Protocol", "tcp", "HttpConnectionManager"),
     Adds(f"{LISTENER}.MaxRequestHeadersKB", 96, "headers_kb:96",
          {"proxy-defaults.Config.max_request_headers_kb": 80}),
-    Invalid(f"{LISTENER}.MaxRequestHeadersKB", 9000),
+    Warned(f"{LISTENER}.MaxRequestHeadersKB", 9000),
     Rejected(f"{LISTENER}.Default.JWT", JWT),
     Rejected(f"{LISTENER}.Override.JWT", JWT),
     *version_rows(f"{LISTENER}.TLS", "", {}),

@@ -2,7 +2,7 @@
 
 from node import Node, until
 
-from mesh_fields import Adds, Invalid
+from mesh_fields import Adds, Warned
 
 UPSTREAM = "registration/web-proxy.Proxy.Upstreams[]"
 CENTRAL = "service-defaults.UpstreamConfig"
@@ -27,5 +27,5 @@ ROWS = [
       for owner in ("proxy-defaults", "service-defaults", "service-defaults/db",
                     f"{CENTRAL}.Defaults", f"{CENTRAL}.Overrides[]",
                     "registration/web-proxy.Proxy", UPSTREAM)),
-    Invalid(f"{UPSTREAM}.MeshGateway.Mode", "near"),
+    Warned(f"{UPSTREAM}.MeshGateway.Mode", "near"),
 ]

@@ -1,6 +1,6 @@
 """`service-router`, `service-splitter` and `service-resolver`."""
 
-from mesh_fields import Adds, Invalid, Rejected, Removes, sidecar
+from mesh_fields import Adds, Invalid, Rejected, Removes, Warned, sidecar
 
 MATCH = "service-router.Routes[].Match.HTTP"
 ROUTE = "service-router.Routes[].Destination"
@@ -32,7 +32,7 @@ def header_rows(owner, given):
         for changes in ({"Set": {"Host": "a"}}, {"Add": {"a b": "c"}},
                         {"Add": {"a": "b\r\n"}}, {"Set": {"a": "100%"}},
                         {"Set": {"a": "%NOTHING%"}}, {"Remove": [":path"]}):
-            yield Invalid(field, changes, given=given)
+            yield Warned(field, changes, given=given)
 
 
 def condition_rows(field, *forms, given=None):
@@ -45,14 +45,15 @@ def condition_rows(field, *forms, given=None):
     for form in forms:
         yield Adds(f"{field}.{form}", "abc", f"{form.lower()}:abc", given,
                    along=name)
-    yield Invalid(f"{field}.Regex", "(", given=given | name)
+    row = Warned if field.startswith("service-router") else Invalid
+    yield row(f"{field}.Regex", "(", given=given | name)
 
 
 ROUTER_ROWS = [
     Adds(f"{MATCH}.PathExact", "/a", "path:/a"),
     Adds(f"{MATCH}.PathPrefix", "/a", "prefix:/a"),
     Adds(f"{MATCH}.PathRegex", "/a[0-9a-f-]{36}", "regex:/a"),
-    Invalid(f"{MATCH}.PathRegex", "(?=a)"),
+    Warned(f"{MATCH}.PathRegex", "(?=a)"),
     Adds(f"{MATCH}.CaseInsensitive", True, "case_sensitive:false",
          {f"{MATCH}.PathPrefix": "/a"}),
     Adds(f"{MATCH}.CaseInsensitive", True, r"regex:\(\?i\)/a",
@@ -60,7 +61,7 @@ ROUTER_ROWS = [
     Adds(f"{MATCH}.Methods", ["put"], "regex:PUT"),
     *condition_rows(f"{MATCH}.Header[]", "Exact", "Prefix", "Suffix", "Regex"),
     *condition_rows(f"{MATCH}.QueryParam[]", "Exact", "Regex"),
-    Invalid(f"{MATCH}.QueryParam[]", {"Name": "a" * 1025, "Present": True}),
+    Warned(f"{MATCH}.QueryParam[]", {"Name": "a" * 1025, "Present": True}),
     Adds(f"{MATCH}.Header[].Invert", True, "invert_match:true",
          {f"{MATCH}.Header[]": {"Name": "x-a", "Present": True}}),
     Adds(f"{ROUTE}.Service", "api", "cluster:api.default"),
@@ -69,8 +70,8 @@ ROUTER_ROWS = [
     Rejected(f"{ROUTE}.Partition", "team"),
     Adds(f"{ROUTE}.PrefixRewrite", "/b", "prefix_rewrite:/b",
          {f"{MATCH}.PathPrefix": "/a"}),
-    Invalid(f"{ROUTE}.PrefixRewrite", "/\n",
-            given={f"{MATCH}.PathPrefix": "/a"}),
+    Warned(f"{ROUTE}.PrefixRewrite", "/\n",
+           given={f"{MATCH}.PathPrefix": "/a"}),
     Adds(f"{ROUTE}.RequestTimeout", "7s", ",timeout:7s"),
     Adds(f"{ROUTE}.RequestTimeout", "-1s", ",timeout:0s"),
     Adds(f"{ROUTE}.IdleTimeout", "7s", "idle_timeout:7s"),
@@ -131,20 +132,20 @@ RESOLVER_ROWS = [
          "minimum_ring_size:7", RING),
     Adds(f"{BALANCER}.RingHashConfig.MaximumRingSize", 7,
          "maximum_ring_size:7", RING),
-    Invalid(f"{BALANCER}.RingHashConfig.MinimumRingSize", 1 << 24, given=RING),
-    Invalid(f"{BALANCER}.RingHashConfig",
-            {"MinimumRingSize": 2, "MaximumRingSize": 1}, "RingSize", RING),
+    Warned(f"{BALANCER}.RingHashConfig.MinimumRingSize", 1 << 24, given=RING),
+    Warned(f"{BALANCER}.RingHashConfig",
+           {"MinimumRingSize": 2, "MaximumRingSize": 1}, "RingSize", RING),
     Adds(f"{BALANCER}.LeastRequestConfig.ChoiceCount", 7, "choice_count:7",
          LEAST_REQUEST),
-    Invalid(f"{BALANCER}.LeastRequestConfig.ChoiceCount", 1,
-            given=LEAST_REQUEST),
+    Warned(f"{BALANCER}.LeastRequestConfig.ChoiceCount", 1,
+           given=LEAST_REQUEST),
     Adds(f"{HASH}.Field", "header", "header_name:user", COOKIE),
     Adds(f"{HASH}.Field", "query_parameter", "parameter:{name:user", COOKIE),
     Adds(f"{HASH}.FieldValue", "team", "cookie:{name:team", COOKIE),
-    Invalid(f"{HASH}.FieldValue", "a\n", given=COOKIE),
+    Warned(f"{HASH}.FieldValue", "a\n", given=COOKIE),
     Adds(f"{HASH}.CookieConfig.Session", True, "ttl:0s", COOKIE),
     Adds(f"{HASH}.CookieConfig.TTL", "7s", "ttl:7s", COOKIE),
-    Invalid(f"{HASH}.CookieConfig.TTL", "-7s", given=COOKIE),
+    Warned(f"{HASH}.CookieConfig.TTL", "-7s", given=COOKIE),
     Adds(f"{HASH}.CookieConfig.Path", "/a", "path:/a", COOKIE),
     Adds(f"{HASH}.SourceIP", True, "source_ip:true", {**RING, HASH: {}}),
     Adds(f"{HASH}.Terminal", True, "terminal:true", COOKIE),

@@ -5,7 +5,7 @@ import re
 from packages import SOURCES
 from proxies import http_listener_json
 
-from mesh_fields import Adds, Invalid, NotForEnvoy, Rejected
+from mesh_fields import Adds, Invalid, NotForEnvoy, Rejected, Warned
 
 OWN = "registration.Proxy"
 CONFIG = f"{OWN}.Config"
@@ -40,7 +40,8 @@ def setting_rows():
     for key, field, value, pattern, invalid in SETTINGS:
         for config in CONFIG, "proxy-defaults.Config":
             yield Adds(f"{config}.{key}", value, pattern)
-            yield Invalid(f"{config}.{key}", invalid)
+            row = Invalid if key == "envoy_public_listener_json" else Warned
+            yield row(f"{config}.{key}", invalid)
         if field:
             yield Adds(f"service-defaults.{field}", value, pattern)
 
@@ -54,9 +55,10 @@ def expose_rows(owner):
         Adds(f"{owner}.Expose.Paths[1]", {"Path": "/a", "ListenerPort": 21602},
              "port_value:21602", given),
         Adds(f"{path}.LocalPathPort", 82, "port_value:82}", given),
-        Invalid(f"{path}.LocalPathPort", 65536, given=given),
+        Warned(f"{path}.LocalPathPort", 65536, given=given),
         Adds(f"{path}.Protocol", "http2", "http2_protocol_options", given),
-        Invalid(f"{path}.Protocol", "tcp", "http2", given),
+        (Invalid if owner == OWN else Warned)(
+            f"{path}.Protocol", "tcp", "http2", given),
         Adds(f"{path}.ParsedFromCheck", True, "source_prefix_ranges", given),
         Adds(f"{owner}.Expose.Checks", True, "^(?=.*path:/up).*path:/a",
              CHECKED | given)]
@@ -76,17 +78,17 @@ def access_log_rows(logs):
         Adds(f"{logs}.DisableListenerLogs", True,
              "^(?!.*response_flag_filter).*StdoutAccessLog", enabled),
         Adds(f"{logs}.Type", "stderr", "StderrAccessLog", enabled),
-        Invalid(f"{logs}.Type", "syslog"),
-        Invalid(f"{logs}.Type", "file", "Path"),
+        Warned(f"{logs}.Type", "syslog"),
+        Warned(f"{logs}.Type", "file", "Path"),
         Adds(f"{logs}.Path", "$HOME/log", "path:$HOME/log", enabled,
              along={f"{logs}.Type": "file"}),
         Adds(f"{logs}.JSONFormat", '{"a": "%REQ(:PATH):9%"}', "{a:%", enabled),
-        Invalid(f"{logs}.JSONFormat", "{"),
-        Invalid(f"{logs}.JSONFormat", '{"a": ["%RESPONSE_COD%"]}'),
+        Warned(f"{logs}.JSONFormat", "{"),
+        Warned(f"{logs}.JSONFormat", '{"a": ["%RESPONSE_COD%"]}'),
         Adds(f"{logs}.TextFormat", "all " + all_format_commands(),
              "inline_string:all", enabled),
-        Invalid(f"{logs}.TextFormat", "%START_TIME"),
-        Invalid(f"{logs}.TextFormat", "%REQ%")]
+        Warned(f"{logs}.TextFormat", "%START_TIME"),
+        Warned(f"{logs}.TextFormat", "%REQ%")]
 
 
 ROWS = [
@@ -100,14 +102,14 @@ ROWS = [
     Adds(f"{OWN}.LocalServiceAddress", "localhost", "STRICT_DNS"),
     Adds(f"{OWN}.LocalServicePort", 8089, "port_value:8089",
          {f"{OWN}.LocalServicePort": 0}),
-    Invalid(f"{OWN}.LocalServicePort", 65536),
+    Warned(f"{OWN}.LocalServicePort", 65536),
     Adds(f"{OWN}.LocalServiceSocketPath", "web.sock", "path:./web.sock"),
     NotForEnvoy(f"{CONFIG}.handshake_timeout_ms",
                 "Only the built-in proxy reads it."),
     *setting_rows(),
-    Invalid("service-defaults.MaxInboundConnections", -1),
+    Warned("service-defaults.MaxInboundConnections", -1),
     Adds("service-defaults/db.ExternalSNI", "db.example", "sni:db.example"),
-    Invalid("service-defaults.ExternalSNI", "a" * 256),
+    Warned("service-defaults.ExternalSNI", "a" * 256),
     Rejected("proxy-defaults.FailoverPolicy", {"Mode": "sequential"}),
     Rejected("proxy-defaults.PrioritizeByLocality", {"Mode": "failover"}),
     *expose_rows(OWN),

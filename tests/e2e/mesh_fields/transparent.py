@@ -1,6 +1,6 @@
 """Transparent mode, permissive mutual TLS and external destinations."""
 
-from mesh_fields import Adds, Invalid, NotForEnvoy, Removes
+from mesh_fields import Adds, NotForEnvoy, Removes, Warned
 
 TRANSPARENT = {"registration.Proxy.Mode": "transparent"}
 ALLOW_PERMISSIVE = "mesh.AllowEnablingPermissiveMutualTLS"
@@ -14,7 +14,7 @@ def mode_rows(own, upstream):
     return [
         Adds(f"{own}.Mode", "transparent", "outbound_listener:127.0.0.1:15001"),
         Adds(port, 15004, "port_value:15004", given=TRANSPARENT),
-        Invalid(port, 65536),
+        Warned(port, 65536),
         Adds(f"{upstream}.TransparentProxy.DialedDirectly", True,
              "passthrough~db", given=TRANSPARENT)]
 
@@ -23,7 +23,7 @@ def permissive_rows(field):
     return [
         Adds(field, "permissive", "destination_port:8080",
              given={**TRANSPARENT, ALLOW_PERMISSIVE: True}),
-        Invalid(field, "lenient")]
+        Warned(field, "lenient")]
 
 
 ROWS = [
@@ -47,5 +47,5 @@ ROWS = [
          r"domains:\[a-b.test", given=WITH_DESTINATION),
     Adds(f"{DESTINATION}.Port", 81, "destination_port:81",
          given=WITH_DESTINATION),
-    Invalid(f"{DESTINATION}.Port", 0, given=WITH_DESTINATION),
+    Warned(f"{DESTINATION}.Port", 0, given=WITH_DESTINATION),
 ]

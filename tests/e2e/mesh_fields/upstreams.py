@@ -5,7 +5,7 @@ import re
 
 from proxies import http_listener_json
 
-from mesh_fields import Adds, Invalid, Rejected, Removes
+from mesh_fields import Adds, Invalid, NotForEnvoy, Rejected, Removes, Warned
 
 UPSTREAM = "registration.Proxy.Upstreams[]"
 DEFAULTS = "service-defaults.UpstreamConfig.Defaults"
@@ -52,34 +52,39 @@ def setting_rows():
                 (f"{UPSTREAM}.Config.{key}", {}), (f"{DEFAULTS}.{name}", {}),
                 (f"{OVERRIDE}.{name}", {f"{OVERRIDE}.Name": "db"})):
             yield Adds(field, value, pattern, given)
-            yield Invalid(field, invalid, error, given)
+            is_mistyped = (invalid in ("soon", "many", "often")
+                           and UPSTREAM not in field)
+            row = Invalid if is_mistyped else Warned
+            yield row(field, invalid, error, given)
 
 
 ROWS = [
     Adds(f"{UPSTREAM}.DestinationName", "api", "cluster:api.default"),
-    Invalid(f"{UPSTREAM}.DestinationName", "*"),
+    Warned(f"{UPSTREAM}.DestinationName", "*"),
     Adds(f"{UPSTREAM}.DestinationType", "prepared_query", "dc1.query"),
     *(Rejected(f"{UPSTREAM}.Destination{scope}", "east")
       for scope in ("Namespace", "Partition")),
     Adds(f"{UPSTREAM}.DestinationPeer", "east", "db.default.east.external"),
     Invalid(f"{UPSTREAM}.DestinationPeer", "*"),
     Adds(f"{UPSTREAM}.LocalBindAddress", "127.0.0.9", "address:127.0.0.9,"),
-    Invalid(f"{UPSTREAM}.LocalBindAddress", "db.example"),
+    Warned(f"{UPSTREAM}.LocalBindAddress", "db.example"),
     Adds(f"{UPSTREAM}.LocalBindPort", 9192, "port_value:9192"),
-    Invalid(f"{UPSTREAM}.LocalBindPort", 65536),
+    Warned(f"{UPSTREAM}.LocalBindPort", 65536),
     Adds(f"{UPSTREAM}.LocalBindSocketPath", "$HOME/db", "path:$HOME/db",
          along=NO_PORT),
-    Invalid(f"{UPSTREAM}.LocalBindSocketPath", "$HOME/db"),
-    Invalid(f"{UPSTREAM}.LocalBindSocketPath", "/a" * 60, given=NO_PORT),
+    Warned(f"{UPSTREAM}.LocalBindSocketPath", "$HOME/db"),
+    Warned(f"{UPSTREAM}.LocalBindSocketPath", "/a" * 60, given=NO_PORT),
     Adds(f"{UPSTREAM}.LocalBindSocketMode", "0600", "mode:384", SOCKET),
     Invalid(f"{UPSTREAM}.LocalBindSocketMode", "rw", given=SOCKET),
-    Invalid(f"{UPSTREAM}.LocalBindSocketMode", "0600"),
+    Warned(f"{UPSTREAM}.LocalBindSocketMode", "0600"),
     Adds(f"{OVERRIDE}.Name", "db", "connect_timeout:7s",
          {OVERRIDE: {"Name": "api", "ConnectTimeoutMs": 7000}}),
     Removes(f"{OVERRIDE}.Peer", "east", "connect_timeout:7s",
             {OVERRIDE: {"Name": "db", "ConnectTimeoutMs": 7000}}),
-    Rejected(f"{DEFAULTS}.Name", "db"),
-    Rejected(f"{DEFAULTS}.Peer", "east"),
+    Warned(f"{DEFAULTS}.Name", "db"),
+    Warned(f"{DEFAULTS}.Peer", "east"),
+    *(NotForEnvoy(f"{DEFAULTS}.{field}", "is only for overrides")
+      for field in ("Name", "Peer")),
     # As in Consul, an upstream that is forced to TCP bypasses the router.
     Adds(f"{UPSTREAM}.Config.protocol", "tcp", r"TcpProxy[^}]*~db", {
         "service-router.Routes[].Destination.Service": "api"}),

@@ -14,7 +14,7 @@ std::string fault_in(const std::string& kind, const std::string& fields) {
                                  fields + "}");
   REQUIRE(entry);
   auto ok = check_written_entry(*entry);
-  return ok ? "" : ok.failure().text;
+  return ok ? entry_warning(*entry) : ok.failure().text;
 }
 
 std::string fault_in_intentions(const std::string& fields) {
@@ -35,7 +35,7 @@ std::string listener_with(const std::string& own, const std::string& service) {
          R"("Services":[{)" + service + R"("Name":"web"}]}])";
 }
 
-TEST_CASE("a setting that cannot be enforced is rejected by its name") {
+TEST_CASE("a setting that cannot be enforced is reported by its name") {
   const std::string sds = R"("TLS":{"SDS":{"CertResource":"r"}},)";
   struct row {
     std::string kind, fields, named;
@@ -43,10 +43,10 @@ TEST_CASE("a setting that cannot be enforced is rejected by its name") {
   for (auto& [kind, fields, named] : std::vector<row>{
            {"service-defaults",
             R"("EnvoyExtensions":[{"Name":"builtin/lua","Required":true}])",
-            "EnvoyExtensions:"},
+            "EnvoyExtensions[0]"},
            {"proxy-defaults",
             R"("EnvoyExtensions":[{"Name":"builtin/ext-authz"}])",
-            "EnvoyExtensions:"},
+            "EnvoyExtensions[0]"},
            {"proxy-defaults", R"("MutualTLSMode":"lenient")", "MutualTLSMode:"},
            {"service-defaults",
             R"("RateLimits":{"InstanceLevel":{"RequestsMaxBurst":5}})",
@@ -92,7 +92,7 @@ TEST_CASE("a setting that cannot be enforced is rejected by its name") {
 TEST_CASE("settings that take effect or ask for nothing are accepted") {
   CHECK(fault_in("service-defaults", R"("MutualTLSMode":"strict",
     "RateLimits":{"InstanceLevel":{"RequestsPerSecond":0,"Routes":null}},
-    "EnvoyExtensions":[{"Name":"builtin/lua"}])") == "");
+    "EnvoyExtensions":[])") == "");
   CHECK(fault_in("mesh", R"("TLS":{"Incoming":{"TLSMinVersion":"TLSv1_2",
     "CipherSuites":["TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
                     "TLS_RSA_WITH_AES_256_CBC_SHA"]}})") == "");
