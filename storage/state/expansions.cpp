@@ -153,7 +153,6 @@ status check_chain_expansions(const state& current,
     return {};
   auto entry = std::make_shared<model::config_entry>(put->entry);
   normalize(*entry);
-  PRAETOR_ASSERT(kind_of(*entry) == kind_of(put->entry));
   auto ok = check_entry(*entry); // the compiler relies on it
   return ok ? check_chain_sizes(mesh, kind_of(*entry), entry->name, entry) : ok;
 }

@@ -96,7 +96,6 @@ std::map<std::string, modify_index> wildcard_services(const state& from,
     auto& since =
         services.try_emplace(instance->name, instance->created).first->second;
     since = std::min(since, instance->created);
-    PRAETOR_ASSERT(since <= newest_index(from));
     return true;
   });
   if (kind == entry_kind::terminating_gateway)

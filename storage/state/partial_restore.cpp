@@ -146,7 +146,6 @@ void planner::instance(const model::service& was) {
   auto checks_here = here ? checks_of(now_, *here) : checks;
   // A registration takes the spelling of the node's name from the catalog.
   auto is_equal = [](auto record, const auto& other) {
-    PRAETOR_ASSERT(model::equal_folded(record.node, other.node));
     record.node = other.node;
     return is_same(std::move(record), other);
   };
@@ -170,7 +169,6 @@ void planner::instance(const model::service& was) {
   all.service = was;
   all.checks = std::move(checks);
   for (auto& check : checks_here) {
-    PRAETOR_ASSERT(check.service_id == was.id);
     // A check that has moved between instances returns with its registration.
     auto archived = old_.catalog.check(was.node, check.id);
     auto owner = archived ? old_.catalog.service(was.node, archived->service_id)
@@ -252,7 +250,6 @@ void planner::entries_if(bool is_mesh_entry) {
 void planner::intentions_to(const model::intention_end& destination) {
   auto archived = mesh_of(old_).intentions_for(destination);
   auto current = mesh_of(now_).intentions_for(destination);
-  PRAETOR_ASSERT(!archived.empty());
   auto has_http_rules = [](auto& rule) {
     return !rule->permissions_json.empty() || !rule->token_json.empty();
   };

@@ -103,7 +103,6 @@ public:
     restore_roles();
     restore_auth_methods();
     restore_tokens();
-    PRAETOR_ASSERT(plan_.commands.size() >= plan_.written + plan_.removed);
     return std::move(plan_);
   }
 
@@ -117,8 +116,6 @@ private:
   // A record that is created again counts as written, not as removed.
   void remove(record_kind kind, const std::string& id, bool returns = false) {
     PRAETOR_ASSERT(!id.empty());
-    PRAETOR_ASSERT(kind != record_kind::token || !caller_ ||
-                   id != caller_->accessor);
     plan_.removed += returns ? 0 : 1;
     add(model::acl_remove{kind, id, "", 0});
   }

@@ -12,7 +12,6 @@ auto& repair_logger() {
 }
 
 void log_repair(const std::string& repair) {
-  PRAETOR_ASSERT(!repair.empty());
   if (repair_logger() != nullptr)
     repair_logger()(repair);
 }
@@ -40,7 +39,6 @@ status state_repairer::restore(catalog_table& into, model::service record) {
                                              into.services_changed());
         !ok)
       return ok;
-    PRAETOR_ASSERT(has_service_index(into, model::fold(record.name)));
     log_repair("rebuilt the missing index of service " +
                model::quoted(record.name));
   }

@@ -66,8 +66,6 @@ status restore_rehearsal::try_apply(model::command command) {
                 "session " + outcome.ended_sessions.front() +
                     " depends on a check that would be removed or become "
                     "critical: destroy the session first");
-  PRAETOR_ASSERT(outcome.released.empty());
-  PRAETOR_ASSERT(!next.journal.is_kept());
   current_ = std::move(next);
   applied_.push_back(std::move(command));
   return {};

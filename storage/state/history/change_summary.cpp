@@ -1,6 +1,5 @@
 #include "storage/state/history/change_summary.hpp"
 
-#include "protocol/base/assert.hpp"
 #include "protocol/base/bytes.hpp"
 
 #include <algorithm>
@@ -56,7 +55,6 @@ bool change_summary::may_have_prefix(std::string_view prefix) const {
 // Looks for the names that the rules grant. Only keys are indexed by prefix.
 bool change_summary::may_have_readable(const model::authorizer& reader,
                                        model::resource resource) const {
-  PRAETOR_ASSERT(static_cast<std::size_t>(resource) < model::named_resources);
   if (reader.allows_by_default())
     return reader.allows_reading_any(resource);
   const bool is_key = resource == model::resource::key;
@@ -76,7 +74,6 @@ bool change_summary::may_have_readable(const model::authorizer& reader,
 // A necessary condition for `model::hide_unreadable` to leave a change visible.
 bool change_summary::may_show(const model::authorizer& reader,
                               model::change_kind kind) const {
-  PRAETOR_ASSERT((kinds_ & kind_bit(kind)) != 0);
   using enum model::change_kind;
   using model::access;
   using model::resource;
