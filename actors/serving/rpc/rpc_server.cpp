@@ -182,6 +182,16 @@ remote_reply refusal(int status, const std::string& why) {
   return out;
 }
 
+// If a server with a full disk forwarded this, `doctor` would see the leader's
+// disk instead.
+bool asks_for_own_report(const http::action& action) {
+  const auto* local = std::get_if<http::agent_action>(&action);
+  const auto* health =
+      local ? std::get_if<http::agent::server_health>(&local->request)
+            : nullptr;
+  return health && health->form == http::agent::health_form::own_report;
+}
+
 // The failure makes an agent repeat the request at another server. Released
 // agents only change their server, for which they look at the status and body.
 remote_reply sent_elsewhere() {
@@ -320,7 +330,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
     forward(self, to, *where, asked);
   else if (is_known_elsewhere(what, source) ||
            (source.is_lagging_follower() && needs_server(what) &&
-            !continues_transfer(what)))
+            !continues_transfer(what) && !asks_for_own_report(what)))
     forward_to_leader(self, to, asked);
   else if (!one.acl_datacenter.empty())
     execute_for_secondary(to, *state.with, std::move(what), token);
