@@ -38,12 +38,21 @@ public:
   /// True while a write to the log hangs.
   bool is_stalled() const { return stalled_.load(std::memory_order_acquire); }
 
+  void count_read_failure() { ++read_failures_; }
+  std::uint64_t read_failures() const { return read_failures_; }
+
+  void set_snapshot_failing(bool is_failing) { snapshot_failing_ = is_failing; }
+  /// True if the last attempt to write a Raft snapshot has failed.
+  bool is_snapshot_failing() const { return snapshot_failing_; }
+
 private:
   std::atomic<std::uint64_t> free_bytes_{0};
   std::atomic<std::uint64_t> total_bytes_{0};
   std::atomic<bool> nearly_full_{false};
   std::atomic<bool> full_{false};
   std::atomic<bool> stalled_{false};
+  std::atomic<bool> snapshot_failing_{false};
+  std::atomic<std::uint64_t> read_failures_{0};
 };
 
 } // namespace praetor::actors

@@ -109,6 +109,8 @@ struct restore_progress {
   std::string id;
   std::uint64_t part_count = 0;
   instant stalled_at{}; // unless another part is applied
+  std::uint64_t bytes = 0;
+  modify_index previous_restore = 0; // changes if this one completes
   term aborted_in{};
 };
 
@@ -194,6 +196,7 @@ struct raft_peer_state : raft_peer_parts {
   std::uint64_t history_batch = 0; // the number of the one stored last
   log_index drop_upto; // what the writer is to be told with the next save
   restore_progress restore;
+  int snapshots_owed = 0; // to get the parts of a restore out of the log
 };
 
 using raft_peer_ptr = io::pinned_ptr<raft_peer_actor, raft_peer_state>;

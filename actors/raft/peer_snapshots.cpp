@@ -6,6 +6,8 @@
 #include "actors/raft/peer.hpp"
 #include "actors/runtime/caf/ask.hpp"
 
+#include <malloc.h>
+
 namespace praetor::actors {
 namespace {
 
@@ -48,8 +50,10 @@ bool snapshot_is_due(const raft_peer_state& state) {
     return false;
   if (state.snapshot_unreadable)
     return state.time->now() >= state.snapshot_due;
-  // A restore is about to replace the state.
-  if (state.time->now() < state.restore.stalled_at)
+  // A restore is about to replace the state, or to be aborted. A leader of an
+  // earlier release never aborts one.
+  if (state.restore.part_count > 0 &&
+      state.time->now() < state.restore.stalled_at + restore_stall_max)
     return false;
   // Who is being sent the newest snapshot but one would lose it to the next.
   // But a transfer that is slower than the writes must not fill the disk.
@@ -58,8 +62,9 @@ bool snapshot_is_due(const raft_peer_state& state) {
           raft::catch_up_bytes_factor * trailing_bytes_of(state))
     return false;
   auto applied = state.core->applied_index();
-  if (state.bytes_since >=
-      std::max(state.rules.log_bytes_max, state.snapshot_bytes))
+  if (state.snapshots_owed > 0 ||
+      state.bytes_since >=
+          std::max(state.rules.log_bytes_max, state.snapshot_bytes))
     return true;
   return applied.value - state.snapshot_index.value >= state.rules.entries &&
          state.time->now() >= state.snapshot_due;
@@ -71,6 +76,7 @@ bool snapshot_is_due(const raft_peer_state& state) {
 void on_snapshot(raft_peer_ptr self, const snapshot_done& done) {
   auto& state = self->state;
   state.snapshot_under_way = false;
+  state.readers->disk.set_snapshot_failing(false);
   bool again = std::exchange(state.snapshot_unreadable, false);
   if (done.index < state.snapshot_index ||
       (done.index == state.snapshot_index && !again))
@@ -162,6 +168,13 @@ void apply_next(raft_peer_ptr self) {
     return;
   auto part = std::move(state.to_apply.front());
   state.to_apply.pop_front();
+  // The state cannot reuse the memory of the commands that the start has loaded
+  // on another thread.
+  constexpr std::size_t parts_per_trim = 128;
+  if (state.to_apply.size() % parts_per_trim == parts_per_trim - 1)
+    ::malloc_trim(0);
+  for (const auto& entry : part)
+    state.bytes_since += entry.bytes().size() + raft::entry_overhead;
   auto reached = part.back().in_term;
   auto members = std::any_of(part.begin(), part.end(), [](auto& one) {
     return one.kind == raft::entry_kind::configuration;
@@ -185,7 +198,6 @@ void apply(raft_peer_ptr self, std::vector<raft::entry> what) {
     std::size_t bytes = 0;
     for (; end != what.end() && bytes < applied_bytes_max; ++end)
       bytes += end->bytes().size() + raft::entry_overhead;
-    state.bytes_since += bytes;
     state.to_apply.emplace_back(std::make_move_iterator(first),
                                 std::make_move_iterator(end));
   }
@@ -206,11 +218,16 @@ void watch_restore(raft_peer_ptr self) {
   auto& seen = state.restore;
   auto now = state.time->now();
   if (restore.part_count() == 0) {
+    // The older snapshot retains the log after it, so it takes two snapshots to
+    // free the disk for another attempt.
+    if (seen.bytes >= state.rules.log_bytes_max)
+      state.snapshots_owed = newest->restored == seen.previous_restore ? 2 : 1;
     seen = {};
     return;
   }
   if (seen.id != restore.id || seen.part_count != restore.part_count())
-    seen = {restore.id, restore.part_count(), now + restore_stall_max};
+    seen = {restore.id, restore.part_count(), now + restore_stall_max,
+            restore.bytes, newest->restored};
   if (!state.leads || now < seen.stalled_at ||
       seen.aborted_in == state.core->current_term())
     return;
@@ -229,6 +246,8 @@ void snapshot_if_due(raft_peer_ptr self) {
   if (!snapshot_is_due(state))
     return;
   auto newest = state.readers->state.newest().shared();
+  if ((newest->restoring.part_count() > 0) != (state.restore.part_count > 0))
+    return; // until `watch_restore` has seen the restore begin or end
   if (newest->restoring.checkpoint)
     newest = state_ptr(newest->restoring.checkpoint);
   log_index at{newest->applied};
@@ -238,6 +257,7 @@ void snapshot_if_due(raft_peer_ptr self) {
   if (!in_term || !is_news || at > state.core->applied_index())
     return;
   state.snapshot_under_way = true;
+  state.snapshots_owed = std::max(state.snapshots_owed - 1, 0);
   state.snapshot_due = state.time->now() + state.rules.interval;
   state.bytes_since = 0;
   auto members = raft::encode(state.core->mark_at(at).members);
@@ -257,6 +277,7 @@ void snapshot_if_due(raft_peer_ptr self) {
           // The log has everything still; the next try comes in its time.
           [self](caf::error& why) {
             self->state.snapshot_under_way = false;
+            self->state.readers->disk.set_snapshot_failing(true);
             log::warn("agent.raft: failed to write a snapshot: {}",
                       self->system().render(why));
           });
@@ -267,8 +288,12 @@ void load_entries(raft_peer_ptr self, const raft::entry_load& load) {
       .then(
           [=](const stored_entries& stored) {
             self->state.core->loaded(load, stored.entries);
-            if (stored.entries.empty())
+            // A compaction may have removed the entries in the meantime.
+            if (stored.entries.empty() &&
+                load.first > self->state.core->entries().base_index()) {
+              self->state.readers->disk.count_read_failure();
               replace_snapshot(self, self->state.snapshot_index);
+            }
             perform(self);
           },
           [=](caf::error& why) { stop_on(self, "the log writer", why); });

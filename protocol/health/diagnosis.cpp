@@ -118,6 +118,18 @@ void judge_disk(const agent_facts& one, findings& out) {
       "disk-space", "Disk space on " + one.name, one.disk,
       "Free up disk space: a server with a full disk cannot accept writes.",
       out);
+  if (one.has_unreadable_log)
+    out.push_back(
+        {severity::warning, "disk",
+         "Server " + one.name + " failed to read a part of its Raft log.",
+         "A Raft snapshot replaces that part. Check the server's log and "
+         "disk."});
+  if (one.is_snapshot_failing)
+    out.push_back(
+        {severity::warning, "disk",
+         "Server " + one.name +
+             " failed to write a Raft snapshot, so its Raft log keeps growing.",
+         "Check its log. The disk needs space for another copy of the state."});
   if (one.damaged_history_files > 0)
     out.push_back(
         {severity::warning, "history",

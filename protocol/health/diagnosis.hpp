@@ -38,6 +38,8 @@ struct agent_facts {
   std::optional<std::int64_t> certificate_seconds; // until it ends
   std::uint64_t blocked_records = 0; // that ACLs keep out of the catalogue
   std::uint64_t damaged_history_files = 0;
+  bool has_unreadable_log = false;
+  bool is_snapshot_failing = false;
   /// How often each member failed within the last hour, as this server saw it.
   std::map<std::string, std::uint64_t> failures;
   std::set<std::string> lost_servers; // removed after they failed

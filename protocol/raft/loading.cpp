@@ -24,8 +24,10 @@ void core::request_evicted(const node_id& to, progress& follower) {
 
 void core::loaded(const entry_load& request,
                   const std::vector<entry>& entries) {
+  // The disk drops whole segments, and the damaged one may end after the last
+  // evicted entry.
   if (entries.empty() && request.first > log_.base_index())
-    unreadable_ = log_.evicted_index();
+    unreadable_ = applied_;
   auto found = lead_.followers.find(request.follower);
   if (found == lead_.followers.end())
     return;

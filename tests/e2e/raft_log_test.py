@@ -3,7 +3,7 @@
 
 from bulk import MIB, log_bytes, peak_bytes, segments, start_server, value_of
 from cluster import Cluster, is_value
-from node import check, main, test, until
+from node import check, contains, main, test, until
 
 
 def rewrite(node, mebibytes):
@@ -50,11 +50,12 @@ def from_disk(binary, home):
       extended=True)
 def corrupt_segment(binary, home):
     leader, follower = stop_follower(binary, home)
-    value = rewrite(leader, 56)
+    value = rewrite(leader, 36)  # evicts only a part of the first segment
     with segments(leader)[0].open("r+b") as segment:
         segment.seek(2 * MIB)
         segment.write(b"corrupt")
     check(catch_up(follower, value), "it got no snapshot")
+    contains(leader.cli("doctor").out, "failed to read a part of its Raft log")
     leader.restart()
     until("the server has its state again",
           lambda: is_value(leader, "large", value, "&stale"))

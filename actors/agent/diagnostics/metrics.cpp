@@ -73,6 +73,10 @@ void add_server_gauges(const agent_context& context, gauge_list& gauges) {
     gauges.push_back({"server.isLeader", leadership->is_leader ? 1u : 0u});
     gauges.push_back(
         {"rpc.queries_blocking", context.published->blocked_queries.load()});
+    const auto& disk = context.published->disk;
+    gauges.push_back({"raft.disk.read_failures", disk.read_failures()});
+    gauges.push_back(
+        {"raft.snapshot.failing", disk.is_snapshot_failing() ? 1u : 0u});
   }
   gauges.push_back({"raft.leader_known", leadership->leader_known ? 1u : 0u});
   if (auto disk = context.published->disk.space(); disk.total > 0) {

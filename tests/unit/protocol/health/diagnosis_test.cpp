@@ -121,6 +121,14 @@ TEST_CASE("damaged history files are a warning") {
               "its change history may be incomplete."});
 }
 
+TEST_CASE("a failing Raft snapshot is a warning") {
+  auto facts = healthy_cluster();
+  facts.agents[1].is_snapshot_failing = true;
+  CHECK(found_in(facts) ==
+        lines{"warning disk: Server b failed to write a Raft snapshot, so its "
+              "Raft log keeps growing."});
+}
+
 TEST_CASE("certificates about to end are named") {
   auto facts = healthy_cluster();
   facts.agents[0].certificate_seconds = 3 * day + 1;
