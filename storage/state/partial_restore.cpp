@@ -128,13 +128,13 @@ void planner::keys(const std::string& prefix) {
 std::vector<model::check> checks_of(const state& in, const model::service& of) {
   std::vector<model::check> found;
   for (auto& one : in.catalog.checks_of_node(of.node))
-    if (one->service_id == of.id)
-      found.push_back(*one);
-  // These copies can be outdated, and a registration always renews them.
-  for (auto& check : found) {
-    check.service_name = of.name;
-    check.service_tags = of.tags;
-  }
+    if (one->service_id == of.id) {
+      // These copies can be outdated, and a registration always renews them.
+      auto check = *one;
+      check.service_name.clear();
+      check.service_tags = {};
+      found.push_back(std::move(check));
+    }
   return found;
 }
 

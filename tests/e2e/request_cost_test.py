@@ -70,6 +70,17 @@ for scenario in SCENARIOS:
         functools.partial(run_scenario, scenario))
 
 
+@test("a partial restore does not copy a long name into each check")
+def partial_restore(binary):
+    node = Node(binary, limits=CAPS).start()
+    name = LONG[:100_000]
+    send(node, *catalog(Service={"Service": "s"}, Checks=checks(2000)))
+    send(node, *catalog(Service={"ID": "s", "Service": name}))
+    archive = send(node, *get("/v1/snapshot")).body
+    node.put(f"/v1/snapshot/plan?only=service/{name}", archive)
+    check_peak(node)
+
+
 @test("concurrent writes on different servers cannot exceed a limit together")
 def concurrent_writes(binary, home):
     cluster = Cluster(binary, home)
