@@ -47,8 +47,12 @@ result<backup> write_backup(disk& on, const std::string& folder, wall_ns now,
                             const std::function<std::string()>& next_chunk,
                             const std::function<status(const file&)>& verify) {
   PRAETOR_ASSERT(!folder.empty());
-  if (auto there = on.list(folder); !there)
-    return there.failure();
+  auto names = on.list(folder);
+  if (!names)
+    return names.failure();
+  // An incomplete file from a crash may hold the space for this backup.
+  for (const auto& name : old_backups(*names, SIZE_MAX))
+    (void)on.remove(folder + "/" + name);
   auto aside = folder + "/" + incomplete_backup_name(now);
   auto size = write_aside(on, aside, next_chunk, verify);
   auto done =

@@ -76,6 +76,14 @@ TEST_CASE_FIXTURE(folder, "a full disk and a missing folder are told") {
   CHECK(write(17).has_value());
 }
 
+TEST_CASE_FIXTURE(folder, "an incomplete file is removed before a backup") {
+  REQUIRE(write(1).has_value());
+  REQUIRE(disk.open("b/consul-2.snap.new", open_mode::create_new).has_value());
+  disk.set_room(100);
+  CHECK(!write(3));
+  CHECK(names() == std::vector<std::string>{"consul-1.snap"});
+}
+
 TEST_CASE_FIXTURE(folder, "old backups go, and what a crash has left") {
   for (wall_ns now = 1; now <= 4; ++now)
     REQUIRE(write(now).has_value());
