@@ -35,8 +35,10 @@ def names_in_source():
     names = {ROUTE_TIMER, "version"}  # NAME matches only dotted names
     for path in (SOURCES / "actors").rglob("*.[ch]pp"):
         text = path.read_text().replace("_{}", "_<>")
-        # The dotted strings in config/ are the names of settings.
-        if path.parent.name != "config" and RECORDS_METRICS.search(text):
+        # The dotted strings of these files are the names of settings.
+        has_settings = (path.parent.name == "config"
+                        or path.stem == "debug_config")
+        if not has_settings and RECORDS_METRICS.search(text):
             names.update(NAME.findall(VARIABLE_PART.sub(".<>.", text)))
     return {name for name in names if not NOT_A_METRIC.search(name)}
 

@@ -241,7 +241,7 @@ def rsa_datacenters(binary):
           "rsa")
 
 
-@test("an invalid proxy setting is rejected by the API, and reported in files")
+@test("an invalid proxy setting causes a warning, in the API and in files")
 def invalid_setting(binary, home):
     node = Node(binary).start()
     config = {"Config": {"max_inbound_connections": "many"}}
@@ -254,9 +254,10 @@ def invalid_setting(binary, home):
             ("agent/service/register", owner),
             ("catalog/register", {"Address": "127.0.0.1", **instance}),
             ("txn", [{"Service": {"Verb": "set", **instance}}])):
-        response = node.http("PUT", f"/v1/{path}", body)
-        check(response.status >= 400, f"{path} is rejected")
-        contains(response.text, "Config.max_inbound_connections")
+        start = len(node.log())
+        node.put(f"/v1/{path}", body)
+        until(f"a warning for {path}", lambda start=start:
+              "Config.max_inbound_connections" in node.log()[start:])
     file = home / "agent.json"
     for settings in (
             {"service": {"name": "db", "connect": {"sidecar_service": {
