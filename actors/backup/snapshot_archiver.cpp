@@ -80,6 +80,12 @@ void give_up(snapshot_archiver_ptr self, const restoring_ptr& job,
   job->promise.deliver(http::error_reply(500, why));
 }
 
+std::string interruption(const std::string& cause, bool is_last_part) {
+  return std::string("the restore was interrupted and ") +
+         (is_last_part ? "may still be applied: " : "changed nothing: ") +
+         cause;
+}
+
 void finish(const restoring_ptr& job) {
   log::info("agent.snapshot: restored a snapshot of {} compressed bytes",
             job->spool->compressed_bytes());
@@ -107,14 +113,17 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
   model::command command(std::move(part));
   proposal one{std::make_shared<const std::string>(
       job->when ? model::encode(job->when, command) : model::encode(command))};
-  request(self, self->state.parts.cluster, at::propose::value, std::move(one))
+  // By then, the leader has aborted the restore.
+  constexpr std::chrono::seconds part_timeout(60);
+  self->request(self->state.parts.cluster, part_timeout, at::propose::value,
+                std::move(one))
       .then(
           [=](const model::outcome& done) {
             if (done.failure.code == errc::in_doubt && !last)
               give_up(self, job,
-                      "the restore was interrupted and changed nothing; try "
-                      "again (" +
-                          done.failure.text + ")");
+                      interruption(done.failure.text.substr(
+                                       0, done.failure.text.find(';')),
+                                   last));
             else if (done.failure.code != errc::ok)
               give_up(self, job, done.failure.text);
             else if (last)
@@ -123,7 +132,12 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
               send_next(self, job);
           },
           [=](caf::error& why) {
-            give_up(self, job, self->system().render(why));
+            give_up(self, job,
+                    interruption(why == caf::sec::request_timeout
+                                     ? "the servers commit no writes; their "
+                                       "disks may be full"
+                                     : self->system().render(why),
+                                 last));
           });
 }
 
@@ -134,7 +148,8 @@ void spool_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
                                     "; nothing was changed"));
   };
   if (auto ok = job->spool->write_part(); !ok)
-    return reject(500, ok.failure().text);
+    return reject(500, "server " + self->state.parts.server_id + ": " +
+                           ok.failure().text);
   if (job->spool->compressed_bytes() > storage::restore_bytes_max &&
       !is_feature_enabled(self, gossip::feature_id::large_restores))
     return reject(

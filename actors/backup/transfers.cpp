@@ -6,7 +6,7 @@
 namespace praetor::actors {
 namespace {
 
-// An agent of an earlier release needs the archive in one response.
+// HTTP/1.0 and agents of earlier releases need the archive in one response.
 constexpr std::size_t whole_archive_bytes_max = std::size_t{256} << 20;
 
 http::rendered_ptr lost_transfer() {
@@ -33,10 +33,10 @@ http::rendered_ptr archive_transfers::send(const archive_request& request,
     body += encoder.next();
     if (body.size() > whole_archive_bytes_max)
       return http::error_reply(
-          500,
-          "failed to save the snapshot: it exceeds this agent's limit of " +
-              std::to_string(whole_archive_bytes_max) +
-              " bytes; upgrade the agent, or send the request to a server");
+          500, "failed to save the snapshot: it exceeds the limit of " +
+                   std::to_string(whole_archive_bytes_max) +
+                   " bytes for HTTP/1.0 and for agents of earlier releases; "
+                   "use HTTP/1.1 and an upgraded agent");
   }
   current.offset += body.size();
   http::rendered response;

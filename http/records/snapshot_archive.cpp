@@ -22,6 +22,8 @@ constexpr const char* sums_name = "SHA256SUMS";
 constexpr std::size_t archive_text_bytes_max = std::size_t{1} << 20;
 constexpr std::size_t gzip_head_bytes = 10;
 
+} // namespace
+
 class sha256_stream {
 public:
   sha256_stream() {
@@ -46,6 +48,8 @@ private:
                                                               EVP_MD_CTX_free};
 };
 
+namespace {
+
 // -- writing ---------------------------------------------------------------
 
 std::string meta_json(const archive_facts& facts) {
@@ -67,6 +71,8 @@ std::string meta_json(const archive_facts& facts) {
 error bad_file(const std::string& why) {
   return fail(errc::bad_input, "failed to read snapshot file: " + why);
 }
+
+} // namespace
 
 class decompressor {
 public:
@@ -109,6 +115,8 @@ private:
   bool has_ended_ = false;
   std::string plain_ = std::string(std::size_t{256} << 10, '\0');
 };
+
+namespace {
 
 // What Go's reader says of a head that is none.
 status check_gzip_head(std::string_view bytes) {

@@ -17,6 +17,8 @@ error corrupt_restore(const std::string& why) {
   return fail(errc::corrupt, "restore: " + why);
 }
 
+} // namespace
+
 // Decompresses the parts of a restore and feeds the result to the decoder.
 class inflater {
 public:
@@ -61,6 +63,8 @@ private:
   bool ended_ = false;
   std::string out_ = std::string(inflate_step_bytes, '\0');
 };
+
+namespace {
 
 // Indexes that clients have seen must never go back, and the restored records
 // keep the indexes that they were saved with. So every later change needs an

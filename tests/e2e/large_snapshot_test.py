@@ -12,7 +12,7 @@ import bulk
 from advisories import ROOT, acl_settings
 from bulk import MIB, check_filled, fill, start_client, start_server
 from cluster import Cluster, certificates, is_value
-from disks import small_disk
+from disks import small_disk, use_up
 from node import (
     Node,
     Skipped,
@@ -110,6 +110,17 @@ def keep_alive(binary):
         check_filled(node, 5)
 
 
+@test("a download over HTTP/1.0 has a length")
+def http10(binary):
+    node = Node(binary).start()
+    fill(node, 5)
+    with node.connect() as connection:
+        connection.sendall(b"GET /v1/snapshot HTTP/1.0\r\n\r\n")
+        response = http.client.HTTPResponse(connection)
+        response.begin()
+        equal(response.headers["Content-Length"], str(len(response.read())))
+
+
 @test("truncated, corrupt and abandoned uploads change nothing")
 def bad_uploads(binary, home):
     archive = make_archive(binary, home, 7).read_bytes()
@@ -171,6 +182,26 @@ def progress(binary, home):
         equal(snapshot(node, verb, home / "a.snap").ok().err, "")
 
 
+@test("an interrupted save leaves no file, and an interrupted restore warns")
+def interrupted(binary, home):
+    def interrupt(verb, last_bytes):
+        with (socket.create_server(("127.0.0.1", 0)) as agent,
+              subprocess.Popen(
+                  [binary, "snapshot", verb,
+                   f"-http-addr=127.0.0.1:{agent.getsockname()[1]}", archive],
+                  stderr=subprocess.PIPE, env=clean_environment()) as command,
+              agent.accept()[0] as connection):
+            until("the request", lambda: last_bytes in connection.recv(65536))
+            command.terminate()
+            return command.stderr.read()
+
+    archive = home / "a.snap"
+    archive.write_text("previous")
+    interrupt("save", b"\r\n\r\n")
+    equal(list(home.iterdir()), [archive])
+    contains(interrupt("restore", b"previous"), b"may still restore it")
+
+
 @test("more than 1 GiB is saved with little memory, and restored",
       extended=True)
 def gibibyte(binary, home):
@@ -211,6 +242,9 @@ def crashes(binary, home):
     leader.until_log("aborting an incomplete restore", 90)
     for server in cluster.nodes:
         equal(keys_of(server), ["previous"])
+        until("the parts leave the log", lambda server=server: (
+            leader.put("/v1/kv/previous", "state")
+            and bulk.log_bytes(server) < 160 * MIB), 60, 0.5)
     follower = cluster.others(leader)[0]
     interrupt_restore(leader, archive, follower, 60).ok()
     follower.start()
@@ -232,6 +266,25 @@ def full_disk(binary, home):
         server.check_alive()
         server.restart()
         until("the state", lambda: is_value(server, "previous", b"state"))
+
+
+@test("a restore that fills the followers' disks fails and changes nothing",
+      extended=True)
+def full_followers(binary, home):
+    archive = make_archive(binary, home, 30)
+    with contextlib.ExitStack() as mounts:
+        for number in range(3):
+            mounts.enter_context(small_disk(home / f"data{number}", "120m"))
+        cluster = Cluster(binary, home)
+        leader = cluster.leader()
+        for follower in cluster.others(leader):
+            use_up(follower.data_dir)
+        contains(snapshot(leader, "restore", archive).err, "changed nothing")
+        contains(leader.cli("doctor").out, "disk-space")
+        for follower in cluster.others(leader):
+            (follower.data_dir / "other").unlink()
+        cluster.leader().check_alive()
+        equal(keys_of(cluster.leader()), ["alive"])
 
 
 @test("snapshots pass between agents of different releases", extended=True)

@@ -110,8 +110,9 @@ void begin_snapshot_stream(http_session_state& state) {
     return;
   std::erase_if(head.headers, is_transfer_header);
   bool is_upload = head.verb == http::method::put;
+  // Without chunks, only a length lets the client detect a truncated download.
   if (is_upload ? !state.connection->has_more_body()
-                : head.path != "/v1/snapshot")
+                : head.path != "/v1/snapshot" || head.http10)
     return;
   active.snapshot = std::make_unique<snapshot_stream>();
   set_transfer_step(active, step_kind::more);

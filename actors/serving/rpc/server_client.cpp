@@ -283,8 +283,10 @@ void send_call(server_client_ptr self, read_batch::group group) {
         bool is_quick = !may_take_long(request) && !is_later_step;
         job->ticket = request.ticket;
         job->is_watched = job->is_watched && is_quick;
-        job->may_time_out = is_quick && !follows_changes(request) &&
-                            !request.target.starts_with("/v1/snapshot");
+        job->may_time_out =
+            is_later_step ? is_read(request)
+                          : is_quick && !follows_changes(request) &&
+                                !request.target.starts_with("/v1/snapshot");
         // A view must know at once that it is no longer kept current.
         if (!is_quick && is_subscription(request)) {
           job->until = {};

@@ -244,7 +244,9 @@ bool select_transfer_server(server_client_state& state,
     return false;
   auto owner = std::ranges::find(state.servers, step->server(),
                                  &server_client_state::server::id);
-  if (owner != state.servers.end()) {
+  // A cancellation must not return the agent to a server that it has left.
+  if (owner != state.servers.end() &&
+      step->type != http::transfer_step::kind::cancel) {
     std::rotate(state.servers.begin(), owner, state.servers.end());
     state.rebalance_due = state.time->now() + rebalance_interval;
   }

@@ -1,5 +1,6 @@
 #include "http/cli/snapshot/snapshot_file.hpp"
 
+#include "http/cli/snapshot/interrupt_guard.hpp"
 #include "http/cli/snapshot/progress_line.hpp"
 #include "http/records/snapshot_archive.hpp"
 
@@ -87,6 +88,7 @@ result<client::response> save_snapshot(const client::client& api,
                                        const std::string& name,
                                        const std::string& unverified,
                                        std::ostream& errors) {
+  const interrupt_guard guard({.file_to_remove = unverified});
   auto response = download_snapshot(api, request, unverified, errors);
   auto ok = response ? verify_download(request, unverified, errors)
                      : response.failure();
@@ -107,6 +109,7 @@ result<client::response> upload_snapshot(const client::client& api,
   progress_line progress(errors, "Uploading snapshot", request.source_bytes);
   status read;
   std::uint64_t sent = 0;
+  std::optional<interrupt_guard> guard;
   request.source = [&](std::span<char> buffer) -> std::optional<std::size_t> {
     auto size = file.read(buffer);
     if (!size) {
@@ -115,8 +118,13 @@ result<client::response> upload_snapshot(const client::client& api,
     }
     sent += *size;
     progress.advance(*size);
-    if (*size == 0 || sent == request.source_bytes)
+    if (*size == 0 || sent == request.source_bytes) {
       progress.show("Uploaded; waiting for the servers");
+      if (request.path != "/v1/snapshot/plan")
+        guard.emplace(interrupt_guard::actions{
+            .notice = "\nThe snapshot is already uploaded, so the servers may "
+                      "still restore it. Their logs show the result.\n"});
+    }
     return *size;
   };
   auto response = api.call_ok(request);
