@@ -11,7 +11,7 @@ using namespace praetor;
 using namespace praetor::http;
 
 std::string fault(std::string_view bytes) {
-  auto found = tests::read_archive(bytes);
+  auto found = praetor::tests::read_archive(bytes);
   return found ? "" : found.failure().text;
 }
 
@@ -47,8 +47,8 @@ TEST_CASE("SHA-256 is that of FIPS 180-4") {
 TEST_CASE("an archive comes back with its facts and its state") {
   for (std::size_t size : {0, 1, 511, 512, 513, 100'000}) {
     std::string state(size, 's');
-    auto found =
-        tests::read_archive(write_archive(some_facts(), state, 1'700'000'000));
+    auto found = praetor::tests::read_archive(
+        write_archive(some_facts(), state, 1'700'000'000));
     REQUIRE(found);
     CHECK(found->state == state);
     auto facts = some_facts();
@@ -101,7 +101,7 @@ TEST_CASE("an archive that is cut off or damaged anywhere is refused") {
   for (std::size_t at = 10; at < whole.size(); ++at) {
     auto damaged = whole;
     damaged[at] ^= 1;
-    auto found = tests::read_archive(damaged);
+    auto found = praetor::tests::read_archive(damaged);
     CHECK((!found || found->state == std::string(5000, 's')));
   }
 }
