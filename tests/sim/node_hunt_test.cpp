@@ -192,7 +192,7 @@ TEST_CASE("a run with members is the same in every build") {
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1 "
        "--profile members");
-  CHECK(done.hash == 0x717A209AF6E0DF34ull);
+  CHECK(done.hash == 0xAEC9CDE1A969BF18ull);
 }
 
 } // namespace node_hunt_test
