@@ -1,6 +1,7 @@
 #include "storage/state/mesh_links.hpp"
 
 #include "protocol/model/expansion_limits.hpp"
+#include "storage/state/member_catalog.hpp"
 
 #include <algorithm>
 
@@ -8,8 +9,6 @@ namespace praetor::storage {
 namespace {
 
 using model::entry_kind;
-
-constexpr auto server_service = "consul";
 
 // A service or a wildcard in a gateway's entry.
 struct service_mention {

@@ -12,6 +12,7 @@ namespace {
 
 std::vector<model::acl_link> links_to(const std::vector<std::string>& ids) {
   std::vector<model::acl_link> links;
+  links.reserve(ids.size());
   for (auto& id : ids)
     links.push_back({id, ""});
   return links;

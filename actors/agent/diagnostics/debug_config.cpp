@@ -29,6 +29,7 @@ raw_json public_value(std::string_view key, const std::string& document) {
 std::vector<raw_json> public_value(std::string_view key,
                                    const std::vector<std::string>& documents) {
   std::vector<raw_json> shown;
+  shown.reserve(documents.size());
   for (auto& document : documents)
     shown.push_back(public_value(key, document));
   return shown;

@@ -119,10 +119,11 @@ std::size_t header_change_bytes(const service_split& split) {
        {&split.request_headers, &split.response_headers}) {
     if (!*changes)
       continue;
-    for (const auto* headers : {&(*changes)->add, &(*changes)->set})
+    const auto& change = **changes;
+    for (const auto* headers : {&change.add, &change.set})
       for (const auto& [name, value] : *headers)
         bytes += header_overhead_bytes + name.size() + value.size();
-    for (const auto& name : (*changes)->remove)
+    for (const auto& name : change.remove)
       bytes += header_overhead_bytes + name.size();
   }
   return bytes;
