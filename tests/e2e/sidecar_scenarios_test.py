@@ -8,7 +8,7 @@ import contextlib
 import http.client
 import json
 
-from node import Node, check, contains, equal, main, run, test, until
+from node import Node, contains, equal, main, run, test, until
 from proxies import (
     MESH,
     Service,
