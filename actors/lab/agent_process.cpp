@@ -1,5 +1,6 @@
 #include "actors/lab/agent_process.hpp"
 
+#include <cerrno>
 #include <csignal>
 #include <cstring>
 #include <fcntl.h>
@@ -104,6 +105,13 @@ void agent_process::set_paused(bool on) {
     return;
   ::kill(pid_, on ? SIGSTOP : SIGCONT);
   is_paused_ = on;
+  // Signals are asynchronous, so a thread could still answer the next request.
+  siginfo_t stopped{};
+  while (on &&
+         ::waitid(P_PID, static_cast<id_t>(pid_), &stopped,
+                  WSTOPPED | WEXITED | WNOWAIT) != 0 &&
+         errno == EINTR) {
+  }
 }
 
 bool agent_process::is_up() {
