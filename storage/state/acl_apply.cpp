@@ -117,9 +117,7 @@ status acl_changer::operator()(const model::acl_remove& asked) {
     remove_auth_method(asked.id);
     return {};
   case kind::expired_tokens:
-    for (auto& one : on_.tokens_.all([&](auto& token) {
-           return token.expires > 0 && token.expires <= asked.now;
-         }))
+    for (auto& one : on_.expired_tokens(asked.now))
       erase(*one);
     PRAETOR_ASSERT(!on_.has_expired(asked.now));
     return {};

@@ -144,6 +144,17 @@ bool acl_table::has_expired(wall_ns now) const {
   return found;
 }
 
+std::vector<model::acl_token_ptr> acl_table::expired_tokens(wall_ns now) const {
+  std::vector<model::acl_token_ptr> expired;
+  by_end_.each("", [&](auto&, auto& token) {
+    if (token->expires > now)
+      return false;
+    expired.push_back(token);
+    return true;
+  });
+  return expired;
+}
+
 model::acl_records acl_table::all(model::acl_kind kind) const {
   model::read_query query;
   query.kind = query_kind::acl_list;

@@ -94,6 +94,7 @@ public:
   }
   /// Whether any token has expired.
   bool has_expired(wall_ns now) const;
+  std::vector<model::acl_token_ptr> expired_tokens(wall_ns now) const;
 
   /// Answers the queries of the kinds acl_record and acl_list.
   model::acl_records find(const model::read_query& query) const;
