@@ -1,9 +1,9 @@
 #include "actors/acl/access.hpp"
 
 #include "protocol/base/blake2b.hpp"
-#include "protocol/model/acl/acl_rules.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace praetor::actors {
 namespace {
@@ -14,6 +14,12 @@ constexpr const char* unresolved_accessor = "primary-dc-down";
 // Longer than any secret that is its own key, so the two cannot collide.
 std::string hashed_key(const std::string& secret) {
   return std::string(cached_secret_bytes_max, '#') + blake2b_256(secret);
+}
+
+model::rights token_rights(const shared_rules& rules, const std::string& secret,
+                           const std::string& accessor) {
+  return std::make_shared<const model::authorizer>(rules.authorizer.for_token(
+      secret.empty() ? model::anonymous_token_id : accessor));
 }
 
 } // namespace
@@ -44,14 +50,6 @@ access_rules make_access_rules(const agent_config& config) {
   return made;
 }
 
-result<model::rights> access_control::made_of(result<model::acl_rules> rules,
-                                              std::string accessor) const {
-  if (!rules)
-    return rules.failure();
-  return model::rights(std::make_shared<const model::authorizer>(
-      *std::move(rules), rules_.allows_by_default, std::move(accessor)));
-}
-
 const access_control::known*
 access_control::find(const std::string& secret) const {
   auto found = secret.size() > cached_secret_bytes_max
@@ -61,6 +59,10 @@ access_control::find(const std::string& secret) const {
     return nullptr;
   found->second.used_at = ++lookups_;
   return &found->second;
+}
+
+access_control::known* access_control::find(const std::string& secret) {
+  return const_cast<known*>(std::as_const(*this).find(secret));
 }
 
 // Frees a quarter of the cache, so that this takes constant time per token.
@@ -98,9 +100,15 @@ result<model::rights> access_control::rights_of(const std::string& secret,
   if (!is_known_here(secret)) {
     if (found && has_expired(*found))
       return model::token_not_found();
-    return found ? found->who : made_of(model::acl_rules(), {});
+    if (found)
+      return found->who;
+    return std::make_shared<const model::authorizer>(model::acl_rules(),
+                                                     rules_.allows_by_default);
   }
   auto version = acl_version(state);
+  if (found && found->version != version &&
+      found->records.is_current(state.acl, secret))
+    found->version = version;
   // Most tokens never expire: then no clock is read.
   if (found && found->version == version &&
       (found->expires == 0 || found->expires > wall_now()))
@@ -112,9 +120,10 @@ result<model::rights> access_control::rights_of(const std::string& secret,
   auto& entry = insert(secret);
   entry.version = version;
   entry.expires = rules->expires;
-  entry.who = made_of(std::move(rules->rules),
-                      secret.empty() ? model::anonymous_token_id
-                                     : accessor_of(secret, state));
+  entry.records = {state.acl, secret};
+  entry.rules =
+      rules_.pool->compile(*std::move(rules), rules_.allows_by_default);
+  entry.who = token_rights(*entry.rules, secret, accessor_of(secret, state));
   return entry.who;
 }
 
@@ -154,10 +163,15 @@ access_control::told_rules(const std::string& secret) const {
   if (has_expired(one))
     return model::token_not_found();
   if (one.is_told)
-    return one.text;
+    return one.rules ? one.rules->text() : one.unparsed_rules;
   return one.who ? fail(errc::unavailable,
                         "failed to resolve the ACL token: no server responded")
                  : one.who.failure();
+}
+
+std::size_t access_control::told_rules_hash(const std::string& secret) const {
+  const auto* entry = find(secret);
+  return entry && entry->is_told && !has_expired(*entry) ? entry->text_hash : 0;
 }
 
 std::optional<span>
@@ -181,26 +195,30 @@ void access_control::learn(const std::string& secret,
   if (is_down && find(secret) && rules_.while_down == down_policy::extend_cache)
     return; // and ask again the next time
   auto& made = insert(secret);
-  auto text = rules ? *rules : rules.failure().text;
+  auto hash = std::hash<std::string>()(rules ? *rules : rules.failure().text);
   // An invented token must not invalidate the cached responses of all others.
-  bool is_new = made.until == instant{} ? rules || is_down : made.text != text;
+  bool is_new =
+      made.until == instant{} ? rules || is_down : made.text_hash != hash;
   changes_ += is_new ? 1 : 0;
-  made.text = text;
+  made.text_hash = hash;
   made.accessor = std::move(accessor);
   made.is_told = static_cast<bool>(rules);
   made.version = 0; // of no state
+  made.records = {};
   made.until = time_->now() + (is_down ? span{} : rules_.ttl);
   made.valid_until.reset();
   if (lifetime) {
     made.valid_until = time_->now() + std::min(*lifetime, model::token_ttl_max);
     made.until = std::min(made.until, *made.valid_until);
   }
-  if (rules)
-    made.who =
-        made_of(model::parse_acl_rules(*rules),
-                secret.empty() ? model::anonymous_token_id : made.accessor);
+  auto parsed = rules ? rules_.pool->parse(*rules, rules_.allows_by_default)
+                      : rules.failure();
+  made.rules = parsed ? *parsed : nullptr;
+  made.unparsed_rules = rules && !parsed ? *rules : std::string();
+  if (parsed)
+    made.who = token_rights(*made.rules, secret, made.accessor);
   else if (!is_down)
-    made.who = rules.failure();
+    made.who = parsed.failure();
   else
     made.who = model::rights(std::make_shared<const model::authorizer>(
         model::acl_rules(), rules_.while_down == down_policy::allow,

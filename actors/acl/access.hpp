@@ -5,12 +5,14 @@
 // and remember the answer for a while. A node without access control has none
 // of this.
 
+#include "actors/acl/authorizer_pool.hpp"
 #include "actors/base/clock.hpp"
 #include "actors/base/shared_cell.hpp"
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/config.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "storage/state/acl_access.hpp"
+#include "storage/state/token_version.hpp"
 
 #include <caf/actor_control_block.hpp>
 
@@ -97,6 +99,8 @@ struct access_rules {
   /// Makes the command that gives a new cluster its first records. Empty: other
   /// nodes keep them.
   std::function<model::acl_begin()> first_records;
+  /// The loops share it through their copies of these settings.
+  std::shared_ptr<authorizer_pool> pool = std::make_shared<authorizer_pool>();
 };
 
 access_rules make_access_rules(const agent_config& config);
@@ -124,6 +128,12 @@ public:
   std::uint64_t version(const storage::state& state) const {
     return acl_version(state) + changes_;
   }
+  /// Like `version`, but ignores changes of the token records in the state.
+  std::uint64_t version_without_tokens(const storage::state& state) const {
+    const auto& indexes = state.acl.indexes();
+    return std::max({indexes.policies, indexes.roles, state.restored}) +
+           changes_;
+  }
   /// Never decreases. A restore can lower the ACL table's own index, or bring
   /// another table with the same index.
   static modify_index acl_version(const storage::state& state) {
@@ -145,6 +155,8 @@ public:
   }
   /// The rules as others said them last.
   result<std::string> told_rules(const std::string& secret) const;
+  /// A hash of these rules; 0 if there are none.
+  std::size_t told_rules_hash(const std::string& secret) const;
   /// The time until a token that others have resolved expires, if it does.
   std::optional<span> lifetime_of(const std::string& secret) const;
 
@@ -158,26 +170,27 @@ public:
 
 private:
   struct known {
-    std::uint64_t version = 0; // of the state
+    std::uint64_t version = 0; // of the last state that `records` matched
+    storage::token_version records;
+    shared_rules_ptr rules; // keeps them in the pool
     wall_ns expires = 0;
     instant until{};                    // what others said
-    std::string text;                   // the same
+    std::size_t text_hash = 0;          // the same
     std::string accessor;               // the same
-    bool is_told = false;               // `text` has rules
+    bool is_told = false;               // the response had rules
+    std::string unparsed_rules;         // those, if they have an error
     std::optional<instant> valid_until; // of a token that expires
     result<model::rights> who = model::rights();
     mutable std::uint64_t used_at = 0; // a value of `lookups_`
   };
 
   const known* find(const std::string& secret) const;
+  known* find(const std::string& secret);
   void evict();
   known& insert(const std::string& secret);
   bool has_expired(const known& entry) const {
     return entry.valid_until && *entry.valid_until <= time_->now();
   }
-
-  result<model::rights> made_of(result<model::acl_rules> rules,
-                                std::string accessor) const;
 
   access_rules rules_;
   std::shared_ptr<token_store> own_;

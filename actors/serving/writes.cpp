@@ -9,7 +9,6 @@
 #include "protocol/base/duration.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
-#include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "storage/state/acl_checks.hpp"
@@ -123,7 +122,8 @@ struct acl_service {
                                    with.access->rules().datacenter);
     if (!rules)
       return refuse(to, rules.failure());
-    tell(model::write_acl_rules(rules->rules),
+    const auto& settings = with.access->rules();
+    tell(settings.pool->compile(*rules, settings.allows_by_default)->text(),
          rules->expires == 0 ? std::nullopt
                              : std::optional(span(rules->expires - now)));
   }

@@ -34,7 +34,9 @@ public:
       add(token.rules, model::rule_syntax::legacy);
   }
 
-  model::acl_rules take() { return std::move(rules_); }
+  token_rules take(wall_ns expires) {
+    return {std::move(policies_), std::move(rules_), expires};
+  }
 
 private:
   bool is_meant(const std::vector<std::string>& datacenters) const {
@@ -46,7 +48,7 @@ private:
   void add(const model::acl_grants& grants) {
     for (auto& id : grants.policies)
       if (auto one = from_.policy(id); one && is_meant(one->datacenters))
-        add(one->rules, model::rule_syntax::current);
+        policies_.push_back(std::move(one));
     for (auto& one : grants.services)
       if (is_meant(one.datacenters))
         merge(rules_, rules_of(one));
@@ -67,6 +69,7 @@ private:
 
   const acl_table& from_;
   const std::string& datacenter_;
+  std::vector<model::acl_policy_ptr> policies_;
   model::acl_rules rules_;
 };
 
@@ -413,7 +416,7 @@ result<token_rules> rules_of(const acl_table& table, const std::string& secret,
     return model::token_not_found();
   collector from(table, datacenter);
   from.add(*token);
-  return token_rules{from.take(), token->expires};
+  return from.take(token->expires);
 }
 
 model::node_info visible_node(const catalog_table& catalog,

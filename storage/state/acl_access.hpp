@@ -9,9 +9,12 @@
 
 namespace praetor::storage {
 
-/// The rules of a token, merged from its policies, roles and identities.
+/// The rules of a token and its roles. Policies are left unparsed, because many
+/// tokens share them.
 struct token_rules {
-  model::acl_rules rules;
+  std::vector<model::acl_policy_ptr> policies; // may repeat
+  /// Merged from identities, templated policies and legacy rules.
+  model::acl_rules own;
   wall_ns expires = 0; // 0: never
 };
 

@@ -1,9 +1,11 @@
 #include "protocol/model/acl/authorizer.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/model/acl/rule_layers.hpp"
 #include "protocol/model/query.hpp"
 
 #include <algorithm>
+#include <atomic>
 
 namespace praetor::model {
 namespace {
@@ -15,63 +17,36 @@ bool grants(access given, access wanted) {
   return given != access::deny && given >= wanted;
 }
 
-// The rule with the longest prefix of the name. The greatest key that does not
-// sort after `left` is that prefix, or it differs from `left` at some byte.
-// Then the prefix cannot reach beyond the bytes that both share, and the search
-// goes on with those.
-access longest(const by_name& prefixes, std::string_view name) {
-  for (auto left = name;;) {
-    auto next = prefixes.upper_bound(left);
-    if (next == prefixes.begin())
-      return access::unset;
-    auto& [key, given] = *std::prev(next);
-    if (left.starts_with(key))
-      return given;
-    auto common =
-        std::mismatch(left.begin(), left.end(), key.begin(), key.end());
-    auto shared = static_cast<std::size_t>(common.first - left.begin());
-    PRAETOR_ASSERT(shared < left.size());
-    left = left.substr(0, shared);
-  }
-}
-
-access find(const acl_rules::named& rules, std::string_view name) {
-  if (auto exact = rules.exact.find(name); exact != rules.exact.end())
-    return exact->second;
-  return longest(rules.prefixes, name);
-}
-
-bool all_write(const by_name& rules, std::string_view prefix) {
-  for (auto at = rules.lower_bound(prefix);
-       at != rules.end() && at->first.starts_with(prefix); ++at)
-    if (at->second != access::write)
-      return false;
-  return true;
-}
-
-bool any_grants(const by_name& rules, std::string_view prefix, access wanted) {
-  for (auto at = rules.lower_bound(prefix);
-       at != rules.end() && at->first.starts_with(prefix); ++at)
-    if (grants(at->second, wanted))
-      return true;
-  return false;
+// Whether a rule for a name with this prefix has such a level.
+template <class Test>
+bool has_level(const rule_layers& rules, resource what, std::string_view prefix,
+               Test test) {
+  auto passes = [&](const std::string&, access level) { return test(level); };
+  return rules.has_rule(what, &acl_rules::named::prefixes, prefix, passes) ||
+         rules.has_rule(what, &acl_rules::named::exact, prefix, passes);
 }
 
 // Whether the access is granted to at least one name with this prefix.
-bool grants_some(const acl_rules::named& rules, std::string_view prefix,
-                 access wanted, bool by_default) {
-  auto above = longest(rules.prefixes, prefix);
+bool grants_some(const rule_layers& rules, resource what,
+                 std::string_view prefix, access wanted, bool by_default) {
+  auto above = rules.longest_prefix(what, prefix);
   return (above == access::unset ? by_default : grants(above, wanted)) ||
-         any_grants(rules.prefixes, prefix, wanted) ||
-         any_grants(rules.exact, prefix, wanted);
+         has_level(rules, what, prefix,
+                   [&](access level) { return grants(level, wanted); });
 }
 
-// Whether every name with this prefix may be written.
-bool writes_all(const acl_rules::named& rules, std::string_view prefix,
-                bool by_default) {
-  auto above = longest(rules.prefixes, prefix);
-  return (above == access::unset ? by_default : above == access::write) &&
-         all_write(rules.prefixes, prefix) && all_write(rules.exact, prefix);
+// Whether the access is granted to every name with this prefix.
+bool grants_every(const rule_layers& rules, resource what,
+                  std::string_view prefix, access wanted, bool by_default) {
+  auto above = rules.longest_prefix(what, prefix);
+  return (above == access::unset ? by_default : grants(above, wanted)) &&
+         !has_level(rules, what, prefix,
+                    [&](access level) { return !grants(level, wanted); });
+}
+
+std::uint64_t next_authorizer_id() {
+  static std::atomic<std::uint64_t> last{0};
+  return last.fetch_add(1, std::memory_order_relaxed) + 1;
 }
 
 constexpr resource case_insensitive_resources[] = {
@@ -129,70 +104,140 @@ void merge(acl_rules& into, const acl_rules& from) {
     merge(into.plain[i], from.plain[i]);
 }
 
+struct authorizer::compiled {
+  std::uint64_t id = next_authorizer_id();
+  rule_layers named;
+  /// The same rules with names in lower case, if any has an upper-case letter.
+  std::optional<rule_layers> folded;
+  std::size_t unshared_rules = 0;
+  std::array<access, resources> plain{};
+  bool by_default = false;
+  // Each takes a pass over all rules, and lists ask once for each record.
+  std::array<bool, named_resources> reads_any{};
+  std::array<bool, named_resources> reads_all{};
+  bool writes_all_intentions = false;
+  bool writes_any_service = false;
+  bool writes_anything = false;
+
+  const rule_layers& lower_case() const { return folded ? *folded : named; }
+  void summarize();
+};
+
+void authorizer::compiled::summarize() {
+  writes_anything = std::ranges::count(plain, access::write) > 0 || by_default;
+  for (std::size_t i = 0; i < named_resources; ++i) {
+    auto what = static_cast<resource>(i);
+    reads_any[i] = grants_some(named, what, "", access::read, by_default);
+    reads_all[i] = grants_every(named, what, "", access::read, by_default);
+    writes_anything =
+        writes_anything || grants_some(named, what, "", access::write, false);
+  }
+  writes_all_intentions =
+      grants_every(named, resource::intention, "", access::write, by_default);
+  writes_any_service =
+      grants_some(named, resource::service, "", access::write, by_default);
+}
+
 authorizer::authorizer(acl_rules rules, bool allows_by_default,
                        std::string accessor)
-    : rules_(std::move(rules)), default_(allows_by_default),
-      accessor_(std::move(accessor)) {
-  auto& intentions = rules_.of(resource::intention);
-  auto& services = rules_.of(resource::service);
+    : authorizer(std::move(rules), std::span<const authorizer>(),
+                 allows_by_default) {
+  accessor_ = std::move(accessor);
+}
+
+authorizer::authorizer(acl_rules rules, std::span<const authorizer> parts,
+                       bool allows_by_default) {
+  auto& intentions = rules.of(resource::intention);
+  auto& services = rules.of(resource::service);
   imply_intentions(intentions.exact, services.exact);
   imply_intentions(intentions.prefixes, services.prefixes);
-  folded_ = folded_rules(rules_);
   PRAETOR_ASSERT(intentions.exact.size() >= services.exact.size());
-  reads_any_intention_ = grants_some(intentions, "", access::read, default_);
-  writes_all_intentions_ = writes_all(intentions, "", default_);
-  writes_any_service_ = grants_some(services, "", access::write, default_);
   for (auto follower : {resource::mesh, resource::peering})
-    if (auto& rule = rules_.plain[static_cast<std::size_t>(follower)];
+    if (auto& rule = rules.plain[static_cast<std::size_t>(follower)];
         rule == access::unset)
-      rule = rules_.plain[static_cast<std::size_t>(resource::operators)];
+      rule = rules.plain[static_cast<std::size_t>(resource::operators)];
+  auto built = std::make_shared<compiled>();
+  built->plain = rules.plain;
+  built->by_default = allows_by_default;
+  if (auto folded = folded_rules(rules)) {
+    auto& layers = built->folded.emplace();
+    for (const auto& part : parts)
+      layers.append(part.compiled_->lower_case());
+    built->unshared_rules += layers.override_with(*std::move(folded));
+  }
+  for (const auto& part : parts)
+    built->named.append(part.compiled_->named);
+  built->unshared_rules += built->named.override_with(std::move(rules));
+  built->summarize();
+  compiled_ = std::move(built);
+}
+
+authorizer authorizer::for_token(std::string accessor) const {
+  auto copy = *this;
+  copy.accessor_ = std::move(accessor);
+  return copy;
+}
+
+std::uint64_t authorizer::id() const {
+  return compiled_->id;
+}
+
+std::size_t authorizer::unshared_rules() const {
+  return compiled_->unshared_rules;
+}
+
+bool authorizer::has_rule(resource what, rule_kind kind,
+                          const rule_test& test) const {
+  return compiled_->named.has_rule(what, kind, "", test);
 }
 
 bool authorizer::allows(resource what, std::string_view name,
                         access wanted) const {
+  const auto& rules = *compiled_;
   auto place = static_cast<std::size_t>(what);
   PRAETOR_ASSERT(place < resources);
   if (what == resource::intention && name == "*")
-    return wanted == access::read ? reads_any_intention_
-                                  : writes_all_intentions_;
-  if ((folded_ || has_upper_case(name)) &&
+    return wanted == access::read ? rules.reads_any[place]
+                                  : rules.writes_all_intentions;
+  bool is_named = place < named_resources;
+  if (is_named && wanted == access::read && rules.reads_all[place])
+    return true;
+  if ((rules.folded || has_upper_case(name)) &&
       restricts_other_spelling(what, name, wanted))
     return false;
-  auto given = place < named_resources ? find(rules_.of_names[place], name)
-                                       : rules_.plain[place];
+  auto given = is_named ? rules.named.find(what, name) : rules.plain[place];
   if (given != access::unset)
     return grants(given, wanted);
-  return default_ && what != resource::acl;
+  return rules.by_default && what != resource::acl;
 }
 
 bool authorizer::restricts_other_spelling(resource what, std::string_view name,
                                           access wanted) const {
   PRAETOR_ASSERT(wanted >= access::read);
   if (std::ranges::count(case_insensitive_resources, what) == 0 ||
-      rules_.of(what).exact.contains(name))
+      compiled_->named.level_of(what, &acl_rules::named::exact, name) !=
+          access::unset)
     return false;
-  auto level = find((folded_ ? *folded_ : rules_).of(what), fold(name));
+  auto level = compiled_->lower_case().find(what, fold(name));
   return level != access::unset && !grants(level, wanted);
 }
 
 bool authorizer::allows_tree(std::string_view prefix) const {
-  return writes_all(rules_.of(resource::key), prefix, default_);
+  return grants_every(compiled_->named, resource::key, prefix, access::write,
+                      compiled_->by_default);
 }
 
 bool authorizer::allows_reading_below(std::string_view prefix) const {
-  return grants_some(rules_.of(resource::key), prefix, access::read, default_);
+  return grants_some(compiled_->named, resource::key, prefix, access::read,
+                     compiled_->by_default);
 }
 
 bool authorizer::allows_reading_any(resource what) const {
-  return grants_some(rules_.of(what), "", access::read, default_);
+  return compiled_->reads_any.at(static_cast<std::size_t>(what));
 }
 
 bool authorizer::allows_reading_all(resource what) const {
-  auto& rules = rules_.of(what);
-  auto denies = [](auto& rule) { return rule.second == access::deny; };
-  return (default_ || longest(rules.prefixes, "") != access::unset) &&
-         std::ranges::none_of(rules.prefixes, denies) &&
-         std::ranges::none_of(rules.exact, denies);
+  return compiled_->reads_all.at(static_cast<std::size_t>(what));
 }
 
 bool authorizer::allows_listing_of(std::string_view key) const {
@@ -202,18 +247,16 @@ bool authorizer::allows_listing_of(std::string_view key) const {
   return false;
 }
 
+bool authorizer::allows_any_service_write() const {
+  return compiled_->writes_any_service;
+}
+
+bool authorizer::allows_by_default() const {
+  return compiled_->by_default;
+}
+
 bool authorizer::allows_any_write() const {
-  auto is_write = [](access given) { return given == access::write; };
-  auto writes = [&](const by_name& rules) {
-    return std::any_of(rules.begin(), rules.end(),
-                       [&](auto& one) { return is_write(one.second); });
-  };
-  return default_ ||
-         std::any_of(rules_.plain.begin(), rules_.plain.end(), is_write) ||
-         std::any_of(rules_.of_names.begin(), rules_.of_names.end(),
-                     [&](auto& one) {
-                       return writes(one.exact) || writes(one.prefixes);
-                     });
+  return compiled_->writes_anything;
 }
 
 authorizer agent_master_rights(const std::string& node) {

@@ -2,17 +2,18 @@
 
 // Decides what a token may do. For a resource and a name, the exact rule
 // counts, else the rule with the longest prefix, else the cluster's default
-// policy. An authorizer is a plain value, built once for a token and used for
-// every request.
+// policy. An authorizer is immutable, and its copies share the compiled rules.
 //
 // The state ignores the case of some names, such as those of services. A rule
 // that withholds access to such a name does so for all its spellings.
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -65,15 +66,32 @@ struct acl_rules {
 void merge(access& into, access one);
 void merge(acl_rules& into, const acl_rules& from);
 
+/// The exact rules or the prefix rules of a resource.
+using rule_kind = acl_rules::by_name acl_rules::named::*;
+using rule_test = std::function<bool(const std::string& name, access level)>;
+
 class authorizer {
 public:
   /// `allows_by_default` decides where there is no rule. ACLs themselves are
   /// never open by default. `accessor` identifies the token in errors.
   authorizer(acl_rules rules, bool allows_by_default,
              std::string accessor = {});
+  /// Like the first, but stores only the rules that differ from those of
+  /// `parts`. The rules of every part must have been merged into `rules`.
+  authorizer(acl_rules rules, std::span<const authorizer> parts,
+             bool allows_by_default);
+
+  /// The same permissions for another token.
+  authorizer for_token(std::string accessor) const;
 
   const std::string& accessor() const { return accessor_; }
-  const acl_rules& rules() const { return rules_; }
+  /// Identifies the compiled rules within this process; never 0. Authorizers
+  /// with the same ID allow the same.
+  std::uint64_t id() const;
+  /// The number of named rules that are not shared with a part.
+  std::size_t unshared_rules() const;
+  /// Tests each effective rule once, in no specific order, until one passes.
+  bool has_rule(resource what, rule_kind kind, const rule_test& test) const;
 
   /// Intentions named "*" concern every service: reading them needs the right
   /// for any service, writing them the right for all.
@@ -91,8 +109,8 @@ public:
   bool allows_reading_all(resource what) const;
   /// Whether some prefix of the key may be listed, which reveals its name.
   bool allows_listing_of(std::string_view key) const;
-  bool allows_any_service_write() const { return writes_any_service_; }
-  bool allows_by_default() const { return default_; }
+  bool allows_any_service_write() const;
+  bool allows_by_default() const;
   /// Whether there is anything at all that may be written.
   bool allows_any_write() const;
 
@@ -100,15 +118,10 @@ private:
   bool restricts_other_spelling(resource what, std::string_view name,
                                 access wanted) const;
 
-  acl_rules rules_;
-  /// The same rules with names in lower case, if any has an upper-case letter.
-  std::optional<acl_rules> folded_;
-  bool default_;
+  struct compiled;
+
+  std::shared_ptr<const compiled> compiled_;
   std::string accessor_;
-  // Each takes a pass over all rules, and lists ask once for each record.
-  bool reads_any_intention_ = false;
-  bool writes_all_intentions_ = false;
-  bool writes_any_service_ = false;
 };
 
 /// Null: ACLs are disabled, and everything is allowed.

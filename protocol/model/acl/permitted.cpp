@@ -205,12 +205,14 @@ bool hide_unreadable(const authorizer& who, change& one,
   return one.before || one.after;
 }
 
+bool may_see(const authorizer& who, const service_entry& entry) {
+  PRAETOR_ASSERT(entry.node && entry.service);
+  return may_see(who, *entry.node) &&
+         sees_service(who, entry.service->name, peer_of(*entry.service));
+}
+
 void permitted(const authorizer& who, std::vector<service_entry>& entries) {
-  std::erase_if(entries, [&](auto& one) {
-    PRAETOR_ASSERT(one.node && one.service);
-    return !may_see(who, *one.node) ||
-           !sees_service(who, one.service->name, peer_of(*one.service));
-  });
+  std::erase_if(entries, [&](auto& one) { return !may_see(who, one); });
 }
 
 bool has_guard(const prepared_query& query) {

@@ -31,6 +31,7 @@ result<read_answer> permitted(const authorizer& who, read_answer answer,
                               const read_query& query);
 
 void permitted(const authorizer& who, std::vector<service_entry>& entries);
+bool may_see(const authorizer& who, const service_entry& entry);
 bool may_see(const authorizer& who, const check& one);
 /// Rules name only local nodes and services. As in Consul, imported ones need
 /// write access to any service, or read access to all local ones.

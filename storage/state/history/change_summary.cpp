@@ -58,17 +58,16 @@ bool change_summary::may_have_readable(const model::authorizer& reader,
   if (reader.allows_by_default())
     return reader.allows_reading_any(resource);
   const bool is_key = resource == model::resource::key;
-  auto grants_name = [&](const auto& rule) {
-    return rule.second >= model::access::read &&
-           may_have(is_key ? rule.first : model::fold(rule.first));
+  auto grants_name = [&](const std::string& name, model::access level) {
+    return level >= model::access::read &&
+           may_have(is_key ? name : model::fold(name));
   };
-  auto grants_prefix = [&](const auto& rule) {
-    return rule.second >= model::access::read &&
-           (!is_key || may_have_prefix(rule.first));
+  auto grants_prefix = [&](const std::string& prefix, model::access level) {
+    return level >= model::access::read && (!is_key || may_have_prefix(prefix));
   };
-  const auto& rules = reader.rules().of(resource);
-  return std::ranges::any_of(rules.prefixes, grants_prefix) ||
-         std::ranges::any_of(rules.exact, grants_name);
+  using named = model::acl_rules::named;
+  return reader.has_rule(resource, &named::prefixes, grants_prefix) ||
+         reader.has_rule(resource, &named::exact, grants_name);
 }
 
 // A necessary condition for `model::hide_unreadable` to leave a change visible.

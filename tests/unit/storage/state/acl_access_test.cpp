@@ -149,7 +149,9 @@ TEST_CASE("a token has the rights of all it is linked to, where they hold") {
   auto may = [&](const char* datacenter, resource what, const char* name) {
     auto rules = rules_of(w.now.acl, made.token.secret, datacenter, 2);
     REQUIRE(rules);
-    return authorizer(rules->rules, false).allows(what, name, access::read);
+    for (auto& policy : rules->policies)
+      merge(rules->own, *parse_acl_rules(policy->rules));
+    return authorizer(rules->own, false).allows(what, name, access::read);
   };
   CHECK(may("dc1", resource::operators, ""));
   CHECK_FALSE(may("dc2", resource::operators, ""));
