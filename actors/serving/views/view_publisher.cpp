@@ -35,8 +35,7 @@ std::string rights_stamp(const serving_parts& with, const std::string& secret) {
         add(acl.policy(id));
   };
   if (!with.access->is_known_here(secret)) {
-    if (auto rules = with.access->told_rules(secret))
-      versions += *rules;
+    versions += ' ' + std::to_string(with.access->told_rules_hash(secret));
   } else if (auto token = stored_token(acl, secret)) {
     add_with_policies(token);
     for (auto& id : token->roles)
@@ -65,13 +64,13 @@ std::string view_stamp(const serving_parts& with, const std::string& token) {
   return stamp.append(replica_condition(with));
 }
 
-// No stamp changes while this stays the same.
+// While this stays the same, a stamp changes only with its own token.
 std::string stamp_inputs(const serving_parts& with) {
   std::string inputs(replica_condition(with));
   if (!with.access)
     return inputs;
   auto newest = with.readers->newest();
-  inputs += std::to_string(with.access->version(*newest)) + ' ';
+  inputs += std::to_string(with.access->version_without_tokens(*newest)) + ' ';
   return with.access->rules().asks_others ? inputs + token_ttl_period(with)
                                           : inputs;
 }
@@ -112,9 +111,9 @@ http::rendered_ptr view_publisher::begin(const open_request& call,
     return http::error_reply(429, "too many subscriptions: the limit of " +
                                       std::to_string(subscriptions_max) +
                                       " is reached");
-  // The server's condition may return to the checked one before the next check.
-  if (checked_ != stamp_inputs(with_))
-    checked_.reset();
+  subscribers_[token].insert(call.number);
+  // The server's condition or the token may change back before the next check.
+  unchecked_.insert(token);
   return nullptr;
 }
 
@@ -124,6 +123,14 @@ void view_publisher::finish(std::uint64_t call, remote_reply& head,
   if (!entry)
     return;
   auto& ended = entry.mapped();
+  if (auto calls = subscribers_.find(ended.token);
+      calls != subscribers_.end()) {
+    calls->second.erase(call);
+    if (calls->second.empty()) {
+      subscribers_.erase(calls);
+      unchecked_.erase(ended.token);
+    }
+  }
   auto& headers = head.headers;
   headers.push_back({view_protocol::stamp_header, std::move(ended.stamp)});
   if (auto remaining = time_to_expiry(with_, ended.token))
@@ -142,21 +149,39 @@ void view_publisher::finish(std::uint64_t call, remote_reply& head,
   }
 }
 
+void view_publisher::note_changed_tokens() {
+  auto note = [&](const model::acl_token_ptr* token) {
+    if (!token)
+      return;
+    unchecked_.insert((*token)->secret);
+    if ((*token)->secret == model::anonymous_secret)
+      unchecked_.insert("");
+  };
+  auto newest = with_.readers->newest();
+  checked_tokens_.each_change(newest->acl.tokens(),
+                              [&](auto&, auto* before, auto* after) {
+                                note(before);
+                                note(after);
+                              });
+  checked_tokens_ = newest->acl.tokens();
+}
+
 std::vector<std::uint64_t> view_publisher::check() {
   bodies_.trim(with_.time->now());
+  note_changed_tokens();
   auto inputs = stamp_inputs(with_);
-  if (std::exchange(checked_, inputs) == inputs)
-    return {};
+  if (std::exchange(checked_, inputs) != inputs)
+    for (auto& [token, calls] : subscribers_)
+      unchecked_.insert(token);
   std::vector<std::uint64_t> outdated;
-  std::unordered_map<std::string_view, std::string> stamps; // by token
-  for (auto& [call, waiting] : fetches_) {
-    if (!waiting.subscription)
+  for (auto& token : std::exchange(unchecked_, {})) {
+    auto calls = subscribers_.find(token);
+    if (calls == subscribers_.end())
       continue;
-    auto& stamp = stamps[waiting.token];
-    if (stamp.empty())
-      stamp = view_stamp(with_, waiting.token);
-    if (std::exchange(waiting.stamp, stamp) != stamp)
-      outdated.push_back(call);
+    auto stamp = view_stamp(with_, token);
+    for (auto call : calls->second)
+      if (std::exchange(fetches_.at(call).stamp, stamp) != stamp)
+        outdated.push_back(call);
   }
   return outdated;
 }

@@ -6,6 +6,7 @@
 #include "actors/serving/open_request.hpp"
 #include "actors/serving/serving.hpp"
 #include "actors/serving/views/sent_bodies.hpp"
+#include <set>
 
 namespace praetor::actors {
 
@@ -45,12 +46,21 @@ private:
     quota_lease subscription; // null for a single fetch
   };
 
+  /// Adds the tokens that were written since the last call to `unchecked_`.
+  void note_changed_tokens();
+
   const serving_parts& with_;
   sent_bodies bodies_;
   std::map<std::uint64_t, fetch> fetches_;
   fair_quota subscriptions_{subscriptions_max};
-  /// What the stamps depended on at the last check.
+  /// The calls of the subscriptions, by token.
+  std::map<std::string, std::set<std::uint64_t>> subscribers_;
+  /// What all stamps depended on at the last check, and the tokens at that
+  /// time.
   std::optional<std::string> checked_;
+  storage::radix_tree<model::acl_token_ptr> checked_tokens_;
+  /// The tokens whose stamps the next check must compare.
+  std::set<std::string> unchecked_;
 };
 
 } // namespace praetor::actors
