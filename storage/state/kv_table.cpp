@@ -137,13 +137,18 @@ void kv_table::put(modify_index at, model::kv_entry&& entry,
 
 void kv_table::remove(modify_index at, const entry_ptr& entry,
                       model::change_set& changes) {
+  record_removal(at, entry, changes);
+  bool was_there = entries_.erase(entry->key);
+  PRAETOR_ASSERT(was_there);
+}
+
+void kv_table::record_removal(modify_index at, const entry_ptr& entry,
+                              model::change_set& changes) {
   auto& key = entry->key;
   if (entry->session)
     held_.erase(held_key(*entry->session, key));
   changes.keys.push_back(key);
   changes.entries.push_back({entry, nullptr});
-  bool was_there = entries_.erase(key);
-  PRAETOR_ASSERT(was_there);
   tombstones_.put(key, at);
   limits_.erase(key);
   last_changed_ = at;
@@ -199,13 +204,11 @@ bool kv_table::unlock(modify_index at, const model::kv_operation& operation,
 
 void kv_table::remove_tree(modify_index at, const std::string& prefix,
                            model::change_set& changes) {
-  std::vector<entry_ptr> doomed;
   each(prefix, [&](const entry_ptr& entry) {
-    doomed.push_back(entry);
+    record_removal(at, entry, changes);
     return true;
   });
-  for (auto& entry : doomed)
-    remove(at, entry, changes);
+  entries_.erase_prefix(prefix);
 }
 
 std::vector<std::string> kv_table::end_session(modify_index at,
@@ -232,13 +235,7 @@ std::vector<std::string> kv_table::end_session(modify_index at,
 }
 
 void kv_table::reap_tombstones(modify_index upto) {
-  std::vector<std::string> old;
-  each_tombstone_upto(upto, [&](const std::string& key) {
-    old.push_back(key);
-    return true;
-  });
-  for (auto& key : old)
-    tombstones_.erase(key);
+  tombstones_.erase_upto(upto);
 }
 
 void kv_table::restore_last_changed(modify_index at) {

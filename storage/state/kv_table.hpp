@@ -116,6 +116,9 @@ private:
            model::change_set& changes);
   void remove(modify_index at, const entry_ptr& entry,
               model::change_set& changes);
+  /// Everything that a removal changes, except for `entries_`.
+  void record_removal(modify_index at, const entry_ptr& entry,
+                      model::change_set& changes);
   bool set(modify_index at, const model::kv_operation& operation,
            model::change_set& changes);
   bool lock(modify_index at, const model::kv_operation& operation,

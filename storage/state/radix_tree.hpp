@@ -64,6 +64,20 @@ public:
     return true;
   }
 
+  /// Removes all keys with that prefix, without copying their nodes.
+  void erase_prefix(std::string_view prefix) {
+    if (!has_prefix(prefix))
+      return;
+    size_ -= count_values(*subtree(prefix).first);
+    remove_prefix(root_, prefix);
+  }
+
+  /// Removes the keys whose stamps are at most `upto`. Needs `stamp_range`.
+  void erase_upto(std::uint64_t upto) {
+    if (root_)
+      size_ -= remove_upto(root_, upto);
+  }
+
   /// Visits (key, value) of all keys with that prefix, in order, until the
   /// visitor returns false.
   template <class Visitor>
@@ -233,8 +247,7 @@ private:
       at.stamps.take(one->stamps);
   }
 
-  // Removes a key that is known to be below `at`. Every node that remains has a
-  // value or is a fork.
+  // Removes a key that is known to be below `at`.
   static void remove(ref& at, std::string_view key) {
     PRAETOR_ASSERT(key.starts_with(at->prefix()));
     key.remove_prefix(at->prefix().size());
@@ -249,6 +262,53 @@ private:
       if (!at->children()[place])
         at.erase_child(place);
     }
+    normalize(at);
+  }
+
+  static std::size_t count_values(const node& at) {
+    std::size_t count = at.occupied ? 1 : 0;
+    for (const auto& below : at.children())
+      count += count_values(*below);
+    return count;
+  }
+
+  // Some key below `at` is known to have the prefix.
+  static void remove_prefix(ref& at, std::string_view prefix) {
+    if (prefix.size() <= at->prefix().size()) {
+      at = {};
+      return;
+    }
+    prefix.remove_prefix(at->prefix().size());
+    auto place = position(*at, prefix[0]);
+    remove_prefix(at.own().children()[place], prefix);
+    if (!at->children()[place])
+      at.erase_child(place);
+    normalize(at);
+  }
+
+  // Returns the number of removed keys.
+  static std::size_t remove_upto(ref& at, std::uint64_t upto) {
+    if (at->stamps.lowest > upto)
+      return 0;
+    if (at->stamps.highest <= upto)
+      return count_values(*std::exchange(at, {}));
+    std::size_t count = 0;
+    if (at.own().occupied && stamps_of(at->value).lowest <= upto) {
+      at->occupied = false;
+      at->value = Value{};
+      ++count;
+    }
+    for (auto place = at->children().size(); place-- > 0;) {
+      count += remove_upto(at->children()[place], upto);
+      if (!at->children()[place])
+        at.erase_child(place);
+    }
+    normalize(at);
+    return count;
+  }
+
+  // After a removal: every node that remains has a value or is a fork.
+  static void normalize(ref& at) {
     gather_stamps(*at);
     if (at->occupied || at->children().size() > 1)
       return;

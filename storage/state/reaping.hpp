@@ -1,8 +1,7 @@
 #pragma once
 
-// Divides the removal of old tombstones into steps. Every server applies a step
-// on the loop that also answers Raft's heartbeats, all at the same moment, so a
-// long one can cost the leader its seat.
+// Divides the removal of old tombstones into steps, because the writes behind a
+// step wait for it.
 
 #include "storage/state/store.hpp"
 
