@@ -137,7 +137,8 @@ void node::interpose(server& made) {
   made.keeper = make_door<state_applier_actor>(
       system, [this, to = strong(made.keeper)](caf::mailbox_element_ptr what) {
         on_keeper_input(what->content());
-        to->enqueue(std::move(what), nullptr);
+        unapplied_.push_back({to, std::move(what)});
+        resume_applier();
       });
   made.writer = make_door<log_writer_actor>(
       system, [this, to = strong(made.writer)](caf::mailbox_element_ptr what) {
@@ -233,6 +234,8 @@ void node::crash(storage::simulated_disk::crash_options how) {
   member_.reset();
   for (auto& some : saves_)
     some.clear();
+  unapplied_.clear();
+  applier_free_ = {};
   clock.clear();
   handles_ = {};
   api_ = client_api_actor{};
@@ -371,6 +374,20 @@ void node::on_keeper_input(const caf::type_erased_tuple& what) {
                         core_->current_term());
   else if (what.match_elements<at::adopt, state_ptr>())
     looks_on_.on_adopt(chosen_.number, what.get_as<state_ptr>(1));
+}
+
+void node::stall_applier(span duration) {
+  if (!is_up() || (duration == span{} && applier_free_ <= time_.now()))
+    return;
+  applier_free_ = time_.now() + duration;
+  net_.at_server(chosen_.number, applier_free_, [this] { resume_applier(); });
+}
+
+void node::resume_applier() {
+  for (; time_.now() >= applier_free_ && !unapplied_.empty();
+       unapplied_.pop_front())
+    unapplied_.front().target->enqueue(std::move(unapplied_.front().what),
+                                       nullptr);
 }
 
 void node::save_later(bool is_snapshot, caf::strong_actor_ptr target,

@@ -2,7 +2,8 @@
 
 // A simulated server, through crashes and restarts. Its disk stays; its actors
 // are those of a real node, started anew each time. Two interceptors stand
-// between them: one lets saves take time, the other shows what is applied.
+// between them: one lets saves take time, the other shows and delays what is
+// applied.
 
 #include "actors/base/own_disk.hpp"
 #include "actors/serving/serving.hpp"
@@ -86,6 +87,10 @@ public:
   void pause() { net_.pause(chosen_.number); }
   void resume() { net_.resume(chosen_.number); }
 
+  /// The state applier does nothing for this time, as during a large command.
+  /// Replaces an earlier stall.
+  void stall_applier(span duration);
+
   /// Starts the cluster with these voters, of which this server is one.
   void bootstrap(std::vector<node_id> voters);
   void transfer_leadership(const node_id& to);
@@ -123,6 +128,7 @@ private:
   void spawn_member(model::kept_local kept, bool has_history);
   void spawn_rpc_server();
   void adopt(caf::strong_actor_ptr one) { ours_.push_back(std::move(one)); }
+  void resume_applier();
   void run_save(bool is_snapshot);
   void note_batch(const caf::type_erased_tuple& request);
   loss lost_of(const raft::core& found) const;
@@ -145,6 +151,8 @@ private:
   const raft::core* core_ = nullptr;
   std::deque<waiting_save> saves_[2]; // of the log, of snapshots
   instant disk_free_[2];
+  std::deque<waiting_save> unapplied_; // the applier's messages during a stall
+  instant applier_free_{};
   raft::log_place saved_;          // the last entry reported as durable
   std::vector<log_index> batches_; // of the log: the first index of each
   loss lost_ = loss::none;

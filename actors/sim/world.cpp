@@ -467,6 +467,7 @@ void world::heal() {
   for (auto& one : nodes_) {
     one->disk.mend();
     one->pace = {};
+    one->stall_applier({});
     if (one->is_paused())
       one->resume();
     if (!one->is_up())

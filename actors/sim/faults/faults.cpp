@@ -21,6 +21,7 @@ constexpr span small_leap_max = 5ms;
 constexpr span large_leap_max = 2s;
 
 constexpr span wall_step_max = 24h;
+constexpr span apply_stall_max = 5s;
 
 constexpr std::int64_t drift_max = 5'000;
 
@@ -33,8 +34,8 @@ constexpr std::array fault_names = {
     "crash_all", "pause",      "pause_leader", "leap",         "drift",
     "transfer",  "sync_error", "call_error",   "read_error",   "full_disk",
     "slow_disk", "bit_rot",    "stray_write",  "crash_agent",  "pause_agent",
-    "wall_step"};
-static_assert(fault_names.size() == static_cast<std::size_t>(wall_step) + 1);
+    "wall_step", "slow_apply"};
+static_assert(fault_names.size() == static_cast<std::size_t>(slow_apply) + 1);
 
 // The files of Raft: term, vote, log and snapshots.
 constexpr const char* data_prefix = "/data/raft/";
@@ -98,6 +99,10 @@ const std::vector<profile>& profiles() {
         wall_step},
        true,
        true},
+      {"backlog",
+       "appliers that lag by seconds, with partitions and crashes",
+       false,
+       {slow_apply, slow_apply, isolate, crash, crash_leader, transfer}},
   };
   return all;
 }
@@ -391,6 +396,11 @@ bool storm::strike_server(fault_kind kind) {
   case wall_step:
     world_.note_fault("wall_step");
     world_.at(one).wall_step = some(-wall_step_max, wall_step_max);
+    return true;
+  case slow_apply:
+    world_.note_fault("slow_apply");
+    world_.at(chance_.below(2) == 0 ? one : leader_or_anyone())
+        .stall_applier(some(20ms, apply_stall_max));
     return true;
   case transfer:
     world_.note_fault("transfer");

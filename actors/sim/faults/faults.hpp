@@ -36,6 +36,7 @@ enum class fault_kind : std::uint8_t {
   crash_agent,   // a client node loses its power for a while
   pause_agent,   // a client node's process is suspended for a while
   wall_step,     // a server's wall clock is set to another time
+  slow_apply,    // a server applies nothing for up to some seconds
 };
 
 /// As it is written above.
