@@ -26,7 +26,7 @@ inline constexpr span autopilot_interval = std::chrono::seconds(1);
 inline constexpr span reconcile_interval = std::chrono::seconds(60);
 
 /// Members that one message compares with the catalogue; the rest follows with
-/// the next ones. Raft's heartbeats wait meanwhile.
+/// the next ones. Session renewals wait meanwhile.
 inline constexpr std::size_t reconciled_at_once_max = 1024;
 
 /// An operator's removal is recorded before it is carried out. The record of a

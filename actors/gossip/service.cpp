@@ -366,7 +366,8 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
   parts->joins = std::move(joins);
   parts->certificates = certificates;
   parts->readers = core.readers;
-  parts->time = &on;
+  auto* reconciler_loop = leader_loop ? leader_loop : &on;
+  parts->time = reconciler_loop;
   parts->carrier = carrier;
   parts->upgrades = upgrades_;
   if (!config.dev_mode)
@@ -396,7 +397,8 @@ void gossip_service::spawn(caf::actor_system& system, io::loop& on,
     for (auto& one : recall(*file_, config))
       parts->remembered.push_back(host_and_port(one.host, one.port));
   spawn_recorder(system, lan, file_, config.node_name, recorder);
-  keeper = io::spawn_main(system, &on, member_reconciler, std::move(parts));
+  keeper = io::spawn_main(system, reconciler_loop, member_reconciler,
+                          std::move(parts));
   if (core.raft)
     caf::anon_send(core.raft, at::subscribe::value,
                    caf::actor_cast<leadership_listener_actor>(keeper));

@@ -29,6 +29,9 @@ struct gossip_service {
   /// Of a client that gets its certificate from servers: is told of them
   /// instead of the gateway. To be set before `spawn`.
   certificate_keeper_actor certificates;
+  /// Where a server reconciles the catalog with the members. Set before
+  /// `spawn`.
+  io::loop* leader_loop = nullptr;
   member_recorder_actor recorder; // none in -dev, which saves no members
   member_recorder_actor wan_recorder;
 

@@ -71,13 +71,36 @@ bool is_delayed(session_expirer_state& state, const std::string& key) {
   return false;
 }
 
+// The end of the key's holder may be in the backlog, with a lock delay that is
+// not known here yet.
+bool may_be_delayed(const session_expirer_state& state,
+                    const model::kv_operation& lock) {
+  const auto& raft = state.readers->raft;
+  if (!state.leads || !raft.is_backlogged() ||
+      !raft.lease_covers(state.time->now(), UINT64_MAX))
+    return false;
+  auto newest = state.readers->state.newest();
+  const auto& shards = newest->shards;
+  auto entry = shards[storage::shard_of(lock.key, shards.size())].get(lock.key);
+  if (!entry || !entry->session || *entry->session == lock.session)
+    return false;
+  auto holder = newest->catalog.session(*entry->session);
+  return holder && holder->lock_delay >= apply_lag_max;
+}
+
+bool is_delayed_lock(session_expirer_state& state,
+                     const model::kv_operation& operation) {
+  return operation.verb == model::kv_verb::lock &&
+         (is_delayed(state, operation.key) || may_be_delayed(state, operation));
+}
+
 // The outcome that refuses the command for a lock delay, or nothing.
 std::optional<model::outcome> refusal(session_expirer_state& state,
                                       const model::command& command) {
   model::outcome refused;
   refused.accepted = false;
   if (auto* one = std::get_if<model::kv_operation>(&command)) {
-    if (one->verb == model::kv_verb::lock && is_delayed(state, one->key))
+    if (is_delayed_lock(state, *one))
       return refused;
     return std::nullopt;
   }
@@ -86,8 +109,7 @@ std::optional<model::outcome> refusal(session_expirer_state& state,
     return std::nullopt;
   for (std::size_t i = 0; i < all->operations.size(); ++i) {
     auto* operation = std::get_if<model::kv_operation>(&all->operations[i]);
-    if (operation && operation->verb == model::kv_verb::lock &&
-        is_delayed(state, operation->key))
+    if (operation && is_delayed_lock(state, *operation))
       refused.failures.push_back({i, "failed to lock key \"" + operation->key +
                                          "\" due to lock delay"});
   }
@@ -126,7 +148,7 @@ void submit_write(session_expirer_ptr self, proposal write,
 using cost_checker_actor = caf::typed_actor<
     caf::replies_to<at::propose, proposal>::with<model::outcome>>;
 
-// Runs on the CAF worker, because compiling chains would delay heartbeats.
+// Runs on the CAF worker, because compiling chains would delay renewals.
 cost_checker_actor::behavior_type
 cost_checker(std::shared_ptr<const storage::state> state) {
   return {[state](at::propose, const proposal& write) {
@@ -255,13 +277,22 @@ void expire(session_expirer_ptr self, const session_id& id) {
     auto session = newest->catalog.session(id);
     return session ? arm(self, *newest, *session) : disarm(state, id);
   }
+  if (state.expiries_in_flight >= expiries_in_flight_max)
+    return state.overdue.push_back(id);
   disarm(state, id);
   if (state.expiring.insert(id).second)
     log::info("agent.sessions: session expired: id={}", id);
-  destroy_expired(self, id, [id](const error& failure) {
+  ++state.expiries_in_flight;
+  destroy_expired(self, id, [self, id](const error& failure) {
+    auto& state = self->state;
     if (failure.code != errc::ok)
       log::warn("agent.sessions: failed to destroy session {}: {}", id,
                 failure.text);
+    --state.expiries_in_flight;
+    for (; !state.overdue.empty() &&
+           state.expiries_in_flight < expiries_in_flight_max;
+         state.overdue.pop_front())
+      expire(self, state.overdue.front());
   });
 }
 
@@ -290,9 +321,12 @@ void renew_as_leader(session_expirer_ptr self, const session_id& id,
   auto answer = [&](error failure, modify_index applied) {
     promise.deliver(read_index_reply{std::move(failure), {applied}});
   };
-  if (!self->state.leads)
-    return answer(no_leader(), 0);
   auto newest = self->state.readers->state.newest();
+  if (!self->state.leads) {
+    if (newest->session_limits.find(id))
+      self->state.early_renewals.insert(id);
+    return answer(no_leader(), 0);
+  }
   auto session = newest->catalog.session(id);
   if (!session)
     return answer(unknown_session(id), newest->applied);
@@ -308,6 +342,11 @@ void renew_as_leader(session_expirer_ptr self, const session_id& id,
 // know nothing of the renewal. So it proves that it leads, as for a read.
 renewal_promise renew(session_expirer_ptr self, const session_id& id) {
   auto promise = self->make_response_promise<read_index_reply>();
+  // The session must not expire while Raft confirms the leadership.
+  if (auto found = self->state.expiries.find(id);
+      found != self->state.expiries.end() && !self->state.expiring.contains(id))
+    found->second.due =
+        std::max(found->second.due, self->state.time->now() + end_retry);
   request(self, self->state.raft, at::read::value, read_mode::lease)
       .then(
           [=](const read_index_reply& proof) mutable {
@@ -330,6 +369,8 @@ void lead(session_expirer_ptr self, bool leads) {
     // A new leader cannot know when sessions were last renewed.
     auto newest = state.readers->state.newest();
     arm_all(self, *newest);
+    for (const auto& id : std::exchange(state.early_renewals, {}))
+      propose_renewal(self, id);
   }
   // A server that has just joined needs the time before it may lead.
   state.reading_due = state.time->now();
@@ -380,6 +421,18 @@ void tick(session_expirer_ptr self) {
 }
 
 } // namespace
+
+std::optional<state_update> select_for_expirer(const state_update& update) {
+  static const std::string prefix = model::topic::session("");
+  auto is_session = [](const auto& topic) { return topic.starts_with(prefix); };
+  auto has_ttls = [](const auto& shard) { return !shard.limits().empty(); };
+  if (update.changes->everything || update.reading ||
+      !update.released.empty() ||
+      std::ranges::any_of(update.changes->topics, is_session) ||
+      std::ranges::any_of(update.state->shards, has_ttls))
+    return update;
+  return std::nullopt;
+}
 
 session_expirer_actor::behavior_type
 session_expirer(session_expirer_ptr self, raft_peer_actor raft,

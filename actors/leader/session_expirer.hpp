@@ -26,6 +26,10 @@ inline constexpr std::size_t tombstones_per_step = 1000;
 inline constexpr std::size_t many_tombstones = 65'536;
 inline constexpr span tombstone_age_min = std::chrono::minutes(5);
 
+/// The expiries that are being committed at once. Raft's messages queue behind
+/// proposals, and a session that waits for its turn can still be renewed.
+inline constexpr std::size_t expiries_in_flight_max = 256;
+
 /// On the leader: ends sessions whose TTL has run out, and refuses locks during
 /// the lock delay that follows a session's end. Only the timers are here; the
 /// end of a session goes through the log. So does that of keys and sessions
@@ -48,6 +52,8 @@ struct session_expirer_state {
   /// Sessions whose end was proposed in this term. They cannot be renewed,
   /// because even a proposal that has failed may still be committed.
   std::set<session_id> expiring;
+  std::size_t expiries_in_flight = 0;
+  std::deque<session_id> overdue;         // wait for one of those to finish
   std::map<std::string, instant> delayed; // key -> when it may be locked again
   /// The newest index at each tick, as long as its tombstones are kept.
   std::deque<modify_index> kept;
@@ -62,6 +68,16 @@ struct session_expirer_state {
   timer_id end_timer;
   bool is_ending = false; // a proposal is under way
 
+  /// Exact sessions whose clients wait for this server to apply a renewal.
+  struct pending_renewal {
+    std::size_t requests = 0;
+    instant proposed_at;
+  };
+  std::map<session_id, pending_renewal> renewals;
+  /// Exact sessions whose renewals arrived while this server, as the new
+  /// leader, was still applying the earlier terms.
+  std::set<session_id> early_renewals;
+
   /// Each starts one write; the first is in progress. Their senders wait, so
   /// the limits on connections bound the queue.
   std::deque<std::function<void()>> serial_writes;
@@ -69,6 +85,9 @@ struct session_expirer_state {
 
 using session_expirer_ptr =
     io::pinned_ptr<session_expirer_actor, session_expirer_state>;
+
+/// The update, if it concerns sessions, locks or TTLs.
+std::optional<state_update> select_for_expirer(const state_update& update);
 
 /// `last` is the index at which the log ended when the server started.
 session_expirer_actor::behavior_type

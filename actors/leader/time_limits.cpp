@@ -87,6 +87,29 @@ void on_refused(session_expirer_ptr self) {
   remind_at(self, end_retry);
 }
 
+proposal renewal_of(session_expirer_state& state, const session_id& id) {
+  model::command command = model::session_renew{id};
+  model::begin_time_at(command, publish_time(state));
+  return to_proposal(command);
+}
+
+void repeat_if_delayed(session_expirer_ptr self, const session_id& id) {
+  auto now = self->state.time->now();
+  auto& pending = self->state.renewals.at(id);
+  if (now - pending.proposed_at < renewal_delay_max)
+    return;
+  pending.proposed_at = now;
+  propose_renewal(self, id);
+}
+
+void finish_exact_renewal(session_expirer_ptr self, const session_id& id,
+                          bool is_renewed) {
+  if (is_renewed)
+    repeat_if_delayed(self, id);
+  if (--self->state.renewals.at(id).requests == 0)
+    self->state.renewals.erase(id);
+}
+
 } // namespace
 
 proposal to_proposal(const model::command& command) {
@@ -153,6 +176,8 @@ void end_overdue(session_expirer_ptr self) {
       state.time->now() >= state.reading_due && first_end(*newest);
   if (ends.empty() && !owes_reading)
     return watch_ends(self, *newest);
+  for (const auto& [id, pending] : state.renewals)
+    repeat_if_delayed(self, id);
   auto upto = ends.size() < ends_at_once ? publish_time(state) : ends.back();
   state.is_ending = true;
   request(self, state.raft, at::propose::value,
@@ -167,17 +192,30 @@ void end_overdue(session_expirer_ptr self) {
           [=](caf::error&) { on_refused(self); });
 }
 
+void propose_renewal(session_expirer_ptr self, const session_id& id) {
+  if (self->state.leads)
+    request(self, self->state.raft, at::propose::value,
+            renewal_of(self->state, id))
+        .then([](const model::outcome&) {}, [](caf::error&) {});
+}
+
 void renew_exactly(session_expirer_ptr self, const session_id& id,
                    caf::typed_response_promise<read_index_reply> promise) {
-  model::command command = model::session_renew{id};
-  model::begin_time_at(command, publish_time(self->state));
-  request(self, self->state.raft, at::propose::value, to_proposal(command))
+  auto& pending = self->state.renewals[id];
+  ++pending.requests;
+  pending.proposed_at = self->state.time->now();
+  request(self, self->state.raft, at::propose::value,
+          renewal_of(self->state, id))
       .then(
           [=](const model::outcome& done) mutable {
+            finish_exact_renewal(self, id, done.failure.code == errc::ok);
             auto newest = self->state.readers->state.newest();
             promise.deliver(read_index_reply{done.failure, {newest->applied}});
           },
-          [=](caf::error& why) mutable { promise.deliver(std::move(why)); });
+          [=](caf::error& why) mutable {
+            finish_exact_renewal(self, id, false);
+            promise.deliver(std::move(why));
+          });
 }
 
 } // namespace praetor::actors

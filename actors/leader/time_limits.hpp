@@ -39,6 +39,13 @@ void watch_ends(session_expirer_ptr self, const storage::state& now);
 /// Ends what is overdue.
 void end_overdue(session_expirer_ptr self);
 
+/// A renewal whose client has waited this long for the response is repeated, so
+/// that the wait does not use up the TTL.
+inline constexpr span renewal_delay_max = std::chrono::milliseconds(100);
+
+/// Renews a session that ends exactly, without a response.
+void propose_renewal(session_expirer_ptr self, const session_id& id);
+
 /// Renews a session that ends exactly, and answers once all servers know.
 void renew_exactly(session_expirer_ptr self, const session_id& id,
                    caf::typed_response_promise<read_index_reply> promise);

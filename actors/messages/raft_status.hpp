@@ -34,6 +34,9 @@ struct leadership {
   bool has_remote_leader() const { return leader_known && !is_leader; }
 };
 
+/// A server counts as backlogged once a committed entry has waited this long.
+inline constexpr span apply_lag_max = std::chrono::seconds(1);
+
 class raft_status {
 public:
   void set_leadership(leadership current) {
@@ -98,6 +101,13 @@ public:
     return std::max(last_contact(), lease_end);
   }
 
+  /// How long the oldest committed entry has been waiting to be applied.
+  void set_apply_lag(span lag) {
+    apply_lag_.store(lag, std::memory_order_relaxed);
+  }
+  span apply_lag() const { return apply_lag_.load(std::memory_order_relaxed); }
+  bool is_backlogged() const { return apply_lag() >= apply_lag_max; }
+
 private:
   static constexpr span::rep no_lease =
       instant::min().time_since_epoch().count();
@@ -110,6 +120,7 @@ private:
   std::atomic<std::uint64_t> commit_index_{0};
   std::atomic<span::rep> last_lease_end_{0};
   std::atomic<span::rep> last_contact_{0};
+  std::atomic<span> apply_lag_{span{}};
 };
 
 } // namespace praetor::actors

@@ -17,6 +17,7 @@ namespace praetor::actors {
 /// Committed entries in log order. Local.
 struct committed {
   std::vector<raft::entry> entries;
+  bool trims_heap = false; // before the entries are applied
 };
 
 /// The outcomes of their commands, in log order. Local.
@@ -61,6 +62,13 @@ using kv_shard_actor =
 using state_listener_actor =
     caf::typed_actor<caf::reacts_to<at::publish, state_update>>;
 
+/// A listener that needs only a part of the updates. `select` runs on the
+/// applier's thread, so the listener's is not woken in vain. Local.
+struct state_subscription {
+  state_listener_actor listener;
+  std::optional<state_update> (*select)(const state_update&) = nullptr;
+};
+
 using state_applier_actor = caf::typed_actor<
     /// Applies committed entries; answers after they are published.
     caf::replies_to<at::apply, committed>::with<applied>,
@@ -72,7 +80,8 @@ using state_applier_actor = caf::typed_actor<
     /// The same for one that may have missed some: its first update says that
     /// everything has changed.
     caf::reacts_to<at::watch, state_listener_actor>,
-    caf::reacts_to<at::unwatch, state_listener_actor>>;
+    caf::reacts_to<at::unwatch, state_listener_actor>,
+    caf::reacts_to<at::subscribe, state_subscription>>;
 
 } // namespace praetor::actors
 
@@ -81,5 +90,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::applied)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::shard_batch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::shard_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::state_update)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::state_subscription)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::storage::kv_table)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::state_ptr)

@@ -147,6 +147,11 @@ void node::stop() {
   for (auto& one : parts.loops)
     one->stop();
   parts.core_loop->stop();
+  if (parts.config.server) {
+    parts.leader_loop->stop();
+    parts.disposer->close();
+    parts.apply_loop->stop();
+  }
   // A snapshot that is not finished is nothing; the log has it all.
   if (parts.core.snapshots)
     caf::anon_send_exit(parts.core.snapshots, caf::exit_reason::user_shutdown);

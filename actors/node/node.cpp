@@ -114,6 +114,9 @@ void node::parts::spawn_state() {
   made.system = &system;
   made.where = core_loop.get();
   made.time = core_loop.get();
+  made.apply_loop = apply_loop.get();
+  made.leader_loop = leader_loop.get();
+  made.disposer = disposer = std::make_shared<io::disposer>(apply_loop.get());
   made.recovered = std::move(recovered);
   made.carrier = carrier.get();
   made.own_name = config.node_name;
@@ -176,6 +179,9 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
   made->all_loops.push_back(core_loop.get());
   for (auto& one : loops)
     made->all_loops.push_back(one.get());
+  if (config.server)
+    made->all_loops.insert(made->all_loops.end(),
+                           {apply_loop.get(), leader_loop.get()});
   probes =
       std::make_unique<loop_probes>(*loops.front(), make_probe_rules(config));
   made->start_probe = [this](const model::check_definition& wanted,
@@ -361,6 +367,10 @@ result<std::unique_ptr<node>> node::make(agent_config config,
   made->core_loop = std::make_unique<io::loop>(made->system);
   for (unsigned i = 0; i < made->plan.count; ++i)
     made->loops.push_back(std::make_unique<io::loop>(made->system));
+  if (made->config.server) {
+    made->apply_loop = std::make_unique<io::loop>(made->system);
+    made->leader_loop = std::make_unique<io::loop>(made->system);
+  }
   if (auto ok = made->open_ports(); !ok)
     return ok.failure();
   auto& core = *made->core_loop;
@@ -410,6 +420,7 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
   parts.access.spawn(parts.system, parts.loops, parts.config, parts.core);
   parts.spawn_bootstrapper();
   parts.spawn_certificate_keeper();
+  parts.gossip.leader_loop = parts.leader_loop.get();
   parts.gossip.on_failure = std::move(on_failure);
   parts.gossip.spawn(parts.system, *parts.core_loop, parts.config, parts.core,
                      parts.joins, parts.id, parts.carrier.get());
@@ -431,6 +442,10 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
   parts.core_loop->start(parts.plan.polls);
   for (auto& one : parts.loops)
     one->start(parts.plan.polls);
+  if (parts.config.server) {
+    parts.apply_loop->start(parts.plan.polls);
+    parts.leader_loop->start();
+  }
   parts.serve();
 }
 

@@ -57,6 +57,11 @@ public:
   /// behind clients.
   std::unique_ptr<io::loop> core_loop;
   std::vector<std::unique_ptr<io::loop>> loops; // of the clients
+  /// Servers only. The first applies the log, and may be busy for seconds. The
+  /// second runs the leader's jobs that grow with the sessions or the members.
+  std::unique_ptr<io::loop> apply_loop;
+  std::unique_ptr<io::loop> leader_loop;
+  std::shared_ptr<io::disposer> disposer; // on `apply_loop`
   node_certificates certificates;
   std::unique_ptr<io::carrier> carrier;
   std::unique_ptr<loop_probes> probes; // of the clients' first loop

@@ -76,11 +76,11 @@ void peering_manager::post(std::function<void()> work) {
 }
 
 peering_actor spawn_peering(caf::actor_system& system, io::loop& on,
-                            io::loop& core_loop, const server& core,
+                            io::loop& apply_loop, const server& core,
                             std::shared_ptr<peering_manager> manager) {
   auto actor = io::spawn_on(system, &on, peering_behavior, std::move(manager));
   io::tell(core.keeper, at::watch::value,
-           io::spawn_on(system, &core_loop, peering_filter, actor));
+           io::spawn_on(system, &apply_loop, peering_filter, actor));
   io::tell(core.raft, at::subscribe::value,
            caf::actor_cast<leadership_listener_actor>(actor));
   return actor;

@@ -166,7 +166,7 @@ private:
 
 /// Spawns the actor of `manager` on `on`, and subscribes it to the server.
 peering_actor spawn_peering(caf::actor_system& system, io::loop& on,
-                            io::loop& core_loop, const server& core,
+                            io::loop& apply_loop, const server& core,
                             std::shared_ptr<peering_manager> manager);
 
 } // namespace praetor::actors

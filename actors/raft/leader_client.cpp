@@ -11,19 +11,6 @@
 namespace praetor::actors {
 namespace {
 
-// The leader's actor of this kind, or none while no leader is known.
-template <class Handle>
-Handle leader(const leader_client_state& state, const Handle& ours,
-              Handle leader_client_state::neighbour::*theirs) {
-  auto now = state.readers->raft.current_leadership();
-  if (now->leader.empty())
-    return {};
-  if (now->leader == state.self)
-    return ours;
-  auto found = state.neighbours.find(now->leader);
-  return found == state.neighbours.end() ? Handle{} : found->second.*theirs;
-}
-
 // -- writes ------------------------------------------------------------------
 
 struct write_job {
@@ -207,7 +194,13 @@ void finish_renewal(leader_client_ptr self, const renew_ptr& job,
   if (found.failure.code == errc::no_leader)
     return hold_renewal(self, job);
   // The response shows the session from our own state, so that must catch up.
-  grant(self, {job->until, job->promise}, found);
+  leader_client_state::reader waiting{job->until, job->promise};
+  auto newest = self->state.readers->state.newest();
+  if (newest->catalog.session(job->id)) {
+    waiting.is_renewal = true;
+    waiting.until = self->state.time->now() + renewal_state_wait;
+  }
+  grant(self, std::move(waiting), found);
 }
 
 void ask_again(leader_client_ptr self, read_mode proof,
@@ -284,76 +277,6 @@ void ask_next_leader(leader_client_ptr self) {
   }
 }
 
-// -- operators ---------------------------------------------------------------
-
-// A request that only the leader's Raft peer can carry out.
-template <class Answer>
-struct leader_question {
-  caf::message what;
-  instant until;
-  caf::typed_response_promise<Answer> promise;
-};
-
-const error& failure_of(const cluster_view& answer) {
-  return answer.failure;
-}
-const error& failure_of(const error& answer) {
-  return answer;
-}
-void refuse(leader_question<cluster_view>& job, error why) {
-  job.promise.deliver(cluster_view{std::move(why), {}});
-}
-void refuse(leader_question<error>& job, error why) {
-  job.promise.deliver(std::move(why));
-}
-
-template <class Answer>
-void send_question(leader_client_ptr self,
-                   const std::shared_ptr<leader_question<Answer>>& job) {
-  auto& state = self->state;
-  // What stands in the way passes soon, such as another change of members.
-  auto wait = [=](const error& why) {
-    hold(self, {job->until, [=] { send_question(self, job); },
-                [=](error) { refuse(*job, why); }});
-  };
-  auto whom = leader(state, state.raft, &leader_client_state::neighbour::raft);
-  if (!whom)
-    return wait(no_leader());
-  self->request(caf::actor_cast<caf::actor>(whom), caf::infinite, job->what)
-      .then(
-          [=](const Answer& answer) {
-            auto& why = failure_of(answer);
-            if (why.code == errc::no_leader || why.code == errc::unavailable)
-              wait(why);
-            else
-              job->promise.deliver(answer);
-          },
-          [=](caf::error& why) {
-            if (never_left(why))
-              return wait(no_leader());
-            refuse(*job, fail(errc::in_doubt, "the connection to the leader "
-                                              "was lost before it responded"));
-          });
-}
-
-template <class Answer>
-caf::typed_response_promise<Answer> ask_leader(leader_client_ptr self,
-                                               caf::message what) {
-  auto job = std::make_shared<leader_question<Answer>>();
-  job->what = std::move(what);
-  job->until = wait_end(self->state);
-  job->promise = self->make_response_promise<Answer>();
-  send_question(self, job);
-  return job->promise;
-}
-
-caf::result<cluster_view> ask_members(leader_client_ptr self, bool stale) {
-  if (stale)
-    return self->delegate(self->state.raft, at::members::value, true);
-  return ask_leader<cluster_view>(self,
-                                  caf::make_message(at::members::value, false));
-}
-
 // -- what changes ------------------------------------------------------------
 
 void catch_up(leader_client_ptr self, modify_index applied) {
@@ -382,13 +305,16 @@ void tick(leader_client_ptr self) {
   auto newest = state.readers->state.newest();
   catch_up(self, newest->applied);
   auto now = state.time->now();
+  auto grace = state.readers->raft.is_backlogged() ? backlog_wait : span{};
   // Fails reads whose index our state did not reach in time.
   for (auto at = state.behind.begin(); at != state.behind.end();) {
-    if (now < at->second.until) {
+    bool is_renewal = at->second.is_renewal;
+    if (now < at->second.until + (is_renewal ? span{} : grace)) {
       ++at;
       continue;
     }
-    at->second.promise.deliver(read_index_reply{no_leader(), {}});
+    at->second.promise.deliver(
+        read_index_reply{is_renewal ? error{errc::ok, {}} : no_leader(), {}});
     at = state.behind.erase(at);
   }
   auto is_over = [&](auto& one) { return now >= one.until; };
@@ -471,12 +397,10 @@ leader_client(leader_client_ptr self,
       },
       [=](at::members, bool stale) { return ask_members(self, stale); },
       [=](at::remove, const node_id& id) {
-        return ask_leader<error>(self,
-                                 caf::make_message(at::remove::value, id));
+        return command_leader(self, caf::make_message(at::remove::value, id));
       },
       [=](at::transfer, const node_id& id) {
-        return ask_leader<error>(self,
-                                 caf::make_message(at::transfer::value, id));
+        return command_leader(self, caf::make_message(at::transfer::value, id));
       },
       [=](at::update, const server_list& known) {
         on_server_list(self, known);

@@ -19,6 +19,14 @@ inline constexpr span leader_wait_default = std::chrono::seconds(7);
 /// The same on a server that leaves the cluster: enough to make another lead.
 inline constexpr span leaving_wait = std::chrono::milliseconds(500);
 
+/// A read waits this much longer while this server applies a backlog. Together
+/// with the wait for a leader, that is less than an agent's RPC timeout.
+inline constexpr span backlog_wait = std::chrono::seconds(45);
+
+/// How long an accepted renewal waits for this server's state. Its client sends
+/// the next one only after the response.
+inline constexpr span renewal_state_wait = std::chrono::milliseconds(250);
+
 /// How often waiting requests look for a leader if no election is reported.
 inline constexpr span leader_retry = std::chrono::milliseconds(25);
 
@@ -65,7 +73,8 @@ struct leader_client_state : leader_client_parts {
   struct reader {
     instant until;
     caf::typed_response_promise<read_index_reply> promise;
-    bool is_probe = false; // needs a leader, but no state
+    bool is_probe = false;   // needs a leader, but no state
+    bool is_renewal = false; // succeeds at `until` even if the state is behind
   };
   struct read_queue {
     std::vector<reader> next; // sent with the next question

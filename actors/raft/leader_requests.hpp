@@ -34,4 +34,24 @@ caf::typed_response_promise<remote_packet>
 forward(leader_client_ptr self, const remote_question& asked);
 void unwatch(leader_client_ptr self, std::uint64_t ticket);
 
+/// The leader's actor of this kind, or none while no leader is known.
+template <class Handle>
+Handle leader(const leader_client_state& state, const Handle& ours,
+              Handle leader_client_state::neighbour::*theirs) {
+  auto now = state.readers->raft.current_leadership();
+  if (now->leader.empty())
+    return {};
+  if (now->leader == state.self)
+    return ours;
+  auto found = state.neighbours.find(now->leader);
+  return found == state.neighbours.end() ? Handle{} : found->second.*theirs;
+}
+
+// -- leader_operations.cpp
+
+caf::result<cluster_view> ask_members(leader_client_ptr self, bool stale);
+/// Sends a removal or a leadership transfer to the leader's Raft peer.
+caf::typed_response_promise<error> command_leader(leader_client_ptr self,
+                                                  caf::message command);
+
 } // namespace praetor::actors

@@ -7,6 +7,7 @@
 #include "actors/raft/telemetry.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/transport/carrier.hpp"
+#include "protocol/raft/apply_queue.hpp"
 #include "protocol/raft/server_health.hpp"
 
 #include <deque>
@@ -37,8 +38,9 @@ inline constexpr span health_interval = std::chrono::seconds(1);
 inline constexpr span leaderless_patience = std::chrono::seconds(15);
 inline constexpr span leaderless_interval = std::chrono::minutes(1);
 
-/// Bytes of entries that are applied at once.
-inline constexpr std::size_t applied_bytes_max = 1u << 20;
+/// With so many bytes of committed entries unapplied, a leader rejects writes.
+/// A follower stops taking entries at twice as many.
+inline constexpr std::size_t apply_backlog_bytes_max = std::size_t{64} << 20;
 
 /// A full disk is asked again this often.
 inline constexpr span disk_full_retry = std::chrono::seconds(1);
@@ -155,8 +157,7 @@ struct raft_peer_state : raft_peer_parts {
   bool is_disk_stalled = false;
   instant disk_due{}; // when to look for its room again
 
-  /// Committed entries that the state applier has not got yet.
-  std::deque<std::vector<raft::entry>> to_apply;
+  raft::apply_queue to_apply;
 
   // -- who leads
   /// The term that was won while the state still lacks an entry of it; until
@@ -286,9 +287,14 @@ void answer_changers(raft_peer_ptr self);
 /// news. Returns whether it has proposed something.
 bool note_roster(raft_peer_ptr self);
 
-// -- peer_snapshots.cpp
+// -- peer_apply.cpp
 
 void apply(raft_peer_ptr self, std::vector<raft::entry> entries);
+/// Publishes the lag of the state applier, and throttles a follower.
+void watch_backlog(raft_peer_ptr self);
+
+// -- peer_snapshots.cpp
+
 /// Entries were applied: some may leave memory, a snapshot may be due.
 void after_apply(raft_peer_ptr self, const applied& done);
 void snapshot_if_due(raft_peer_ptr self);

@@ -32,6 +32,19 @@ void fail_proposers_if(raft_peer_state& state, const error& why,
   }
 }
 
+bool is_session_renewal(const proposal& write) {
+  constexpr std::size_t renewal_bytes_max = 64;
+  if (write.data->size() > renewal_bytes_max)
+    return false;
+  auto command = model::decode_logged(*write.data);
+  return command && std::holds_alternative<model::session_renew>(command->what);
+}
+
+// A committed write gets its outcome from the applier, however late.
+bool is_undecided(const raft_peer_state& state, log_index index) {
+  return index > state.core->applied_index();
+}
+
 void append(raft_peer_ptr self, const proposal& given,
             outcome_promise promise) {
   auto& state = self->state;
@@ -39,6 +52,16 @@ void append(raft_peer_ptr self, const proposal& given,
     return refuse(promise, fail(errc::unavailable,
                                 "the disk of the Raft log is full: writes are "
                                 "rejected until space is freed"));
+  if (state.to_apply.bytes() >= apply_backlog_bytes_max &&
+      !is_session_renewal(given))
+    return refuse(promise,
+                  !state.leads
+                      ? no_leader()
+                      : fail(errc::unavailable,
+                             "the leader has " +
+                                 std::to_string(apply_backlog_bytes_max >> 20) +
+                                 " MiB of writes left to apply, which is the "
+                                 "limit; try again later"));
   bool has_journal = state.wall && !state.readers->gossip.has_older_servers();
   auto index =
       state.core->propose(has_journal ? model::stamped(given.data, state.wall())
@@ -107,9 +130,10 @@ void reject_overwritten(raft_peer_ptr self,
 void await_next_leader(raft_peer_ptr self) {
   auto& state = self->state;
   auto current = state.core->current_term();
-  fail_proposers_if(state, leadership_lost(), [&](log_index, term in_term) {
-    return in_term == current;
-  });
+  fail_proposers_if(state, leadership_lost(),
+                    [&](log_index index, term in_term) {
+                      return in_term == current && is_undecided(state, index);
+                    });
   if (!state.proposers.empty() && !state.undecided_until)
     state.undecided_until = state.time->now() + undecided_wait;
 }
@@ -120,9 +144,10 @@ void expire_undecided(raft_peer_ptr self) {
     return;
   state.undecided_until.reset();
   auto current = state.core->current_term();
-  fail_proposers_if(state, leadership_lost(), [&](log_index, term in_term) {
-    return in_term != current;
-  });
+  fail_proposers_if(state, leadership_lost(),
+                    [&](log_index index, term in_term) {
+                      return in_term != current && is_undecided(state, index);
+                    });
 }
 
 void fail_proposers(raft_peer_ptr self, const char* why) {

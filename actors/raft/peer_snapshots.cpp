@@ -1,12 +1,10 @@
-// Applying and snapshots around the Raft peer: when to write one, what leaves
+// Snapshots around the Raft peer: when to write one, what leaves
 // the log afterwards, and how one travels from the leader's disk to a
 // follower's.
 
 #include "actors/base/log_line.hpp"
 #include "actors/raft/peer.hpp"
 #include "actors/runtime/caf/ask.hpp"
-
-#include <malloc.h>
 
 namespace praetor::actors {
 namespace {
@@ -142,6 +140,7 @@ void load(raft_peer_ptr self, const raft::snapshot_mark& mark,
   state.snapshot_index = mark.last.index;
   state.bytes_since = 0;
   state.to_apply.clear(); // the snapshot has it all
+  fail_proposers(self, "leadership lost while committing log");
   // The log on disk goes first: what the core says next belongs behind the
   // snapshot.
   save_request anew;
@@ -156,54 +155,7 @@ void load(raft_peer_ptr self, const raft::snapshot_mark& mark,
           [=](caf::error& why) { stop_on(self, "the state store", why); });
 }
 
-// -- applying ----------------------------------------------------------------
-
-// After a restart, all entries since the last snapshot are applied. In one
-// batch, their outcomes would take several times the memory of the state, so a
-// long batch is applied in parts, one after the other.
-
-void apply_next(raft_peer_ptr self) {
-  auto& state = self->state;
-  if (state.to_apply.empty())
-    return;
-  auto part = std::move(state.to_apply.front());
-  state.to_apply.pop_front();
-  // The state cannot reuse the memory of the commands that the start has loaded
-  // on another thread.
-  constexpr std::size_t parts_per_trim = 128;
-  if (state.to_apply.size() % parts_per_trim == parts_per_trim - 1)
-    ::malloc_trim(0);
-  for (const auto& entry : part)
-    state.bytes_since += entry.bytes().size() + raft::entry_overhead;
-  auto reached = part.back().in_term;
-  auto members = std::any_of(part.begin(), part.end(), [](auto& one) {
-    return one.kind == raft::entry_kind::configuration;
-  });
-  request(self, state.keeper, at::apply::value, committed{std::move(part)})
-      .then(
-          [=, began = state.time->now()](const applied& done) {
-            time_since(self->state, "raft.fsm.apply", began);
-            on_applied(self, done, reached, members);
-            apply_next(self);
-          },
-          [=](caf::error& why) { stop_on(self, "the state store", why); });
-}
-
 } // namespace
-
-void apply(raft_peer_ptr self, std::vector<raft::entry> what) {
-  auto& state = self->state;
-  bool waits = !state.to_apply.empty();
-  for (auto first = what.begin(), end = first; end != what.end(); first = end) {
-    std::size_t bytes = 0;
-    for (; end != what.end() && bytes < applied_bytes_max; ++end)
-      bytes += end->bytes().size() + raft::entry_overhead;
-    state.to_apply.emplace_back(std::make_move_iterator(first),
-                                std::make_move_iterator(end));
-  }
-  if (!waits)
-    apply_next(self);
-}
 
 void after_apply(raft_peer_ptr self, const applied& done) {
   forget_applied(self, done);
@@ -225,7 +177,9 @@ void watch_restore(raft_peer_ptr self) {
     seen = {};
     return;
   }
-  if (seen.id != restore.id || seen.part_count != restore.part_count())
+  // The next part may be waiting in this server's own backlog.
+  if (state.readers->raft.is_backlogged() || seen.id != restore.id ||
+      seen.part_count != restore.part_count())
     seen = {restore.id, restore.part_count(), now + restore_stall_max,
             restore.bytes, newest->restored};
   if (!state.leads || now < seen.stalled_at ||

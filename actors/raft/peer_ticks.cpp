@@ -49,6 +49,7 @@ void tick(raft_peer_ptr self) {
   expire_undecided(self);
   save_again(self);
   check_disk_stall(self);
+  watch_backlog(self);
   watch_restore(self);
   snapshot_if_due(self);
   observe_health(self);

@@ -13,12 +13,30 @@
 #include "storage/state/migration/record.hpp"
 #include "storage/state/remember.hpp"
 
+#include <malloc.h>
+
 namespace praetor::actors {
 namespace {
 
 using apply_job = state_applier_state::job;
 
+// A change set with more names takes too long to free on a listener's thread.
+constexpr std::size_t small_change_set_max = 4096;
+
 void work(state_applier_ptr self);
+
+void notify_listeners(state_applier_ptr self, const state_update& update) {
+  for (const auto& [listener, select] : self->state.listeners)
+    if (auto selected = select ? select(update) : update)
+      self->send(listener, at::publish::value, *std::move(selected));
+}
+
+std::shared_ptr<const model::change_set>
+share_changes(state_applier_state& state, model::change_set changes) {
+  if (changes.keys.size() + changes.topics.size() > small_change_set_max)
+    return state.disposer->share(std::move(changes));
+  return std::make_shared<const model::change_set>(std::move(changes));
+}
 
 // Publishes the state before the promise is kept: a client that was told of its
 // write must be able to read it.
@@ -28,18 +46,17 @@ void finish(state_applier_ptr self) {
   state.jobs.pop_front();
   if (!done.changes.empty() && state.state.journal.is_kept())
     done.changes.topics.push_back(model::topic::changes);
-  auto snapshot = std::make_shared<const storage::state>(state.state);
+  auto snapshot = state.disposer->share(state.state);
   state.readers->publish(snapshot);
-  state_update note{
-      std::move(snapshot),
-      std::make_shared<const model::change_set>(std::move(done.changes)),
-      {},
-      done.reading};
+  state_update note{std::move(snapshot),
+                    share_changes(state, std::move(done.changes)),
+                    {},
+                    done.reading};
+  // Outcomes pass through the Raft thread, so they must stay small.
   for (auto& [index, outcome] : done.done.outcomes)
-    note.released.insert(note.released.end(), outcome.released.begin(),
-                         outcome.released.end());
-  for (auto& one : state.listeners)
-    self->send(one, at::publish::value, note);
+    std::ranges::move(std::exchange(outcome.released, {}),
+                      std::back_inserter(note.released));
+  notify_listeners(self, note);
   done.promise.deliver(std::move(done.done));
 }
 
@@ -219,9 +236,9 @@ void adopt(state_applier_ptr self) {
   state.jobs.pop_front();
   PRAETOR_ASSERT(done.anew->applied >= state.state.applied);
   share_out(self, *done.anew);
-  state.readers->publish(done.anew);
-  for (auto& one : state.listeners)
-    self->send(one, at::publish::value, all_changed(done.anew));
+  auto snapshot = state.disposer->share(*done.anew);
+  state.readers->publish(snapshot);
+  notify_listeners(self, all_changed(snapshot));
   done.adopted.deliver(log_index{done.anew->applied});
 }
 
@@ -247,6 +264,8 @@ void work(state_applier_ptr self) {
 caf::typed_response_promise<applied> enqueue(state_applier_ptr self,
                                              committed& batch) {
   auto promise = self->make_response_promise<applied>();
+  if (batch.trims_heap)
+    ::malloc_trim(0);
   auto& added = self->state.jobs.emplace_back();
   added.entries = std::move(batch.entries);
   added.done.outcomes.reserve(added.entries.size());
@@ -291,15 +310,19 @@ state_applier(state_applier_ptr self, std::vector<kv_shard_actor> shards,
       [=](at::apply, committed& batch) { return enqueue(self, batch); },
       [=](at::adopt, const state_ptr& anew) { return enqueue(self, anew); },
       [=](at::subscribe, const state_listener_actor& who) {
-        self->state.listeners.push_back(who);
+        self->state.listeners.push_back({who});
       },
       [=](at::watch, const state_listener_actor& who) {
-        self->state.listeners.push_back(who);
+        self->state.listeners.push_back({who});
         self->send(who, at::publish::value,
                    all_changed(self->state.readers->newest().shared()));
       },
       [=](at::unwatch, const state_listener_actor& who) {
-        std::erase(self->state.listeners, who);
+        std::erase_if(self->state.listeners,
+                      [&](const auto& known) { return known.listener == who; });
+      },
+      [=](at::subscribe, const state_subscription& subscription) {
+        self->state.listeners.push_back(subscription);
       },
   };
 }

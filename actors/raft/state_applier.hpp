@@ -2,7 +2,7 @@
 
 #include "actors/messages/interfaces.hpp"
 #include "actors/metrics/recorder.hpp"
-#include "actors/runtime/loop.hpp"
+#include "actors/runtime/disposer.hpp"
 
 #include <deque>
 
@@ -29,7 +29,8 @@ struct state_applier_state {
   storage::state state;
   std::vector<kv_shard_actor> shards;
   std::shared_ptr<published_state> readers;
-  std::vector<state_listener_actor> listeners;
+  std::vector<state_subscription> listeners;
+  std::shared_ptr<io::disposer> disposer = std::make_shared<io::disposer>();
   metrics_recorder metrics;
 
   std::deque<job> jobs;

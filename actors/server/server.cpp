@@ -10,19 +10,21 @@ namespace {
 
 void spawn_state_machine(server_parts& from, server& spawned) {
   metrics_recorder metrics(from.collected.get(), from.time);
+  auto* where = from.apply_loop ? from.apply_loop : from.where;
   auto shard = [metrics](kv_shard_ptr self) {
     self->state.metrics = metrics;
     return kv_shard(self);
   };
   for (std::size_t i = 0; i < storage::kv_shards_default; ++i)
-    spawned.shards.push_back(io::spawn_main(*from.system, from.where, shard));
-  auto applier = [metrics, shards = spawned.shards,
+    spawned.shards.push_back(io::spawn_main(*from.system, where, shard));
+  auto applier = [metrics, shards = spawned.shards, disposer = from.disposer,
                   published = published_state_of(spawned.readers)](
                      state_applier_ptr self) {
     self->state.metrics = metrics;
+    self->state.disposer = disposer;
     return state_applier(self, shards, published);
   };
-  spawned.keeper = io::spawn_main(*from.system, from.where, applier);
+  spawned.keeper = io::spawn_main(*from.system, where, applier);
 }
 
 void spawn_writers(server_parts& from, server& made) {
@@ -89,6 +91,10 @@ void spawn_coordinates(server_parts& from, server& made) {
                                     coordinate_batcher, std::move(parts));
 }
 
+std::optional<state_update> without_locks(const state_update& update) {
+  return state_update{update.state, update.changes, {}};
+}
+
 } // namespace
 
 server spawn_server(server_parts parts) {
@@ -98,9 +104,9 @@ server spawn_server(server_parts parts) {
   auto last = parts.recovered.core->last_index();
   server made;
   made.readers = std::make_shared<shared_state>();
-  auto recovered = std::make_shared<storage::state>(*parts.recovered.state);
-  recovered->journal.set_bounds(parts.remembered);
-  made.readers->state.publish(std::move(recovered));
+  auto recovered = *parts.recovered.state;
+  recovered.journal.set_bounds(parts.remembered);
+  made.readers->state.publish(parts.disposer->share(std::move(recovered)));
   made.readers->metrics = parts.collected;
   made.readers->damaged_history_files = parts.recovered.damaged_history_files;
   spawn_state_machine(parts, made);
@@ -108,17 +114,21 @@ server spawn_server(server_parts parts) {
   if (parts.interpose)
     parts.interpose(made);
   spawn_raft(parts, made);
-  made.sessions = io::spawn_main(system, parts.where, session_expirer,
-                                 made.raft, made.readers, parts.time,
-                                 parts.time_of_day, parts.ttl_clock_path, last);
+  auto* leader_loop = parts.leader_loop;
+  made.sessions = io::spawn_main(
+      system, leader_loop ? leader_loop : parts.where, session_expirer,
+      made.raft, made.readers, leader_loop ? leader_loop : parts.time,
+      parts.time_of_day, parts.ttl_clock_path, last);
   spawn_cluster_client(parts, made, std::move(self));
   spawn_coordinates(parts, made);
   using caf::actor_cast;
   using caf::anon_send;
   anon_send(made.keeper, at::subscribe::value,
-            actor_cast<state_listener_actor>(made.sessions));
+            state_subscription{actor_cast<state_listener_actor>(made.sessions),
+                               select_for_expirer});
   anon_send(made.keeper, at::subscribe::value,
-            actor_cast<state_listener_actor>(made.cluster));
+            state_subscription{actor_cast<state_listener_actor>(made.cluster),
+                               without_locks});
   anon_send(made.raft, at::subscribe::value,
             actor_cast<leadership_listener_actor>(made.sessions));
   anon_send(made.raft, at::subscribe::value,

@@ -2,7 +2,7 @@
 
 // Spawns the actors of one server: the Raft peer with its disk writers, the
 // state applier with its shards, the session expirer and the leader client. The
-// node runs them on an event loop, the simulator under CAF's test scheduler.
+// node runs them on event loops, the simulator under CAF's test scheduler.
 
 #include "actors/leader/coordinate_batcher.hpp"
 #include "actors/leader/session_expirer.hpp"
@@ -30,6 +30,10 @@ struct server_parts {
   caf::actor_system* system = nullptr;
   io::loop* where = nullptr; // none: the configured scheduler
   clock* time = nullptr;
+  /// The loops of the state applier and of the session expirer; none: `where`.
+  io::loop* apply_loop = nullptr;
+  io::loop* leader_loop = nullptr;
+  std::shared_ptr<io::disposer> disposer = std::make_shared<io::disposer>();
   recovered_server recovered;
   io::carrier* carrier = nullptr; // none: no other servers
   std::string own_address;        // "host:port" for other servers

@@ -8,6 +8,19 @@
 namespace praetor::actors {
 namespace {
 
+status authorize_renewal(const serving_parts& with, const std::string& token,
+                         const session_id& id) {
+  auto who = rights_of(with, token);
+  if (!who)
+    return who.failure();
+  auto newest = with.readers->newest();
+  auto session = newest->catalog.session(id);
+  if (!*who || !session)
+    return {};
+  return require_stored(**who, model::resource::session, session->node,
+                        model::access::write, "the node of this session");
+}
+
 // The session's own record answers a renewal, as a list of one.
 void send_renewal(const open_request& to, const serving_parts& with,
                   const http::agent_action& asked, const session_id& id) {
@@ -28,6 +41,8 @@ void send_renewal(const open_request& to, const serving_parts& with,
     if (code != errc::ok)
       return to.answer(http::error_reply(code == errc::not_found ? 404 : 500,
                                          found.failure.text));
+    if (auto ok = authorize_renewal(with, asked.token, id); !ok)
+      return refuse(to, ok.failure());
     auto newest = with.readers->newest();
     to.answer(with.readers->answer(*question, *newest));
   };
@@ -40,16 +55,19 @@ void renew_session(const open_request& to, const serving_parts& with,
                    const http::agent_action& asked, const session_id& id) {
   if (send_renewal_home(to, with, asked))
     return;
-  with_rights(to, with, asked.token, [=, &with](const model::rights& who) {
+  when_known(to, with, asked.token, [=, &with] {
+    // Waiting for the applier could let the session expire. The token is
+    // checked again after the leader's response, which a follower catches up
+    // with.
     auto newest = with.readers->newest();
-    auto old = newest->catalog.session(id);
-    if (who && old)
-      if (auto ok =
-              require_stored(*who, model::resource::session, old->node,
-                             model::access::write, "the node of this session");
-          !ok)
+    if (!with.access || (newest->catalog.session(id) &&
+                         authorize_renewal(with, asked.token, id)))
+      return send_renewal(to, with, asked, id);
+    when_fresh(to, with, {}, [=, &with] {
+      if (auto ok = authorize_renewal(with, asked.token, id); !ok)
         return refuse(to, ok.failure());
-    send_renewal(to, with, asked, id);
+      send_renewal(to, with, asked, id);
+    });
   });
 }
 

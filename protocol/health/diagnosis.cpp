@@ -105,6 +105,18 @@ void judge_usage(const std::string& check, const std::string& subject,
                  advice});
 }
 
+void judge_apply_lag(const agent_facts& server, findings& out) {
+  constexpr std::uint64_t lag_seconds_max = 5;
+  if (server.apply_lag_seconds >= lag_seconds_max)
+    out.push_back(
+        {severity::warning, "apply-lag",
+         "Server " + server.name + " is " +
+             std::to_string(server.apply_lag_seconds) +
+             " seconds behind in applying the Raft log.",
+         "This is normal during a large delete, restore or restart. If it "
+         "persists, give the server more CPU or reduce the write rate."});
+}
+
 void judge_disk(const agent_facts& one, findings& out) {
   if (one.save_ms >= slow_save_ms)
     out.push_back(
@@ -158,6 +170,7 @@ void judge_agent(const agent_facts& one, findings& out) {
     return;
   }
   judge_disk(one, out);
+  judge_apply_lag(one, out);
   judge_usage("descriptors", "Open files on " + one.name, one.descriptors,
               "Raise LimitNOFILE, or look for clients that leave connections "
               "open.",

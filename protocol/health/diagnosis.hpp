@@ -40,6 +40,7 @@ struct agent_facts {
   std::uint64_t damaged_history_files = 0;
   bool has_unreadable_log = false;
   bool is_snapshot_failing = false;
+  std::uint64_t apply_lag_seconds = 0;
   /// How often each member failed within the last hour, as this server saw it.
   std::map<std::string, std::uint64_t> failures;
   std::set<std::string> lost_servers; // removed after they failed

@@ -116,6 +116,10 @@ public:
   /// probes that follower again and falls back on a newer snapshot.
   void snapshot_lost(const node_id& to);
 
+  /// A throttled follower answers its leader but takes no entries, so that a
+  /// slow state machine does not fill the memory.
+  void set_throttled(bool is_throttled) { is_throttled_ = is_throttled; }
+
   /// Takes what the shell has to do now, in the order that `output` explains.
   output take_output();
 
@@ -394,6 +398,7 @@ private:
   log_index accepted_;
   log_index acknowledged_;
   echo echo_;
+  bool is_throttled_ = false;
   std::optional<incoming> incoming_;
   std::vector<snapshot_chunk> chunks_;
   std::optional<snapshot_install> install_;

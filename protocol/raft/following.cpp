@@ -44,7 +44,7 @@ void core::on(const append_entries& sent) {
   hear_leader(sent.from);
   auto is_asked = sent.returned.round > echo_.round;
   auto is_repeated = std::exchange(echo_, sent.returned) == sent.returned;
-  if (incoming_ && incoming_->installing) {
+  if (is_throttled_ || (incoming_ && incoming_->installing)) {
     acknowledge();
     return;
   }

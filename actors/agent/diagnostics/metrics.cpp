@@ -73,6 +73,9 @@ void add_server_gauges(const agent_context& context, gauge_list& gauges) {
     gauges.push_back({"server.isLeader", leadership->is_leader ? 1u : 0u});
     gauges.push_back(
         {"rpc.queries_blocking", context.published->blocked_queries.load()});
+    gauges.push_back(
+        {"raft.fsm.lag_ms", gauge_units<std::chrono::milliseconds>(
+                                context.published->raft.apply_lag())});
     const auto& disk = context.published->disk;
     gauges.push_back({"raft.disk.read_failures", disk.read_failures()});
     gauges.push_back(

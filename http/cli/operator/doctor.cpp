@@ -114,6 +114,7 @@ void add_metrics(const json::value& metrics, agent_facts& to) {
   to.disk.used =
       to.disk.total - std::min(to.disk.total, all.of("raft.disk.free_bytes"));
   to.damaged_history_files = all.of("raft.history.damaged_files");
+  to.apply_lag_seconds = all.of("raft.fsm.lag_ms") / 1000;
   to.has_unreadable_log = all.of("raft.disk.read_failures") > 0;
   to.is_snapshot_failing = all.of("raft.snapshot.failing") > 0;
   to.descriptors = {all.of("runtime.descriptors.open"),
