@@ -1,5 +1,6 @@
 #include "actors/node/carrier.hpp"
 
+#include "actors/base/host_limits.hpp"
 #include "actors/base/random.hpp"
 #include "actors/certificates/signer.hpp"
 #include "actors/config/node_settings.hpp"
@@ -14,6 +15,8 @@
 #include "actors/transport/link.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
+#include <algorithm>
+
 namespace praetor::actors {
 namespace {
 
@@ -22,6 +25,20 @@ result<std::unique_ptr<io::carrier>> as_carrier(result<T> made) {
   if (!made)
     return made.failure();
   return std::unique_ptr<io::carrier>(*std::move(made));
+}
+
+// A client agent has few handshakes, and a thread would cost it memory. There
+// are thousands of agents, so they must be patient with a busy server.
+void plan_handshakes(io::link_settings& settings, bool is_server) {
+  constexpr unsigned workers_max = 8;
+  if (is_server) {
+    settings.handshake_workers =
+        std::clamp(usable_cores() / 2, 1U, workers_max);
+    return;
+  }
+  settings.handshake_workers = 0;
+  settings.limits.connected_attempt_max = std::chrono::seconds(10);
+  settings.limits.busy_retry_max = std::chrono::seconds(4);
 }
 
 } // namespace
@@ -107,6 +124,7 @@ make_carrier(caf::actor_system& system, io::loop& on,
     chosen.for_strangers.push_back(certificate_signer_name);
   chosen.limits.accepted_of_one_max = config.limits.rpc_max_conns_per_client;
   chosen.limits.handshake_max = config.limits.rpc_handshake_timeout;
+  plan_handshakes(chosen, config.server);
   return as_carrier(io::link::make(system, on, std::move(chosen)));
 }
 

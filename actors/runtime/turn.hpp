@@ -35,6 +35,8 @@ struct turn_state {
   /// because they all send their next request at the same time.
   std::shared_ptr<fair_poll> clients;
   std::shared_ptr<fair_poll> watchers;
+  /// The connections of client agents to a server; null on other loops.
+  std::shared_ptr<fair_poll> agents;
   /// Since when actors have had more messages than a turn has time for.
   std::optional<instant> behind_since;
   std::deque<std::function<void()>> posted; // functions from other threads

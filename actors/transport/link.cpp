@@ -1,6 +1,7 @@
 #include "actors/transport/link.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/runtime/turn.hpp"
 #include "actors/transport/link_channel.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -17,6 +18,9 @@ namespace {
 /// is found twice in a row is closed, with its socket.
 constexpr int ticks_per_look = 64;
 
+/// Connections whose time limits are checked in one turn. Each may need a ping.
+constexpr int sweeps_per_turn = 128;
+
 template <class Handle>
 void close_and_delete(Handle*& one) {
   if (auto* old = std::exchange(one, nullptr))
@@ -29,8 +33,23 @@ void close_and_delete(Handle*& one) {
 
 // -- the core -----------------------------------------------------------------
 
+link_core::link_core(caf::actor_system& with, loop& lives_on,
+                     link_settings made_with)
+    : system(with), on(lives_on), settings(std::move(made_with)),
+      chance(settings.seed),
+      accepted_of_one(settings.limits.accepted_of_one_max),
+      handshakes(settings.handshake_workers,
+                 [this](std::function<void()> work) {
+                   on.post([alive = shared_from_this(),
+                            work = std::move(work)] { work(); });
+                 }) {}
+
 void link_core::begin() {
   PRAETOR_ASSERT(on.on_thread());
+  if (auto& agents = turns_of(on).agents; !agents && !listeners.empty())
+    agents = std::make_shared<fair_poll>(on);
+  for (auto& one : listeners)
+    one->start_here(on);
   end_of_turn_ = new uv_prepare_t;
   end_of_turn_->data = this;
   uv_prepare_init(on.raw(), end_of_turn_);
@@ -73,6 +92,8 @@ void link_core::end() {
   for (auto& one : std::vector(connections.begin(), connections.end()))
     one->close("the agent is shutting down");
   PRAETOR_ASSERT(connections.empty());
+  handshakes.stop();
+  unswept_.clear();
   dirty_.clear();
   close_and_delete(end_of_turn_);
   close_and_delete(ticker_);
@@ -104,6 +125,13 @@ void link_core::accept(int socket, std::string peer) {
   one->accept(socket);
 }
 
+bool link_core::is_server_host(const std::string& host) {
+  const std::scoped_lock lock(mutex);
+  return std::ranges::any_of(peers, [&](const auto& entry) {
+    return entry.second.to->host() == host;
+  });
+}
+
 void link_core::remove(const std::shared_ptr<connection>& one) {
   if (connections.erase(one) > 0 && !one->is_dialled()) {
     PRAETOR_ASSERT(accepted > 0);
@@ -121,10 +149,30 @@ void link_core::mark_dirty(std::shared_ptr<connection> one) {
 }
 
 void link_core::flush() {
+  sweep();
+  handshakes.dispatch();
   // Writing may fail requests, whose senders may send again at once.
-  for (auto& one : std::exchange(dirty_, {}))
+  auto due = std::exchange(dirty_, {});
+  auto deadline = link_clock() + turn_max;
+  std::erase_if(due, [&](const auto& one) {
+    if (!one->has_priority() && link_clock() >= deadline)
+      return false;
     one->write();
+    return true;
+  });
+  dirty_.insert(dirty_.begin(), due.begin(), due.end());
   on.drain();
+  if (!dirty_.empty() || !unswept_.empty())
+    on.post([] {}); // prevents the loop from sleeping
+}
+
+void link_core::sweep() {
+  for (int i = 0; i < sweeps_per_turn && !unswept_.empty(); ++i) {
+    auto next = unswept_.back().lock();
+    unswept_.pop_back();
+    if (next)
+      next->check_time(link_clock());
+  }
 }
 
 void link_core::on_tick() {
@@ -132,11 +180,11 @@ void link_core::on_tick() {
   // After a pause of this process, silence does not mean that a peer is lost.
   bool overslept =
       now_at - std::exchange(last_tick_, now_at) > settings.limits.silence_max;
-  for (auto& one : std::vector(connections.begin(), connections.end())) {
-    if (overslept)
+  if (overslept)
+    for (const auto& one : connections)
       one->forgive_silence(now_at);
-    one->check_time(now_at);
-  }
+  if (unswept_.empty())
+    unswept_.assign(connections.begin(), connections.end());
   if (++ticks_ % ticks_per_look == 0)
     drop_unheld();
   on.drain();
@@ -257,8 +305,6 @@ void link::start() {
   std::lock_guard guard(core_->mutex);
   PRAETOR_ASSERT(core_->now == link_core::phase::made);
   core_->now = link_core::phase::started;
-  for (auto& one : core_->listeners)
-    one->start(core_->on);
   core_->on.post([core = core_] { core->begin(); });
 }
 

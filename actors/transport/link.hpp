@@ -24,14 +24,21 @@ namespace praetor::actors::io {
 class link_tls;
 
 struct link_limits {
-  /// Time from the first packet to the peer's hello; a LAN takes milliseconds.
+  /// The limit for a TCP connect, and for a message that waits for a
+  /// connection: its sender may know another server.
   span attempt_max = std::chrono::seconds(1);
+  /// The limit for the whole attempt if the TCP connect succeeds, since the
+  /// peer may be busy or far away.
+  span connected_attempt_max = std::chrono::seconds(3);
   /// The limit through mesh gateways, where it takes several WAN round trips.
   span gateway_attempt_max = std::chrono::seconds(3);
   /// Pause between two attempts: short enough that a server which comes back
   /// gets messages within its election timeout, long enough to cost nothing.
   span retry_min = std::chrono::milliseconds(50);
   span retry_max = std::chrono::seconds(1);
+  /// The longest pause after a peer was too busy for the handshake. With 0, a
+  /// failed handshake is retried as soon as any other failure.
+  span busy_retry_max{};
   /// An idle connection sends a ping this often,
   span ping_interval = std::chrono::milliseconds(500);
   /// and one from which nothing arrives for this long is lost.
@@ -82,6 +89,8 @@ struct link_settings {
   /// Names of actors that peers without a certificate reach, too, if `tls` lets
   /// them in at all.
   std::vector<caf::atom_value> for_strangers;
+  /// Threads for TLS handshakes. With 0, they run on the loop.
+  std::size_t handshake_workers = 1;
   /// For the jitter of retries.
   std::uint64_t seed = 1;
   link_limits limits;

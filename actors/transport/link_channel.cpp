@@ -245,9 +245,18 @@ void channel::on_alarm() {
   if (now_ != phase::dialling)
     return;
   auto socket = socket_;
-  std::string why =
-      "timed out after " +
-      std::to_string(attempt_max() / std::chrono::milliseconds(1)) + " ms";
+  waited_ += attempt_max();
+  std::string why = "timed out after " +
+                    std::to_string(waited_ / std::chrono::milliseconds(1)) +
+                    " ms";
+  // Starting over would waste the peer's work. A gateway accepts connections
+  // even if it cannot reach the server, so the next one is tried instead.
+  if (socket && socket->has_connected() && !behind_gateway_ &&
+      waited_ < core_->settings.limits.connected_attempt_max) {
+    fail_all(box_.take(), why);
+    set_alarm(attempt_max());
+    return;
+  }
   if (socket)
     socket->close(why);
   else
@@ -286,6 +295,7 @@ void channel::dial() {
   if (now_ != phase::resting)
     return;
   now_ = phase::dialling;
+  waited_ = {};
   if (behind_gateway_)
     choose_gateway();
   else
@@ -332,6 +342,7 @@ void channel::on_addresses(const praetor::io::lookup_result& found) {
 
 void channel::connect(const sockaddr* where) {
   socket_ = std::make_shared<connection>(*core_, by_, address_);
+  host_ = address_text(where);
   socket_->share_gauge(gauge_);
   core_->connections.insert(socket_);
   // A copy, because an immediate failure resets `socket_`.
@@ -360,20 +371,33 @@ void channel::on_lost(const std::string& why) {
   if (now_ == phase::ended)
     return;
   bool was_up = now_ == phase::up;
+  rest(!was_up && socket_ && socket_->has_connected());
   now_ = phase::resting;
   lookup_.cancel();
   socket_ = nullptr;
   fail_all(box_.shut(), why);
   tell_failure(was_up ? "connection lost" : "failed to connect", why);
-  auto& limits = core_->settings.limits;
+}
+
+void channel::rest(bool has_failed_handshake) {
+  const auto& limits = core_->settings.limits;
+  const bool spares_peer =
+      has_failed_handshake && limits.busy_retry_max > span{};
   back_off_ =
-      was_up ? limits.retry_min
-             : std::clamp(back_off_ * 2, limits.retry_min, limits.retry_max);
+      spares_peer && waited_ > span{}
+          ? std::min(std::max(back_off_ * 2, limits.retry_max),
+                     limits.busy_retry_max)
+          : std::clamp(back_off_ * 2, limits.retry_min, limits.retry_max);
   // Half of the pause is random, so that a server that comes back does not get
   // all connections at the same moment.
   auto half = std::max<span::rep>(1, back_off_.count() / 2);
-  set_alarm(span{half} + span{static_cast<span::rep>(core_->chance.below(
-                             static_cast<std::uint64_t>(half)))});
+  const span pause{half + static_cast<span::rep>(core_->chance.below(
+                              static_cast<std::uint64_t>(half)))};
+  // Unlike a refused connect, a handshake costs the peer CPU time, so new
+  // messages do not shorten this pause.
+  if (spares_peer)
+    try_after_ = (link_clock() + pause).count();
+  set_alarm(pause);
 }
 
 // Logs a new failure once as a warning, not for each attempt or lane.

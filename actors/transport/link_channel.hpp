@@ -24,6 +24,8 @@ public:
   void dial();
   void end();
   bool is_idle() const;
+  /// The IP address of the latest attempt.
+  const std::string& host() const { return host_; }
 
   // dialler
   void on_up() override;
@@ -43,7 +45,7 @@ private:
   void look_up(const std::string& host, int port);
   void on_addresses(const praetor::io::lookup_result& found);
   void connect(const sockaddr* where);
-  void rest(span wait);
+  void rest(bool has_failed_handshake);
   void set_alarm(span after);
   void on_alarm();
   void flush();
@@ -66,6 +68,8 @@ private:
   std::string gateway_;                    // of the latest attempt
   std::set<std::string> tried_gateways_;   // in this round of attempts
   std::set<std::string> gateway_failures_; // logged since the last success
+  std::string host_;
+  span waited_{}; // in this attempt, as of the last alarm
   span back_off_{};
   alarm* alarm_ = nullptr;
   praetor::io::name_lookup lookup_;

@@ -2,11 +2,14 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/net/read_buffer.hpp"
+#include "actors/net/socket_state.hpp"
 #include "actors/net/sockets.hpp"
+#include "actors/runtime/turn.hpp"
 
 #include <caf/actor_system.hpp>
 
 #include <array>
+#include <cerrno>
 #include <netinet/tcp.h>
 #include <unistd.h>
 
@@ -45,12 +48,15 @@ bool connection::open(int family) {
   return true;
 }
 
-void connection::set_options() {
+int connection::descriptor() const {
   uv_os_fd_t socket = -1;
-  if (uv_fileno(reinterpret_cast<uv_handle_t*>(&tcp_), &socket) != 0)
-    return;
+  uv_fileno(reinterpret_cast<const uv_handle_t*>(&tcp_), &socket);
+  return socket;
+}
+
+void connection::set_options() {
   uv_tcp_nodelay(&tcp_, 1);
-  setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &tcp_user_timeout_ms,
+  setsockopt(descriptor(), IPPROTO_TCP, TCP_USER_TIMEOUT, &tcp_user_timeout_ms,
              sizeof tcp_user_timeout_ms);
 }
 
@@ -60,7 +66,8 @@ void connection::accept(int socket) {
     return close("failed to set up the socket");
   }
   set_options();
-  start_reading();
+  is_from_server_ = core_->is_server_host(peer_);
+  set_reading(true);
 }
 
 void connection::dial(const sockaddr* where, std::weak_ptr<dialler> who) {
@@ -85,13 +92,14 @@ void connection::on_connected(int status) {
     return;
   auto& tls = core_->settings.tls;
   praetor::status begun;
-  if (auto server = gossip::parse_gateway_address(peer_))
+  has_connected_ = status == 0;
+  if (!has_connected_)
+    begun = fail(errc::io, uv_strerror(status));
+  else if (auto server = gossip::parse_gateway_address(peer_))
     begun = begin_tls(tls ? tls->dial_through_gateway(*server) : nullptr);
   else if (tls && tls->dials())
     begun = begin_tls(tls->dial(by_ == priority::control));
-  if (status != 0) {
-    close(uv_strerror(status));
-  } else if (!begun) {
+  if (!begun) {
     close(begun.failure().text);
   } else {
     auto hello = encode(core_->hello(by_));
@@ -99,25 +107,69 @@ void connection::on_connected(int status) {
     out.insert(out.end(), hello.begin(), hello.end());
     *gauge_ += hello.size();
     appended(hello.size(), 0, {});
-    start_reading();
+    set_reading(true);
+    if (auto ok = secure_ ? on_wire({}) : praetor::status(); !ok)
+      reject(ok.failure());
   }
   core_->on.drain();
 }
 
-void connection::start_reading() {
+// libuv reads all ready sockets in one turn, which only the few servers may
+// demand. Client agents take turns.
+void connection::set_reading(bool on) {
+  if (std::exchange(is_reading_, on) == on)
+    return;
+  if (!has_priority()) {
+    auto& agents = turns_of(core_->on).agents;
+    constexpr std::uint32_t input = EPOLLIN;
+    agents->change(descriptor(), this, on ? 0 : input, on ? input : 0);
+    return;
+  }
+  if (!on) {
+    uv_read_stop(stream());
+    return;
+  }
   uv_read_start(stream(), give_read_buffer<read_buffer_bytes_max>,
                 [](uv_stream_t* from, ssize_t size, const uv_buf_t* buffer) {
                   // A copy, because closing releases the handle's pointer.
                   auto self =
                       *static_cast<std::shared_ptr<connection>*>(from->data);
                   self->on_read(size, buffer);
+                  self->core_->on.drain();
                 });
+}
+
+void connection::on_ready(std::uint32_t /*events*/) {
+  // What is read before the hello may have to wait for a handshake worker.
+  auto buffer = uv_buf_init(read_buffer(), greeted_ ? read_buffer_bytes_max
+                                                    : tls_record_bytes);
+  auto size = ::recv(descriptor(), buffer.base, buffer.len, MSG_DONTWAIT);
+  if (size >= 0)
+    on_read(size > 0 ? size : ssize_t{UV_EOF}, &buffer);
+  else if (errno != EAGAIN && errno != EINTR)
+    on_read(uv_translate_sys_error(errno), &buffer);
+}
+
+void connection::prioritize() {
+  set_reading(false);
+  is_from_server_ = true;
+  set_reading(true);
+}
+
+void connection::reject(const error& why) {
+  if (!dialled_)
+    log::warn("agent.link: rejected a connection: from={} error=\"{}\"", peer_,
+              why.text);
+  close(why.text);
 }
 
 void connection::close(const std::string& why) {
   if (std::exchange(closed_, true))
     return;
   auto self = shared_from_this();
+  set_reading(false);
+  if (step_)
+    core_->handshakes.cancel(*step_);
   *gauge_ -= std::exchange(unsent_, 0);
   out_.clear();
   answers_ = nullptr;
@@ -148,104 +200,9 @@ void connection::on_read(ssize_t size, const uv_buf_t* buffer) {
                          : uv_strerror(static_cast<int>(size)));
   } else {
     heard_ = link_clock();
-    if (auto ok = on_wire({buffer->base, static_cast<std::size_t>(size)});
-        !ok) {
-      if (!dialled_)
-        log::warn("agent.link: rejected a connection: from={} error=\"{}\"",
-                  peer_, ok.failure().text);
-      close(ok.failure().text);
-    }
+    if (auto ok = on_wire({buffer->base, static_cast<std::size_t>(size)}); !ok)
+      reject(ok.failure());
   }
-  core_->on.drain();
-}
-
-// The first byte tells the accepting side whether the peer speaks TLS.
-status connection::choose_protocol(char first) {
-  auto& tls = core_->settings.tls;
-  if (first == tls_first_byte) {
-    auto ssl = tls ? tls->accept() : nullptr;
-    return ssl ? begin_tls(std::move(ssl))
-               : fail(errc::denied, "the peer uses TLS, but this agent has no "
-                                    "certificate configured");
-  }
-  if (tls && tls->demands())
-    return fail(errc::denied,
-                "the peer does not use TLS, which verify_incoming requires");
-  return {};
-}
-
-status connection::begin_tls(praetor::io::tls_ptr ssl) {
-  if (!ssl)
-    return fail(errc::unavailable, "tls: out of memory");
-  secure_.emplace(std::move(ssl));
-  if (dialled_)
-    secure_->on_bytes({}); // starts the handshake
-  return {};
-}
-
-status connection::on_wire(std::string_view bytes) {
-  if (!std::exchange(spoke_, true) && !dialled_)
-    if (auto ok = choose_protocol(bytes.front()); !ok)
-      return ok;
-  if (!secure_)
-    return on_bytes(bytes);
-  while (!bytes.empty() && !closed_) {
-    bool was_open = secure_->is_open();
-    secure_->on_bytes(bytes.substr(0, tls_record_bytes));
-    bytes.remove_prefix(std::min(bytes.size(), tls_record_bytes));
-    auto ok = was_open || !secure_->is_open() ? status() : check_peer();
-    if (ok)
-      ok = on_secure();
-    if (!ok) {
-      write(); // sends the TLS alert, which tells the peer why
-      return ok;
-    }
-  }
-  if (!closed_)
-    write();
-  return {};
-}
-
-// Called when the handshake is done, so that all certificates are known.
-status connection::check_peer() {
-  auto& tls = *core_->settings.tls;
-  auto kind = tls.kind_of(*secure_->raw());
-  if (kind != peer_kind::server && is_through_gateway(*secure_->raw()))
-    return fail(errc::denied,
-                "tls: the peer did not present a server certificate, which "
-                "connections through mesh gateways require");
-  if (kind == peer_kind::stranger) {
-    if (core_->strangers >= core_->settings.limits.strangers_max)
-      return fail(errc::unavailable,
-                  std::to_string(core_->strangers) +
-                      " peers without a certificate are already connected, "
-                      "which is the limit");
-    ++core_->strangers;
-  }
-  kind_ = kind;
-  if (kind == peer_kind::service)
-    return fail(errc::denied, "tls: the peer presented a service mesh "
-                              "certificate, not an agent certificate");
-  if (dialled_ && kind == peer_kind::client)
-    return fail(errc::denied, "tls: the peer presented a client agent "
-                              "certificate, not a server certificate");
-  if (dialled_ && kind != peer_kind::server && tls.names_servers())
-    return fail(errc::denied,
-                "tls: the peer did not present a server certificate, which "
-                "verify_server_hostname requires");
-  return {};
-}
-
-status connection::on_secure() {
-  auto text = secure_->read();
-  if (auto verdict = SSL_get_verify_result(secure_->raw());
-      !secure_->failure().empty() && verdict != X509_V_OK)
-    return fail(errc::denied, "tls: " + secure_->failure() + ": " +
-                                  X509_verify_cert_error_string(verdict) +
-                                  "; check ca_file and the peer's cert_file");
-  if (!secure_->failure().empty())
-    return fail(errc::denied, "tls: " + secure_->failure());
-  return text.empty() ? status() : on_bytes(text);
 }
 
 status connection::on_bytes(std::string_view bytes) {
@@ -366,6 +323,10 @@ void connection::on_request(const frame_header& header,
         caf::sec::remote_lookup_failed,
         "the RPC endpoint \"" + caf::to_string(name) +
             "\" requires a server certificate, which the peer did not present");
+  // A server may connect from another address than the one that it advertises.
+  if (!is_from_server_ &&
+      std::ranges::count(core_->settings.for_servers, name) > 0)
+    prioritize();
   auto what = read_element(core_->system, header.kind, payload);
   if (!what)
     return unheard(caf::sec::unknown_type, what.failure().text);
@@ -406,6 +367,8 @@ void connection::refuse(std::uint64_t id, caf::sec code, std::string why) {
 
 void connection::check_time(span now) {
   auto& limits = core_->settings.limits;
+  if (closed_ || (step_ && close_if_abandoned()))
+    return;
   if (!greeted_) {
     // The side that connects has its own limit for the whole attempt.
     if (!dialled_ && limits.handshake_max > span{} &&
@@ -416,7 +379,7 @@ void connection::check_time(span now) {
   if (is_stranger() && now - born_ > limits.stranger_max)
     return close(
         "the time limit for a connection without a certificate has expired");
-  if (now - heard_ > limits.silence_max)
+  if (now - heard_ > limits.silence_max && !has_unread_input(descriptor()))
     close("no data received for " +
           std::to_string((now - heard_) / std::chrono::milliseconds(1)) +
           " ms");

@@ -4,6 +4,8 @@
 // requests that wait for an answer. Lives on the loop's thread; frames from
 // other threads arrive by an `outbox`. Part of link.cpp; use carrier.hpp.
 
+#include "actors/runtime/fair_poll.hpp"
+#include "actors/transport/handshake_pool.hpp"
 #include "actors/transport/link.hpp"
 #include "actors/transport/link_codec.hpp"
 #include "actors/transport/link_tls.hpp"
@@ -101,10 +103,7 @@ using byte_gauge = std::shared_ptr<std::atomic<std::size_t>>;
 /// says otherwise.
 class link_core final : public std::enable_shared_from_this<link_core> {
 public:
-  link_core(caf::actor_system& with, loop& lives_on, link_settings made_with)
-      : system(with), on(lives_on), settings(std::move(made_with)),
-        chance(settings.seed),
-        accepted_of_one(settings.limits.accepted_of_one_max) {}
+  link_core(caf::actor_system& with, loop& lives_on, link_settings made_with);
 
   void begin();
   void end();
@@ -124,6 +123,8 @@ public:
     return std::find(those.begin(), those.end(), name) != those.end() &&
            (is_client || (settings.tls && settings.tls->tells_servers()));
   }
+  /// Whether this node dials that IP address. Only servers are dialled.
+  bool is_server_host(const std::string& host);
   bool is_for_strangers(caf::atom_value name) const {
     auto& those = settings.for_strangers;
     return std::find(those.begin(), those.end(), name) != those.end();
@@ -147,6 +148,7 @@ public:
   std::map<std::string, std::string> told; // failures that were logged, by
                                            // address
   link_counts counts;
+  handshake_pool handshakes;
   gateway_routes gateways;
   /// By datacenter: the gateway of the latest successful connection.
   std::map<std::string, std::string> working_gateways;
@@ -166,12 +168,14 @@ public:
 
 private:
   void on_tick();
+  void sweep();
   void drop_unheld();
   void flush();
 
   uv_prepare_t* end_of_turn_ = nullptr;
   uv_timer_t* ticker_ = nullptr;
   std::vector<std::shared_ptr<connection>> dirty_;
+  std::vector<std::weak_ptr<connection>> unswept_; // since the last tick
   span last_tick_{};
   int ticks_ = 0;
 };
@@ -185,7 +189,8 @@ public:
   virtual void on_lost(const std::string& why) = 0;
 };
 
-class connection final : public std::enable_shared_from_this<connection> {
+class connection final : public fair_poll::guest,
+                         public std::enable_shared_from_this<connection> {
 public:
   connection(link_core& core, priority by, std::string peer);
 
@@ -196,6 +201,10 @@ public:
 
   bool is_up() const { return greeted_ && !closed_; }
   bool is_closed() const { return closed_; }
+  /// Whether the TCP connect of a dialled connection has succeeded.
+  bool has_connected() const { return has_connected_; }
+  /// Whether the peer seems to be a server. This grants priority, not access.
+  bool has_priority() const { return dialled_ || is_from_server_; }
   bool is_dialled() const { return dialled_; }
   bool is_stranger() const { return kind_ == peer_kind::stranger; }
   priority by() const { return by_; }
@@ -222,12 +231,20 @@ private:
 
   bool open(int family);
   void set_options();
-  void start_reading();
+  int descriptor() const;
+  void set_reading(bool on);
+  void on_ready(std::uint32_t events) override;
+  void prioritize();
+  void reject(const error& why);
   void on_connected(int status);
   void on_read(ssize_t size, const uv_buf_t* buffer);
   status begin_tls(praetor::io::tls_ptr ssl);
   status choose_protocol(char first);
   status on_wire(std::string_view bytes);
+  void queue_handshake(std::string_view bytes);
+  bool close_if_abandoned();
+  void resume_handshake(praetor::io::tls_stream stream);
+  status on_tls_progress(bool was_open);
   status check_peer();
   status on_secure();
   status on_bytes(std::string_view bytes);
@@ -252,6 +269,10 @@ private:
   bool opened_ = false;
   bool dialled_ = false;
   bool spoke_ = false; // the peer has sent something
+  bool has_connected_ = false;
+  bool is_from_server_ = false;
+  bool is_reading_ = false;
+  bool has_tls_reply_ = false; // we have responded to the peer's TLS hello
   bool greeted_ = false;
   bool closed_ = false;
   peer_kind kind_ = peer_kind::unknown; // by its certificate
@@ -263,6 +284,10 @@ private:
   std::optional<praetor::io::tls_stream> secure_; // none: no TLS
   std::string hello_;                             // received bytes of the
                                                   // peer's hello
+  /// While a handshake step has the TLS stream, `secure_` is empty, and nothing
+  /// is read or written.
+  std::optional<handshake_pool::ticket> step_;
+  std::size_t step_bytes_ = 0;
   frame_reader reader_;
   std::string trouble_; // why a frame was refused
   std::unordered_map<std::uint64_t, asked> pending_;

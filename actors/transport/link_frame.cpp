@@ -185,7 +185,7 @@ status frame_reader::complete_held(std::string_view& bytes,
       continue;
     more = found(held_);
     if (held_.capacity() > idle_buffer_bytes_max)
-      held_ = {};
+      std::string().swap(held_); // an assignment would retain the memory
     held_.clear();
     return {};
   }

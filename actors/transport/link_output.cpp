@@ -17,6 +17,8 @@ constexpr std::size_t pieces_per_write = 64;
 /// Bytes that are encrypted for one write: a few records, because they are
 /// copied.
 constexpr std::size_t secure_write_bytes = 256u << 10;
+/// A peer that reads fast must not make the loop encrypt a whole queue at once.
+constexpr int secure_writes_per_turn = 4;
 
 } // namespace
 
@@ -67,6 +69,8 @@ bool connection::send(outgoing one) {
 
 void connection::write() {
   dirty_ = false;
+  if (step_)
+    return;
   if (secure_)
     return write_secure();
   while (!closed_ && !writing_ && !out_.empty()) {
@@ -124,7 +128,12 @@ std::size_t connection::encrypt(std::vector<char>& into) {
 }
 
 void connection::write_secure() {
-  while (!closed_ && !writing_) {
+  for (int writes = 0; !closed_ && !writing_; ++writes) {
+    if (writes == secure_writes_per_turn) {
+      dirty_ = true;
+      core_->mark_dirty(shared_from_this());
+      return;
+    }
     std::vector<char> cipher;
     auto bytes = encrypt(cipher);
     if (cipher.empty())

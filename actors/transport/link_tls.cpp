@@ -87,6 +87,10 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
     in = *std::move(made);
     if (auto ok = demand_certificates(*in, own); !ok)
       return ok;
+    // Nodes never resume sessions, and each ticket parses the peer's
+    // certificate again.
+    SSL_CTX_set_num_tickets(in.get(), 0);
+    SSL_CTX_set_options(in.get(), SSL_OP_NO_TICKET);
     SSL_CTX_set_tlsext_servername_callback(in.get(), verify_gateway_peers);
     if (!how.rpc.verify_incoming)
       SSL_CTX_set_verify(in.get(), SSL_VERIFY_NONE, nullptr);

@@ -1,0 +1,148 @@
+// The TLS input of a `link` connection: the handshake, the check of the peer's
+// certificate, and decryption.
+
+#include "actors/net/socket_state.hpp"
+#include "actors/transport/link_connection.hpp"
+
+namespace praetor::actors::io {
+namespace {
+
+/// Input up to this size can hold an alert, but no key exchange.
+constexpr std::size_t tls_alert_bytes_max = 40;
+
+} // namespace
+
+// The first byte tells the accepting side whether the peer speaks TLS.
+status connection::choose_protocol(char first) {
+  auto& tls = core_->settings.tls;
+  if (first == tls_first_byte) {
+    auto ssl = tls ? tls->accept() : nullptr;
+    return ssl ? begin_tls(std::move(ssl))
+               : fail(errc::denied, "the peer uses TLS, but this agent has no "
+                                    "certificate configured");
+  }
+  if (tls && tls->demands())
+    return fail(errc::denied,
+                "the peer does not use TLS, which verify_incoming requires");
+  return {};
+}
+
+status connection::begin_tls(praetor::io::tls_ptr ssl) {
+  if (!ssl)
+    return fail(errc::unavailable, "tls: out of memory");
+  secure_.emplace(std::move(ssl));
+  return {};
+}
+
+// A dialled connection starts its handshake by passing no bytes.
+status connection::on_wire(std::string_view bytes) {
+  if (!std::exchange(spoke_, true) && !dialled_)
+    if (auto ok = choose_protocol(bytes.front()); !ok)
+      return ok;
+  if (!secure_)
+    return on_bytes(bytes);
+  if (!secure_->is_open() && core_->settings.handshake_workers > 0) {
+    queue_handshake(bytes);
+    return {};
+  }
+  do {
+    const bool was_open = secure_->is_open();
+    secure_->on_bytes(bytes.substr(0, tls_record_bytes));
+    bytes.remove_prefix(std::min(bytes.size(), tls_record_bytes));
+    if (auto ok = on_tls_progress(was_open); !ok)
+      return ok;
+  } while (!bytes.empty() && !closed_);
+  write();
+  return {};
+}
+
+void connection::queue_handshake(std::string_view bytes) {
+  set_reading(false);
+  auto stream = std::make_shared<praetor::io::tls_stream>(*std::move(secure_));
+  secure_.reset();
+  auto rank = has_tls_reply_ ? handshake_rank::started : handshake_rank::fresh;
+  auto self = shared_from_this();
+  step_bytes_ = bytes.size();
+  step_ = core_->handshakes.add(
+      has_priority() ? handshake_rank::server : rank,
+      {[self] { return !self->close_if_abandoned(); },
+       [stream, input = std::string(bytes)] { stream->on_bytes(input); },
+       [self, stream] { self->resume_handshake(std::move(*stream)); }});
+}
+
+// An alert is still processed, because it says why the peer has gone.
+bool connection::close_if_abandoned() {
+  if (!dialled_ && step_bytes_ > tls_alert_bytes_max &&
+      has_peer_closed(descriptor()))
+    close("closed by the peer during the handshake");
+  return closed_;
+}
+
+void connection::resume_handshake(praetor::io::tls_stream stream) {
+  if (closed_)
+    return;
+  step_.reset();
+  // The peer is not to blame for the time that its hello has waited here.
+  if (BIO_ctrl_pending(SSL_get_wbio(stream.raw())) > 0 &&
+      !std::exchange(has_tls_reply_, true))
+    born_ = link_clock();
+  secure_.emplace(std::move(stream));
+  heard_ = link_clock();
+  set_reading(true);
+  if (auto ok = on_tls_progress(false); !ok)
+    reject(ok.failure());
+  write();
+}
+
+status connection::on_tls_progress(bool was_open) {
+  auto ok = was_open || !secure_->is_open() ? status() : check_peer();
+  if (ok)
+    ok = on_secure();
+  if (!ok)
+    write(); // sends the TLS alert, which tells the peer why
+  return ok;
+}
+
+// Called when the handshake is done, so that all certificates are known.
+status connection::check_peer() {
+  auto& tls = *core_->settings.tls;
+  auto kind = tls.kind_of(*secure_->raw());
+  if (kind != peer_kind::server && is_through_gateway(*secure_->raw()))
+    return fail(errc::denied,
+                "tls: the peer did not present a server certificate, which "
+                "connections through mesh gateways require");
+  if (kind == peer_kind::stranger) {
+    if (core_->strangers >= core_->settings.limits.strangers_max)
+      return fail(errc::unavailable,
+                  std::to_string(core_->strangers) +
+                      " peers without a certificate are already connected, "
+                      "which is the limit");
+    ++core_->strangers;
+  }
+  kind_ = kind;
+  if (kind == peer_kind::service)
+    return fail(errc::denied, "tls: the peer presented a service mesh "
+                              "certificate, not an agent certificate");
+  if (dialled_ && kind == peer_kind::client)
+    return fail(errc::denied, "tls: the peer presented a client agent "
+                              "certificate, not a server certificate");
+  if (dialled_ && kind != peer_kind::server && tls.names_servers())
+    return fail(errc::denied,
+                "tls: the peer did not present a server certificate, which "
+                "verify_server_hostname requires");
+  return {};
+}
+
+status connection::on_secure() {
+  auto text = secure_->read();
+  if (auto verdict = SSL_get_verify_result(secure_->raw());
+      !secure_->failure().empty() && verdict != X509_V_OK)
+    return fail(errc::denied, "tls: " + secure_->failure() + ": " +
+                                  X509_verify_cert_error_string(verdict) +
+                                  "; check ca_file and the peer's cert_file");
+  if (!secure_->failure().empty())
+    return fail(errc::denied, "tls: " + secure_->failure());
+  return text.empty() ? status() : on_bytes(text);
+}
+
+} // namespace praetor::actors::io
