@@ -3,7 +3,10 @@
 #include "actors/gossip/gossip_stream.hpp"
 #include "actors/net/read_buffer.hpp"
 #include "actors/net/sockets.hpp"
+#include "protocol/gossip/memberlist.hpp"
 
+#include <algorithm>
+#include <optional>
 #include <unistd.h>
 
 namespace praetor::actors::io {
@@ -15,6 +18,9 @@ static_assert(packet_bytes_max > gossip::datagram_bytes_max);
 
 // Closed streams are removed from the list once it has this many.
 constexpr std::size_t streams_swept = 64;
+
+// Limits the pause after a call that was slow only because the process stalled.
+constexpr span call_pause_max = std::chrono::milliseconds(100);
 
 gossip::endpoint endpoint_of(const sockaddr* from) {
   auto port = from->sa_family == AF_INET6
@@ -52,6 +58,10 @@ public:
     for (auto& one : streams_)
       if (auto alive = one.lock())
         alive->close();
+    if (pause_)
+      uv_close(reinterpret_cast<uv_handle_t*>(pause_), [](uv_handle_t* handle) {
+        delete reinterpret_cast<uv_timer_t*>(handle);
+      });
     if (udp_)
       uv_close(reinterpret_cast<uv_handle_t*>(std::exchange(udp_, nullptr)),
                [](uv_handle_t* handle) {
@@ -65,6 +75,9 @@ public:
     PRAETOR_ASSERT(loop_.on_thread());
     // Weak, because the prober owns this port.
     who_ = caf::actor_cast<caf::weak_actor_ptr>(who);
+    pause_ = new uv_timer_t{};
+    uv_timer_init(loop_.raw(), pause_);
+    pause_->data = this;
     udp_ = new uv_udp_t{};
     uv_udp_init(loop_.raw(), udp_);
     udp_->data = this;
@@ -99,19 +112,70 @@ public:
   }
 
   void on_connection(int socket, const std::string& peer) {
-    auto done = [who = who_, peer](std::shared_ptr<gossip_stream> stream,
-                                   std::string bytes) {
-      tell(who, caf::make_message(at::call::value,
-                                  gossip_call{{peer, 0},
-                                              std::move(bytes),
-                                              std::make_shared<stream_reply>(
-                                                  std::move(stream))}));
+    auto done = [this, peer](std::shared_ptr<gossip_stream> stream,
+                             std::string bytes) {
+      // Consul's streams are closed at once, and only logged.
+      const bool is_free = gossip::is_memberlist_stream(bytes);
+      calls_.push_back({peer, std::move(bytes), std::move(stream)});
+      if (is_free || uv_is_active(reinterpret_cast<uv_handle_t*>(pause_)) == 0)
+        serve_call();
     };
     keep(gossip_stream::serve(loop_, budget_, socket, std::move(done)));
     loop_.drain();
   }
 
 private:
+  struct waiting_call {
+    std::string peer;
+    std::string bytes;
+    std::shared_ptr<gossip_stream> stream;
+  };
+
+  // The cost of a push/pull grows with the pool, and after an outage many
+  // members call at once. So a turn serves one call: the newest, whose member
+  // is the least likely to give up.
+  void serve_call() {
+    auto call = std::move(calls_.back());
+    calls_.pop_back();
+    call_began_ = steady_now();
+    tell(who_, caf::make_message(at::call::value,
+                                 gossip_call{{call.peer, 0},
+                                             std::move(call.bytes),
+                                             std::make_shared<stream_reply>(
+                                                 std::move(call.stream))}));
+    resume_after(span{});
+  }
+
+  void resume_after(span pause) {
+    uv_update_time(loop_.raw());
+    uv_timer_start(
+        pause_,
+        [](uv_timer_t* timer) {
+          auto* self = static_cast<gossip_sockets*>(timer->data);
+          auto& on = self->loop_;
+          self->resume();
+          on.drain();
+        },
+        static_cast<std::uint64_t>(pause / std::chrono::milliseconds(1)), 0);
+  }
+
+  // Other work first gets as much time as the last call has taken.
+  void resume() {
+    if (auto began = std::exchange(call_began_, std::nullopt)) {
+      resume_after(std::clamp<span>(
+          steady_now() - *began, std::chrono::milliseconds(1), call_pause_max));
+      return;
+    }
+    std::erase_if(calls_, [](const waiting_call& call) {
+      if (!call.stream->is_abandoned())
+        return false;
+      call.stream->close();
+      return true;
+    });
+    if (!calls_.empty())
+      serve_call();
+  }
+
   static void tell(const caf::weak_actor_ptr& who, caf::message what) {
     if (auto alive = caf::actor_cast<caf::strong_actor_ptr>(who))
       alive->enqueue(nullptr, caf::make_message_id(), std::move(what), nullptr);
@@ -138,6 +202,9 @@ private:
   loop& loop_;
   int socket_;
   uv_udp_t* udp_ = nullptr;
+  uv_timer_t* pause_ = nullptr;     // while it runs, calls wait
+  std::vector<waiting_call> calls_; // limited by `budget_`
+  std::optional<instant> call_began_;
   std::unique_ptr<listener> listener_;
   caf::weak_actor_ptr who_;
   gossip_stream::budget_ptr budget_ = std::make_shared<gossip_stream_budget>();

@@ -1,6 +1,7 @@
 #include "actors/gossip/gossip_stream.hpp"
 
 #include "actors/net/read_buffer.hpp"
+#include "actors/net/socket_state.hpp"
 #include "actors/net/sockets.hpp"
 #include "protocol/gossip/memberlist.hpp"
 #include "protocol/gossip/settings.hpp"
@@ -260,6 +261,14 @@ void gossip_stream::fail(bool refused, std::string why) {
   close();
   if (call)
     call(gossip::exchange_failure{refused, std::move(why)});
+}
+
+bool gossip_stream::is_abandoned() const {
+  uv_os_fd_t socket = -1;
+  return closed_ ||
+         uv_fileno(reinterpret_cast<const uv_handle_t*>(socket_), &socket) !=
+             0 ||
+         has_peer_closed(socket);
 }
 
 void gossip_stream::close_socket() {

@@ -51,6 +51,8 @@ public:
   void answer(std::string bytes);
   /// Closes the stream without calling back.
   void close();
+  /// Whether an answer can no longer reach the member that has called.
+  bool is_abandoned() const;
 
 private:
   gossip_stream(loop& on, budget_ptr budget)
