@@ -28,6 +28,8 @@ public:
   virtual std::string peer_address() const = 0;
   /// Whether the TLS handshake is done; always true without TLS.
   virtual bool is_ready() const { return true; }
+  /// How long an unfinished TLS handshake has been waiting for the client.
+  virtual span handshake_silence() const { return span::max(); }
   /// True for the agent's own requests, which occupy no socket.
   virtual bool is_in_process() const { return false; }
   /// Says whether the client waits for changes, so that others are served

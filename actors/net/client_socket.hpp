@@ -44,6 +44,7 @@ public:
   void move_to(const std::shared_ptr<fair_poll>& where);
 
 protected:
+  int descriptor() const { return socket_; }
   /// Stops reading for good.
   void end_input();
   virtual void on_bytes(std::string_view bytes) = 0;

@@ -4,6 +4,7 @@
 #include "actors/net/byte_stream.hpp"
 #include "actors/net/client_socket.hpp"
 #include "actors/net/read_buffer.hpp"
+#include "actors/net/socket_state.hpp"
 #include "actors/net/sockets.hpp"
 #include "actors/runtime/caf/tell.hpp"
 #include "actors/runtime/turn.hpp"
@@ -37,6 +38,12 @@ public:
   // Until then nothing but the handshake has happened.
   bool is_ready() const { return !secure_ || secure_->is_open(); }
 
+  span handshake_silence() const {
+    if (!secure_ || !secure_->failure().empty())
+      return span::max();
+    return has_unread_input(descriptor()) ? span{} : loop_.now() - prompted_at_;
+  }
+
   void finish() {
     if (!secure_)
       return shut_down();
@@ -66,6 +73,8 @@ private:
     if (is_closed() || unsent() > 0)
       return;
     auto bytes = secure_->take_outgoing(tls_ahead_bytes_max);
+    if (!bytes.empty() && !secure_->is_open())
+      prompted_at_ = loop_.now();
     bool has_more = !bytes.empty() && secure_->waiting() > 0;
     std::vector<piece> one(1);
     one[0].head = std::move(bytes);
@@ -135,6 +144,8 @@ private:
   std::shared_ptr<connection_counts> counts_;
   http_session_actor who_;
   std::unique_ptr<tls_pipe> secure_; // null without TLS
+  instant prompted_at_ =
+      loop_.now(); // the accept, or our last handshake message
 };
 
 // The session's handle to the socket, which is closed when this is destroyed.
@@ -170,6 +181,9 @@ public:
     return socket_ ? socket_->peer() : "";
   }
   bool is_ready() const override { return socket_ && socket_->is_ready(); }
+  span handshake_silence() const override {
+    return socket_ ? socket_->handshake_silence() : span::max();
+  }
 
 private:
   std::shared_ptr<http_socket> socket_;

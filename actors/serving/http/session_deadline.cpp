@@ -97,6 +97,14 @@ bool excuse_expired_deadline(http_session_ptr self) {
     await_first_request(self);
     return true;
   }
+  // In a burst of connections, it is the client that waits for this agent.
+  if (state.phase == connection_phase::handshake) {
+    auto silence = state.stream->handshake_silence();
+    if (silence < state.services->handshake_max) {
+      set_deadline(self, state.services->handshake_max - silence);
+      return true;
+    }
+  }
   auto& timeouts = state.services->timeouts;
   if (state.deadline.purpose == deadline_purpose::request_header &&
       state.connection->has_request_header()) {
