@@ -8,6 +8,7 @@
 #include "dns/answer.hpp"
 #include "http/records/render.hpp"
 #include "protocol/base/result.hpp"
+#include "protocol/base/time.hpp"
 
 #include <optional>
 #include <string>
@@ -59,6 +60,9 @@ namespace praetor::actors {
 /// refused. Most of them are blocking queries, which cost little.
 inline constexpr std::size_t remote_requests_max = 65'536;
 
+/// Marks the error for a request that the transport had no room for.
+inline constexpr const char* queue_full_text = "queue full: ";
+
 /// The header with the address of the client whose request a node forwards.
 inline constexpr const char* client_header = "X-Forwarded-For";
 
@@ -74,7 +78,15 @@ struct remote_request {
   /// The response shows addresses tagged "wan", because the client is in
   /// another datacenter.
   bool shows_wan_addresses = false;
+  /// When the transport decoded it, if that is known. It is not transmitted.
+  instant received_at = {};
 };
+
+inline constexpr std::string_view session_renewal_path = "/v1/session/renew/";
+
+inline bool is_renewal(const remote_request& request) {
+  return request.target.starts_with(session_renewal_path);
+}
 
 /// A discovery chain is also read by POST, with overrides in the body.
 inline bool is_read(const remote_request& request) {
@@ -84,7 +96,8 @@ inline bool is_read(const remote_request& request) {
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_request& x) {
-  auto& [ticket, node, method, target, headers, body, shows_wan_addresses] = x;
+  auto& [ticket, node, method, target, headers, body, shows_wan_addresses,
+         local_received_at] = x;
   return f(ticket, node, method, target, headers, body, shows_wan_addresses);
 }
 

@@ -4,6 +4,7 @@
 // libuv, in tests a list of what was written.
 
 #include "http/connection.hpp"
+#include "protocol/base/time.hpp"
 
 #include <string>
 #include <vector>
@@ -30,6 +31,8 @@ public:
   virtual bool is_ready() const { return true; }
   /// How long an unfinished TLS handshake has been waiting for the client.
   virtual span handshake_silence() const { return span::max(); }
+  /// How long the latest input has waited behind that of other clients.
+  virtual span queue_delay() const { return {}; }
   /// True for the agent's own requests, which occupy no socket.
   virtual bool is_in_process() const { return false; }
   /// Says whether the client waits for changes, so that others are served

@@ -2,6 +2,7 @@
 
 #include "actors/net/body_files.hpp"
 #include "actors/net/read_buffer.hpp"
+#include "actors/net/socket_state.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <algorithm>
@@ -141,6 +142,10 @@ void client_socket::move_to(const std::shared_ptr<fair_poll>& where) {
   where_->change(socket_, this, std::exchange(events_, 0), 0);
   where_ = where;
   listen();
+}
+
+span client_socket::queue_delay() const {
+  return !is_closed() && where_->is_saturated() ? input_age(socket_) : span{};
 }
 
 void client_socket::set_reading(bool on) {

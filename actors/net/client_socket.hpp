@@ -8,6 +8,7 @@
 #include "actors/runtime/fair_poll.hpp"
 #include "actors/runtime/write_batch.hpp"
 #include "http/connection.hpp"
+#include "protocol/base/time.hpp"
 
 #include <memory>
 #include <string_view>
@@ -40,6 +41,8 @@ public:
   std::size_t unsent() const { return is_held_ ? 0 : unsent_; }
   /// Closes our direction after everything queued is written.
   void shut_down();
+  /// How long the latest input has waited behind that of other sockets.
+  span queue_delay() const;
   /// Moves the socket to another fair_poll.
   void move_to(const std::shared_ptr<fair_poll>& where);
 

@@ -2,7 +2,7 @@
 
 // What the kernel knows about a connected socket before its input is read.
 
-#include "actors/base/clock.hpp"
+#include "protocol/base/time.hpp"
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>

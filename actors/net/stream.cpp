@@ -181,6 +181,9 @@ public:
     return socket_ ? socket_->peer() : "";
   }
   bool is_ready() const override { return socket_ && socket_->is_ready(); }
+  span queue_delay() const override {
+    return socket_ ? socket_->queue_delay() : span{};
+  }
   span handshake_silence() const override {
     return socket_ ? socket_->handshake_silence() : span::max();
   }

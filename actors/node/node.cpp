@@ -21,6 +21,7 @@
 #include "actors/node/parts.hpp"
 #include "actors/node/trim_memory.hpp"
 #include "actors/offline/consul_folder.hpp"
+#include "actors/serving/admission.hpp"
 #include "actors/serving/blocking_queries.hpp"
 #include "actors/serving/cache/long_reader.hpp"
 #include "actors/serving/http/bind_order.hpp"
@@ -256,6 +257,7 @@ void node::parts::spawn_lanes() {
     services.handshake_max = config.limits.https_handshake_timeout;
     services.timeouts = config.http.timeouts;
     services.rate_limiter = config.server ? &rate_limiter : nullptr;
+    services.admission = std::make_shared<admission_gates>();
     services.node_context = node_context;
     if (!networks->empty())
       services.may_write = [networks](const std::string& address) {

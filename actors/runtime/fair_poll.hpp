@@ -40,6 +40,8 @@ public:
   /// Replaces the epoll events that the guest waits for; 0 is none.
   void change(int socket, guest* who, std::uint32_t before, std::uint32_t now);
   bool has_guests() const { return guests_ > 0; }
+  /// Whether more sockets may be ready than one turn handles.
+  bool is_saturated() const { return count_ == batch_.size(); }
   /// Destroys the guest after this turn, because one of its functions may still
   /// be running.
   void retire(std::shared_ptr<guest> who);

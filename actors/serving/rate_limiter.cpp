@@ -4,6 +4,7 @@
 #include "actors/serving/execute.hpp"
 #include "http/replies.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 namespace praetor::actors {
@@ -24,6 +25,14 @@ std::optional<token_bucket> bucket_for_rate(double rate) {
 }
 
 } // namespace
+
+bool is_exempt_from_limits(const http::request& request,
+                           const http::routed& routed) {
+  return !needs_server(routed.what) || continues_transfer(routed.what) ||
+         std::ranges::any_of(rate_exempt_paths, [&](auto prefix) {
+           return request.path.starts_with(prefix);
+         });
+}
 
 void server_rate_limiter::configure(const server_rate_settings& settings) {
   const std::lock_guard guard(mutex_);
@@ -75,11 +84,8 @@ http::rendered_ptr apply_rate_limit(const serving_parts& with,
                                     const http::request& request,
                                     const http::routed& routed) {
   if (!with.rate_limiter || !with.rate_limiter->is_enabled() ||
-      !needs_server(routed.what) || continues_transfer(routed.what))
+      is_exempt_from_limits(request, routed))
     return nullptr;
-  for (auto prefix : rate_exempt_paths)
-    if (request.path.starts_with(prefix))
-      return nullptr;
   const bool is_write =
       routed.writes &&
       !std::holds_alternative<http::transaction_read>(routed.what);

@@ -34,6 +34,10 @@ private:
 /// Counts a request. Returns the response that rejects it, or null.
 http::rendered_ptr apply_rate_limit(const serving_parts& with, rate_class kind);
 
+/// Whether neither a rate limit nor an overload may reject the request.
+bool is_exempt_from_limits(const http::request& request,
+                           const http::routed& routed);
+
 /// Classifies and counts an API request, unless its endpoint is exempt.
 http::rendered_ptr apply_rate_limit(const serving_parts& with,
                                     const http::request& request,

@@ -1,6 +1,7 @@
 // Commands for the log, and what access control answers beside its records.
 
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/home.hpp"
 #include "actors/serving/mesh_writes.hpp"
@@ -238,6 +239,9 @@ status prepare_write(model::command& command, const storage::state& state,
 
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who) {
+  auto lease = admit_write(with);
+  if (!lease)
+    return refuse(to, lease.failure());
   std::shared_ptr<http::write_action> migrating;
   if (with.readers->newest().shared()->migration) {
     if (send_home(to, with, asked))
@@ -267,7 +271,7 @@ void send_write(const open_request& to, const serving_parts& with,
   auto* metric = metric_of(asked.command);
   auto began = with.time->now();
   auto done =
-      [=, &with, spec = std::move(asked.response),
+      [=, &with, spec = std::move(asked.response), pending = *std::move(lease),
        warning = write_warning(asked.command)](const model::outcome& outcome) {
         come_back(to, with, followed, outcome);
         auto now = with.time->now();

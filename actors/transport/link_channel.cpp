@@ -1,6 +1,8 @@
 #include "actors/transport/link_channel.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/atoms.hpp"
+#include "actors/messages/remote.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <caf/actor_system.hpp>
@@ -94,6 +96,14 @@ private:
   std::shared_ptr<outbox> box_;
 };
 
+// Renewals have a reserve in the queue, so that large writes cost no locks.
+bool renews_session(const caf::type_erased_tuple& message) {
+  if (message.match_elements<caf::atom_value, remote_request>())
+    return is_renewal(message.get_as<remote_request>(1));
+  return !message.empty() && message.match_element<caf::atom_value>(0) &&
+         message.get_as<caf::atom_value>(0) == at::renew::value;
+}
+
 template <class T, class... Ts>
 caf::strong_actor_ptr make(caf::actor_system& system, Ts&&... xs) {
   caf::actor_config config;
@@ -141,9 +151,11 @@ void channel::submit(caf::atom_value target, caf::mailbox_element& what,
   if (what.mid.is_response() || !what.stages.empty())
     return refuse(by, caf::sec::runtime_error,
                   "this kind of message cannot be sent to another agent", unit);
-  if (auto waiting = gauge_->load(); waiting >= core_->queue_max(by_))
+  if (auto waiting = gauge_->load();
+      waiting >= core_->queue_max(by_) &&
+      (waiting >= 2 * core_->queue_max(by_) || !renews_session(what.content())))
     return refuse(by, caf::sec::runtime_error,
-                  "queue full: " + std::to_string(waiting) +
+                  queue_full_text + std::to_string(waiting) +
                       " bytes are pending for " + address_ + "; the limit is " +
                       std::to_string(core_->queue_max(by_)),
                   unit);

@@ -1,6 +1,7 @@
 #include "actors/transport/link_connection.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/remote.hpp"
 #include "actors/net/read_buffer.hpp"
 #include "actors/net/socket_state.hpp"
 #include "actors/net/sockets.hpp"
@@ -335,6 +336,9 @@ void connection::on_request(const frame_header& header,
     answers_ = make_answer_ref(core_, shared_from_this(), box_);
   }
   auto& one = **what;
+  if (auto& values = one.content();
+      values.size() == 2 && values.match_element<remote_request>(1))
+    values.get_mutable_as<remote_request>(1).received_at = instant{heard_};
   one.mid = caf::message_id{header.id | caf::message_id::default_async_value};
   one.sender = is_request ? answers_ : nullptr;
   found->second->enqueue(*std::move(what), &core_->on);

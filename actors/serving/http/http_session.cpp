@@ -8,6 +8,7 @@
 #include "actors/acl/agent_access.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/http/audited.hpp"
 #include "actors/serving/http/body_gate.hpp"
@@ -18,7 +19,6 @@
 #include "actors/serving/http/snapshot_stream.hpp"
 #include "actors/serving/http/view_requests.hpp"
 #include "actors/serving/peering/requests.hpp"
-#include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "http/options.hpp"
@@ -256,7 +256,9 @@ void execute_route(http_session_ptr self, http::routed&& routed) {
   if (routed.writes && services.may_write &&
       !services.may_write(state.stream->peer_address()))
     return send_response(self, http::error_reply(403, write_restricted));
-  if (auto denial = apply_rate_limit(services, *state.active().request, routed))
+  auto& active = state.active();
+  if (auto denial =
+          admit_request(services, *active.request, routed, *state.stream))
     return send_response(self, denial);
   auto& action = routed.what;
   // After a change, all clients with a blocking query send their next request
@@ -278,7 +280,6 @@ void execute_route(http_session_ptr self, http::routed&& routed) {
     lacks_state = state.active().snapshot->via.has_value();
   if (lacks_state && needs_server(action))
     return forward_to_server(self);
-  auto& active = state.active();
   auto* local = std::get_if<http::agent_action>(&action);
   if (local && services.has_no_state && shared.gossip.enforces_agent_tokens()) {
     if (acts_by_gossip(local->request))

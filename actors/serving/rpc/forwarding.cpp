@@ -47,8 +47,9 @@ remote_request to_remote(const http_services& services,
 
 http::rendered_ptr from_remote(const remote_reply& given,
                                const http::request& asked) {
-  if (given.failure.code != errc::ok)
-    return http::error_reply(500, given.failure.text);
+  if (const auto& [code, text] = given.failure; code != errc::ok)
+    return http::error_reply(
+        text.find(queue_full_text) == std::string::npos ? 500 : 503, text);
   auto what = std::make_shared<http::rendered>();
   what->status = given.status;
   what->content_type = given.content_type;

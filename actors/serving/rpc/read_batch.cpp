@@ -8,8 +8,8 @@ namespace {
 
 // The headers include the ACL token.
 auto without_ticket(const remote_request& request) {
-  const auto& [ticket, node, method, target, headers, body,
-               shows_wan_addresses] = request;
+  const auto& [ticket, node, method, target, headers, body, shows_wan_addresses,
+               received_at] = request;
   return std::tie(target, headers, node, method, body, shows_wan_addresses);
 }
 

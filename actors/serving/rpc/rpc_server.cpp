@@ -2,9 +2,9 @@
 
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/peering/requests.hpp"
-#include "actors/serving/rate_limiter.hpp"
 #include "actors/serving/rpc/agent_rpc.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/options.hpp"
@@ -305,7 +305,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
     respond(sent_elsewhere());
     return promise;
   }
-  auto opened = begin_call(self, {}, std::move(respond));
+  auto opened = begin_call(self, {}, std::move(respond), is_renewal(asked));
   if (!opened)
     return promise;
   auto& to = *opened;
@@ -324,7 +324,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   auto token = http::token_of(request);
   auto routed = http::dispatch(request, context_of(state, asked), token);
   auto& what = routed.what;
-  if (auto denial = apply_rate_limit(*state.with, request, routed))
+  if (auto denial = admit_request(*state.with, request, routed, asked))
     to.answer(denial);
   else if (auto* where = std::get_if<http::forward_action>(&what))
     forward(self, to, *where, asked);
@@ -428,9 +428,9 @@ resolve(rpc_server_ptr self, const remote_question& asked) {
 
 std::optional<open_request>
 begin_call(rpc_server_ptr self, model::author requester,
-           std::function<void(remote_reply)> deliver) {
+           std::function<void(remote_reply)> deliver, bool is_urgent) {
   auto& state = self->state;
-  if (state.calls.size() >= remote_requests_max) {
+  if (state.calls.size() >= remote_requests_max * (is_urgent ? 2 : 1)) {
     deliver(refusal(429, "too many forwarded requests: the limit of " +
                              std::to_string(remote_requests_max) +
                              " is reached"));

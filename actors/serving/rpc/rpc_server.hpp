@@ -57,10 +57,10 @@ struct rpc_server_state : rpc_server_parts {
 using rpc_server_ptr = io::pinned_ptr<rpc_server_actor, rpc_server_state>;
 
 /// Opens a call whose response goes to `deliver`. If too many are open,
-/// delivers an error at once and returns nothing.
+/// delivers an error at once and returns nothing. Urgent calls have a reserve.
 std::optional<open_request>
 begin_call(rpc_server_ptr self, model::author requester,
-           std::function<void(remote_reply)> deliver);
+           std::function<void(remote_reply)> deliver, bool is_urgent = false);
 
 rpc_server_actor::behavior_type
 rpc_server(rpc_server_ptr self, std::shared_ptr<rpc_server_parts> parts);

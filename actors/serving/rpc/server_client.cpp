@@ -212,7 +212,7 @@ propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
 }
 
 bool is_repeatable(const remote_request& request) {
-  return is_read(request) || request.target.starts_with("/v1/session/renew/");
+  return is_read(request) || is_renewal(request);
 }
 
 bool is_subscription(const remote_request& request) {

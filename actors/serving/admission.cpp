@@ -1,0 +1,72 @@
+#include "actors/serving/admission.hpp"
+
+#include "actors/runtime/loop.hpp"
+#include "actors/serving/rate_limiter.hpp"
+#include "http/replies.hpp"
+
+namespace praetor::actors {
+namespace {
+
+constexpr const char* overload_metric = "rpc.overload.rejected";
+
+// Measuring the wait of a socket takes a system call.
+constexpr std::uint64_t requests_per_delay_sample = 64;
+
+// A client gives up its lock if a renewal or its blocking query on the key
+// fails. Blocking queries also arrive in bursts after every change.
+bool may_shed(const http::request& request, const http::routed& routed) {
+  const auto* read = std::get_if<http::read_action>(&routed.what);
+  return (read == nullptr || read->options.index == 0) &&
+         !request.path.starts_with(session_renewal_path) &&
+         !is_exempt_from_limits(request, routed);
+}
+
+http::rendered_ptr overload_reply(const serving_parts& with) {
+  with.measured->count(overload_metric, with.time->now());
+  return http::error_reply(429, "the agent is overloaded, try again later");
+}
+
+} // namespace
+
+http::rendered_ptr admit_request(const serving_parts& with,
+                                 const http::request& request,
+                                 const http::routed& routed,
+                                 const io::byte_stream& origin) {
+  if (auto* gates = with.admission.get()) {
+    auto now = io::steady_now();
+    const bool is_measured =
+        gates->sockets.is_alert(now) ||
+        ++gates->socket_requests % requests_per_delay_sample == 0;
+    if (is_measured && may_shed(request, routed) &&
+        !gates->sockets.admit(origin.queue_delay(), now))
+      return overload_reply(with);
+  }
+  return apply_rate_limit(with, request, routed);
+}
+
+http::rendered_ptr admit_request(const serving_parts& with,
+                                 const http::request& request,
+                                 const http::routed& routed,
+                                 const remote_request& origin) {
+  if (with.admission && origin.received_at != instant{} &&
+      may_shed(request, routed)) {
+    auto now = io::steady_now();
+    if (!with.admission->forwarded.admit(now - origin.received_at, now))
+      return overload_reply(with);
+  }
+  return apply_rate_limit(with, request, routed);
+}
+
+result<backlog_gate::lease> admit_write(const serving_parts& with) {
+  if (!with.admission)
+    return backlog_gate::lease();
+  auto lease = with.admission->writes.enter(with.time->now());
+  // During an election, writes wait for up to rpc_hold_timeout.
+  if (lease || !with.readers->source().raft.current_leadership()->leader_known)
+    return lease;
+  with.measured->count(overload_metric, with.time->now());
+  return fail(errc::unavailable,
+              "the servers are overloaded with writes, try again later");
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,35 @@
+#pragma once
+
+// Rejects requests that exceed the configured rate limits or the agent's
+// capacity. A rejected request has had no effect.
+
+#include "actors/net/byte_stream.hpp"
+#include "actors/serving/serving.hpp"
+#include "http/routes/router.hpp"
+#include "protocol/base/admission.hpp"
+
+namespace praetor::actors {
+
+/// The queues of one loop.
+struct admission_gates {
+  delay_gate sockets;
+  delay_gate forwarded; // the mailbox of `rpc_server`
+  backlog_gate writes;
+  std::uint64_t socket_requests = 0;
+};
+
+/// Returns the response that rejects a client's request, or null.
+http::rendered_ptr admit_request(const serving_parts& with,
+                                 const http::request& request,
+                                 const http::routed& routed,
+                                 const io::byte_stream& origin);
+/// The same for a request that another node has forwarded.
+http::rendered_ptr admit_request(const serving_parts& with,
+                                 const http::request& request,
+                                 const http::routed& routed,
+                                 const remote_request& origin);
+
+/// The caller holds the lease until the write has an outcome.
+result<backlog_gate::lease> admit_write(const serving_parts& with);
+
+} // namespace praetor::actors
