@@ -61,24 +61,15 @@ std::string dns_view::virtual_ip(std::string_view name) const {
 
 std::vector<std::shared_ptr<const model::node>>
 dns_view::nodes_at(std::string_view ip) const {
-  std::vector<std::shared_ptr<const model::node>> found;
-  for (auto& one : state_->catalog.nodes()) {
-    auto address = dns::parse_address(one->address);
-    if (address && format_address(*address) == ip)
-      found.push_back(one);
-  }
-  return found;
+  return state_->catalog.nodes_at(ip);
 }
 
 std::vector<std::string> dns_view::services_at(std::string_view ip) const {
   std::vector<std::string> found;
-  auto& catalog = state_->catalog;
-  for (auto& node : catalog.nodes())
-    for (auto& one : catalog.services_of_node(node->name)) {
-      auto address = dns::parse_address(one->address);
-      if (address && format_address(*address) == ip)
-        found.push_back(one->name);
-    }
+  state_->catalog.each_instance_at(ip, [&](auto& instance) {
+    found.push_back(instance->name);
+    return true;
+  });
   return found;
 }
 

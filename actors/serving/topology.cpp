@@ -7,6 +7,8 @@
 #include "http/replies.hpp"
 #include "storage/state/mesh_reads.hpp"
 
+#include <array>
+
 namespace praetor::actors {
 namespace {
 
@@ -58,15 +60,30 @@ std::set<mesh_call> calls_of(const storage::state& state,
   return out;
 }
 
+// The proxies of a service usually have the same upstreams, so these are parsed
+// once. The key has every field that `calls_of` reads.
+auto group_equal_proxies(const model::entry_list& entries) {
+  std::map<std::array<std::string_view, 4>, std::vector<const model::service*>>
+      groups;
+  for (auto& entry : entries) {
+    auto& service = *entry.service;
+    groups[{service.name, service.kind, service.proxy->destination_name,
+            service.proxy->upstreams_json}]
+        .push_back(&service);
+  }
+  return groups;
+}
+
 } // namespace
 
 http::rendered_ptr render_topology(const http::read_action& asked,
                                    const storage::state& state,
                                    const model::read_answer& found) {
   std::map<mesh_call, std::uint64_t> proxies;
-  for (auto& one : std::get<model::entry_list>(found.records))
-    for (auto& call : calls_of(state, *one.service))
-      ++proxies[call];
+  for (auto& [settings, group] :
+       group_equal_proxies(std::get<model::entry_list>(found.records)))
+    for (auto& call : calls_of(state, *group.front()))
+      proxies[call] += group.size();
   std::string body;
   http::json_writer json(body, asked.pretty);
   json.begin_array();

@@ -39,7 +39,7 @@ enum class query_kind : std::uint8_t {
   // For the web UI and operators:
   node_dump,    // all nodes with their services and checks
   node_info,    // one node with the same
-  service_dump, // all instances
+  service_dump, // all instances, or those of the named kind
   usage,
   autopilot,
   gateway_services, // services linked to the named gateway

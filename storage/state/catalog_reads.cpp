@@ -43,6 +43,10 @@ void add_new_tags(const model::service& of, std::set<std::string_view>& seen,
       to.push_back(tag);
 }
 
+bool is_indexed_status(std::string_view state) {
+  return !state.empty() && state != model::check_status::passing;
+}
+
 } // namespace
 
 bool has_meta(const model::node& node,
@@ -75,6 +79,66 @@ bool catalog_table::has_more_on_node(std::string_view node,
   if (count <= limit)
     count_below(checks_, folded, limit, count);
   return count > limit;
+}
+
+bool catalog_table::has_more_sessions(std::string_view node,
+                                      std::size_t limit) const {
+  std::size_t count = 0;
+  count_below(node_sessions_, name_prefix(node), limit, count);
+  return count > limit;
+}
+
+bool catalog_table::has_more_in_state(std::string_view state,
+                                      std::size_t limit) const {
+  if (!is_indexed_status(state))
+    return checks_.size() > limit;
+  std::size_t count = 0;
+  count_below(failing_checks_, joined({state}), limit, count);
+  return count > limit;
+}
+
+model::usage_counts catalog_table::usage() const {
+  model::usage_counts found;
+  found.nodes = nodes_.size();
+  found.names = service_names_.size();
+  found.instances = services_.size();
+  found.billable = billable_;
+  mesh_kinds_.each(
+      [&](auto& kind, auto count) { found.mesh_instances[kind] = count; });
+  return found;
+}
+
+model::node_list catalog_table::nodes_at(std::string_view address) const {
+  return all_below(node_addresses_, address_prefix(address));
+}
+
+std::vector<catalog_table::service_ptr>
+catalog_table::instances_of_kind(std::string_view kind) const {
+  PRAETOR_ASSERT(!kind.empty());
+  return all_below(by_kind_, joined({kind}));
+}
+
+std::vector<catalog_table::service_ptr> catalog_table::proxies() const {
+  return all_below(by_kind_, "");
+}
+
+model::check_list catalog_table::failing_checks() const {
+  return all_below(failing_checks_, "");
+}
+
+model::check_list
+catalog_table::checks_of_instance(const model::service& instance) const {
+  if (instance.id.empty()) // only in a damaged snapshot
+    return {};
+  return all_below(service_checks_, joined({fold(instance.node), instance.id}));
+}
+
+catalog_table::service_ptr
+catalog_table::owner_of(const model::service& instance) const {
+  if (instance.kind != "connect-proxy")
+    return nullptr;
+  auto owner = service(instance.node, instance.proxy->destination_id);
+  return owner && owner->kind.empty() ? owner : nullptr;
 }
 
 catalog_table::node_ptr
@@ -137,6 +201,8 @@ catalog_table::checks_of_service(std::string_view name) const {
 }
 
 model::check_list catalog_table::checks_in_state(std::string_view state) const {
+  if (is_indexed_status(state))
+    return all_below(failing_checks_, joined({state}));
   model::check_list found;
   checks_.each("", [&](const std::string&, const check_ptr& one) {
     if (state.empty() || one->status == state)
@@ -178,11 +244,10 @@ model::tags_by_service catalog_table::service_tags(
     return found;
   }
   std::map<std::string_view, std::set<std::string_view>> seen;
-  services_.each("", [&](const std::string&, const service_ptr& one) {
-    auto owner = node(one->node);
-    PRAETOR_ASSERT(owner);
+  nodes_.each("", [&](const std::string& name, const node_ptr& owner) {
     if (has_meta(*owner, node_meta))
-      add_new_tags(*one, seen[one->name], found[one->name]);
+      for (auto& one : services_of_node(name))
+        add_new_tags(*one, seen[one->name], found[one->name]);
     return true;
   });
   return found;
@@ -227,6 +292,7 @@ void catalog_table::check_invariants() const {
   PRAETOR_ASSERT(checks_.size() == service_checks_.size());
   PRAETOR_ASSERT(named_checks_.size() <= checks_.size());
   PRAETOR_ASSERT(sessions_.size() == node_sessions_.size());
+  PRAETOR_ASSERT(node_addresses_.size() == nodes_.size());
   PRAETOR_ASSERT(node_ids_.size() <= nodes_.size());
   services_.each("", [&](const std::string&, const service_ptr& one) {
     PRAETOR_ASSERT(node(one->node));

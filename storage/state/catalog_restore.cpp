@@ -67,7 +67,7 @@ status catalog_table::restore(model::node record) {
       return twice("node id", record.id);
     node_ids_.put(fold(record.id), folded);
   }
-  nodes_.put(folded, std::make_shared<const model::node>(std::move(record)));
+  store(nullptr, std::make_shared<const model::node>(std::move(record)));
   return {};
 }
 
@@ -82,10 +82,10 @@ status catalog_table::restore(model::service record) {
   if (!service_changed_.find(name))
     return without("service", record.id, "index");
   auto shared = std::make_shared<const model::service>(std::move(record));
-  if (!services_.put(record_key({node, shared->id}), shared))
+  if (service(node, shared->id))
     return twice("service", shared->id);
   by_name_.put(record_key({name, node, shared->id}), shared);
-  census_.add(*shared);
+  store(nullptr, shared);
   if (is_connect(*shared))
     by_connect_.put(
         record_key({fold(connect_target(*shared)), node, shared->id}), shared);
@@ -102,8 +102,9 @@ status catalog_table::restore(model::check record) {
   if (!record.service_id.empty() && !service(node, record.service_id))
     return without("check", record.id, "service");
   auto shared = std::make_shared<const model::check>(std::move(record));
-  if (!checks_.put(record_key({node, shared->id}), shared))
+  if (check(node, shared->id))
     return twice("check", shared->id);
+  store(nullptr, shared);
   service_checks_.put(record_key({node, shared->service_id, shared->id}),
                       shared);
   if (!shared->service_id.empty())
@@ -119,8 +120,9 @@ status catalog_table::restore(model::session record) {
   if (!nodes_.find(node))
     return without("session", record.id, "node");
   auto shared = std::make_shared<const model::session>(std::move(record));
-  if (!sessions_.put(shared->id, shared))
+  if (session(shared->id))
     return twice("session", shared->id);
+  store(nullptr, shared);
   node_sessions_.put(record_key({node, shared->id}), shared);
   return {};
 }

@@ -150,7 +150,7 @@ status catalog_table::transition::put_node(const model::node& given,
   }
   if (has_unique_id(given))
     table.node_ids_.put(fold(given.id), folded);
-  table.nodes_.put(folded, std::move(record));
+  table.store(table.node(folded), std::move(record));
   touch_node(folded);
   touch_services_of(folded);
   return {};
@@ -180,7 +180,6 @@ status catalog_table::transition::put_service(const std::string& folded_node,
                 "failed inserting service: object missing primary index");
   auto record = std::make_shared<model::service>(given);
   record->node = (*node)->name;
-  auto key = record_key({folded_node, given.id});
   auto old = table.service(folded_node, given.id);
   if (old && is_same(*record, *old))
     return {};
@@ -191,10 +190,7 @@ status catalog_table::transition::put_service(const std::string& folded_node,
               fold(connect_target(*old)) != fold(connect_target(given))))
     unlink_service(folded_node, *old);
   service_ptr shared = std::move(record);
-  table.census_.add(*shared);
-  if (old)
-    table.census_.remove(*old);
-  table.services_.put(key, shared);
+  table.store(old, shared);
   table.by_name_.put(record_key({fold(given.name), folded_node, given.id}),
                      shared);
   if (is_connect(given))
@@ -229,7 +225,7 @@ void catalog_table::transition::touch_check(const std::string& folded_node,
 
 void catalog_table::transition::index_check(const std::string& folded_node,
                                             const check_ptr& record) {
-  table.checks_.put(record_key({folded_node, record->id}), record);
+  table.store(table.check(folded_node, record->id), record);
   table.service_checks_.put(
       record_key({folded_node, record->service_id, record->id}), record);
   if (!record->service_id.empty())
@@ -275,7 +271,7 @@ status catalog_table::transition::put_check(const std::string& folded_node,
 // Removes the check from all lookup trees, and wakes its watchers.
 void catalog_table::transition::unlink_check(const std::string& folded_node,
                                              const model::check& old) {
-  table.checks_.erase(record_key({folded_node, old.id}));
+  table.store(table.check(folded_node, old.id), nullptr);
   table.service_checks_.erase(
       record_key({folded_node, old.service_id, old.id}));
   if (!old.service_id.empty())
@@ -300,8 +296,7 @@ void catalog_table::transition::remove_service(const std::string& folded_node,
     return;
   for (auto& one : all_below(table.service_checks_, joined({folded_node, id})))
     remove_check(folded_node, one->id);
-  table.services_.erase(record_key({folded_node, id}));
-  table.census_.remove(*old);
+  table.store(old, nullptr);
   table.indexes_.services = at;
   tell(model::topic::all_services);
   tell_node(folded_node);
@@ -325,12 +320,12 @@ void catalog_table::transition::remove_node(const std::string& folded_node) {
   if (!old->id.empty())
     table.node_ids_.erase(fold(old->id));
   touch_node(folded_node);
-  table.nodes_.erase(folded_node);
+  table.store(old, nullptr);
 }
 
 void catalog_table::transition::end_session(const session_ptr& session) {
   auto folded = fold(session->node);
-  table.sessions_.erase(session->id);
+  table.store(table.session(session->id), nullptr);
   table.node_sessions_.erase(record_key({folded, session->id}));
   table.indexes_.sessions = at;
   tell(model::topic::all_sessions);
@@ -432,7 +427,7 @@ status catalog_table::apply(modify_index at,
         return ok;
   auto record = std::make_shared<model::session>(given);
   record->created = record->modified = at;
-  sessions_.put(given.id, record);
+  store(session(given.id), record);
   node_sessions_.put(record_key({folded, given.id}), record);
   indexes_.sessions = at;
   changes.topics.insert(changes.topics.end(),

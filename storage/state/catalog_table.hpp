@@ -7,6 +7,7 @@
 
 #include "protocol/model/command.hpp"
 #include "protocol/model/query.hpp"
+#include "storage/state/instance_census.hpp"
 #include "storage/state/radix_tree.hpp"
 #include "storage/state/tag_census.hpp"
 
@@ -46,6 +47,41 @@ public:
   std::vector<coordinate_ptr> coordinates_of_node(std::string_view node) const;
   /// An instance with its node and its checks; those of the node come first.
   model::service_entry entry_of(const service_ptr& instance) const;
+  /// Only those of the instance itself.
+  model::check_list checks_of_instance(const model::service& instance) const;
+
+  // -- lookups in secondary indexes; results are sorted by node and ID --------
+  /// All spellings of an IP address are equal. Other text must match exactly.
+  model::node_list nodes_at(std::string_view address) const;
+  /// Visits the instances that have this address of their own, until the
+  /// visitor returns false.
+  template <class Visitor>
+  void each_instance_at(std::string_view address, Visitor&& visit) const {
+    by_address_.each(address_prefix(address),
+                     [&](auto&, auto& instance) { return visit(instance); });
+  }
+  /// The same for the instances of a service.
+  template <class Visitor>
+  void each_instance(std::string_view name, Visitor&& visit) const {
+    by_name_.each(name_prefix(name),
+                  [&](auto&, auto& instance) { return visit(instance); });
+  }
+  /// `kind` must not be empty.
+  std::vector<service_ptr> instances_of_kind(std::string_view kind) const;
+  /// The instances that have a kind or upstreams, sorted by kind first.
+  std::vector<service_ptr> proxies() const;
+  /// The checks that fail or mark maintenance, sorted by status first.
+  model::check_list failing_checks() const;
+  /// The instance of which this one is a sidecar, or null.
+  service_ptr owner_of(const model::service& instance) const;
+
+  // -- counters ---------------------------------------------------------------
+  model::usage_counts usage() const;
+  std::size_t service_name_count() const { return service_names_.size(); }
+  std::size_t ttl_session_count() const { return ttl_sessions_; }
+  const tag_census& tag_counts() const { return census_; }
+  const instance_census& instance_counts() const { return instance_census_; }
+  const name_counts& check_names() const { return check_names_; }
 
   // -- how much there is; these count no further than `limit` ----------------
   /// Of all records.
@@ -57,6 +93,9 @@ public:
   bool has_more_instances(std::string_view name, std::size_t limit) const;
   /// Whether the node has more services and checks.
   bool has_more_on_node(std::string_view node, std::size_t limit) const;
+  bool has_more_sessions(std::string_view node, std::size_t limit) const;
+  /// Whether `checks_in_state` examines more checks.
+  bool has_more_in_state(std::string_view state, std::size_t limit) const;
 
   /// Copies of the trees that have each record once, to compare them with later
   /// ones.
@@ -173,6 +212,18 @@ private:
   struct transition; // one command being applied; see catalog_table.cpp
   friend struct transition;
 
+  // These replace a record in its tree and in the secondary indexes. Either
+  // version may be null. See catalog_indexes.cpp.
+  void store(const node_ptr& old, const node_ptr& next);
+  void store(const service_ptr& old, const service_ptr& next);
+  void store(const check_ptr& old, const check_ptr& next);
+  void store(const session_ptr& old, const session_ptr& next);
+  void count_instance(const model::service& instance, count_change change);
+  void count_sidecars(const model::service& of, count_change change);
+  void count_check(const model::check& record, count_change change);
+  static std::string address_prefix(std::string_view address);
+  static std::string name_prefix(std::string_view name);
+
   bool remove_coordinates(const std::string& folded_node);
   /// The tags of the instances with exactly that name, as they first occur.
   std::vector<std::string> tags_of(const std::string& name,
@@ -191,7 +242,18 @@ private:
   radix_tree<coordinate_ptr> coordinates_; // folded node \0 folded segment
   radix_tree<modify_index> service_changed_; // folded name
   radix_tree<modify_index> connect_changed_; // folded target
+  radix_tree<node_ptr> node_addresses_;      // address \0 folded node
+  radix_tree<service_ptr> by_address_;       // address \0 folded node \0 id
+  radix_tree<service_ptr> by_kind_;          // kind \0 folded node \0 id
+  radix_tree<service_ptr> by_destination_;   // folded node \0 target id \0 id
+  radix_tree<check_ptr> failing_checks_;     // status \0 folded node \0 id
   tag_census census_;
+  instance_census instance_census_;
+  name_counts service_names_; // folded
+  name_counts mesh_kinds_;
+  name_counts check_names_;
+  std::size_t billable_ = 0;
+  std::size_t ttl_sessions_ = 0;
   table_indexes indexes_;
 };
 

@@ -141,12 +141,12 @@ unlisted_nodes(const catalog_table& in,
                const std::vector<std::string>& members) {
   std::unordered_set<std::string_view> known(members.begin(), members.end());
   std::vector<std::string> found;
-  for (auto& check : in.checks_in_state("")) {
-    if (check->id != alive_check)
-      continue;
-    if (!known.contains(model::fold(check->node)))
-      found.push_back(check->node);
-  }
+  in.each_node_from("", [&](const std::string& folded, auto&) {
+    if (!known.contains(folded))
+      if (auto check = in.check(folded, alive_check))
+        found.push_back(check->node);
+    return true;
+  });
   return found;
 }
 

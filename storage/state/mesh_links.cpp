@@ -89,12 +89,10 @@ bool has_destination(const model::config_entry_ptr& defaults) {
 std::map<std::string, modify_index> wildcard_services(const state& from,
                                                       entry_kind kind) {
   std::map<std::string, modify_index> services;
-  from.catalog.each_service_from("", [&](auto&, auto& instance) {
-    if (!is_usual(*instance))
-      return true;
-    auto& since =
-        services.try_emplace(instance->name, instance->created).first->second;
-    since = std::min(since, instance->created);
+  from.catalog.instance_counts().services().each("", [&](auto& name,
+                                                         auto& counts) {
+    if (auto since = counts.first_created(); since && name != server_service)
+      services.emplace_hint(services.end(), name, *since);
     return true;
   });
   if (kind == entry_kind::terminating_gateway)
@@ -136,9 +134,12 @@ bool is_behind(const state& from, const model::config_entry& gateway,
       has_destination(
           mesh_of(from).find(entry_kind::service_defaults, service)))
     return true;
-  return std::ranges::any_of(
-      from.catalog.instances(service),
-      [](auto& instance) { return is_usual(*instance); });
+  bool has_usual = false;
+  from.catalog.each_instance(service, [&](auto& instance) {
+    has_usual = is_usual(*instance);
+    return !has_usual;
+  });
+  return has_usual;
 }
 
 result<model::gateway_link_list>

@@ -12,7 +12,8 @@ namespace praetor::storage {
 inline constexpr std::size_t quick_records_max = 128;
 inline constexpr std::size_t quick_bytes_max = std::size_t{256} << 10;
 
-/// Whether the query is about more than that. Counts no further.
-bool takes_long(const state& from, const model::read_query& query);
+/// Whether the query is about more than `factor` times that. Counts no further.
+bool takes_long(const state& from, const model::read_query& query,
+                std::size_t factor = 1);
 
 } // namespace praetor::storage

@@ -7,7 +7,6 @@
 #include "storage/state/mesh_reads.hpp"
 
 #include <algorithm>
-#include <set>
 
 namespace praetor::storage {
 
@@ -121,33 +120,22 @@ model::entry_list
 all_entries(const state& from,
             const decltype(read_query::node_meta)& node_meta = {}) {
   model::entry_list found;
-  from.catalog.each_service_from(
-      "", [&](const std::string&, const catalog_table::service_ptr& one) {
-        if (auto entry = from.catalog.entry_of(one);
-            has_meta(*entry.node, node_meta))
-          found.push_back(std::move(entry));
-        return true;
-      });
+  for (auto& node : from.catalog.nodes())
+    if (has_meta(*node, node_meta))
+      for (auto& instance : from.catalog.services_of_node(node->name))
+        found.push_back(from.catalog.entry_of(instance));
   return found;
 }
 
-model::usage_counts count(const state& from) {
-  model::usage_counts found;
-  std::set<std::string> names;
-  found.nodes = from.catalog.nodes().size();
-  from.catalog.each_service_from(
-      "", [&](const std::string&, const catalog_table::service_ptr& one) {
-        names.insert(model::fold(one->name));
-        ++found.instances;
-        if (one->connect_native)
-          ++found.mesh_instances["connect-native"];
-        if (!one->kind.empty())
-          ++found.mesh_instances[one->kind];
-        else if (one->name != "consul")
-          ++found.billable;
-        return true;
-      });
-  found.names = names.size();
+model::entry_list dump_entries(const state& from, const read_query& query) {
+  bool is_topology = !query.option("default").empty();
+  if (!is_topology && query.name.empty())
+    return all_entries(from);
+  model::entry_list found;
+  for (auto& instance : is_topology
+                            ? from.catalog.proxies()
+                            : from.catalog.instances_of_kind(query.name))
+    found.push_back(from.catalog.entry_of(instance));
   return found;
 }
 
@@ -252,9 +240,9 @@ decltype(read_answer::records) records_of(const state& from,
   case query_kind::node_info:
     return find_nodes(from, query);
   case query_kind::service_dump:
-    return all_entries(from);
+    return dump_entries(from, query);
   case query_kind::usage:
-    return count(from);
+    return catalog.usage();
   case query_kind::autopilot:
     return from.autopilot;
   case query_kind::coordinate_list:

@@ -48,6 +48,11 @@ public:
     });
   }
 
+  std::size_t instances(std::string_view name) const {
+    auto* counts = services_.find(name);
+    return counts ? counts->instances : 0;
+  }
+
 private:
   struct service_counts {
     std::size_t instances = 0;

@@ -10,13 +10,13 @@
 namespace praetor::actors {
 namespace {
 
-void add_ca_gauges(const model::mesh_root& root, std::int64_t unix_seconds,
-                   gauge_list& gauges) {
+using ca_expiries = std::vector<std::pair<const char*, std::int64_t>>;
+
+ca_expiries expiries_of(const model::mesh_root& root) {
+  ca_expiries expiries;
   auto add = [&](const char* name, const std::string& pem) {
     if (auto chain = http::parse_certificates(pem); !chain.empty())
-      gauges.push_back(
-          {name, seconds_until(http::validity_of(*chain.front()).before,
-                               unix_seconds)});
+      expiries.emplace_back(name, http::validity_of(*chain.front()).before);
   };
   add("mesh.active-root-ca.expiry", root.certificate);
   // A root with its own key has intermediates only for cross-signing.
@@ -24,6 +24,21 @@ void add_ca_gauges(const model::mesh_root& root, std::int64_t unix_seconds,
                     http::parse_key_pair(root.certificate, root.private_key);
   add("mesh.active-signing-ca.expiry",
       root_signs ? root.certificate : root.intermediates.front());
+  return expiries;
+}
+
+// Parsing the certificates costs more than all other gauges together.
+void add_ca_gauges(const model::mesh_authority_ptr& authority,
+                   std::int64_t unix_seconds, gauge_list& gauges) {
+  thread_local model::mesh_authority_ptr::weak_type parsed;
+  thread_local ca_expiries expiries;
+  if (parsed.lock() != authority) {
+    parsed = authority;
+    auto* root = authority->active();
+    expiries = root ? expiries_of(*root) : ca_expiries();
+  }
+  for (auto& [name, expiry] : expiries)
+    gauges.push_back({name, seconds_until(expiry, unix_seconds)});
 }
 
 void add_config_entry_gauges(const storage::mesh_table& mesh,
@@ -64,22 +79,17 @@ std::uint64_t seconds_until(std::int64_t expiry, std::int64_t unix_seconds) {
 
 void add_state_gauges(const storage::state& state, std::int64_t unix_seconds,
                       gauge_list& gauges) {
-  auto query = storage::evaluate(state, {.kind = model::query_kind::usage});
-  auto& usage = std::get<model::usage_counts>(query.records);
+  auto usage = state.catalog.usage();
   std::uint64_t keys = 0;
   for (auto& shard : state.shards)
     keys += shard.size();
-  auto sessions = state.catalog.sessions();
-  std::uint64_t ttl_sessions = 0;
-  for (auto& session : sessions)
-    ttl_sessions += session->ttl.empty() ? 0 : 1;
   gauges.push_back({"state.kv_entries", keys});
   gauges.push_back({"state.nodes", usage.nodes});
   gauges.push_back({"state.service_instances", usage.instances});
   gauges.push_back({"state.billable_service_instances", usage.billable});
   gauges.push_back({"state.services", usage.names});
-  gauges.push_back({"state.sessions", sessions.size()});
-  gauges.push_back({"session_ttl.active", ttl_sessions});
+  gauges.push_back({"state.sessions", state.catalog.records().sessions.size()});
+  gauges.push_back({"session_ttl.active", state.catalog.ttl_session_count()});
   gauges.push_back({"raft.applied_index", state.applied});
   for (auto& [kind, count] : usage.mesh_instances)
     gauges.push_back({"state.connect_instances", count, {{"kind", kind}}});
@@ -89,8 +99,7 @@ void add_state_gauges(const storage::state& state, std::int64_t unix_seconds,
     return;
   add_config_entry_gauges(*state.mesh, gauges);
   if (auto& authority = state.mesh->authority())
-    if (auto* root = authority->active())
-      add_ca_gauges(*root, unix_seconds, gauges);
+    add_ca_gauges(authority, unix_seconds, gauges);
 }
 
 void add_member_gauges(const gossip_members& pool, gauge_list& gauges) {

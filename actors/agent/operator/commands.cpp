@@ -100,11 +100,9 @@ void collect_proxy_lists(operator_commands_ptr self,
   pending_command command;
   command.target = "/v1/agent/connect/proxies";
   command.author = call.author;
-  snapshot->catalog.each_service_from("", [&](auto&, auto& service) {
+  for (auto& service : snapshot->catalog.proxies())
     if (!service->kind.empty())
       command.results.try_emplace(service->node);
-    return true;
-  });
   command.on_complete = [snapshot, pretty = call.pretty,
                          respond](const command_results& results) {
     respond(http::render_proxy_lists(proxy_lists_of(results, snapshot->catalog),

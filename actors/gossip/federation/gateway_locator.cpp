@@ -43,8 +43,6 @@ struct gateway_locator_state : gateway_locator_parts {
   auto_join discovery;
   instant next_discovery;
   std::vector<std::string> discovered; // `primary_gateways` as "host:port"
-  std::vector<storage::catalog_table::service_ptr> local_gateways;
-  modify_index scanned_index = 0; // of `local_gateways`
   gossip::federation_pruner pruner;
   std::set<std::string> joining; // datacenters
   bool is_syncing = false;
@@ -88,18 +86,9 @@ auto fail_federation_call(gateway_locator_ptr self,
 model::federation_state own_federation_state(gateway_locator_state& state) {
   auto snapshot = state.readers->state.newest();
   const auto& catalog = snapshot->catalog;
-  auto index = std::max(catalog.services_changed(), snapshot->restored);
-  if (std::exchange(state.scanned_index, index) != index) {
-    state.local_gateways.clear();
-    catalog.each_service_from("", [&](const auto&, const auto& service) {
-      if (service->kind == "mesh-gateway")
-        state.local_gateways.push_back(service);
-      return true;
-    });
-  }
   model::federation_state own{.datacenter = state.datacenter,
                               .updated_at = wall_now()};
-  for (const auto& service : state.local_gateways)
+  for (const auto& service : catalog.instances_of_kind("mesh-gateway"))
     own.gateways.push_back(catalog.entry_of(service));
   return own;
 }

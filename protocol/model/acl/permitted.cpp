@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/model/change_types.hpp"
+#include "protocol/model/list_page.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
 #include "protocol/model/peering/peering.hpp"
 
@@ -108,6 +109,11 @@ status may_ask_acl(const authorizer& who, const read_query& query) {
       (is_legacy || query.acl == acl_kind::token_of_secret))
     return {}; // the secret itself is the permission
   return require(who, resource::acl, is_legacy ? access::write : access::read);
+}
+
+bool is_public_option(const std::pair<std::string, std::string>& option) {
+  return option.first == peer_option ||
+         option.first.starts_with(page_option::prefix);
 }
 
 struct by_rights {
@@ -257,7 +263,7 @@ status may_ask(const authorizer& who, const read_query& query,
   case query_kind::federation_states:
   case query_kind::service_dump:
     // Only operators' queries have other options. `permitted` filters the rest.
-    return query.options.size() == (query.option(peer_option).empty() ? 0 : 1)
+    return std::ranges::all_of(query.options, is_public_option)
                ? status()
                : require(who, resource::operators, access::read);
   case query_kind::gateway_services:

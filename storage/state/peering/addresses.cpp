@@ -42,11 +42,8 @@ bool peers_through_gateways(const state& from) {
 
 model::entry_list mesh_gateway_entries(const catalog_table& catalog) {
   model::entry_list gateways;
-  catalog.each_service_from("", [&](auto&, auto& instance) {
-    if (instance->kind == "mesh-gateway")
-      gateways.push_back(catalog.entry_of(instance));
-    return true;
-  });
+  for (auto& instance : catalog.instances_of_kind("mesh-gateway"))
+    gateways.push_back(catalog.entry_of(instance));
   return gateways;
 }
 
