@@ -50,7 +50,7 @@ using rendered_ptr = std::shared_ptr<const rendered>;
 enum class read_form : std::uint8_t {
   plain,
   summaries,         // of services, for web views
-  instance_health,   // of services, for the web UI
+  instance_health,   // of services or nodes, for the web UI
   overview,          // numbers of nodes, services and checks
   first_token,       // of access control, with its secret as "ID", too
   rules,             // of a token, in the current syntax

@@ -35,6 +35,7 @@ struct tally {
     else
       ++critical;
   }
+  void set_total(std::uint64_t total) { passing = total - warning - critical; }
 };
 
 // What is shown of all instances of one name.
@@ -117,14 +118,18 @@ void write_rows(json_writer& json, const std::map<std::string, tally>& rows) {
   json.end_array();
 }
 
-// The worst status among the checks of a node that `counts` picks.
-template <class Counts>
-std::string worst_of(const model::node_info& node, Counts counts) {
-  model::check_list chosen;
-  for (auto& one : node.checks)
-    if (counts(*one))
-      chosen.push_back(one);
-  return model::worst_status(chosen);
+// The checks that decide the status of each instance, and under "" of the node.
+std::map<std::string_view, model::check_list>
+worst_checks_of(const model::node_info& node) {
+  std::map<std::string_view, model::check_list> worst;
+  for (auto& check : node.checks) {
+    auto& known = worst[check->service_id];
+    std::string_view before = model::worst_status(known);
+    known.push_back(check);
+    if (before == model::worst_status(known))
+      known.pop_back();
+  }
+  return worst;
 }
 
 } // namespace
@@ -200,19 +205,29 @@ void write_summary(json_writer& json, const std::string& name,
   write(json, name, all, addresses);
 }
 
-void write_overview(json_writer& json, const model::node_info_list& nodes) {
+void write_overview(json_writer& json, const model::node_info_list& nodes,
+                    const model::catalog_totals* totals) {
   tally of_nodes;
   std::map<std::string, tally> services;
   std::map<std::string, tally> checks;
   for (auto& info : nodes) {
-    of_nodes.add(
-        worst_of(info, [](auto& one) { return one.service_id.empty(); }));
-    for (auto& service : info.services)
-      services[service->name].add(worst_of(info, [&](auto& one) {
-        return one.service_id.empty() || one.service_id == service->id;
-      }));
+    auto worst = worst_checks_of(info);
+    auto of_node = worst[""];
+    of_nodes.add(model::worst_status(of_node));
+    for (auto& service : info.services) {
+      auto& own = worst[service->id];
+      own.insert(own.end(), of_node.begin(), of_node.end());
+      services[service->name].add(model::worst_status(own));
+    }
     for (auto& one : info.checks)
       checks[one->name].add(one->status);
+  }
+  if (totals) {
+    of_nodes.set_total(totals->nodes);
+    for (auto& [name, total] : totals->services)
+      services[name].set_total(total);
+    for (auto& [name, total] : totals->checks)
+      checks[name].set_total(total);
   }
   json.begin_object();
   json.key("Nodes");

@@ -3,6 +3,7 @@
 // What operators and web views are shown, in Consul's field names and order.
 
 #include "http/json/write.hpp"
+#include "protocol/model/health_summary.hpp"
 #include "protocol/model/query.hpp"
 
 namespace praetor::http {
@@ -18,7 +19,9 @@ void write_summary(json_writer& json, const std::string& name,
                    const model::entry_list& instances,
                    const std::vector<std::string>& addresses);
 /// How many nodes, services and checks are well, and how many are not.
-void write_overview(json_writer& json, const model::node_info_list& nodes);
+/// With `totals`, whatever `nodes` leaves out counts as passing.
+void write_overview(json_writer& json, const model::node_info_list& nodes,
+                    const model::catalog_totals* totals = nullptr);
 void write_usage(json_writer& json, const std::string& datacenter,
                  const model::usage_counts& found);
 

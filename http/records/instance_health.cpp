@@ -1,113 +1,112 @@
 #include "http/records/instance_health.hpp"
 
-#include "protocol/model/local_state.hpp"
-
-#include <algorithm>
-#include <map>
-#include <set>
-
 namespace praetor::http {
 namespace {
 
-// Later states take precedence: checks are expected to fail in maintenance.
-enum class instance_state : std::uint8_t {
-  passing,
-  warning,
-  critical,
-  maintenance
-};
-
-instance_state state_of_check(const model::check& check) {
-  if (check.id == model::node_maintenance_id ||
-      check.id.starts_with(model::service_maintenance_prefix))
-    return instance_state::maintenance;
-  if (check.status == model::check_status::passing)
-    return instance_state::passing;
-  return check.status == model::check_status::warning
-             ? instance_state::warning
-             : instance_state::critical;
-}
-
-// An instance, followed by its sidecars.
-using instance_group = std::vector<const model::service_entry*>;
-using node_and_id = std::pair<std::string_view, std::string_view>;
-
-std::map<node_and_id, instance_group>
-group_with_sidecars(const model::entry_list& entries) {
-  std::map<node_and_id, instance_group> groups;
-  instance_group proxies;
-  for (const auto& entry : entries)
-    if (entry.service->kind == "connect-proxy")
-      proxies.push_back(&entry);
-    else
-      groups[{entry.node->name, entry.service->id}] = {&entry};
-  for (const auto* proxy : proxies) {
-    auto owner =
-        groups.find({proxy->node->name, proxy->service->proxy->destination_id});
-    if (owner != groups.end() && owner->second.front()->service->kind.empty())
-      owner->second.push_back(proxy);
-    else
-      groups[{proxy->node->name, proxy->service->id}] = {proxy};
-  }
-  return groups;
-}
-
-struct service_health_row {
-  std::string_view kind;
-  std::set<std::string_view> tags;
-  std::set<std::string_view> check_types;
-  std::set<std::string_view> sidecars;
-  std::map<instance_state, std::uint64_t> instances;
-
-  void add(const instance_group& group) {
-    const auto& service = *group.front()->service;
-    kind = service.kind;
-    tags.insert(service.tags.begin(), service.tags.end());
-    auto state = instance_state::passing;
-    for (const auto* entry : group) {
-      if (entry != group.front())
-        sidecars.insert(entry->service->name);
-      for (const auto& check : entry->checks) {
-        state = std::max(state, state_of_check(*check));
-        if (check->service_id == service.id)
-          check_types.insert(check->type);
-      }
-    }
-    ++instances[state];
-  }
-};
-
-} // namespace
-
-void write_instance_health(json_writer& json,
-                           const model::entry_list& entries) {
-  std::map<std::string_view, service_health_row> rows;
-  for (const auto& [key, group] : group_with_sidecars(entries))
-    rows[group.front()->service->name].add(group);
-  auto write_set = [&](const std::set<std::string_view>& texts) {
-    json.begin_array();
-    for (auto text : texts)
-      json.string(text);
-    json.end_array();
-  };
+void write_summary_list(json_writer& json, std::string_view name,
+                        const std::vector<std::string>& texts) {
+  json.key_text(name);
   json.begin_array();
-  for (auto& [name, row] : rows) {
+  for (const auto& text : texts)
+    json.string(text);
+  json.end_array();
+}
+
+void write_instance_counts(json_writer& json,
+                           const model::health_summary& row) {
+  json.field("Passing", row.passing);
+  json.field("Warning", row.warning);
+  json.field("Critical", row.critical);
+  json.field("Maintenance", row.maintenance);
+}
+
+void write_summary_fields(json_writer& json,
+                          const model::service_summary& row) {
+  json.field("Name", row.name);
+  json.field("Kind", row.kind);
+  write_summary_list(json, "Tags", row.tags);
+  write_summary_list(json, "CheckTypes", row.check_types);
+  write_summary_list(json, "Sidecars", row.sidecars);
+  write_instance_counts(json, row);
+}
+
+void write_summary_fields(json_writer& json, const model::node_summary& row) {
+  json.field("Name", row.name);
+  json.field("Address", row.node->address);
+  json.field("Status", name_of(row.level));
+  if (row.round_trip) {
+    json.key("RoundTrip");
+    json.number(*row.round_trip);
+  }
+  write_instance_counts(json, row);
+}
+
+// One node check can be the cause in every row, so its texts are truncated.
+void write_failure_cause(json_writer& json, const model::check& check) {
+  auto head = [](std::string_view text) {
+    constexpr std::size_t cause_text_bytes_max = 1024;
+    return text.substr(0, cause_text_bytes_max);
+  };
+  json.key("Cause");
+  json.begin_object();
+  json.field("Node", head(check.node));
+  json.field("CheckID", head(check.id));
+  json.field("Name", head(check.name));
+  json.field("Status", head(check.status));
+  json.field("Notes", head(check.notes));
+  json.field("Output", head(check.output));
+  json.field("ServiceID", head(check.service_id));
+  json.end_object();
+}
+
+template <class Row>
+void write_list_page(json_writer& json, const model::list_page<Row>& page) {
+  json.begin_object();
+  json.field("Total", page.total);
+  json.field("Matches", page.matches);
+  json.field("Offset", page.offset);
+  json.key("Counts");
+  json.begin_object();
+  for (const auto& [health, count] : page.counts) {
+    json.key_text(health);
+    json.number(count);
+  }
+  json.end_object();
+  write_summary_list(json, "Tags", page.tags);
+  json.key("Items");
+  json.begin_array();
+  for (const auto& row : page.rows) {
     json.begin_object();
-    json.field("Name", name);
-    json.field("Kind", row.kind);
-    json.key("Tags");
-    write_set(row.tags);
-    json.key("CheckTypes");
-    write_set(row.check_types);
-    json.key("Sidecars");
-    write_set(row.sidecars);
-    json.field("Passing", row.instances[instance_state::passing]);
-    json.field("Warning", row.instances[instance_state::warning]);
-    json.field("Critical", row.instances[instance_state::critical]);
-    json.field("Maintenance", row.instances[instance_state::maintenance]);
+    write_summary_fields(json, row);
+    if (row.cause)
+      write_failure_cause(json, *row.cause);
     json.end_object();
   }
   json.end_array();
+  json.end_object();
+}
+
+} // namespace
+
+void write_instance_health(
+    json_writer& json, const std::vector<model::service_summary>& services) {
+  json.begin_array();
+  for (const auto& row : services) {
+    json.begin_object();
+    write_summary_fields(json, row);
+    json.end_object();
+  }
+  json.end_array();
+}
+
+void write_page(json_writer& json,
+                const model::list_page<model::service_summary>& page) {
+  write_list_page(json, page);
+}
+
+void write_page(json_writer& json,
+                const model::list_page<model::node_summary>& page) {
+  write_list_page(json, page);
 }
 
 } // namespace praetor::http

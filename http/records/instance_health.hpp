@@ -1,14 +1,17 @@
 #pragma once
 
-// GET /v1/internal/ui/services?instance-health: counts the instances of each
-// service by state, where Consul's summary counts checks.
+// The responses of /v1/internal/ui/ with ?instance-health or ?paged.
 
 #include "http/json/write.hpp"
-#include "protocol/model/query.hpp"
+#include "protocol/model/list_page.hpp"
 
 namespace praetor::http {
 
-/// A sidecar counts as part of its instance, and has no row of its own.
-void write_instance_health(json_writer& json, const model::entry_list& entries);
+void write_instance_health(json_writer& json,
+                           const std::vector<model::service_summary>& services);
+void write_page(json_writer& json,
+                const model::list_page<model::service_summary>& page);
+void write_page(json_writer& json,
+                const model::list_page<model::node_summary>& page);
 
 } // namespace praetor::http

@@ -6,7 +6,6 @@
 #include "http/records/encode_coordinate.hpp"
 #include "http/records/encode_federation.hpp"
 #include "http/records/encode_operator.hpp"
-#include "http/records/instance_health.hpp"
 #include "http/records/repeated_nodes.hpp"
 #include "http/records/virtual_ips.hpp"
 #include "http/records/wan_addresses.hpp"
@@ -94,8 +93,6 @@ struct record_writer {
   void operator()(const model::entry_list& entries) {
     if (asked.form == read_form::summaries)
       return write_summaries(json, entries);
-    if (asked.form == read_form::instance_health)
-      return write_instance_health(json, entries);
     if (asked.form != read_form::plain)
       return write_federation(json, asked, entries, answer.index);
     bool flat = asked.query.kind == model::query_kind::catalog_service ||
@@ -306,8 +303,7 @@ rendered_ptr render(const read_action& asked,
   if (asked.query.kind == model::query_kind::prepared_get && queries->empty())
     return error_reply(404, "Query not found");
   if (auto* instances = std::get_if<model::entry_list>(&answer.records);
-      instances && asked.form != read_form::summaries &&
-      asked.form != read_form::instance_health) {
+      instances && asked.form != read_form::summaries) {
     bool has_checks = asked.query.kind != model::query_kind::catalog_service &&
                       asked.query.kind != model::query_kind::catalog_connect;
     if (auto ok = check_repeated_nodes(*instances, has_checks); !ok)

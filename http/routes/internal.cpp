@@ -1,5 +1,6 @@
 // /v1/internal/: what Consul's own web view asks for
 
+#include "http/routes/paging.hpp"
 #include "http/routes/reads.hpp"
 
 namespace praetor::http::routes {
@@ -16,6 +17,13 @@ action of_form(action asked, read_form form) {
   return asked;
 }
 
+action paged_list(const call& c, query_kind kind) {
+  namespace option = model::page_option;
+  return with_page_options(
+      c, of_form(read(c, kind, quiet), read_form::instance_health),
+      {option::offset, option::search, option::sort, option::health});
+}
+
 action own_federation(const call& c, read_form form, const read_rules& rules) {
   // Proxies name a datacenter to get its gateways alone.
   bool is_stored =
@@ -27,7 +35,7 @@ action own_federation(const call& c, read_form form, const read_rules& rules) {
   if (auto* wanted = std::get_if<read_action>(&asked)) {
     wanted->datacenter = c.node.datacenter;
     if (!is_stored)
-      wanted->query.name.clear();
+      wanted->query.name = "mesh-gateway";
     // States are for operators; gateways alone are for who may read them.
     if (form != read_form::mesh_gateways)
       wanted->query.options = {{"for", "operators"}};
@@ -38,6 +46,8 @@ action own_federation(const call& c, read_form form, const read_rules& rules) {
 } // namespace
 
 action internal_ui_nodes(const call& c) {
+  if (c.from.has_query("paged"))
+    return paged_list(c, query_kind::node_dump);
   return read(c, query_kind::node_dump, quiet);
 }
 
@@ -47,6 +57,8 @@ action internal_ui_node(const call& c) {
 }
 
 action internal_ui_services(const call& c) {
+  if (c.from.has_query("paged"))
+    return paged_list(c, query_kind::service_dump);
   return of_form(read(c, query_kind::service_dump, quiet),
                  c.from.has_query("instance-health")
                      ? read_form::instance_health

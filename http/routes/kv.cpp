@@ -1,5 +1,6 @@
 // /v1/kv/
 
+#include "http/routes/paging.hpp"
 #include "http/routes/reads.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/duration.hpp"
@@ -48,11 +49,21 @@ describe_read(const call& c, const parsed_options& options, read_action& read) {
   return std::nullopt;
 }
 
+bool is_key_search(const call& c, const model::read_query& query) {
+  return query.kind == model::query_kind::kv_keys &&
+         !c.from.query_value("search").empty();
+}
+
 // Actions are large: this one is made where the caller keeps it.
 action get(const call& c, const parsed_options& options) {
   action out(std::in_place_type<read_action>);
   if (auto instead = describe_read(c, options, std::get<read_action>(out)))
     out = *std::move(instead);
+  else if (is_key_search(c, std::get<read_action>(out).query))
+    out =
+        std::get<read_action>(out).query.separator.empty()
+            ? with_page_options(c, std::move(out), {model::page_option::search})
+            : refuse(400, "?search cannot be combined with ?separator");
   return out;
 }
 

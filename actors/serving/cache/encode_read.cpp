@@ -1,5 +1,6 @@
 #include "actors/serving/cache/encode_read.hpp"
 
+#include "actors/serving/summaries.hpp"
 #include "actors/serving/topology.hpp"
 #include "http/pattern.hpp"
 #include "http/records/central_config.hpp"
@@ -100,6 +101,19 @@ model::read_answer evaluate_for(const http::read_action& asked,
   return storage::evaluate_journal(state, asked.query, reader);
 }
 
+http::rendered_ptr encode_summary(const http::read_action& asked,
+                                  const storage::state& state,
+                                  const std::optional<reader_rights>& from) {
+  auto [answer, is_filtered] =
+      render_summary(asked, state, from ? from->who->get() : nullptr);
+  if (auto& peer = asked.query.option(model::peer_option); !peer.empty())
+    answer = with_peer_status(answer, storage::find_peer(state, peer), from);
+  return is_filtered && !asked.options.token.empty() &&
+                 asked.options.token != model::anonymous_secret
+             ? with_flag(answer, "X-Consul-Results-Filtered-By-ACLs")
+             : answer;
+}
+
 bool is_truncated(const model::read_answer& answer) {
   auto* changes = std::get_if<model::change_answer_ptr>(&answer.records);
   return changes && (*changes)->is_truncated;
@@ -120,6 +134,8 @@ http::rendered_ptr encode_read(const http::read_action& asked,
                                const std::optional<reader_rights>& from) {
   if (from && !from->who)
     return refusal(from->who.failure());
+  if (is_summary(asked, from ? from->who->get() : nullptr))
+    return encode_summary(asked, state, from);
   auto found = evaluate_for(asked, state, from);
   bool is_filtered = false;
   if (from) {
