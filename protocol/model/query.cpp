@@ -88,6 +88,7 @@ std::vector<std::string> topics_of(const read_query& query) {
     return {topic::service(name)};
   case query_kind::catalog_connect:
   case query_kind::health_connect:
+  case query_kind::ingress_service:
     return {topic::connect(name), topic::gateways};
   case query_kind::catalog_node:
     return {topic::node(name)};
@@ -115,8 +116,7 @@ std::vector<std::string> topics_of(const read_query& query) {
       return {topic::all_services, topic::intentions, topic::all_config};
     return {topic::all_nodes, topic::all_services, topic::all_checks};
   case query_kind::gateway_services:
-  case query_kind::ingress_service:
-    return {topic::gateways};
+    return {topic::gateways, topic::wildcard_links};
   case query_kind::gateway_dump:
     return {topic::gateways, topic::all_nodes, topic::all_services,
             topic::all_checks};

@@ -172,6 +172,8 @@ inline constexpr const char* coordinates = "coordinates:";
 inline constexpr const char* acl = "acl:";
 inline constexpr const char* all_config = "config:";
 inline constexpr const char* gateways = "gateways:"; // and their links
+/// The services that a gateway's wildcard stands for.
+inline constexpr const char* wildcard_links = "wildcard:";
 inline constexpr const char* intentions = "intentions:";
 inline constexpr const char* authority = "authority:";
 inline constexpr const char* federation = "federation:";

@@ -288,7 +288,8 @@ modify_index gateways_changed(const state& from, entry_kind kind,
   modify_index newest = from.mesh->links_changed();
   for (auto& gateway : from.mesh->list(kind)) {
     if (has_wildcard(*gateway))
-      newest = std::max(newest, links_index(from, true));
+      newest = std::max({newest, from.mesh->entries_changed(),
+                         from.catalog.service_changed(service, false)});
     if (is_behind(from, *gateway, service))
       newest =
           std::max(newest, from.catalog.service_changed(gateway->name, true));
@@ -310,14 +311,15 @@ void tell_gateways(const state& of, std::size_t first,
   if (!of.mesh || of.mesh->links_changed() == 0)
     return;
   std::set<std::string> concerned;
+  bool has_wildcards = false;
   for (auto kind :
        {entry_kind::ingress_gateway, entry_kind::terminating_gateway})
     for (auto& gateway : of.mesh->list(kind)) {
       concerned.insert(model::topic::service(model::fold(gateway->name)));
-      if (has_wildcard(*gateway))
-        concerned.insert(
-            {model::topic::all_services, model::topic::all_config});
+      has_wildcards = has_wildcards || has_wildcard(*gateway);
     }
+  if (has_wildcards)
+    concerned.insert(model::topic::all_config);
   auto& topics = changes.topics;
   PRAETOR_ASSERT(first <= topics.size());
   bool told = std::any_of(topics.begin() + static_cast<std::ptrdiff_t>(first),
@@ -325,6 +327,16 @@ void tell_gateways(const state& of, std::size_t first,
                           [&](auto& one) { return concerned.contains(one); });
   if (told)
     topics.push_back(model::topic::gateways);
+  if (!has_wildcards ||
+      std::find(topics.begin() + static_cast<std::ptrdiff_t>(first),
+                topics.end(), model::topic::all_services) == topics.end())
+    return;
+  // Whether a wildcard covers a service depends only on its own instances.
+  const auto prefix = model::topic::service("");
+  for (auto i = first, end = topics.size(); i < end; ++i)
+    if (topics[i].starts_with(prefix))
+      topics.push_back(model::topic::connect(topics[i].substr(prefix.size())));
+  topics.emplace_back(model::topic::wildcard_links);
 }
 
 } // namespace praetor::storage

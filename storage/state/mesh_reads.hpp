@@ -29,8 +29,8 @@ model::intention_ptr decisive_intention(const state& from,
                                         const model::intention_end& source,
                                         const model::intention_end& target);
 
-/// Adds the topic `gateways` to the changes if those of the last command (from
-/// `first` on) affect the links of any gateway.
+/// Adds the topics of the gateway links that the changes of the last command
+/// (from `first` on) affect.
 void tell_gateways(const state& of, std::size_t first,
                    model::change_set& changes);
 

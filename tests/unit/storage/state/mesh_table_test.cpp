@@ -185,9 +185,17 @@ TEST_CASE("a wildcard puts all usual services behind a gateway") {
   more.node.name = "m";
   auto& added = more.service.emplace();
   added.id = added.name = "new";
+  auto index_of_new = ask(on, query_kind::health_connect, "new").index;
   run(on, more, &told);
-  CHECK(std::count(told.topics.begin(), told.topics.end(), topic::gateways) ==
-        1);
+  auto wakes = [&](query_kind kind, const char* name) {
+    auto watched = watched_by({.kind = kind, .name = name}).topics;
+    return std::ranges::find_first_of(watched, told.topics) != watched.end();
+  };
+  CHECK(wakes(query_kind::gateway_services, "gw"));
+  CHECK(wakes(query_kind::health_connect, "new"));
+  CHECK(ask(on, query_kind::health_connect, "new").index > index_of_new);
+  CHECK_FALSE(wakes(query_kind::health_connect, "web"));
+  CHECK_FALSE(wakes(query_kind::ingress_service, "web"));
   CHECK(names(links(on, "gw")) == "db:0 new:0 web:0 ");
   CHECK(ask(on, query_kind::gateway_services, "gw").index > before);
   // A mesh query for the service also finds the gateway.
