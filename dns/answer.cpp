@@ -219,7 +219,10 @@ void responder::add_name_servers(std::vector<record>& servers,
   if (!zone || !entries)
     return;
   std::vector<const model::node*> nodes;
+  const auto* visible = view_.visibility();
   for (auto& entry : *entries) {
+    if (visible && !visible->admits(entry))
+      continue;
     auto status = std::string_view(model::worst_status(entry.checks));
     if (is_host_label(entry.node->name) &&
         status != model::check_status::critical)

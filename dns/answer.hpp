@@ -11,6 +11,7 @@
 #include "protocol/model/records.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -55,6 +56,18 @@ struct settings {
 
 using service_entries = std::vector<model::service_entry>;
 
+/// Restricts and orders instances. It is applied only to those that are drawn
+/// for a response, as far as possible.
+struct instance_filter {
+  /// Filters with the same key must give the same results.
+  std::string key;
+  std::function<bool(const model::service_entry&)> admits;
+  /// Lower ranks come first; never NaN. Empty: all instances rank the same.
+  std::function<float(const model::service_entry&)> rank = {};
+};
+
+class selection_cache;
+
 /// Reads the catalogue of one datacenter. Names are passed in lower case and
 /// match registered names of any case.
 class catalogue_view {
@@ -73,6 +86,11 @@ public:
   /// The ingress gateways of the service.
   virtual std::shared_ptr<const service_entries>
   ingress(std::string_view name) const;
+  /// Must admit every instance from this view that a response shows. Null: all
+  /// are visible.
+  virtual const instance_filter* visibility() const { return nullptr; }
+  /// Null: selections are not cached.
+  virtual selection_cache* selections() const { return nullptr; }
   /// The virtual IP of the service; empty if it has none.
   virtual std::string virtual_ip(std::string_view name) const;
   // Lookups among the records that were imported from a peer.
@@ -95,7 +113,7 @@ public:
   virtual std::uint32_t zone_serial() const = 0;
 };
 
-/// What a prepared query found. Its entries are filtered and in order.
+/// What a prepared query found.
 struct prepared_result {
   enum class kind : std::uint8_t { found, unknown, failed };
   kind what = kind::found;
@@ -104,6 +122,8 @@ struct prepared_result {
   std::string datacenter; // where the entries are
   std::optional<span> ttl;
   std::string peer = {}; // of imported entries
+  /// Null: the entries are already filtered and in order.
+  std::shared_ptr<const instance_filter> filter = {};
 };
 
 /// What the caller fetched for an earlier outcome.

@@ -4,12 +4,12 @@
 
 #include "dns/responder.hpp"
 
+#include "dns/drawer.hpp"
 #include "protocol/model/filter/filter_json.hpp"
 
 #include <algorithm>
 #include <cstdlib>
 #include <functional>
-#include <numeric>
 #include <span>
 #include <utility>
 
@@ -79,54 +79,6 @@ struct endpoint_key {
   bool operator==(const endpoint_key&) const = default;
 };
 
-bool has_tag(const model::service& service, std::string_view tag) {
-  for (auto& one : service.tags)
-    if (equal_ignoring_case(one, tag))
-      return true;
-  return false;
-}
-
-/// Draws usable instances without repetition (Fisher and Yates; the part of
-/// the shuffle that is not looked at is not done).
-class drawer {
-public:
-  drawer(const instance_set& set, bool only_passing, prng& chance)
-      : set_(set), only_passing_(only_passing), chance_(chance),
-        order_(set.is_ready ? 0 : set.entries.size()) {
-    std::iota(order_.begin(), order_.end(), 0u);
-  }
-
-  /// Null when there are no more.
-  const model::service_entry* next() {
-    auto count = set_.entries.size();
-    while (at_ < count) {
-      if (set_.is_ready)
-        return &set_.entries[at_++];
-      std::swap(order_[at_], order_[at_ + chance_.below(count - at_)]);
-      auto& entry = set_.entries[order_[at_++]];
-      if (is_usable(entry))
-        return &entry;
-    }
-    return nullptr;
-  }
-
-private:
-  bool is_usable(const model::service_entry& entry) const {
-    if (!set_.tag.empty() && !has_tag(*entry.service, set_.tag))
-      return false;
-    auto status = std::string_view(model::worst_status(entry.checks));
-    if (only_passing_)
-      return status == model::check_status::passing;
-    return status != model::check_status::critical;
-  }
-
-  const instance_set& set_;
-  bool only_passing_;
-  prng& chance_;
-  std::vector<std::uint32_t> order_;
-  std::size_t at_ = 0;
-};
-
 /// Where an instance is: at an address, or at a host name.
 struct place {
   std::optional<ip_address> ip;
@@ -185,11 +137,37 @@ std::optional<int> srv_port(const model::service& service,
   return port;
 }
 
+// Leaves one instance for each address of the type. If there is none, one host
+// name is enough, or else any instance, to show that the name exists.
+void reduce_to_addresses(const instance_set& set, std::uint16_t type,
+                         std::string_view owner, selection& selected) {
+  seen_set<address_key> seen;
+  std::vector<selection::candidate> addresses;
+  std::vector<selection::candidate> aliases;
+  for (auto candidate : selected.candidates) {
+    const auto& entry = (*set.entries)[candidate.position];
+    auto at = place_of(entry, type, set.from.use_wan, owner);
+    if (at.ip) {
+      if (wants(type, *at.ip) && seen.insert({*at.ip}))
+        addresses.push_back(candidate);
+    } else if (!at.host.empty()) {
+      aliases.push_back(candidate);
+    }
+  }
+  selected.needs_one = addresses.empty();
+  if (!addresses.empty())
+    selected.candidates = std::move(addresses);
+  else if (!aliases.empty())
+    selected.candidates = std::move(aliases);
+  else if (!selected.candidates.empty())
+    selected.candidates.resize(1);
+}
+
 /// Answers to make room for: one more than may be given, and no more than a
 /// datagram usually holds.
 std::size_t reserved(const instance_set& set, const room& limit) {
   constexpr std::size_t usual_max = 256;
-  return std::min({set.entries.size(), limit.answers, usual_max}) + 1;
+  return std::min({set.entries->size(), limit.answers, usual_max}) + 1;
 }
 
 std::optional<span_ref> keep_node_name(reply& into, const model::node& node,
@@ -225,7 +203,11 @@ bool responder::add_instances(const instance_set& set, const pursuit& asking,
 
 bool responder::add_addresses(const instance_set& set, const pursuit& asking,
                               const room& limit, part& out) {
-  drawer instances(set, rules_.only_passing, chance_);
+  auto reduce = [&](selection& selected) {
+    reduce_to_addresses(set, asking.type, reply_.at(asking.owner), selected);
+  };
+  drawer instances(set, asking, reply_, rules_.only_passing, chance_,
+                   std::ref(reduce));
   seen_set<address_key> seen;
   out.answers.reserve(reserved(set, limit));
   std::string alias;
@@ -240,7 +222,7 @@ bool responder::add_addresses(const instance_set& set, const pursuit& asking,
   // One answer more than there is room for shows that some were cut.
   while (out.answers.size() <= limit.answers && bytes <= limit.bytes &&
          out.answers.size() < enough) {
-    auto* entry = instances.next();
+    auto* entry = instances.next(out.answers.size());
     if (!entry)
       break;
     is_any = true;
@@ -278,7 +260,12 @@ void responder::add_alias(std::string_view host, const instance_set& set,
 
 bool responder::add_services(const instance_set& set, const pursuit& asking,
                              const room& limit, part& out) {
-  drawer instances(set, rules_.only_passing, chance_);
+  auto reduce = [&](selection& selected) {
+    std::erase_if(selected.candidates, [&](auto candidate) {
+      return !srv_port(*(*set.entries)[candidate.position].service, set);
+    });
+  };
+  drawer instances(set, asking, reply_, rules_.only_passing, chance_, reduce);
   seen_set<endpoint_key> seen;
   out.answers.reserve(reserved(set, limit));
   out.additional.reserve(2 * reserved(set, limit));
@@ -287,7 +274,7 @@ bool responder::add_services(const instance_set& set, const pursuit& asking,
   auto step = (limit.compress ? pointer_size : asking.owner.size) +
               record_behind_owner + 6;
   while (out.answers.size() <= limit.answers && bytes <= limit.bytes) {
-    auto* entry = instances.next();
+    auto* entry = instances.next(out.answers.size());
     if (!entry)
       break;
     auto port = srv_port(*entry->service, set);

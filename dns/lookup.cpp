@@ -104,10 +104,12 @@ void responder::look_up_service(const asked& what, const pursuit& asking,
     unknown_name(out);
     return;
   }
-  instance_set set{*entries, what.tag, origin_of(what.datacenter)};
+  instance_set set{entries, what.tag, origin_of(what.datacenter)};
   if (!what.peer.empty())
     set.from = {.peer = what.peer};
   set.ttl = ttl_of_service(rules_, what.name);
+  set.filter = view->visibility();
+  set.selections = view->selections();
   set.port_name = what.port_name;
   if (!add_instances(set, asking, out))
     unknown_name(out);
@@ -179,12 +181,14 @@ void responder::look_up_prepared(const asked& what, const pursuit& asking,
     unknown_name(out);
     return;
   }
-  instance_set set{*result.entries, {}, origin_of(result.datacenter)};
+  instance_set set{result.entries, {}, origin_of(result.datacenter)};
   if (!result.peer.empty())
     set.from = {.peer = result.peer};
   set.ttl = result.ttl ? ttl_seconds(*result.ttl)
                        : ttl_of_service(rules_, result.service);
-  set.is_ready = true;
+  set.is_prepared = true;
+  set.filter = result.filter.get();
+  set.selections = view_.selections();
   set.port_name = what.port_name;
   if (!add_instances(set, asking, out))
     unknown_name(out);

@@ -34,13 +34,15 @@ struct part {
 
 /// Instances to answer with.
 struct instance_set {
-  const service_entries& entries;
-  std::string_view tag; // empty: any
+  const std::shared_ptr<const service_entries>& entries; // not empty
+  std::string_view tag;                                  // empty: any
   origin from;
   std::uint32_t ttl = 0;
-  /// Filtered and in order already.
-  bool is_ready = false;
+  /// The query decides which instances are healthy; see `prepared_result`.
+  bool is_prepared = false;
   std::string_view port_name = {}; // for SRV records; empty: the default port
+  const instance_filter* filter = nullptr;
+  selection_cache* selections = nullptr;
 };
 
 class responder {

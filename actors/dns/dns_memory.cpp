@@ -1,6 +1,6 @@
 #include "actors/dns/dns_memory.hpp"
 
-#include "protocol/base/append.hpp"
+#include "protocol/base/bytes.hpp"
 #include "storage/state/peering/table.hpp"
 
 #include <algorithm>
@@ -8,17 +8,68 @@
 namespace praetor::actors {
 namespace {
 
-modify_index instances_version(const storage::state& state,
-                               std::string_view name, std::string_view peer) {
+bool lists_gateways(dns_list kind) {
+  return kind == dns_list::proxies_and_gateways ||
+         kind == dns_list::ingress_gateways;
+}
+
+model::read_query gateway_list_query(dns_list kind,
+                                     const std::string& service) {
+  return {.kind = kind == dns_list::ingress_gateways
+                      ? model::query_kind::ingress_service
+                      : model::query_kind::health_connect,
+          .name = service};
+}
+
+model::entry_list build_dns_list(const storage::state& state, dns_list kind,
+                                 const storage::instance_source& source) {
+  if (!lists_gateways(kind))
+    return storage::list_instances(state, source);
+  auto answer =
+      storage::evaluate(state, gateway_list_query(kind, source.service));
+  return std::get<model::entry_list>(std::move(answer.records));
+}
+
+} // namespace
+
+modify_index dns_memory::version_in(const storage::state& state,
+                                    const cached_service& list) {
+  const auto& [service, peer, is_mesh] = list.source;
+  if (lists_gateways(list.kind))
+    return storage::index_of(state, gateway_list_query(list.kind, service));
   auto& catalog = storage::catalog_of(state, peer);
   // After a restore an old index may stand for something else.
-  auto changed = std::max(catalog.service_changed(name, true), state.restored);
+  auto changed = std::max(is_mesh ? catalog.connect_changed(service)
+                                  : catalog.service_changed(service, true),
+                          state.restored);
   if (!peer.empty()) // the end of a peering discards its catalog's indexes
     changed = std::max(changed, storage::peerings_of(state).changed);
   return changed;
 }
 
-} // namespace
+bool dns_memory::refresh(const storage::state& state, cached_service& list) {
+  auto version = version_in(state, list);
+  if (version != list.changed) {
+    if (lists_gateways(list.kind))
+      return false;
+    auto nodes = storage::changed_nodes(state, list.source, list.checked,
+                                        list.entries->size());
+    if (!nodes)
+      return false;
+    // The new address outdates the selections. A query that waits for a
+    // recursor may still use the old list.
+    if (!nodes->empty())
+      list.entries =
+          list.entries.use_count() == 1
+              ? std::make_shared<dns::service_entries>(std::move(*list.entries))
+              : std::make_shared<dns::service_entries>(*list.entries);
+    for (const auto& node : *nodes)
+      storage::refresh_node(state, list.source, node, *list.entries);
+  }
+  list.changed = version;
+  list.checked = std::max(list.checked, storage::newest_index(state));
+  return !list.entries->empty();
+}
 
 // Outdated entries hold records that the state has released. Sweeping whenever
 // the cache has doubled takes constant time per added entry.
@@ -26,39 +77,38 @@ void dns_memory::drop_outdated(const storage::state& state) {
   constexpr std::size_t sweep_size_min = 32;
   std::erase_if(services_, [&](const auto& entry) {
     auto& cached = entry.second;
-    return cached.changed !=
-           instances_version(state, cached.service, cached.peer);
+    return cached.changed != version_in(state, cached);
   });
   next_sweep_size_ = std::max(2 * services_.size(), sweep_size_min);
 }
 
 std::shared_ptr<const dns::service_entries>
 dns_memory::instances(const storage::state& state, std::string_view name,
-                      std::string_view peer) {
-  auto& catalog = storage::catalog_of(state, peer);
-  // Queries are in lower case, so no local name can be such a key.
-  std::string imported_key;
-  if (!peer.empty())
-    append_all(imported_key, peer, "PEER", name);
-  auto key = peer.empty() ? name : imported_key;
-  auto changed = instances_version(state, name, peer);
-  auto found = services_.find(key);
-  if (found != services_.end() && found->second.changed == changed)
-    return found->second.entries;
-  auto instances = catalog.instances(name);
-  if (instances.empty())
+                      std::string_view peer, dns_list kind) {
+  std::string key;
+  byte_writer fields(key);
+  fields.u8(static_cast<std::uint8_t>(kind));
+  fields.bytes(peer);
+  key += name;
+  if (auto cached = services_.find(key); cached != services_.end()) {
+    if (refresh(state, cached->second))
+      return cached->second.entries;
+    services_.erase(cached);
+  }
+  cached_service list{
+      {std::string(name), std::string(peer), kind == dns_list::proxies}, kind};
+  auto entries = build_dns_list(state, kind, list.source);
+  if (entries.empty())
     return nullptr; // a flood of unknown names must not fill our memory
-  auto entries = std::make_shared<dns::service_entries>();
-  entries->reserve(instances.size());
-  for (auto& one : instances)
-    entries->push_back(catalog.entry_of(one));
-  if (found == services_.end() && services_.size() >= dns_services_kept_max)
+  list.changed = version_in(state, list);
+  list.checked = storage::newest_index(state);
+  list.entries = std::make_shared<dns::service_entries>(std::move(entries));
+  if (services_.size() >= dns_services_kept_max)
     services_.erase(services_.begin());
   if (services_.empty() || services_.size() >= next_sweep_size_)
     drop_outdated(state);
-  services_[std::string(key)] = {std::string(name), std::string(peer), changed,
-                                 entries};
-  return entries;
+  return services_.emplace(std::move(key), std::move(list))
+      .first->second.entries;
 }
 
 } // namespace praetor::actors

@@ -1,10 +1,11 @@
 #pragma once
 
 // Caches the instances of each service, joined with their nodes and checks,
-// between DNS queries.
+// between DNS queries. The output of the checks may be outdated.
 
 #include "actors/messages/shared_state.hpp"
-#include "dns/answer.hpp"
+#include "dns/selection.hpp"
+#include "storage/state/instance_lists.hpp"
 
 #include <functional>
 #include <unordered_map>
@@ -13,6 +14,13 @@ namespace praetor::actors {
 
 /// Beyond this number of services, each new one evicts another.
 inline constexpr std::size_t dns_services_kept_max = 4096;
+
+enum class dns_list : std::uint8_t {
+  instances,
+  proxies, // and Connect-native instances
+  proxies_and_gateways,
+  ingress_gateways,
+};
 
 class dns_memory {
 public:
@@ -27,28 +35,28 @@ public:
   /// All instances that the state has of the service; null when none.
   std::shared_ptr<const dns::service_entries>
   instances(const storage::state& state, std::string_view service,
-            std::string_view peer = {});
+            std::string_view peer = {}, dns_list kind = dns_list::instances);
+  dns::selection_cache& selections() { return selections_; }
 
 private:
   struct cached_service {
-    std::string service;
-    std::string peer;
+    storage::instance_source source;
+    dns_list kind = dns_list::instances;
     modify_index changed = 0;
-    std::shared_ptr<const dns::service_entries> entries;
-  };
-  struct text_hash {
-    using is_transparent = void;
-    std::size_t operator()(std::string_view text) const {
-      return std::hash<std::string_view>{}(text);
-    }
+    modify_index checked = 0; // the newest state that `entries` matched
+    std::shared_ptr<dns::service_entries> entries = {};
   };
 
+  static modify_index version_in(const storage::state& state,
+                                 const cached_service& list);
+  /// Returns false if the list must be built again.
+  static bool refresh(const storage::state& state, cached_service& list);
   void drop_outdated(const storage::state& state);
 
   std::shared_ptr<const shared_state> shared_;
   state_reader reader_;
-  std::unordered_map<std::string, cached_service, text_hash, std::equal_to<>>
-      services_;
+  std::unordered_map<std::string, cached_service> services_;
+  dns::selection_cache selections_;
   std::size_t next_sweep_size_ = 0;
   std::function<std::uint32_t()> now_;
 };

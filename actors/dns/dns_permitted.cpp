@@ -4,35 +4,38 @@ namespace praetor::actors {
 
 using entries_ptr = std::shared_ptr<const dns::service_entries>;
 
+permitted_view::permitted_view(const dns::catalogue_view& all,
+                               model::rights who)
+    : all_(all), who_(std::move(who)) {
+  PRAETOR_ASSERT(who_);
+  if (who_->allows_reading_all(model::resource::node) &&
+      who_->allows_reading_all(model::resource::service))
+    return;
+  visible_ = {std::to_string(who_->id()),
+              [token = who_.get()](const model::service_entry& entry) {
+                return may_see(*token, entry);
+              }};
+}
+
 std::shared_ptr<const model::node>
 permitted_view::node(std::string_view name) const {
   auto found = all_.node(name);
   return found && may(model::resource::node, found->name) ? found : nullptr;
 }
 
-entries_ptr permitted_view::seen(entries_ptr found) const {
-  if (!found)
-    return found;
-  auto kept = *found;
-  permitted(*who_, kept);
-  if (kept.size() == found->size())
-    return found;
-  return std::make_shared<const dns::service_entries>(std::move(kept));
-}
-
 entries_ptr permitted_view::service(std::string_view name) const {
-  return seen(all_.service(name));
+  return all_.service(name);
 }
 
 // It is the service that is looked for, whatever its proxies are called.
 entries_ptr permitted_view::connect(std::string_view name) const {
   if (!may(model::resource::service, name))
     return std::make_shared<const dns::service_entries>();
-  return seen(all_.connect(name));
+  return all_.connect(name);
 }
 
 entries_ptr permitted_view::ingress(std::string_view name) const {
-  return seen(all_.ingress(name));
+  return all_.ingress(name);
 }
 
 std::string permitted_view::virtual_ip(std::string_view name) const {
@@ -50,7 +53,7 @@ permitted_view::imported_node(std::string_view peer,
 
 entries_ptr permitted_view::imported_service(std::string_view peer,
                                              std::string_view name) const {
-  return seen(all_.imported_service(peer, name));
+  return all_.imported_service(peer, name);
 }
 
 std::string permitted_view::imported_virtual_ip(std::string_view peer,

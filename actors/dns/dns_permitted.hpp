@@ -9,10 +9,7 @@ namespace praetor::actors {
 
 class permitted_view final : public dns::catalogue_view {
 public:
-  permitted_view(const dns::catalogue_view& all, model::rights who)
-      : all_(all), who_(std::move(who)) {
-    PRAETOR_ASSERT(who_);
-  }
+  permitted_view(const dns::catalogue_view& all, model::rights who);
 
   std::shared_ptr<const model::node> node(std::string_view name) const override;
   std::shared_ptr<const dns::service_entries>
@@ -31,6 +28,12 @@ public:
   std::vector<std::shared_ptr<const model::node>>
   nodes_at(std::string_view ip) const override;
   std::vector<std::string> services_at(std::string_view ip) const override;
+  const dns::instance_filter* visibility() const override {
+    return visible_ ? &*visible_ : nullptr;
+  }
+  dns::selection_cache* selections() const override {
+    return all_.selections();
+  }
   bool has_leader() const override { return all_.has_leader(); }
   bool has_datacenter(std::string_view name) const override {
     return all_.has_datacenter(name);
@@ -41,11 +44,10 @@ private:
   bool may(model::resource what, std::string_view name) const {
     return who_->allows(what, name, model::access::read);
   }
-  std::shared_ptr<const dns::service_entries>
-  seen(std::shared_ptr<const dns::service_entries> found) const;
 
   const dns::catalogue_view& all_;
   model::rights who_;
+  std::optional<dns::instance_filter> visible_;
 };
 
 } // namespace praetor::actors

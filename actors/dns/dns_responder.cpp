@@ -2,6 +2,7 @@
 
 #include "actors/acl/ask_rights.hpp"
 #include "actors/dns/dns_permitted.hpp"
+#include "actors/dns/dns_prepared.hpp"
 #include "actors/dns/dns_views.hpp"
 #include "actors/metrics/metrics.hpp"
 #include "actors/runtime/caf/ask.hpp"
@@ -11,6 +12,7 @@
 #include "dns/recursion.hpp"
 #include "http/pattern.hpp"
 #include "protocol/base/duration.hpp"
+#include "storage/state/mesh_reads.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
 #include "storage/state/query_run.hpp"
@@ -29,29 +31,18 @@ dns_view::service(std::string_view name) const {
   return memory_.instances(*state_, name);
 }
 
-namespace {
-
-std::shared_ptr<const dns::service_entries>
-entries_of(const storage::state& from, model::query_kind kind,
-           std::string_view service) {
-  model::read_query query;
-  query.kind = kind;
-  query.name = service;
-  auto answer = storage::evaluate(from, query);
-  return std::make_shared<dns::service_entries>(
-      std::get<model::entry_list>(std::move(answer.records)));
-}
-
-} // namespace
-
 std::shared_ptr<const dns::service_entries>
 dns_view::connect(std::string_view name) const {
-  return entries_of(*state_, model::query_kind::health_connect, name);
+  auto gateways = storage::gateway_instances(
+      *state_, model::entry_kind::terminating_gateway, std::string(name));
+  return memory_.instances(*state_, name, {},
+                           gateways.empty() ? dns_list::proxies
+                                            : dns_list::proxies_and_gateways);
 }
 
 std::shared_ptr<const dns::service_entries>
 dns_view::ingress(std::string_view name) const {
-  return entries_of(*state_, model::query_kind::ingress_service, name);
+  return memory_.instances(*state_, name, {}, dns_list::ingress_gateways);
 }
 
 std::string dns_view::virtual_ip(std::string_view name) const {
@@ -210,7 +201,8 @@ void take_prepared(dns_responder_ptr self, const pending_ptr& job,
   if (auto& ttl = found.query.dns_ttl; !ttl.empty())
     if (auto parsed = parse_duration(ttl))
       out.ttl = *parsed;
-  out.entries = std::make_shared<dns::service_entries>(found.entries);
+  if (!out.filter)
+    out.entries = std::make_shared<dns::service_entries>(found.entries);
   job->more.prepared = &out;
   ask_again(self, job);
 }
@@ -237,22 +229,28 @@ void execute(dns_responder_ptr self, const pending_ptr& job,
                          query.failure().code == errc::not_found
                              ? result_kind::unknown
                              : result_kind::failed);
-  query_asker by{*now, state.chance, {}, token_for(state, job->from)};
-  if (job->view.is_filtered())
-    by.rights_of = [&](const std::string& token) {
-      return result<model::rights>(rights_for(state, token, now));
-    };
-  auto failed = [=] { fail_prepared(self, job, result_kind::failed); };
-  auto found = actors::execute(by, *std::move(query), asked);
-  if (!found)
-    return failed();
-  found->datacenter = state.rules->datacenter;
-  if (!state.help.datacenters || !needs_failover(*found))
-    return take_prepared(self, job, *found);
+  model::rights who;
+  if (job->view.is_filtered()) {
+    if (query->token.empty())
+      query->token = token_for(state, job->from);
+    who = rights_for(state, query->token, now);
+  }
+  model::query_found found;
+  found.query = *std::move(query);
+  found.datacenter = state.rules->datacenter;
+  found.peer = found.query.wanted.peer;
+  if (auto local =
+          prepare_instances(*state.memory, *now, found.query, asked, who)) {
+    job->prepared = *std::move(local);
+    return take_prepared(self, job, found);
+  }
+  storage::fail_over_to_peers(*now, found, asked, state.chance, who.get());
+  if (!state.help.datacenters || !needs_failover(found))
+    return take_prepared(self, job, found);
   fail_over(
-      self, state.help.datacenters, *std::move(found), asked,
+      self, state.help.datacenters, std::move(found), asked,
       [=](const model::query_found& all) { take_prepared(self, job, all); },
-      [=](caf::error&) { failed(); });
+      [=](caf::error&) { fail_prepared(self, job, result_kind::failed); });
 }
 
 // -- other datacenters -------------------------------------------------------

@@ -41,6 +41,9 @@ public:
   std::vector<std::shared_ptr<const model::node>>
   nodes_at(std::string_view ip) const override;
   std::vector<std::string> services_at(std::string_view ip) const override;
+  dns::selection_cache* selections() const override {
+    return &memory_.selections();
+  }
   bool has_leader() const override;
   bool has_datacenter(std::string_view name) const override;
   const held_state& state() const { return state_; }

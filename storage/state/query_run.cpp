@@ -59,19 +59,10 @@ void shuffle(std::vector<model::service_entry>& entries, prng& chance) {
     std::swap(entries[i - 1], entries[chance.below(i)]);
 }
 
-// The node by whose distance instances are sorted; empty: none.
-std::string near_node(const state& from, const model::query_run& asked,
-                      const model::service_query& wanted) {
-  auto node = asked.near.empty() ? wanted.near : asked.near;
-  if (node == "_agent")
-    return asked.agent;
-  if (node != "_ip")
-    return node;
-  if (!asked.client_ip.empty())
-    for (auto& one : from.catalog.nodes())
-      if (one->address == asked.client_ip)
-        return one->name;
-  return {};
+bool fits_service(const model::service& service,
+                  const model::service_query& wanted) {
+  return fits_tags(service, wanted.tags) &&
+         has_all(service.meta, wanted.service_meta);
 }
 
 void put_in_front(std::vector<model::service_entry>& entries,
@@ -95,22 +86,26 @@ model::entry_list matching_instances(const state& from, const std::string& peer,
   auto instances = wanted.connect || asked.connect
                        ? catalog.connect_instances(wanted.service)
                        : catalog.instances(wanted.service);
-  for (auto& one : instances) {
-    if (!fits_tags(*one, wanted.tags) ||
-        !has_all(one->meta, wanted.service_meta))
+  // Imported nodes have no coordinates, and may have the names of local nodes.
+  auto node = peer.empty() ? near_node(from, asked, wanted) : "";
+  // Without an order, any random instances will do.
+  bool is_sample = asked.limit > 0 && node.empty();
+  for (std::size_t i = 0; i < instances.size(); ++i) {
+    if (is_sample) {
+      if (entries.size() == static_cast<std::size_t>(asked.limit))
+        break;
+      std::swap(instances[i],
+                instances[i + chance.below(instances.size() - i)]);
+    }
+    if (!fits_service(*instances[i], wanted))
       continue;
-    auto entry = catalog.entry_of(one);
-    if (has_all(entry.node->meta, wanted.node_meta) &&
-        is_healthy(entry, wanted))
+    auto entry = catalog.entry_of(instances[i]);
+    if (is_match(wanted, entry) && (!who || may_see(*who, entry)))
       entries.push_back(std::move(entry));
   }
   PRAETOR_ASSERT(entries.size() <= instances.size());
-  if (who)
-    permitted(*who, entries);
   shuffle(entries, chance);
-  // Imported nodes have no coordinates, and may have the names of local nodes.
-  if (auto node = near_node(from, asked, wanted);
-      !node.empty() && peer.empty()) {
+  if (!node.empty()) {
     sort_by_distance(from.catalog, node, entries,
                      [](auto& one) { return one.node->name; });
     put_in_front(entries, node);
@@ -121,6 +116,27 @@ model::entry_list matching_instances(const state& from, const std::string& peer,
 }
 
 } // namespace
+
+bool is_match(const model::service_query& wanted,
+              const model::service_entry& entry) {
+  return fits_service(*entry.service, wanted) &&
+         has_all(entry.node->meta, wanted.node_meta) &&
+         is_healthy(entry, wanted);
+}
+
+std::string near_node(const state& from, const model::query_run& asked,
+                      const model::service_query& wanted) {
+  auto node = asked.near.empty() ? wanted.near : asked.near;
+  if (node == "_agent")
+    return asked.agent;
+  if (node != "_ip")
+    return node;
+  if (!asked.client_ip.empty())
+    for (auto& one : from.catalog.nodes_at(asked.client_ip))
+      if (one->address == asked.client_ip)
+        return one->name;
+  return {};
+}
 
 result<model::prepared_query> explain(const state& from,
                                       const std::string& name_or_id,
@@ -144,25 +160,29 @@ model::query_found run_definition(const state& from,
                                   const model::authorizer* who) {
   model::query_found found;
   found.query = std::move(definition);
+  found.peer = found.query.wanted.peer;
+  found.entries = matching_instances(from, found.peer, found.query.wanted,
+                                     asked, chance, who);
+  if (found.entries.empty())
+    fail_over_to_peers(from, found, asked, chance, who);
+  return found;
+}
+
+void fail_over_to_peers(const state& from, model::query_found& found,
+                        const model::query_run& asked, prng& chance,
+                        const model::authorizer* who) {
   auto& wanted = found.query.wanted;
-  auto search = [&](const std::string& peer) {
-    found.peer = peer;
-    found.entries = matching_instances(from, peer, wanted, asked, chance, who);
-    return !found.entries.empty();
-  };
-  if (search(wanted.peer))
-    return found;
-  // Imports are local, so peers are tried at once. The caller then asks the
-  // datacenters that remain in the list.
   auto& targets = wanted.failover.targets;
   for (std::size_t i = 0; i < targets.size(); ++i) {
     if (targets[i].peer.empty())
       continue;
     ++found.failovers;
-    if (search(targets[i].peer))
+    found.peer = targets[i].peer;
+    found.entries =
+        matching_instances(from, found.peer, wanted, asked, chance, who);
+    if (!found.entries.empty())
       targets.resize(i);
   }
-  return found;
 }
 
 } // namespace praetor::storage

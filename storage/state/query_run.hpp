@@ -28,4 +28,18 @@ model::query_found run_definition(const state& from,
                                   const model::query_run& asked, prng& chance,
                                   const model::authorizer* who = nullptr);
 
+/// Continues a query that has found nothing with the peers among its failover
+/// targets. The datacenters that take precedence remain in the list of targets.
+void fail_over_to_peers(const state& from, model::query_found& found,
+                        const model::query_run& asked, prng& chance,
+                        const model::authorizer* who);
+
+/// Whether the instance has the tags, metadata and health that the query wants.
+bool is_match(const model::service_query& wanted,
+              const model::service_entry& entry);
+
+/// The node by whose distance instances are sorted; empty: none.
+std::string near_node(const state& from, const model::query_run& asked,
+                      const model::service_query& wanted);
+
 } // namespace praetor::storage

@@ -1,0 +1,145 @@
+#include "dns/drawer.hpp"
+
+#include "protocol/base/bytes.hpp"
+#include "protocol/model/query.hpp"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+namespace praetor::dns {
+namespace {
+
+/// Up to this size, drawing all instances is about as fast as the cache.
+constexpr std::size_t unselected_instances_max = 32;
+
+/// Draws that may add no record, besides one for each record.
+constexpr std::size_t wasted_draws_max = 8;
+
+bool has_tag(const model::service& service, std::string_view tag) {
+  for (auto& one : service.tags)
+    if (equal_ignoring_case(one, tag))
+      return true;
+  return false;
+}
+
+} // namespace
+
+std::uint32_t lazy_shuffle::number_at(std::size_t position) const {
+  for (auto step = drawn_; step-- > 0;)
+    if (moves_[step].first == position)
+      return moves_[step].second;
+  return static_cast<std::uint32_t>(position);
+}
+
+std::size_t lazy_shuffle::draw(std::size_t end, prng& chance) {
+  PRAETOR_ASSERT(drawn_ < end && end <= size_);
+  auto position = drawn_ + chance.below(end - drawn_);
+  if (drawn_ < moves_.size()) {
+    auto number = number_at(position);
+    moves_[drawn_] = {static_cast<std::uint32_t>(position), number_at(drawn_)};
+    ++drawn_;
+    return number;
+  }
+  if (order_.empty()) {
+    order_.resize(size_);
+    std::iota(order_.begin(), order_.end(), 0u);
+    for (auto [target, number] : moves_)
+      order_[target] = number;
+  }
+  std::swap(order_[position], order_[drawn_]);
+  return order_[drawn_++];
+}
+
+bool drawer::is_usable(const model::service_entry& entry) const {
+  if (!set_.tag.empty() && !has_tag(*entry.service, set_.tag))
+    return false;
+  if (set_.filter && !set_.filter->admits(entry))
+    return false;
+  if (set_.is_prepared)
+    return true;
+  auto status = std::string_view(model::worst_status(entry.checks));
+  if (only_passing_)
+    return status == model::check_status::passing;
+  return status != model::check_status::critical;
+}
+
+bool drawer::should_select(std::size_t answers) const {
+  if (set_.filter && set_.filter->rank)
+    return true;
+  return set_.selections && set_.entries->size() > unselected_instances_max &&
+         order_.drawn() >= 2 * answers + wasted_draws_max;
+}
+
+std::string drawer::selection_key() const {
+  std::string key;
+  byte_writer fields(key);
+  fields.bytes(model::fold(response_.at(question_.owner)));
+  fields.bytes(set_.tag);
+  fields.bytes(set_.port_name);
+  fields.varint(question_.type);
+  fields.boolean(only_passing_);
+  fields.boolean(set_.from.use_wan);
+  fields.boolean(set_.is_prepared);
+  if (set_.filter)
+    fields.bytes(set_.filter->key);
+  return key;
+}
+
+selection_ptr drawer::select() const {
+  const auto& entries = *set_.entries;
+  auto key = selection_key();
+  if (set_.selections)
+    if (auto cached = set_.selections->find(key, entries))
+      return cached;
+  auto selected = std::make_shared<selection>();
+  selected->source = set_.entries;
+  auto& candidates = selected->candidates;
+  for (std::size_t i = 0; i < entries.size(); ++i)
+    if (is_usable(entries[i]))
+      candidates.push_back({static_cast<std::uint32_t>(i)});
+  if (set_.filter && set_.filter->rank) {
+    for (auto& candidate : candidates)
+      candidate.rank = set_.filter->rank(entries[candidate.position]);
+    std::ranges::stable_sort(candidates, {}, &selection::candidate::rank);
+  }
+  reduce_(*selected);
+  // `shrink_to_fit` does nothing in a build without exceptions.
+  candidates = std::vector(candidates.begin(), candidates.end());
+  if (set_.selections)
+    set_.selections->put(key, selected);
+  return selected;
+}
+
+// Candidates of the same rank come in random order.
+const model::service_entry* drawer::next_selected() {
+  const auto& candidates = selected_->candidates;
+  auto drawn = order_.drawn();
+  if (drawn == candidates.size() || (drawn > 0 && selected_->needs_one))
+    return nullptr;
+  auto end = std::ranges::upper_bound(candidates, candidates[drawn].rank, {},
+                                      &selection::candidate::rank);
+  auto number =
+      order_.draw(static_cast<std::size_t>(end - candidates.begin()), chance_);
+  return &(*set_.entries)[candidates[number].position];
+}
+
+const model::service_entry* drawer::next(std::size_t answers) {
+  const auto& entries = *set_.entries;
+  if (set_.is_prepared && !set_.filter)
+    return next_ready_ < entries.size() ? &entries[next_ready_++] : nullptr;
+  while (!selected_) {
+    if (order_.drawn() == entries.size())
+      return nullptr;
+    if (should_select(answers)) {
+      selected_ = select();
+      order_ = lazy_shuffle(selected_->candidates.size());
+    } else if (auto& entry = entries[order_.draw(entries.size(), chance_)];
+               is_usable(entry)) {
+      return &entry;
+    }
+  }
+  return next_selected();
+}
+
+} // namespace praetor::dns
