@@ -3,6 +3,7 @@
 // What all reads of the catalogue, of health and of sessions have in common.
 
 #include "http/routes/routes.hpp"
+#include "http/uri.hpp"
 
 namespace praetor::http::routes {
 
@@ -84,6 +85,9 @@ inline action read(const call& c, model::query_kind kind,
   out.cache_key = cache_key(c.from, out.pretty);
   if (out.shows_wan_addresses)
     out.cache_key += "&wan";
+  // "_agent" is another node for each agent that forwards the request.
+  if (c.from.query_value("near") == "_agent")
+    out.cache_key += "&agent=" + encode_query(out.query.near);
   return out;
 }
 
