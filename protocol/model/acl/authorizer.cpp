@@ -227,6 +227,12 @@ bool authorizer::allows_tree(std::string_view prefix) const {
                       compiled_->by_default);
 }
 
+bool authorizer::allows_reading_tree(std::string_view prefix) const {
+  return allows_reading_all(resource::key) ||
+         grants_every(compiled_->named, resource::key, prefix, access::read,
+                      compiled_->by_default);
+}
+
 bool authorizer::allows_reading_below(std::string_view prefix) const {
   return grants_some(compiled_->named, resource::key, prefix, access::read,
                      compiled_->by_default);

@@ -102,6 +102,8 @@ public:
   /// Whether all keys with this prefix may be written, so no rule below it may
   /// forbid that.
   bool allows_tree(std::string_view prefix) const;
+  /// Whether all keys with this prefix may be read.
+  bool allows_reading_tree(std::string_view prefix) const;
   /// False if no key with this prefix may be read.
   bool allows_reading_below(std::string_view prefix) const;
   /// Whether at least one name, or every name, of the resource may be read.
