@@ -104,6 +104,11 @@ public:
   /// Answers the open request. The rest of its body is discarded.
   void respond(response&& answer);
 
+  /// Outputs one more byte of the open request's response before it exists,
+  /// which is possible because every response begins with "HTTP/1.". Returns
+  /// the number of such bytes so far, or 0 if it cannot output another one.
+  std::size_t send_early_byte();
+
   /// More of a body whose response was a chunked_stream.
   void stream(std::string_view chunk);
   /// Like `stream`, but a long chunk is not copied.
@@ -164,6 +169,7 @@ private:
   bool keep_alive_ = true;
   bool head_only_ = false;
   bool http10_ = false;
+  std::uint8_t early_bytes_ = 0;
 };
 
 } // namespace praetor::http

@@ -40,7 +40,10 @@ void connection::respond(response&& answer) {
   bool has_body = !head_only_ && status_has_body(answer.status);
   auto body_size = has_body && answer.body ? answer.body->size() : 0;
   auto& out = tail(body_size <= inline_body_bytes ? body_size : 0);
+  auto head_begin = out.size();
   append_head(out, answer, form);
+  if (early_bytes_ > 0)
+    out.erase(head_begin, std::exchange(early_bytes_, 0));
   chunked_ = is_chunked(answer, form);
   if (answer.chunked_stream) {
     streaming_ = true;
@@ -54,6 +57,14 @@ void connection::respond(response&& answer) {
   else if (body_size > 0)
     out.append(*answer.body);
   finish_answer();
+}
+
+std::size_t connection::send_early_byte() {
+  constexpr std::string_view common_start = "HTTP/1.";
+  if (!open_ || streaming_ || early_bytes_ == common_start.size())
+    return 0;
+  tail() += common_start[early_bytes_];
+  return ++early_bytes_;
 }
 
 void connection::stream(std::string_view chunk) {
