@@ -29,7 +29,7 @@ deflater::deflater(format output_format)
   constexpr int default_memory_level = 8;
   auto code = deflateInit2(
       stream_.get(), level_, Z_DEFLATED,
-      MAX_WBITS + (output_format == format::gzip ? gzip_wrapper : 0),
+      MAX_WBITS + (output_format == format::fast_zlib ? 0 : gzip_wrapper),
       default_memory_level, Z_DEFAULT_STRATEGY);
   PRAETOR_ASSERT(code == Z_OK);
 }

@@ -15,6 +15,7 @@ class deflater {
 public:
   enum class format : std::uint8_t {
     gzip,      // RFC 1952, at the default level
+    fast_gzip, // RFC 1952, at the fastest level
     fast_zlib, // RFC 1950, at the fastest level
   };
 

@@ -12,8 +12,8 @@ namespace praetor::http {
 /// "*" alone does not ask for it, as in Consul.
 bool accepts_gzip(std::string_view accept_encoding);
 
-/// Longer answers are sent as they are. Compressing takes its time within one
-/// turn of a loop, and a leader that answers nobody meanwhile is deposed.
+/// `finish` compresses no longer bodies, because it runs on an event loop. The
+/// HTTP session has them compressed on another thread before.
 inline constexpr std::size_t gzip_bytes_max = 256u << 10;
 
 /// The compressed bytes. The same input always gives the same output: the

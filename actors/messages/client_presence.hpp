@@ -1,16 +1,12 @@
 #pragma once
 
-#include <atomic>
 #include <memory>
 
 namespace praetor::actors {
 
 /// Shows other threads whether a request's client still waits. The object
 /// exists until the connection ends or the request is canceled.
-struct client_presence {
-  /// The client has sent EOF: it has probably gone, but may still be reading.
-  std::atomic<bool> is_half_closed = false;
-};
+struct client_presence {};
 
 using presence_ref = std::weak_ptr<const client_presence>;
 

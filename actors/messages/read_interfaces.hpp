@@ -14,6 +14,7 @@
 #include <caf/replies_to.hpp>
 #include <caf/typed_actor.hpp>
 
+#include <functional>
 #include <optional>
 
 namespace praetor::actors {
@@ -24,21 +25,30 @@ struct reader_rights {
   bool lists_need_rights = false;
 };
 
-/// A read at one state. Local.
+/// Jobs of each size have their own queue. They take milliseconds, tens of
+/// milliseconds, and longer.
+enum class job_size : std::uint8_t { small, large, huge };
+inline constexpr std::size_t job_sizes = 3;
+
+/// Returns true once no client waits for the job any more.
+using cancel_check = std::function<bool()>;
+
+/// A job that builds a response on CAF's pool. Its functions run on other
+/// threads, so they must own what they use. Local.
 struct long_read {
-  std::shared_ptr<const http::read_action> asked;
-  state_ptr state;
-  modify_index version = 0;          // equal ones mean equal answers
-  std::optional<reader_rights> from; // none: everybody may see everything
+  /// Returns null if it stops because it was canceled.
+  std::function<http::rendered_ptr(const cancel_check&)> run;
+  std::function<job_size()> size = [] { return job_size::small; };
+  /// Pending jobs with the same key run only once. Empty: never shared.
+  std::string key = {};
+  /// The response also serves later jobs with this key, while its body exists.
+  bool is_reusable = false;
   client_id client{};
   std::optional<presence_ref> presence = {}; // none: the read is always needed
 };
 
 using long_reader_actor = caf::typed_actor<
-    /// Makes the answer.
-    caf::replies_to<at::read, long_read>::with<http::rendered_ptr>,
-    /// To itself: executes the next queued read.
-    caf::reacts_to<at::tick>>;
+    caf::replies_to<at::read, long_read>::with<http::rendered_ptr>>;
 
 } // namespace praetor::actors
 

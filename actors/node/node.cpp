@@ -236,6 +236,7 @@ void node::parts::spawn_lanes() {
       std::make_shared<const network_list>(config.http.allow_write_from);
   auto cached = std::make_shared<asked_before>();
   auto archiver = spawn_archiver(*node_context);
+  auto reader = spawn_long_reader(system, &unsent, caf_config.job_cores);
   audit_trail trail;
   if (audited) {
     trail.is_enforced = audited->is_enforced();
@@ -245,8 +246,7 @@ void node::parts::spawn_lanes() {
     auto one = std::make_unique<loop_services>();
     auto* guard = access.on(per_loop.size());
     one->cache = std::make_unique<response_cache>(core.readers, guard, &unsent);
-    if (config.server)
-      one->cache->leave_long_to(system.spawn(long_reader, &unsent));
+    one->cache->leave_long_to(reader);
     auto& services = one->services;
     services.readers = one->cache.get();
     services.access = guard;

@@ -36,7 +36,6 @@ public:
   virtual tracing::request_notes* notes(std::uint64_t) { return nullptr; }
   /// By default, all requests come from one connection.
   virtual presence_ref presence(std::uint64_t) { return presence_; }
-  void mark_half_closed() { presence_->is_half_closed = true; }
 
 private:
   std::shared_ptr<client_presence> presence_ =

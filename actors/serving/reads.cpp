@@ -9,6 +9,7 @@
 #include "actors/serving/global_usage.hpp"
 #include "actors/serving/home.hpp"
 #include "actors/serving/peering/requests.hpp"
+#include "actors/serving/uncached_reads.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
 
 #include <caf/send.hpp>
@@ -59,31 +60,16 @@ void answer_here(const open_request& to, const serving_parts& with,
                  http::transaction_read&& asked) {
   if (send_home(to, with, asked))
     return;
-  scoped_timer timer(with.metrics(), "txn.read");
-  to.answer(with.readers->count(render_transaction(with, asked), [&] {
-    return to.client(asked.options.token);
-  }));
-}
-
-void answer_query(const open_request& to, const query_answer& made) {
-  to.answer(made.what, made.source ? &*made.source : nullptr);
+  serve_transaction(to, with, std::move(asked));
 }
 
 void answer_here(const open_request& to, const serving_parts& with,
                  http::query_action&& asked) {
-  scoped_timer timer(with.metrics(), asked.explain ? "prepared-query.explain"
-                                                   : "prepared-query.execute");
-  if (asked.explain)
-    return answer_query(to, explain_query(with, asked));
-  auto found = run_query(with, asked);
-  if (!found || !with.datacenters || !needs_failover(*found))
-    return answer_query(to, render_query(with, asked, found));
-  auto form = std::make_shared<const http::query_action>(std::move(asked));
-  auto done = [=, &with](const model::query_found& all) {
-    answer_query(to, render_query(with, *form, all));
-  };
-  fail_over(to.actor(), with.datacenters, *std::move(found), form->run,
-            if_awaited<model::query_found>(to, done), answer_failure(to));
+  if (!asked.explain)
+    return serve_prepared_query(to, with, std::move(asked));
+  scoped_timer timer(with.metrics(), "prepared-query.explain");
+  auto made = explain_query(with, asked);
+  to.answer(made.what, made.source ? &*made.source : nullptr);
 }
 
 bool exceeds_max_stale(const serving_parts& with,

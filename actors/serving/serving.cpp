@@ -4,8 +4,6 @@
 #include "http/pattern.hpp"
 #include "http/replies.hpp"
 #include "storage/state/query_run.hpp"
-#include "storage/state/transaction.hpp"
-#include "storage/state/tree_reads.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -133,15 +131,10 @@ http::rendered_ptr refuse_agent(const http::agent_action& asked,
                            why.text);
 }
 
-namespace {
-
-// `Found` is what was found, or the definition that explains it.
-template <class Found>
-query_answer tell(const serving_parts& with, const http::query_action& asked,
-                  const result<Found>& found) {
-  query_answer made{found ? http::render(asked, *found)
-                          : http::query_failure(asked, found.failure()),
-                    {}};
+query_answer with_source(const serving_parts& with,
+                         const http::query_action& asked,
+                         http::rendered_ptr response) {
+  query_answer made{std::move(response), {}};
   if (made.what->index == 0)
     return made;
   auto& source =
@@ -150,6 +143,15 @@ query_answer tell(const serving_parts& with, const http::query_action& asked,
   if (asked.options.cached)
     describe_replica(with, asked.options, source);
   return made;
+}
+
+namespace {
+
+query_answer tell(const serving_parts& with, const http::query_action& asked,
+                  const result<model::prepared_query>& found) {
+  return with_source(with, asked,
+                     found ? http::render(asked, *found)
+                           : http::query_failure(asked, found.failure()));
 }
 
 } // namespace
@@ -178,42 +180,6 @@ query_asker asker_of(const serving_parts& with, const storage::state& now,
       return rights_of(with, of);
     };
   return by;
-}
-
-result<model::query_found> run_query(const serving_parts& with,
-                                     const http::query_action& asked) {
-  auto newest = with.readers->newest();
-  auto query = storage::explain(*newest, asked.run.name, http::compile_pattern);
-  if (!query)
-    return query.failure();
-  auto found = execute(asker_of(with, *newest, asked.options.token),
-                       *std::move(query), asked.run);
-  if (found)
-    found->datacenter = asked.datacenter;
-  return found;
-}
-
-http::rendered_ptr render_transaction(const serving_parts& with,
-                                      const http::transaction_read& asked) {
-  auto newest = with.readers->newest();
-  auto who = rights_of(with, asked.options.token);
-  if (!who)
-    return http::error_reply(http::status_of(who.failure().code),
-                             who.failure().text);
-  if (*who)
-    if (auto no = storage::refused(*newest, **who, asked.what))
-      return http::render(asked, *no);
-  if (auto ok = storage::check_tree_reads(*newest, asked.what, who->get()); !ok)
-    return http::error_reply(http::status_of(ok.failure().code),
-                             ok.failure().text);
-  auto outcome = storage::read_transaction(*newest, asked.what, who->get());
-  return http::render(asked, outcome);
-}
-
-query_answer render_query(const serving_parts& with,
-                          const http::query_action& asked,
-                          const result<model::query_found>& found) {
-  return tell(with, asked, found);
 }
 
 bool takes_locks(const model::command& command) {

@@ -121,14 +121,10 @@ query_answer explain_query(const serving_parts& with,
 /// `token` is that of whoever asks.
 query_asker asker_of(const serving_parts& with, const storage::state& now,
                      const std::string& token);
-result<model::query_found> run_query(const serving_parts& with,
-                                     const http::query_action& asked);
-/// A transaction that reads, as far as whoever asks may.
-http::rendered_ptr render_transaction(const serving_parts& with,
-                                      const http::transaction_read& asked);
-query_answer render_query(const serving_parts& with,
-                          const http::query_action& asked,
-                          const result<model::query_found>& found);
+/// Adds the source to the rendered result of a prepared query.
+query_answer with_source(const serving_parts& with,
+                         const http::query_action& asked,
+                         http::rendered_ptr response);
 
 bool takes_locks(const model::command& command);
 

@@ -11,6 +11,7 @@
 #include "storage/state/deltas.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
+#include "storage/state/read_cost.hpp"
 #include "storage/state/virtual_ips/reads.hpp"
 
 namespace praetor::actors {
@@ -129,14 +130,37 @@ http::rendered_ptr refused(const http::read_action& asked,
   return ok ? nullptr : refusal(ok.failure());
 }
 
+bool reports_filtering(const http::read_action& read) {
+  return !read.options.token.empty() &&
+         read.options.token != model::anonymous_secret;
+}
+
+job_size size_by(const std::function<bool(std::size_t factor)>& exceeds) {
+  constexpr std::size_t small_factor = 8;
+  constexpr std::size_t large_factor = 128;
+  if (!exceeds(small_factor))
+    return job_size::small;
+  return exceeds(large_factor) ? job_size::huge : job_size::large;
+}
+
+job_size size_of_read(const storage::state& state,
+                      const model::read_query& query) {
+  return size_by([&](std::size_t factor) {
+    return storage::takes_long(state, query, factor);
+  });
+}
+
 http::rendered_ptr encode_read(const http::read_action& asked,
                                const storage::state& state,
-                               const std::optional<reader_rights>& from) {
+                               const std::optional<reader_rights>& from,
+                               const cancel_check& is_canceled) {
   if (from && !from->who)
     return refusal(from->who.failure());
   if (is_summary(asked, from ? from->who->get() : nullptr))
     return encode_summary(asked, state, from);
   auto found = evaluate_for(asked, state, from);
+  if (is_canceled && is_canceled())
+    return nullptr;
   bool is_filtered = false;
   if (from) {
     auto all = std::visit(counter{}, found.records);
@@ -144,9 +168,8 @@ http::rendered_ptr encode_read(const http::read_action& asked,
     if (!seen)
       return refusal(seen.failure());
     found = *std::move(seen);
-    is_filtered = !asked.options.token.empty() &&
-                  asked.options.token != model::anonymous_secret &&
-                  std::visit(counter{}, found.records) < all;
+    is_filtered =
+        reports_filtering(asked) && std::visit(counter{}, found.records) < all;
   }
   storage::add_virtual_addresses(found.records, storage::mesh_of(state));
   if (merges_central_config(asked.query))
@@ -156,6 +179,8 @@ http::rendered_ptr encode_read(const http::read_action& asked,
       model::filtered(std::move(found), asked.query, http::compile_pattern);
   if (!wanted)
     return http::error_reply(500, wanted.failure().text);
+  if (is_canceled && is_canceled())
+    return nullptr;
   auto answer = asked.form == http::read_form::topology
                     ? render_topology(asked, state, *wanted)
                     : http::render(asked, *wanted);

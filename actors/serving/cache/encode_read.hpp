@@ -6,9 +6,22 @@
 
 namespace praetor::actors {
 
+/// Returns null if it is canceled.
 http::rendered_ptr encode_read(const http::read_action& asked,
                                const storage::state& state,
-                               const std::optional<reader_rights>& from);
+                               const std::optional<reader_rights>& from,
+                               const cancel_check& is_canceled = {});
+
+/// Whether the response reveals that ACLs have removed records from it.
+bool reports_filtering(const http::read_action& read);
+
+/// `exceeds` says whether a read is larger than a multiple of what a loop reads
+/// itself.
+job_size size_by(const std::function<bool(std::size_t factor)>& exceeds);
+
+/// Counts up to many thousands of records, so it is not for a loop.
+job_size size_of_read(const storage::state& state,
+                      const model::read_query& query);
 
 /// Why whoever asks may not; null: may.
 http::rendered_ptr refused(const http::read_action& asked,

@@ -1,98 +1,209 @@
 #include "actors/serving/cache/long_reader.hpp"
 
-#include "actors/serving/cache/encode_read.hpp"
+#include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/cache/job_lanes.hpp"
 #include "http/replies.hpp"
-#include "storage/state/changes.hpp"
+
+#include <caf/actor_system.hpp>
+#include <caf/stateful_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
+
+#include <algorithm>
+#include <mutex>
+#include <unordered_map>
 
 namespace praetor::actors {
+
+// The clients of a job. Its worker reads this while more of them join.
+class job_demand {
+public:
+  // Returns false if it is too late, because the job was canceled.
+  bool join(const std::optional<presence_ref>& client) {
+    const std::scoped_lock lock(mutex_);
+    if (is_canceled_)
+      return false;
+    if (client)
+      clients_.push_back(*client);
+    else
+      is_required_ = true;
+    return true;
+  }
+  bool cancel_if_abandoned() {
+    const std::scoped_lock lock(mutex_);
+    while (!clients_.empty() && clients_.back().expired())
+      clients_.pop_back();
+    return is_canceled_ = !is_required_ && clients_.empty();
+  }
+
+private:
+  std::mutex mutex_;
+  std::vector<presence_ref> clients_;
+  bool is_required_ = false;
+  bool is_canceled_ = false;
+};
+
+struct pending_read {
+  struct waiter {
+    caf::typed_response_promise<http::rendered_ptr> promise;
+    quota_lease lease;
+  };
+
+  long_read job;
+  job_size size = job_size::small;
+  bool has_started = false;
+  std::shared_ptr<job_demand> demand = std::make_shared<job_demand>();
+  std::vector<waiter> waiters;
+};
+
+struct long_reader_state {
+  long_reader_state() = default;
+  static inline const char* name = "long_reader";
+
+  struct reusable {
+    http::rendered head; // the response without its body
+    std::weak_ptr<const std::string> body;
+  };
+  // A shared job is queued for each of its clients, so that none of them waits
+  // behind the backlog of another.
+  struct queued {
+    std::shared_ptr<pending_read> read;
+    quota_lease lease;
+  };
+
+  job_lanes<queued> lanes;
+  fair_quota quota{long_reads_max};
+  unsent_answers* unsent = nullptr;
+  std::unordered_map<std::string, std::shared_ptr<pending_read>> pending;
+  std::unordered_map<std::string, reusable> finished;
+  std::size_t finished_after_sweep = 0;
+};
+
 namespace {
 
-http::rendered_ptr find(const long_reader_state& state, const long_read& what) {
-  auto found = state.shared.find(what.asked->cache_key);
-  if (found == state.shared.end() || found->second.version != what.version)
-    return nullptr;
-  auto body = found->second.body.lock();
-  if (!body)
-    return nullptr;
-  auto answer = std::make_shared<http::rendered>(found->second.head);
-  answer->body = std::move(body);
-  return answer;
+using long_reader_ptr =
+    caf::stateful_actor<long_reader_state, long_reader_actor::base>*;
+
+using read_worker_actor =
+    caf::typed_actor<caf::replies_to<at::read>::with<http::rendered_ptr>>;
+
+read_worker_actor spawn_read_worker(caf::actor_system& system,
+                                    const pending_read& read) {
+  auto work = [run = read.job.run, demand = read.demand](at::read) {
+    return run([&] { return demand->cancel_if_abandoned(); });
+  };
+  return system.spawn<caf::lazy_init>(
+      [work]() -> read_worker_actor::behavior_type { return {work}; });
 }
 
-void share(long_reader_state& state, const long_read& what,
-           const http::rendered& answer) {
-  std::erase_if(state.shared,
-                [](auto& one) { return one.second.body.expired(); });
-  auto& kept = state.shared[what.asked->cache_key];
-  kept = {what.version, answer, answer.body};
-  kept.head.body = nullptr;
+http::rendered_ptr find_reusable(const long_reader_state& state,
+                                 const std::string& key) {
+  auto found = state.finished.find(key);
+  if (found == state.finished.end())
+    return nullptr;
+  auto response = std::make_shared<http::rendered>(found->second.head);
+  response->body = found->second.body.lock();
+  return response->body ? response : nullptr;
 }
 
-http::rendered_ptr read(long_reader_state& state, const long_read& what) {
-  bool has_name = !what.asked->cache_key.empty();
-  if (has_name)
-    if (auto same = find(state, what))
-      return same;
-  auto answer = encode_read(*what.asked, *what.state, what.from);
+void add_reusable(long_reader_state& state, const std::string& key,
+                  const http::rendered& response) {
+  if (state.finished.size() > 2 * state.finished_after_sweep) {
+    std::erase_if(state.finished,
+                  [](auto& entry) { return entry.second.body.expired(); });
+    state.finished_after_sweep = state.finished.size();
+  }
+  auto& entry = state.finished[key] = {response, response.body};
+  entry.head.body = nullptr;
+}
+
+// `response` is null if the job was canceled.
+void complete_long_read(long_reader_state& state, pending_read& read,
+                        http::rendered_ptr response) {
+  auto job = std::exchange(read.job, {});
+  if (auto found = state.pending.find(job.key);
+      found != state.pending.end() && found->second.get() == &read)
+    state.pending.erase(found);
+  if (!response)
+    response = http::error_reply(503, "the read was canceled");
   if (state.unsent)
-    answer = state.unsent->count(answer, what.client);
-  if (has_name && answer->body && answer->status == 200)
-    share(state, what, *answer);
-  return answer;
+    response = state.unsent->count(response, job.client);
+  if (job.is_reusable && response->body && response->status == 200)
+    add_reusable(state, job.key, *response);
+  // Each loop needs its own copy, in which it stores the compressed body.
+  for (auto& waiter : std::exchange(read.waiters, {}))
+    waiter.promise.deliver(std::make_shared<const http::rendered>(*response));
 }
 
-// A half-closed client cannot be told from one that has gone. It gets the last
-// of its queued reads of the history, which are the costliest ones.
-bool is_abandoned(const long_reader_state& state, const long_read& job) {
-  if (!job.presence)
-    return false;
-  auto presence = job.presence->lock();
-  auto& query = job.asked->query;
-  return !presence ||
-         (presence->is_half_closed && state.queue.has_items_of(job.client) &&
-          (storage::is_of_journal(query) || query.delta_after));
+void start_long_reads(long_reader_ptr self) {
+  auto& state = self->state;
+  while (auto next = state.lanes.start()) {
+    auto read = next->read;
+    if (std::exchange(read->has_started, true)) {
+      state.lanes.finish(read->size);
+      continue;
+    }
+    if (read->demand->cancel_if_abandoned()) {
+      state.lanes.finish(read->size);
+      complete_long_read(state, *read, nullptr);
+      continue;
+    }
+    auto done = [self, read](const http::rendered_ptr& response) {
+      self->state.lanes.finish(read->size);
+      complete_long_read(self->state, *read, response);
+      start_long_reads(self);
+    };
+    request(self, spawn_read_worker(self->system(), *read), at::read::value)
+        .then(done, [done](caf::error&) { done(nullptr); });
+  }
+}
+
+http::rendered_ptr too_many_long_reads() {
+  return http::error_reply(503, "too many large reads are queued; retry later");
 }
 
 caf::result<http::rendered_ptr> enqueue_long_read(long_reader_ptr self,
                                                   const long_read& job) {
-  PRAETOR_ASSERT(job.asked && job.state);
+  PRAETOR_ASSERT(job.run && !(job.is_reusable && job.key.empty()));
   auto& state = self->state;
+  if (auto response = find_reusable(state, job.key))
+    return response;
   auto lease = state.quota.acquire(job.client);
   if (!lease)
-    return http::error_reply(503, "the limit of " +
-                                      std::to_string(long_reads_max) +
-                                      " queued reads is reached; retry later");
-  if (state.queue.empty())
-    self->send(self, at::tick::value);
+    return too_many_long_reads();
+  auto same = state.pending.find(job.key);
+  bool is_shared =
+      same != state.pending.end() && same->second->demand->join(job.presence);
+  auto read = is_shared ? same->second : std::make_shared<pending_read>();
+  if (!is_shared) {
+    read->job = job;
+    read->size = job.size();
+    read->demand->join(job.presence);
+  }
+  instant now(self->clock().now().time_since_epoch());
+  if (!read->has_started &&
+      !state.lanes.push(read->size, job.client, {read, lease}, now,
+                        is_shared || !job.presence))
+    return too_many_long_reads();
+  if (!job.key.empty())
+    state.pending[job.key] = read;
   auto promise = self->make_response_promise<http::rendered_ptr>();
-  state.queue.push_back(job.client, {job, promise, std::move(lease)});
+  read->waiters.push_back({promise, std::move(lease)});
+  start_long_reads(self);
   return promise;
-}
-
-// Each read has its own message, so that new clients join the queue in between.
-void execute_next_read(long_reader_ptr self) {
-  auto& state = self->state;
-  auto next = state.queue.pop();
-  next.promise.deliver(
-      is_abandoned(state, next.read)
-          ? http::error_reply(503, "the read was canceled because the client "
-                                   "closed the connection")
-          : read(state, next.read));
-  if (!state.queue.empty())
-    self->send(self, at::tick::value);
 }
 
 } // namespace
 
-long_reader_actor::behavior_type long_reader(long_reader_ptr self,
-                                             unsent_answers* unsent) {
-  self->state.unsent = unsent;
-  return {
-      [=](at::read, const long_read& job) {
-        return enqueue_long_read(self, job);
-      },
-      [=](at::tick) { execute_next_read(self); },
-  };
+long_reader_actor spawn_long_reader(caf::actor_system& system,
+                                    unsent_answers* unsent, unsigned cores) {
+  return system.spawn<caf::lazy_init>(
+      [=](long_reader_ptr self) -> long_reader_actor::behavior_type {
+        self->state.unsent = unsent;
+        self->state.lanes = job_lanes<long_reader_state::queued>(cores);
+        return {[self](at::read, const long_read& job) {
+          return enqueue_long_read(self, job);
+        }};
+      });
 }
 
 } // namespace praetor::actors

@@ -2,7 +2,11 @@
 
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/cache/encode_read.hpp"
+#include "actors/serving/cache/long_reader.hpp"
 #include "http/replies.hpp"
+#include "protocol/base/bytes.hpp"
+#include "protocol/model/acl/read_scope.hpp"
+#include "storage/state/changes.hpp"
 #include "storage/state/read_cost.hpp"
 
 namespace praetor::actors {
@@ -13,6 +17,24 @@ constexpr std::size_t item_overhead = 512; // the item without its bytes
 std::size_t size_of(const std::string& key, const http::rendered_ptr& answer) {
   return item_overhead + key.size() +
          (answer->body ? answer->body->capacity() : 0);
+}
+
+// The history names the tokens that made its changes.
+bool shows_acl_records(const model::read_query& query) {
+  return query.kind == model::query_kind::acl_record ||
+         query.kind == model::query_kind::acl_list ||
+         storage::is_of_journal(query);
+}
+
+// Removes the suffix that the router adds to the key.
+std::string_view key_without_token(const http::read_action& read) {
+  constexpr std::string_view marker("\0token=", 7);
+  std::string_view key = read.cache_key;
+  if (!key.ends_with(read.options.token))
+    return key;
+  key.remove_suffix(read.options.token.size());
+  return key.ends_with(marker) ? key.substr(0, key.size() - marker.size())
+                               : std::string_view(read.cache_key);
 }
 
 } // namespace
@@ -46,7 +68,27 @@ http::rendered_ptr response_cache::refused(const http::read_action& asked,
 modify_index response_cache::version_of(const http::read_action& asked,
                                         const storage::state& state) const {
   return storage::version_of(state, asked.query) +
-         (access_ ? access_->version(state) : 0);
+         (access_ && shows_acl_records(asked.query) ? access_->version(state)
+                                                    : 0);
+}
+
+// The key includes what the token may see now, so a change of its rules takes
+// effect with the next request, and other ACL writes outdate nothing.
+const std::string&
+response_cache::key_of(const http::read_action& read,
+                       const std::optional<reader_rights>& from) {
+  if (!from || read.cache_key.empty())
+    return read.cache_key;
+  auto& who = **from->who;
+  key_buffer_.assign(1, '\0'); // no `cache_key` begins like this
+  if (auto scope = model::read_scope(who, read.query)) {
+    key_buffer_ += !scope->empty() && reports_filtering(read) ? 'f' : 's';
+    byte_writer(key_buffer_).bytes(*scope);
+    return key_buffer_ += key_without_token(read);
+  }
+  key_buffer_ += 't';
+  byte_writer(key_buffer_).varint(who.id());
+  return key_buffer_ += read.cache_key;
 }
 
 http::rendered_ptr response_cache::find(const std::string& key,
@@ -62,20 +104,19 @@ http::rendered_ptr response_cache::answer(const http::read_action& asked,
   if (auto no = from ? actors::refused(asked, *from) : nullptr)
     return no;
   auto version = version_of(asked, state);
+  auto& key = key_of(asked, from);
   if (asked.query.kind == model::query_kind::kv_get) {
     auto encode = [&] { return encode_read(asked, state, from); };
-    return asked.cache_key.empty()
-               ? encode()
-               : keys_.answer(asked.cache_key, version, encode);
+    return key.empty() ? encode() : keys_.answer(key, version, encode);
   }
-  if (auto known = find(asked.cache_key, version))
+  if (auto known = find(key, version))
     return known;
   if (slow_ && storage::takes_long(state, asked.query))
     return nullptr;
   auto answer = encode_read(asked, state, from);
-  if (asked.cache_key.empty())
+  if (key.empty())
     return answer;
-  note(asked.cache_key, {version, answer}, client);
+  note(key, {version, answer}, client);
   return count(answer, client);
 }
 
@@ -88,19 +129,33 @@ void response_cache::answer_later(
   if (auto no = from ? actors::refused(*asked, *from) : nullptr)
     return done(no);
   auto version = version_of(*asked, *state);
-  request(self, slow_, at::read::value,
-          long_read{asked, std::move(state), version, std::move(from), client,
-                    std::move(presence)})
-      .then(
-          [=, this](const http::rendered_ptr& made) {
-            // A refusal for want of room holds for this moment alone.
-            if (!asked->cache_key.empty() && made->status < 500)
-              note(asked->cache_key, {version, made}, [=] { return client; });
-            done(made);
+  auto key = key_of(*asked, from);
+  long_read job{
+      .run =
+          [=](const cancel_check& is_canceled) {
+            return encode_read(*asked, *state, from, is_canceled);
           },
-          [=](caf::error&) {
-            done(http::error_reply(500, "the agent is shutting down"));
-          });
+      .size = [=] { return size_of_read(*state, asked->query); },
+      .key = key.empty() ? "" : "read " + std::to_string(version) + ' ' + key,
+      .is_reusable = !key.empty(),
+      .client = client,
+      .presence = std::move(presence)};
+  run_job(self, std::move(job), [=, this](const http::rendered_ptr& made) {
+    // A refusal for want of room holds for this moment alone.
+    if (!key.empty() && made->status < 500)
+      note(key, {version, made}, [=] { return client; });
+    done(made);
+  });
+}
+
+void response_cache::run_job(
+    caf::scheduled_actor* self, long_read job,
+    const std::function<void(const http::rendered_ptr&)>& done) {
+  auto reader = slow_ ? slow_ : spawn_long_reader(self->system(), unsent_, 1);
+  request(self, reader, at::read::value, std::move(job))
+      .then(done, [done](caf::error&) {
+        done(http::error_reply(500, "the agent is shutting down"));
+      });
 }
 
 // Most questions of a busy cluster are asked once: of a key or service that is

@@ -102,6 +102,10 @@ public:
                     std::function<void(const http::rendered_ptr&)> done,
                     client_id client = {},
                     std::optional<presence_ref> presence = {});
+  /// Runs the job on CAF's pool. Calls `done` in a later turn of the actor,
+  /// with the job's response or with an error of status 500 or 503.
+  void run_job(caf::scheduled_actor* self, long_read job,
+               const std::function<void(const http::rendered_ptr&)>& done);
 
   /// The same answer, counted among those that clients have yet to read, or a
   /// refusal.
@@ -123,6 +127,9 @@ private:
                                          const storage::state& state);
   modify_index version_of(const http::read_action& asked,
                           const storage::state& state) const;
+  /// The result is valid until the next call.
+  const std::string& key_of(const http::read_action& read,
+                            const std::optional<reader_rights>& from);
   http::rendered_ptr find(const std::string& key, modify_index version);
   bool is_worth_keeping(const std::string& key, modify_index version);
   void note(const std::string& key, item response, const client_lookup& client);
@@ -133,6 +140,7 @@ private:
   unsent_answers* unsent_; // null: nobody counts them
   fair_cache<std::string, item> items_;
   hot_keys keys_;
+  std::string key_buffer_; // saves an allocation per read
   long_reader_actor slow_;
   rights_source servers_;
   /// Hashes of questions that were asked once of late.

@@ -1,11 +1,9 @@
 #include "actors/serving/http/compression.hpp"
 
-#include "actors/runtime/caf/ask.hpp"
+#include "http/deflater.hpp"
 #include "http/gzip.hpp"
+#include "http/replies.hpp"
 #include "protocol/base/ascii.hpp"
-
-#include <caf/actor_system.hpp>
-#include <caf/typed_event_based_actor.hpp>
 
 #include <array>
 #include <cstdint>
@@ -15,29 +13,48 @@ namespace {
 
 constexpr const char* accepted_codings = "Accept-Encoding";
 
-// Compresses one answer, once for all who ask.
-using compressor_actor =
-    caf::typed_actor<caf::replies_to<at::read>::with<http::rendered_ptr>>;
+// A longer compressed body is reused only while a client is receiving it.
+constexpr std::size_t retained_gzip_bytes_max = 512U << 10;
 
-compressor_actor::behavior_type compressor(compressor_actor::pointer,
-                                           const http::rendered_ptr& plain) {
-  auto made = std::make_shared<http::rendered>(*plain);
-  made->body = nullptr;
-  return {[=](at::read) -> http::rendered_ptr {
-    if (!made->body) {
-      made->headers.push_back({"Content-Encoding", "gzip"});
-      made->body =
-          std::make_shared<const std::string>(http::gzip(*plain->body));
-    }
-    return made;
-  }};
+job_size size_of_compression(std::size_t bytes) {
+  constexpr std::size_t small_bytes_max = 1U << 20;
+  constexpr std::size_t large_bytes_max = 16U << 20;
+  if (bytes <= small_bytes_max)
+    return job_size::small;
+  return bytes <= large_bytes_max ? job_size::large : job_size::huge;
+}
+
+// Long bodies use the fastest level, because their clients wait for it.
+std::optional<std::string>
+gzip_unless_canceled(std::string_view plain, const cancel_check& is_canceled) {
+  constexpr std::size_t slice_bytes = 1U << 20;
+  if (plain.size() <= http::gzip_bytes_max)
+    return http::gzip(plain);
+  http::deflater stream(http::deflater::format::fast_gzip);
+  for (std::size_t offset = 0; offset < plain.size(); offset += slice_bytes) {
+    if (is_canceled())
+      return std::nullopt;
+    stream.write(plain.substr(offset, slice_bytes));
+  }
+  stream.finish();
+  auto packed = stream.take_output();
+  std::string(packed).swap(packed); // spare capacity would count as unsent
+  return packed;
+}
+
+http::rendered_ptr with_gzip_body(const http::rendered& plain,
+                                  std::shared_ptr<const std::string> body) {
+  auto response = std::make_shared<http::rendered>(plain);
+  response->headers.push_back({"Content-Encoding", "gzip"});
+  response->body = std::move(body);
+  return response;
 }
 
 // One of the answers that this thread has had compressed of late.
 struct recent {
   std::weak_ptr<const std::string> plain;
-  compressor_actor by;     // until the answer is there
-  http::rendered_ptr made; // null until then
+  std::weak_ptr<const std::string> packed;
+  std::shared_ptr<const std::string> retained; // `packed`, if it is short
 };
 
 // Finds the place by the address of the plain body. Many clients get the same
@@ -53,7 +70,6 @@ recent& place_of(const http::rendered& plain) {
 bool takes_long_to_compress(const http::request& asked,
                             const http::rendered& answer) {
   if (!answer.body || answer.body->size() <= quick_gzip_bytes_max ||
-      answer.body->size() > http::gzip_bytes_max ||
       answer.content_type == "application/x-gzip")
     return false;
   auto* accepts = asked.find_header(accepted_codings);
@@ -68,23 +84,37 @@ void drop_accepted_codings(http::request& asked) {
 
 http::rendered_ptr find_compressed(const http::rendered& plain) {
   auto& place = place_of(plain);
-  return place.plain.lock() == plain.body ? place.made : nullptr;
+  auto packed = place.packed.lock();
+  return packed && place.plain.lock() == plain.body
+             ? with_gzip_body(plain, std::move(packed))
+             : nullptr;
 }
 
-void compress(caf::scheduled_actor* self, const http::rendered_ptr& plain,
+void compress(const open_request& call, response_cache& readers,
+              client_id client, const http::rendered_ptr& plain,
               std::function<void(const http::rendered_ptr&)> done) {
-  auto& place = place_of(*plain);
-  if (place.plain.lock() != plain->body || !place.by)
-    place = {plain->body, self->system().spawn(compressor, plain), nullptr};
-  request(self, place.by, at::read::value)
-      .then(
-          [=](const http::rendered_ptr& made) {
-            auto& here = place_of(*plain);
-            if (here.plain.lock() == plain->body)
-              here = {plain->body, compressor_actor(), made};
-            done(made);
-          },
-          [=](caf::error&) { done(plain); }); // the agent is ending
+  auto body = plain->body;
+  // The job holds the body, so no other one can have this address meanwhile.
+  auto address = reinterpret_cast<std::uintptr_t>(body.get());
+  long_read job{
+      .run = [body](const cancel_check& is_canceled) -> http::rendered_ptr {
+        auto packed = gzip_unless_canceled(*body, is_canceled);
+        return packed ? http::text_reply(*std::move(packed)) : nullptr;
+      },
+      .size = [bytes = body->size()] { return size_of_compression(bytes); },
+      .key = "gzip " + std::to_string(address),
+      .client = client,
+      .presence = call.presence()};
+  auto on_packed = [plain,
+                    done = std::move(done)](const http::rendered_ptr& packed) {
+    if (packed->status != 200)
+      return done(plain);
+    bool is_short = packed->body->size() <= retained_gzip_bytes_max;
+    place_of(*plain) = {plain->body, packed->body,
+                        is_short ? packed->body : nullptr};
+    done(with_gzip_body(*plain, packed->body));
+  };
+  readers.run_job(call.actor(), std::move(job), on_packed);
 }
 
 } // namespace praetor::actors

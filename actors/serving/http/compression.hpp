@@ -3,10 +3,9 @@
 // Compresses answers on CAF's pool where that takes long, so that no loop
 // stands still meanwhile.
 
-#include "actors/messages/read_interfaces.hpp"
+#include "actors/serving/cache/response_cache.hpp"
+#include "actors/serving/open_request.hpp"
 #include "http/message.hpp"
-
-#include <caf/scheduled_actor.hpp>
 
 #include <functional>
 
@@ -27,9 +26,11 @@ void drop_accepted_codings(http::request& asked);
 /// The compressed answer if this thread has one; otherwise null.
 http::rendered_ptr find_compressed(const http::rendered& plain);
 
-/// Has the answer compressed, and calls `done` with it in a later turn of the
-/// actor. Those who ask meanwhile, on this thread, share the work.
-void compress(caf::scheduled_actor* self, const http::rendered_ptr& plain,
+/// Calls `done` with the compressed response in a later turn of the request's
+/// actor, or with `plain` if the pool is overloaded. Requests for the same body
+/// share the work.
+void compress(const open_request& call, response_cache& readers,
+              client_id client, const http::rendered_ptr& plain,
               std::function<void(const http::rendered_ptr&)> done);
 
 } // namespace praetor::actors

@@ -101,14 +101,14 @@ void send_response(http_session_ptr self, const http::rendered_ptr& response,
     return complete_request(self, cached, source, matched);
   active.stage = request_stage::responding{};
   auto saved_source = source ? std::optional(*source) : std::nullopt;
-  auto id = self->state.request_id;
-  compress(self, response, [=](const http::rendered_ptr& compressed) {
-    if (!self->state.is_active(id))
-      return;
-    complete_request(self, compressed, saved_source ? &*saved_source : nullptr,
-                     matched);
-    pump(self);
-  });
+  auto call = active_handle(self);
+  auto send = [=](const http::rendered_ptr& packed) {
+    complete_request(self, packed, saved_source ? &*saved_source : nullptr,
+                     true);
+  };
+  compress(call, *self->state.services->readers,
+           call.client(active_token(self->state)), response,
+           if_awaited<http::rendered_ptr>(call, send));
 }
 
 // The interface through which request handlers reach the active request.
@@ -426,7 +426,6 @@ void on_client_eof(http_session_ptr self) {
       state.is<streaming_log>() || is_streaming_events(state.activity))
     return close(self);
   state.advance_phase(connection_event::client_eof);
-  state.request_responder->mark_half_closed();
   pump(self);
 }
 
@@ -450,7 +449,9 @@ void adopt(http_session_ptr self, const stream_handover& handover) {
 }
 
 void on_deadline(http_session_ptr self, std::uint64_t id) {
-  if (id == self->state.deadline.id && !excuse_expired_deadline(self))
+  if (id == client_probe_id)
+    probe_client(self);
+  else if (id == self->state.deadline.id && !excuse_expired_deadline(self))
     close(self);
 }
 

@@ -1,6 +1,7 @@
 #include "actors/serving/http/session_deadline.hpp"
 
 #include "actors/serving/http/snapshot_stream.hpp"
+#include "http/routes/router.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -25,6 +26,20 @@ void set_read_deadline(http_session_ptr self) {
     return set_deadline(self, total);
   set_deadline(self, timeouts.read_header);
   self->state.deadline.purpose = deadline_purpose::request_header;
+}
+
+// A write is completed even if its client has gone.
+bool has_cancelable_request(http_session_state& state) {
+  return state.is<active_request>() && !http::is_write(*state.active().request);
+}
+
+// The intervals grow, so that the few probes cover any round-trip time.
+void schedule_client_probe(http_session_ptr self, std::size_t probes_sent) {
+  span delay = std::chrono::milliseconds(2);
+  for (std::size_t i = 0; i < probes_sent; ++i)
+    delay *= 3;
+  self->state.services->time->remind(self, delay, at::expire::value,
+                                     client_probe_id);
 }
 
 } // namespace
@@ -88,6 +103,18 @@ void update_deadline(http_session_ptr self, bool has_backlog) {
   bool may_block = stage_if<request_stage::blocked>(state.activity) ||
                    stage_if<request_stage::forwarded>(state.activity);
   set_deadline(self, may_block ? half_closed_wait_max : request_time_max);
+  if (has_cancelable_request(state) && !state.stream->is_in_process())
+    schedule_client_probe(self, 0);
+}
+
+void probe_client(http_session_ptr self) {
+  auto& state = self->state;
+  if (!has_cancelable_request(state))
+    return;
+  if (auto sent = state.connection->send_early_byte()) {
+    state.stream->write(state.connection->take_output());
+    schedule_client_probe(self, sent);
+  }
 }
 
 bool excuse_expired_deadline(http_session_ptr self) {

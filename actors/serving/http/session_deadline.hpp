@@ -23,6 +23,14 @@ void clear_deadline(http_session_state& state);
 /// sending single bytes. `has_backlog` is the result of `has_output_backlog`.
 void update_deadline(http_session_ptr self, bool has_backlog);
 
+/// The `expire` message with this ID calls for `probe_client`.
+inline constexpr std::uint64_t client_probe_id = UINT64_MAX;
+
+/// Finds out whether a client that has sent EOF still waits for its read. Only
+/// a write can show that: a closed socket responds with a reset, so the next
+/// write fails, which closes the session and cancels the read.
+void probe_client(http_session_ptr self);
+
 /// Clears or renews an expired deadline if the client has completed the TLS
 /// handshake or read some output. Returns false if the session must close.
 bool excuse_expired_deadline(http_session_ptr self);
