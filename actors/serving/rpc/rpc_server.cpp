@@ -78,7 +78,9 @@ void pass_on(rpc_server_ptr self, std::uint64_t number, remote_reply what) {
 
 void finish(rpc_server_ptr self, std::uint64_t number,
             const http::rendered_ptr& what, const http::read_source* source) {
-  deliver(self, number, packed(*what, source), what->body);
+  if (!self->state.views->defer({self->state.answers.get(), number}, what,
+                                source))
+    deliver(self, number, packed(*what, source), what->body);
 }
 
 class rpc_responder final : public responder {

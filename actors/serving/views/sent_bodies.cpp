@@ -3,6 +3,7 @@
 #include "protocol/base/byte_delta.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace praetor::actors {
 
@@ -22,8 +23,9 @@ sent_bodies::encoding sent_bodies::encode(const body_ptr& body,
     return {};
   encoding encoded{intern(body), nullptr};
   if (auto* old = find_sent(base, token)) {
-    encoded.delta = delta_between(*old, encoded.version);
-    charges_.put(base, client, old->bytes);
+    if (old->successor != encoded.version)
+      add_delta(base, encoded.version, make_delta(*old->body, *body));
+    encoded.delta = old->delta;
     if (base != encoded.version)
       set_expiry(base, std::min(old->expires, now + replaced_body_lifetime));
   }
@@ -48,6 +50,7 @@ void sent_bodies::drop(std::uint64_t version) {
   auto dropped = by_version_.extract(version);
   by_expiry_.erase({dropped.mapped().expires, version});
   by_hash_.erase(dropped.mapped().hash);
+  by_address_.erase(dropped.mapped().address);
   charges_.erase(version);
 }
 
@@ -61,8 +64,10 @@ sent_bodies::entry* sent_bodies::find_sent(std::uint64_t version,
 
 std::uint64_t sent_bodies::intern(const body_ptr& body) {
   constexpr std::size_t entry_overhead = 384;
-  if (last_body_.lock() == body && by_version_.contains(last_version_))
-    return last_version_;
+  if (auto known = by_address_.find(body.get());
+      known != by_address_.end() &&
+      by_version_.at(known->second).original.lock() == body)
+    return known->second;
   auto hash = std::hash<std::string>()(*body);
   auto& version = by_hash_[hash];
   if (version == 0 || *by_version_.at(version).body != *body) {
@@ -74,20 +79,32 @@ std::uint64_t sent_bodies::intern(const body_ptr& body) {
     added.hash = hash;
     added.bytes = body->size() + entry_overhead;
   }
-  last_body_ = body;
-  return last_version_ = version;
+  auto& stored = by_version_.at(version);
+  by_address_.erase(std::exchange(stored.address, body.get()));
+  stored.original = body;
+  return by_address_[body.get()] = version;
 }
 
-sent_bodies::body_ptr sent_bodies::delta_between(entry& base,
-                                                 std::uint64_t version) {
-  if (base.successor != version) {
-    auto replaced = base.delta ? base.delta->size() : 0;
-    base.successor = version;
-    base.delta = std::make_shared<const std::string>(
-        make_delta(*base.body, *by_version_.at(version).body));
-    base.bytes = base.bytes - replaced + base.delta->size();
-  }
-  return base.delta;
+std::optional<sent_bodies::missing_delta>
+sent_bodies::prepare(const body_ptr& body, std::uint64_t base,
+                     const std::string& token, instant now, client_id client) {
+  auto version = encode(body, 0, token, now, client).version;
+  auto* old = find_sent(base, token);
+  if (version == 0 || old == nullptr || old->successor == version)
+    return std::nullopt;
+  return missing_delta{old->body, version};
+}
+
+void sent_bodies::add_delta(std::uint64_t base, std::uint64_t version,
+                            std::string_view delta) {
+  auto found = by_version_.find(base);
+  if (found == by_version_.end() || found->second.successor == version)
+    return;
+  auto& old = found->second;
+  old.bytes = old.bytes - (old.delta ? old.delta->size() : 0) + delta.size();
+  old.successor = version;
+  old.delta = std::make_shared<const std::string>(delta);
+  charges_.put(base, {}, old.bytes); // the entry keeps its client
 }
 
 void sent_bodies::set_expiry(std::uint64_t version, instant expires) {

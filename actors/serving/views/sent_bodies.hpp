@@ -10,6 +10,7 @@
 #include "protocol/base/time.hpp"
 
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -48,6 +49,17 @@ public:
   /// parts of its base, so the base must have been sent to the same `token`.
   encoding encode(const body_ptr& body, std::uint64_t base,
                   const std::string& token, instant now, client_id client = {});
+  /// A delta that `encode` would have to compute.
+  struct missing_delta {
+    body_ptr base_body;
+    std::uint64_t version = 0; // of the new body
+  };
+  /// Retains `body`, so that another thread can compute its delta in advance.
+  std::optional<missing_delta> prepare(const body_ptr& body, std::uint64_t base,
+                                       const std::string& token, instant now,
+                                       client_id client = {});
+  void add_delta(std::uint64_t base, std::uint64_t version,
+                 std::string_view delta);
   /// Drops the bodies that have expired or exceed the size limit.
   void trim(instant now);
   std::size_t bytes() const { return charges_.cost(); }
@@ -55,6 +67,8 @@ public:
 private:
   struct entry {
     body_ptr body;
+    std::weak_ptr<const std::string> original; // the last equal body
+    const std::string* address = nullptr;      // of `original`
     std::size_t hash = 0;
     std::set<std::string> tokens;
     instant expires{};
@@ -65,7 +79,6 @@ private:
 
   entry* find_sent(std::uint64_t version, const std::string& token);
   std::uint64_t intern(const body_ptr& body);
-  body_ptr delta_between(entry& base, std::uint64_t version);
   void set_expiry(std::uint64_t version, instant expires);
   void drop(std::uint64_t version);
 
@@ -74,8 +87,7 @@ private:
   std::unordered_map<std::size_t, std::uint64_t> by_hash_;
   std::set<std::pair<instant, std::uint64_t>> by_expiry_;
   /// All watchers of a change get the same object, which is hashed only once.
-  std::weak_ptr<const std::string> last_body_;
-  std::uint64_t last_version_ = 0;
+  std::unordered_map<const std::string*, std::uint64_t> by_address_;
   fair_cache<std::uint64_t> charges_; // by version
 };
 

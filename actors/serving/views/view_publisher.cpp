@@ -1,9 +1,11 @@
 #include "actors/serving/views/view_publisher.hpp"
 
+#include "actors/serving/execution.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "actors/serving/views/view_query.hpp"
 #include "http/options.hpp"
 #include "http/replies.hpp"
+#include "protocol/base/byte_delta.hpp"
 #include "protocol/base/duration.hpp"
 
 namespace praetor::actors {
@@ -11,6 +13,9 @@ namespace {
 
 // An ordinary election is over sooner, and resets no subscription.
 constexpr span leaderless_grace = std::chrono::seconds(2);
+
+// The delta of a shorter body is computed on the loop.
+constexpr std::size_t quick_delta_bytes_max = 256U << 10;
 
 model::acl_token_ptr stored_token(const storage::acl_table& acl,
                                   std::string_view secret) {
@@ -115,6 +120,40 @@ http::rendered_ptr view_publisher::begin(const open_request& call,
   // The server's condition or the token may change back before the next check.
   unchecked_.insert(token);
   return nullptr;
+}
+
+bool view_publisher::defer(const open_request& call,
+                           const http::rendered_ptr& response,
+                           const http::read_source* source) {
+  auto body = response->body;
+  if (response->status != 200 || !body || body->size() <= quick_delta_bytes_max)
+    return false;
+  auto found = fetches_.find(call.number);
+  if (found == fetches_.end() ||
+      std::exchange(found->second.was_deferred, true))
+    return false;
+  auto& waiting = found->second;
+  auto missing = bodies_.prepare(body, waiting.base, waiting.token,
+                                 with_.time->now(), waiting.client);
+  if (!missing)
+    return false;
+  auto run = [old = missing->base_body, body](const cancel_check&) {
+    return http::text_reply(make_delta(*old, *body));
+  };
+  auto done = [=, this, base = waiting.base, version = missing->version,
+               saved = source ? std::optional(*source)
+                              : std::nullopt](const http::rendered_ptr& delta) {
+    if (delta->status == 200)
+      bodies_.add_delta(base, version, *delta->body);
+    call.answer(response, saved ? &*saved : nullptr);
+  };
+  auto key = "delta " + std::to_string(waiting.base) + ' ' +
+             std::to_string(missing->version);
+  with_.readers->run_job(
+      call.actor(),
+      {.run = run, .key = key, .is_reusable = true, .client = waiting.client},
+      if_awaited<http::rendered_ptr>(call, done));
+  return true;
 }
 
 void view_publisher::finish(std::uint64_t call, remote_reply& head,

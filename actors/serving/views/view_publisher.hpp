@@ -25,6 +25,10 @@ public:
   /// to send instead of executing the request.
   http::rendered_ptr begin(const open_request& call,
                            const http::request& request);
+  /// Returns true if the response needs a delta that takes long. The call is
+  /// then answered again once CAF's pool has computed it.
+  bool defer(const open_request& call, const http::rendered_ptr& response,
+             const http::read_source* source);
   /// Ends any call. For a fetch, adds the headers and may replace `body` with a
   /// delta.
   void finish(std::uint64_t call, remote_reply& head,
@@ -44,6 +48,7 @@ private:
     std::string stamp;
     client_id client{};
     quota_lease subscription; // null for a single fetch
+    bool was_deferred = false;
   };
 
   /// Adds the tokens that were written since the last call to `unchecked_`.
