@@ -226,6 +226,7 @@ void on_state_update(session_expirer_ptr self, const state_update& note) {
   for (auto& lock : note.released)
     state.delayed[lock.key] = state.time->now() + lock.delay;
   follow_ttl_clock(state, note);
+  renew_after_restore(self, note);
   if (note.changes->everything)
     arm_all(self, *note.state);
   static const std::string prefix = model::topic::session("");

@@ -199,6 +199,18 @@ void propose_renewal(session_expirer_ptr self, const session_id& id) {
         .then([](const model::outcome&) {}, [](caf::error&) {});
 }
 
+void renew_after_restore(session_expirer_ptr self, const state_update& update) {
+  const auto& restored = update.state->session_limits;
+  auto previous = std::exchange(self->state.exact_sessions, restored);
+  if (!update.changes->everything)
+    return;
+  previous.each("", [&](const session_id& id, const model::time_limit& limit) {
+    if (const auto* saved = restored.find(id); saved && saved->end < limit.end)
+      propose_renewal(self, id);
+    return true;
+  });
+}
+
 void renew_exactly(session_expirer_ptr self, const session_id& id,
                    caf::typed_response_promise<read_index_reply> promise) {
   auto& pending = self->state.renewals[id];

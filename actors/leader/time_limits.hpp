@@ -46,6 +46,10 @@ inline constexpr span renewal_delay_max = std::chrono::milliseconds(100);
 /// Renews a session that ends exactly, without a response.
 void propose_renewal(session_expirer_ptr self, const session_id& id);
 
+/// A restore brings back old deadlines. Renews the sessions whose clients have
+/// renewed them since the snapshot.
+void renew_after_restore(session_expirer_ptr self, const state_update& update);
+
 /// Renews a session that ends exactly, and answers once all servers know.
 void renew_exactly(session_expirer_ptr self, const session_id& id,
                    caf::typed_response_promise<read_index_reply> promise);
