@@ -64,6 +64,45 @@ TEST_CASE_FIXTURE(access_fixture, "rights follow the state at once") {
   CHECK_FALSE(may_read(by, "", "b"));
 }
 
+TEST_CASE_FIXTURE(
+    access_fixture,
+    "a token is resolved again only when it, its role or its policy changes") {
+  auto by = make(false);
+  run({model::acl_policy_put{policy(R"(key "a" { policy = "read" })"), false}});
+  const model::acl_role role{.id = policy("").id, .name = "r"};
+  run({model::acl_role_put{role, {{"", "p"}}, false}});
+  auto create = [&](const std::string& digit) {
+    model::acl_token_put put;
+    put.token.accessor = "20000000-0000-4000-8000-00000000000" + digit;
+    put.token.secret = "30000000-0000-4000-8000-00000000000" + digit;
+    put.roles = {{"", "r"}};
+    run({put});
+    return put.token;
+  };
+  auto first = create("1");
+  auto resolved = *by.rights_of(first.secret, now);
+  auto second = create("2");
+  CHECK(*by.rights_of(first.secret, now) == resolved);
+  auto other = *by.rights_of(second.secret, now);
+  CHECK(other->id() == resolved->id());
+  CHECK(other->accessor() == second.accessor);
+  run({model::acl_remove{.id = second.accessor}});
+  CHECK_FALSE(by.rights_of(second.secret, now));
+  CHECK(*by.rights_of(first.secret, now) == resolved);
+
+  auto backup = now;
+  run({model::acl_policy_put{policy(R"(key "b" { policy = "read" })"), true}});
+  CHECK_FALSE(may_read(by, first.secret, "a"));
+  CHECK(may_read(by, first.secret, "b"));
+  // A restore brings other rules with the same index.
+  now = backup;
+  run({model::acl_policy_put{policy(R"(key "c" { policy = "read" })"), true}});
+  now.restored = ++now.applied;
+  CHECK(may_read(by, first.secret, "c"));
+  run({model::acl_role_put{role, {}, true}});
+  CHECK_FALSE(may_read(by, first.secret, "c"));
+}
+
 TEST_CASE_FIXTURE(access_fixture, "a token that is copied needs no question, "
                                   "any other does") {
   access_rules rules;

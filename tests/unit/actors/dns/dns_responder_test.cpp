@@ -125,6 +125,58 @@ TEST_CASE_FIXTURE(responder_fixture, "a prepared query is executed, with its "
         static_cast<unsigned>(dns::rcode::name_error));
 }
 
+TEST_CASE_FIXTURE(
+    responder_fixture,
+    "the order of a prepared query follows the coordinates and the instances") {
+  auto place = [&](const std::string& node, double position) {
+    raft.put(model::coordinate_update{{{node, "", {.vector = {position}}}}});
+  };
+  auto order = [&] {
+    std::string digits;
+    for (auto& record : ask("near.query.consul").answers)
+      digits += record.back();
+    return digits;
+  };
+  for (int i = 1; i <= 5; ++i)
+    raft.put(web_on("n" + std::to_string(i), "10.0.0." + std::to_string(i)));
+  model::query_put put;
+  put.query.id = tests::uuid_of('1');
+  put.query.name = "near";
+  put.query.wanted = {.service = "Web", .near = "n4"};
+  raft.put(put);
+  CHECK(order().starts_with('4'));
+  for (int i = 1; i <= 4; ++i)
+    place("n" + std::to_string(i), i);
+  CHECK(order() == "432");
+  place("n1", 4.1);
+  CHECK(order() == "413");
+  raft.put(model::catalog_deregister{"n1", "web", ""});
+  CHECK(order() == "432");
+}
+
+TEST_CASE_FIXTURE(
+    responder_fixture,
+    "a change replaces one entry of a cached list, and spares a list in use") {
+  storage::state state;
+  auto put = [&](int node, const std::string& address) {
+    model::change_set changes;
+    storage::apply(state, state.applied + 1,
+                   web_on("n" + std::to_string(node), address), changes, {1});
+  };
+  for (int i = 0; i < 20; ++i)
+    put(i, "10.0.0.1");
+  dns_memory memory(raft.readers, [] { return 1u; });
+  const auto* buffer = memory.instances(state, "web")->data();
+  auto older = state;
+  put(0, "10.0.0.2");
+  auto in_use = memory.instances(state, "web");
+  CHECK(in_use->data() == buffer);
+  put(0, "10.0.0.3");
+  CHECK(memory.instances(state, "web")->front().node->address == "10.0.0.3");
+  CHECK(in_use->front().node->address == "10.0.0.2");
+  CHECK(memory.instances(older, "web")->front().node->address == "10.0.0.1");
+}
+
 TEST_CASE_FIXTURE(responder_fixture, "a template that cannot be looked up is a "
                                      "failure of ours") {
   model::query_put made;
