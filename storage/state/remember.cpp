@@ -1,5 +1,6 @@
 #include "storage/state/remember.hpp"
 
+#include "storage/state/history/change_records.hpp"
 #include "storage/state/key_reads.hpp"
 #include "storage/state/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
@@ -27,6 +28,22 @@ bool is_untouched(const state& on) {
   return !on.journal.has_skipped() && on.restored == 0 && !on.autopilot &&
          !on.mesh && kv_changed(on) == 0 && on.catalog.nodes_changed() == 0 &&
          on.queries.changed() == 0 && on.acl.changed() == 0;
+}
+
+// How many of a command's changes of keys its later ones would push out of the
+// journal, and then out of the older versions too.
+std::size_t count_displaced(const model::change_set& changes,
+                            const journal_bounds& bounds) {
+  constexpr std::uint64_t older_version_bytes_min = 512;
+  auto older_max =
+      bounds.bytes / 4 / older_version_bytes_min + block_changes_max;
+  auto count = changes.entries.size();
+  for (std::uint64_t bytes = 0;
+       count > older_max && bytes <= bounds.bytes / 4 * 3; --count)
+    bytes += sizeof(model::change) +
+             version_bytes(model::change_kind::key,
+                           changes.entries[count - 1].before.get());
+  return count > older_max ? count - older_max : 0;
 }
 
 } // namespace
@@ -175,6 +192,14 @@ void memory::begin_anew(state& on) {
 }
 
 void memory::note(state& on, model::change_set& changes) {
+  // The journal's size, not the tree's, bounds the cost of recording a delete.
+  if (auto displaced = count_displaced(changes, bounds_);
+      displaced > 0 && is_active_ && on.journal.is_kept()) {
+    on.journal.drop_lost(on.journal.last_index());
+    changes.entries.erase(changes.entries.begin(),
+                          changes.entries.begin() +
+                              static_cast<std::ptrdiff_t>(displaced));
+  }
   // Without a journal there is no time to note them with.
   note_keys(changes, at_, is_active_ ? when_ : model::stamp(), found_);
   if (on.restored != restored_)

@@ -245,6 +245,21 @@ TEST_SUITE("journal") {
     CHECK(told(on, {{"since", std::to_string(at - 1)}}).size() == 1);
   }
 
+  TEST_CASE("a delete far beyond the bounds leaves no outdated version") {
+    state on;
+    on.journal.set_bounds({.bytes = 20'000});
+    // The keys that are deleted first have the newest versions.
+    for (modify_index at = 1; at <= 600; ++at)
+      run(on, put(std::to_string(999 - at), "value"), at);
+    run(on, model::kv_operation{.verb = model::kv_verb::remove_tree}, 601);
+    on.journal.check_invariants();
+    CHECK(on.journal.begins_after() == 601);
+    CHECK(on.journal.bytes() > 15'000);
+    on.journal.older().each_key([&](const std::string& key, const auto&) {
+      CHECK(on.journal.older().find(key).back().index == 601);
+    });
+  }
+
   TEST_CASE("followers are told what comes after an index") {
     state on;
     run(on, put("a/x", "1"), 5);
