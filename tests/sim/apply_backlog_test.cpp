@@ -139,8 +139,10 @@ TEST_CASE_FIXTURE(backlog_fixture,
 TEST_CASE_FIXTURE(backlog_fixture, "a restore expires no renewed session") {
   call(leader, create_session(0, "1s", 1s));
   model::restore_part restore{.id = "restore", .last = true};
-  restore.bytes =
-      storage::compress_state(storage::encode(*cluster.at(leader).newest()));
+  storage::state_encoder encoder(*cluster.at(leader).newest());
+  for (auto chunk = encoder.next(); !chunk.empty(); chunk = encoder.next())
+    restore.bytes += chunk;
+  restore.bytes = storage::compress_state(restore.bytes);
   keep_renewing(leader, 2s);
   call(leader, write_of(restore));
   cluster.run_for(500ms);

@@ -35,6 +35,7 @@ constexpr bool is_slow = false;
 constexpr std::uint64_t member_seeds_share = 20;
 constexpr std::uint64_t session_seeds_share = 5;
 constexpr std::uint64_t history_seeds_share = 5;
+constexpr std::uint64_t backlog_seeds_share = 10;
 
 std::uint64_t seeds() {
   auto* text = std::getenv("PRAETOR_SIM_SEEDS");
@@ -105,6 +106,17 @@ TEST_CASE("no live node loses a session early, and all servers vote again" *
   auto failed = hunt(chosen, [](auto&) {});
   if (failed)
     FAIL("praetor sim --profile sessions --seconds 5 --seed ", failed->seed,
+         "\n", failed->why);
+}
+
+TEST_CASE("appliers that lag by seconds break no promise" *
+          doctest::skip(is_slow)) {
+  auto chosen = short_runs();
+  chosen.each.faults = find_profile("backlog");
+  chosen.first_seed = tests::seed();
+  chosen.seeds = tests::sweep_size(seeds() / backlog_seeds_share);
+  if (auto failed = hunt(chosen, [](auto&) {}))
+    FAIL("praetor sim --profile backlog --seconds 5 --seed ", failed->seed,
          "\n", failed->why);
 }
 

@@ -1,6 +1,7 @@
 #include "actors/runtime/turn.hpp"
 
 #include "actors/raft/kv_shard.hpp"
+#include "actors/runtime/disposer.hpp"
 #include "tests/unit/actors/carrier_world.hpp"
 
 #include <doctest/doctest.h>
@@ -97,6 +98,25 @@ TEST_CASE("a loop tells how long its longest turn was, and not how long it "
   on.stop();
   CHECK(on.longest_turn() >= work);
   CHECK(took >= work);
+}
+
+TEST_CASE("a disposer destroys values on its loop until it is closed") {
+  tests::carrier_config config;
+  caf::actor_system system{config};
+  io::loop on{system};
+  on.start();
+  auto disposer = std::make_shared<io::disposer>(&on);
+  auto is_destroyed_on_loop = [&] {
+    auto on_loop = std::make_shared<std::promise<bool>>();
+    auto future = on_loop->get_future();
+    disposer->share(std::shared_ptr<void>(nullptr, [on_loop, &on](void*) {
+      on_loop->set_value(on.on_thread());
+    }));
+    return tests::wait_for(std::move(future));
+  };
+  CHECK(is_destroyed_on_loop());
+  disposer->close();
+  CHECK(!is_destroyed_on_loop());
 }
 
 TEST_CASE("a turn runs some of what other threads want, in their order") {

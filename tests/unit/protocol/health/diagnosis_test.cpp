@@ -129,6 +129,14 @@ TEST_CASE("a failing Raft snapshot is a warning") {
               "Raft log keeps growing."});
 }
 
+TEST_CASE("a server that is seconds behind its log is a warning") {
+  auto facts = healthy_cluster();
+  facts.agents[0].apply_lag_seconds = 4;
+  facts.agents[1].apply_lag_seconds = 5;
+  CHECK(found_in(facts) == lines{"warning apply-lag: Server b is 5 seconds "
+                                 "behind in applying the Raft log."});
+}
+
 TEST_CASE("certificates about to end are named") {
   auto facts = healthy_cluster();
   facts.agents[0].certificate_seconds = 3 * day + 1;

@@ -233,6 +233,42 @@ TEST_CASE("a tree finds the keys up to a stamp") {
   }
 }
 
+TEST_CASE("erasing by prefix or stamp removes those keys from one copy") {
+  prng random(tests::seed() + 4174);
+  using stamped = storage::radix_tree<int, storage::stamp_range<own_number>>;
+  auto check_contents = [](const stamped& actual, const reference& expected) {
+    reference found;
+    storage::stamp_range<own_number> range;
+    actual.each("", [&](const std::string& key, int value) {
+      range.take_value(value);
+      return found.emplace(key, value).second;
+    });
+    REQUIRE(found == expected);
+    REQUIRE(actual.size() == expected.size());
+    REQUIRE(actual.has_prefix("") == !expected.empty());
+    REQUIRE(actual.stamps("").lowest == range.lowest);
+    REQUIRE(actual.stamps("").highest == range.highest);
+  };
+  stamped original;
+  reference all;
+  for (int step = 1; step < 200; ++step) {
+    auto key = random_key(random);
+    original.put(key, all[key] = step);
+    auto copy = original;
+    auto rest = all;
+    auto prefix = random_key(random).substr(0, 3);
+    copy.erase_prefix(prefix);
+    std::erase_if(rest, [&](auto& x) { return x.first.starts_with(prefix); });
+    check_contents(copy, rest);
+    auto upto = random.below(own_number()(step) + 1);
+    copy.erase_upto(upto);
+    std::erase_if(rest,
+                  [&](auto& x) { return own_number()(x.second) <= upto; });
+    check_contents(copy, rest);
+    check_contents(original, all);
+  }
+}
+
 TEST_CASE("folding a tree gives what cutting each of its keys gives") {
   prng random(tests::seed() + 4172);
   tree made;
