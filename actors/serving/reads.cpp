@@ -79,13 +79,20 @@ bool exceeds_max_stale(const serving_parts& with,
          with.time->now() - raft.last_current() > options.max_stale;
 }
 
+// Whether `when_known` would neither wait nor record a metric.
+bool is_resolved(const serving_parts& with, const std::string& token) {
+  return !with.access ||
+         (!with.measures_requests() && !with.access->must_ask(token) &&
+          rights_of(with, token));
+}
+
 template <class Action>
 void read(const open_request& to, const serving_parts& with, Action&& asked) {
   with.count_request(request_counter::query);
   if (exceeds_max_stale(with, asked.options))
     asked.options.level = http::consistency::leader;
   // The usual read allocates nothing on its way.
-  if (!with.access && is_fresh(with, asked.options))
+  if (is_fresh(with, asked.options) && is_resolved(with, asked.options.token))
     return answer_here(to, with, std::move(asked));
   auto kept = std::make_shared<Action>(std::move(asked));
   when_known(to, with, kept->options.token, [=, &with] {

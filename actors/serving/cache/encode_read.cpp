@@ -109,8 +109,7 @@ http::rendered_ptr encode_summary(const http::read_action& asked,
       render_summary(asked, state, from ? from->who->get() : nullptr);
   if (auto& peer = asked.query.option(model::peer_option); !peer.empty())
     answer = with_peer_status(answer, storage::find_peer(state, peer), from);
-  return is_filtered && !asked.options.token.empty() &&
-                 asked.options.token != model::anonymous_secret
+  return is_filtered && reports_filtering(asked)
              ? with_flag(answer, "X-Consul-Results-Filtered-By-ACLs")
              : answer;
 }

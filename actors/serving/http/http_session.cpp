@@ -100,11 +100,10 @@ void send_response(http_session_ptr self, const http::rendered_ptr& response,
   if (auto cached = find_compressed(*response))
     return complete_request(self, cached, source, matched);
   active.stage = request_stage::responding{};
-  auto saved_source = source ? std::optional(*source) : std::nullopt;
+  auto saved = source ? std::optional(*source) : std::nullopt;
   auto call = active_handle(self);
   auto send = [=](const http::rendered_ptr& packed) {
-    complete_request(self, packed, saved_source ? &*saved_source : nullptr,
-                     true);
+    complete_request(self, packed, saved ? &*saved : nullptr, true);
   };
   compress(call, *self->state.services->readers,
            call.client(active_token(self->state)), response,
