@@ -46,6 +46,20 @@ TEST_CASE("a server makes a delta once, and only from a token's own body") {
   CHECK(sent.bytes() == 0);
 }
 
+TEST_CASE("a delta can be computed in advance") {
+  auto before = std::make_shared<const std::string>(list_without({1}));
+  auto after = std::make_shared<const std::string>(list_without({2}));
+  sent_bodies sent(1);
+  auto base = sent.encode(before, 0, "a", {}).version;
+  CHECK_FALSE(sent.prepare(after, base, "stranger", {}));
+  auto missing = sent.prepare(after, base, "a", {});
+  REQUIRE(missing);
+  CHECK(*missing->base_body == *before);
+  sent.add_delta(base, missing->version, "computed");
+  CHECK_FALSE(sent.prepare(after, base, "a", {}));
+  CHECK(*sent.encode(after, base, "a", {}).delta == "computed");
+}
+
 TEST_CASE("a server retains a body for long only if a fetch waits on it") {
   auto before = std::make_shared<const std::string>(list_without({1}));
   auto after = std::make_shared<const std::string>(list_without({2}));

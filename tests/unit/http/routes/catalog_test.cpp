@@ -305,4 +305,12 @@ TEST_CASE("weights that cannot be are replaced as a whole") {
   CHECK(made.service->weights == model::service_weights{1, 1});
 }
 
+TEST_CASE("agents do not share a response that is sorted by their distance") {
+  site at;
+  const std::string target = "/v1/catalog/nodes?near=_agent";
+  auto first = at.wanted<read_action>("GET", target).cache_key;
+  at.node.node_name = "n2";
+  CHECK(at.wanted<read_action>("GET", target).cache_key != first);
+}
+
 } // namespace catalog_test

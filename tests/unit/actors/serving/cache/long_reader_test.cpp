@@ -1,7 +1,8 @@
 #include "actors/serving/cache/long_reader.hpp"
 
-#include "actors/runtime/caf/ask.hpp"
+#include "actors/serving/cache/encode_read.hpp"
 #include "actors/serving/cache/response_cache.hpp"
+#include "http/replies.hpp"
 #include "storage/state/read_cost.hpp"
 #include "tests/support/stand_ins.hpp"
 
@@ -16,20 +17,50 @@ struct long_fixture {
   actor_world world;
   tests::fake_raft raft{world};
   unsent_answers unsent;
-  long_reader_actor reader = world.spawn(long_reader, &unsent);
+  long_reader_actor reader = spawn_long_reader(world.system(), &unsent, 1);
+  response_cache cache{raft.readers};
+  state_listener_actor client = world.stand_in<state_listener_actor>(
+      [](auto*) { return caf::message_handler{}; });
+  caf::scheduled_actor* self = caf::actor_cast<caf::scheduled_actor*>(client);
+  std::string executed;
+  std::vector<int> statuses;
 
-  long_read asks(const std::string& prefix) {
+  long_fixture() { cache.leave_long_to(reader); }
+
+  static std::shared_ptr<http::read_action> asks(const std::string& prefix) {
     auto asked = std::make_shared<http::read_action>();
     asked->query.kind = model::query_kind::kv_list;
-    asked->query.name = asked->cache_key = prefix;
-    auto now = raft.readers->state.newest();
-    return {asked, now.shared(), now->applied, std::nullopt};
+    asked->query.name = prefix;
+    asked->cache_key = prefix;
+    return asked;
   }
+  // Each read has the cache of another loop.
   http::rendered_ptr read(const std::string& prefix) {
-    auto done =
-        world.ask<http::rendered_ptr>(reader, at::read::value, asks(prefix));
-    REQUIRE(done->value);
-    return *done->value;
+    response_cache own{raft.readers};
+    own.leave_long_to(reader);
+    http::rendered_ptr response;
+    world.inside(client, [&] {
+      own.answer_later(self, asks(prefix), own.newest().shared(),
+                       [&](auto& made) { response = made; });
+    });
+    REQUIRE(response);
+    return response;
+  }
+  void submit(long_read job) {
+    cache.run_job(self, std::move(job), [this](auto& response) {
+      statuses.push_back(response->status);
+    });
+  }
+  void submit(char token, const std::string& key,
+              std::optional<presence_ref> presence = {}) {
+    auto run = [this, key](const cancel_check&) {
+      executed += key;
+      return http::empty_reply(200);
+    };
+    submit({.run = run,
+            .key = key,
+            .client = static_cast<client_id>(token),
+            .presence = std::move(presence)});
   }
 };
 
@@ -48,27 +79,19 @@ TEST_CASE_FIXTURE(long_fixture, "a large answer is shared as long as somebody "
 }
 
 TEST_CASE_FIXTURE(long_fixture, "who may see nothing is told so") {
-  auto asked = asks("k/");
-  asked.from = reader_rights{fail(errc::denied, "Permission denied"), false};
-  auto done = world.ask<http::rendered_ptr>(reader, at::read::value, asked);
-  REQUIRE(done->value);
-  CHECK((*done->value)->status == 403);
+  reader_rights denied{fail(errc::denied, "Permission denied"), false};
+  CHECK(encode_read(*asks("k/"), raft.state(), denied)->status == 403);
 }
 
 TEST_CASE_FIXTURE(long_fixture, "a cache leaves to others what takes long, "
                                 "until the answer is at hand") {
-  response_cache cache{raft.readers};
-  auto asked = asks("k/").asked;
+  auto asked = asks("k/");
   for (std::size_t i = 0; i <= storage::quick_records_max; ++i)
     raft.set_key("k/" + std::to_string(i), "v");
   auto now = raft.readers->state.newest();
   response_cache alone{raft.readers};
   CHECK(alone.answer(*asked, *now)); // there is nobody else
-  cache.leave_long_to(reader);
   std::vector<http::rendered_ptr> heard;
-  auto client = world.stand_in<state_listener_actor>(
-      [](auto*) { return caf::message_handler{}; });
-  auto* self = caf::actor_cast<caf::scheduled_actor*>(client);
   for (std::size_t round = 1; round <= 2; ++round) {
     CHECK_FALSE(cache.answer(*asked, *now));
     world.inside(client, [&] {
@@ -85,37 +108,40 @@ TEST_CASE_FIXTURE(long_fixture, "a cache leaves to others what takes long, "
 
 TEST_CASE_FIXTURE(
     long_fixture,
-    "queued reads alternate between clients, and abandoned ones are dropped") {
-  auto half_closed = std::make_shared<client_presence>();
-  half_closed->is_half_closed = true;
-  auto history = std::make_shared<http::read_action>();
-  history->query.kind = model::query_kind::changes;
-  auto sender = world.stand_in<state_listener_actor>(
-      [](auto*) { return caf::message_handler{}; });
-  std::string outcomes;
-  auto send = [&](char client, std::optional<presence_ref> presence) {
-    auto job = asks("");
-    job.asked = history;
-    job.client = static_cast<client_id>(client);
-    job.presence = std::move(presence);
-    request(caf::actor_cast<caf::scheduled_actor*>(sender), reader,
-            at::read::value, job)
-        .then(
-            [&, client](const http::rendered_ptr& response) {
-              outcomes += client;
-              outcomes += response->body->find("canceled") == std::string::npos
-                              ? '+'
-                              : '-';
-            },
-            [](caf::error&) { FAIL("the reader has stopped"); });
-  };
-  world.inside(sender, [&] {
-    for (int i = 0; i < 3; ++i)
-      send('a', half_closed);
-    send('b', std::nullopt);
-    send('c', presence_ref());
+    "a shared job runs once, in the turn of its first free client") {
+  world.inside(client, [&] {
+    for (const auto* key : {"1", "2", "3", "4"})
+      submit('a', key);
+    submit('b', "4");
+    submit('b', "1");
   });
-  CHECK(outcomes == "a-b+c-a-a+");
+  CHECK(executed == "1243");
+  CHECK(statuses == std::vector(6, 200));
+}
+
+TEST_CASE_FIXTURE(long_fixture,
+                  "a queued job is dropped only if all its clients have gone") {
+  auto present = std::make_shared<client_presence>();
+  world.inside(client, [&] {
+    submit('a', "1");
+    submit('a', "2", presence_ref());
+    submit('a', "3", presence_ref());
+    submit('a', "3", present);
+  });
+  CHECK(executed == "13");
+  CHECK(statuses == std::vector{200, 503, 200, 200});
+}
+
+TEST_CASE_FIXTURE(long_fixture,
+                  "a running read stops when its client has gone") {
+  auto present = std::make_shared<client_presence>();
+  auto run = [&](const cancel_check& is_canceled) {
+    CHECK_FALSE(is_canceled());
+    present.reset();
+    return encode_read(*asks("k/"), raft.state(), {}, is_canceled);
+  };
+  world.inside(client, [&] { submit({.run = run, .presence = present}); });
+  CHECK(statuses == std::vector{503});
 }
 
 } // namespace long_reader_test

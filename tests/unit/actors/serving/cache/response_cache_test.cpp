@@ -214,5 +214,34 @@ TEST_CASE("a reader that nobody asks keeps no old state alive") {
   CHECK(first.expired());
 }
 
+TEST_CASE_FIXTURE(answers_fixture,
+                  "tokens share a body while they see the same records") {
+  access_rules rules;
+  rules.allows_by_default = false;
+  rules.asks_others = true;
+  access_control access(rules, std::make_shared<token_store>(own_tokens{}),
+                        &world.time);
+  response_cache guarded{raft.readers, &access};
+  auto allow = [&](const std::string& token, const std::string& prefix) {
+    access.learn(token, "key_prefix \"" + prefix + R"(" { policy = "read" })");
+  };
+  auto list = [&](const std::string& token) {
+    auto read = asks(query_kind::kv_keys, "k/");
+    read.options.token = token;
+    read.cache_key += std::string(1, '\0') + "token=" + token;
+    return guarded.answer(read, raft.state())->body;
+  };
+  raft.set_key("k/1", "v");
+  raft.set_key("k/2", "v");
+  allow("a", "");
+  list("a");
+  auto shared = list("a");
+  allow("b", "k/");
+  CHECK(list("b") == shared);
+  allow("b", "k/1");
+  CHECK(*list("b") == R"(["k/1"])");
+  CHECK(list("a") == shared);
+}
+
 } // namespace response_cache_test
 } // namespace praetor::actors
