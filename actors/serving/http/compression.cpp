@@ -72,6 +72,9 @@ bool takes_long_to_compress(const http::request& asked,
   if (!answer.body || answer.body->size() <= quick_gzip_bytes_max ||
       answer.content_type == "application/x-gzip")
     return false;
+  // The compressed copy would not fit beside it, so the work would be wasted.
+  if (answer.body->capacity() > unsent_answers_bytes_max / 8 * 7)
+    return false;
   auto* accepts = asked.find_header(accepted_codings);
   return accepts && http::accepts_gzip(*accepts);
 }
