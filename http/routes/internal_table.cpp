@@ -61,11 +61,11 @@ constexpr auto internal_table = std::to_array<route>({
      "node"},
     {"/v1/internal/ui/nodes",
      internal_ui_nodes,
-     {{"GET", "List nodes for the web UI", "array",
+     {{"GET", "List nodes for the web UI", "array,object",
        "+read,filter,peer,paged,limit,offset,search,sort,health,near"}}},
     {"/v1/internal/ui/services",
      internal_ui_services,
-     {{"GET", "List services for the web UI", "array",
+     {{"GET", "List services for the web UI", "array,object",
        "+read,filter,instance-health,peer,paged,limit,offset,search,sort,"
        "health,tag"}}},
 });

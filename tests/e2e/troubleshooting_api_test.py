@@ -79,4 +79,72 @@ def instance_health(binary):
     } == {"consul": [1, 0, 0, 0], "web": [1, 1, 1, 1]})
 
 
+def register_apps(node):
+    for host, name, status in (
+            ("a", "web", "passing"), ("b", "web", "critical"),
+            ("a", "db", "critical"), ("c", "api", "warning")):
+        node.put("/v1/catalog/register", {
+            "Node": host, "Address": "127.0.0.9",
+            "Service": {"Service": name, "Tags": [f"{name}-on-{host}"]},
+            "Check": {"Name": name, "ServiceID": name, "Status": status}},
+            **ROOT)
+    until("the server is registered",
+          lambda: node.get("/v1/catalog/service/consul", **ROOT))
+
+
+@test("pages count, search and sort only what the token may read")
+def paged_lists(binary):
+    node = Node(binary, "-node=own", config=DENY).start()
+    register_apps(node)
+    limited = create_token(node, "limited", NODES + SERVICES + """
+        node "b" { policy = "deny" }
+        service "db" { policy = "deny" }""")
+
+    def read(query, token="root"):
+        return node.http("GET", f"/v1/internal/ui/{query}&paged&token={token}")
+
+    for query, *expected in (
+            ("services?", "db web api consul", "api consul web"),
+            ("services?sort=-name&offset=1&limit=1", "db", "consul"),
+            ("services?offset=99&limit=2", "api consul", "web"),
+            ("services?search=ON-B+web", "web", ""),
+            ("services?health=degraded", "web", ""),
+            ("services?tag=db-on-a", "db", ""),
+            ("services?filter=Node.Node==a", "db web", "web"),
+            ("nodes?", "b a c own", "c a own"),
+            ("nodes?sort=instances&limit=2", "a b", "a c"),
+            ("nodes?search=db", "a", ""), ("nodes?filter=Node==b", "b", "")):
+        equal([" ".join(row["Name"] for row in read(query, token).ok().json()[
+            "Items"]) for token in ("root", limited)], expected, query)
+    response = read("services?limit=0", limited)
+    page = response.json()
+    equal((page["Total"], page["Counts"]["critical"], page["Tags"]),
+          (3, 0, ["api-on-c", "web-on-a"]))
+    equal(response.headers["X-Consul-Results-Filtered-By-ACLs"], "true")
+    equal(read("nodes?", "").json()["Total"], 0)
+    for invalid in ("limit=1001", "limit=", "offset=-1", "sort=size",
+                    "health=down", "search=" + "x" * 257):
+        equal(read(f"nodes?{invalid}").status, 400, invalid)
+    # A filter makes the server count the records instead of using its counters.
+    overview = "/v1/internal/ui/catalog-overview?token=root"
+    equal(node.get(overview), node.get(f"{overview}&filter=Node!=none"))
+
+
+@test("a key search reveals nothing about unreadable values")
+def key_search(binary):
+    node = Node(binary, config=DENY).start()
+    for key, value in (("a", "secret Needle"), ("p/b", "a NEEDLE"),
+                       ("p/c", "hay"), ("p/needle", "")):
+        node.put(f"/v1/kv/{key}", value, **ROOT)
+    token = create_token(node, "p", 'key_prefix "p/" { policy = "read" }')
+    path = "/v1/kv/?keys&search="
+    equal(node.get(f"{path}needle", **ROOT), ["a", "p/b", "p/needle"])
+    equal(node.get(f"{path}needle&limit=1&token={token}"), ["p/b"])
+    for text in "secret", "absent":
+        response = node.http("GET", f"{path}{text}&token={token}")
+        equal(response.json(), [])
+        equal(response.headers["X-Consul-Results-Filtered-By-ACLs"], "true")
+    equal(node.http("GET", f"{path}x&separator=/", **ROOT).status, 400)
+
+
 main()

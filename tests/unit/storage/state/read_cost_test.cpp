@@ -77,4 +77,14 @@ TEST_CASE_FIXTURE(cost_fixture, "a service with many instances takes long, and "
   CHECK_FALSE(is_long(query_kind::acl_list, ""));
 }
 
+TEST_CASE_FIXTURE(cost_fixture, "indexed reads of a large catalog are quick") {
+  for (std::size_t i = 0; i <= storage::quick_records_max; ++i)
+    add_service(std::to_string(i), std::to_string(i));
+  CHECK_FALSE(is_long(query_kind::health_state, "critical"));
+  CHECK_FALSE(is_long(query_kind::usage, ""));
+  CHECK(is_long(query_kind::gateway_services, "ingress"));
+  CHECK(is_long(query_kind::exported_services, ""));
+  CHECK_FALSE(storage::takes_long(state, {.kind = query_kind::node_dump}, 2));
+}
+
 } // namespace read_cost_test
