@@ -199,7 +199,7 @@ e2e_long = {'bad_days_test': 3, 'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
 e2e_extended = e2e_sanitized + [
   # A browser.
   'picture_test', 'ui_changes_test', 'ui_forms_test', 'ui_incidents_test',
-  'ui_peers_test', 'ui_test', 'ui_work_test',
+  'ui_paging_test', 'ui_peers_test', 'ui_test', 'ui_work_test',
   # Several clusters.
   'gateway_federation_test', 'live_migration_test', 'migration_cutover_test',
   'migration_forward_test', 'migration_mirror_test', 'peering_api_test',

@@ -96,7 +96,7 @@ function show({ scroll = 0, focus = true } = {}) {
   const view = frame.view = {
     of, name, query, section: at, live: 'loading', data: undefined, error: null,
     scroll, stop: new AbortController(), redraw, go, say, ask_user,
-    follow: (path, wanted, told) => follow_in(view, path, wanted, told),
+    follow: (...read) => follow_in(view, ...read),
     log_in: () => ask_user(token_dialog),
     set_query: (key, text) => set_query(view, key, text),
   };
@@ -121,9 +121,9 @@ function follow_move(view) {
   return Boolean(to);
 }
 
-function follow_in(view, path, query, told) {
+function follow_in(view, path, query, told, signal = view.signal) {
   const still = () => frame.view === view;
-  return follow(path, query, view.signal, {
+  return follow(path, query, signal, {
     on_answer: async (...answer) => {
       // Another read of the same view may still be failing.
       if (view.error?.path === path || !view.error?.path) view.error = null;
@@ -167,6 +167,7 @@ function go(to, { replace = false, focus = true } = {}) {
 function set_query(view, key, text) {
   if (text) view.query.set(key, text);
   else view.query.delete(key);
+  view.on_query?.(key);
   const query = view.query.toString();
   history.replaceState(history.state, '', location.pathname + (query ? '?' + query : ''));
   frame.address = location.href;

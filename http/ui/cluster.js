@@ -3,7 +3,7 @@
 
 import { h } from './view.js';
 import {
-  explain, get, is_missing, is_unavailable, pause, place, quorum,
+  ask, explain, get, is_missing, is_unavailable, pause, place, quorum,
 } from './api.js';
 import { coordinates, matrix } from './coordinates.js';
 import { clock, count, duration, moment, number, size } from './format.js';
@@ -90,16 +90,17 @@ async function refresh(view, signal) {
 const is_ill = data => !data.leader.is || data.health.is?.Healthy === false
   || Object.keys(PATHS).some(name => data[name].may_come);
 
-// Each member has one such check, so a change of these checks tells when to
-// load the page's data again. The filter spares the thousands of other checks.
+// The page reloads its data when a member fails, recovers, joins or leaves. The
+// last two change the index of the node list, which needs no node in the response.
 function open(view) {
   view.leaders = [];
   view.refreshes ||= 0;
   const refresh_servers = follow_servers(view);
   view.leader_read ||= new Promise(done => { view.on_first_leader = done; });
   const members = { filter: 'CheckID == serfHealth' };
-  view.follow('/v1/health/state/any', members, async (checks, index, signal) => {
-    const known = JSON.stringify(checks);
+  view.follow('/v1/health/state/critical', members, async (checks, index, signal) => {
+    const nodes = await ask('/v1/catalog/nodes', { query: { filter: 'Node == ""' }, signal });
+    const known = JSON.stringify([checks, nodes.index]);
     if (known === view.known) return;
     await refresh(view, signal);
     // Busy shares need two measurements.

@@ -69,11 +69,12 @@ export async function delete_below(prefix) {
 }
 
 // All keys below a prefix, sorted. If no path can carry the prefix, all keys
-// are read and filtered here.
-export async function keys_below(prefix, signal) {
+// are read and filtered here. A server may use `search` and `limit` to return fewer.
+export async function keys_below(prefix, signal, { search, limit } = {}) {
   const fitting = fits_a_path(prefix) ? prefix : '';
   try {
-    const keys = await get(kv_path(fitting), { keys: '' }, signal);
+    const keys = await get(kv_path(fitting),
+      { keys: '', ...fitting === prefix && { search, limit } }, signal);
     return keys.filter(key => key.startsWith(prefix));
   } catch (error) {
     if (is_missing(error)) return [];

@@ -5,68 +5,72 @@ import { is_partial, own_node, path_of } from './api.js';
 import { change_strip, follow_strip } from './changes.js';
 import { check_list } from './checks.js';
 import { coordinates, round_trip } from './coordinates.js';
-import { filter_bar, passes } from './filters.js';
+import { filter_bar } from './filters.js';
 import { by, count, duration } from './format.js';
 import { state_of, STATES, Witness } from './health.js';
 import { order_buttons } from './orders.js';
+import { follow_page, paged_table } from './paging.js';
 import {
-  copyable, crumbs, facts, fitting_chips, heading, link, link_to, matches, none, not_yet,
+  copyable, crumbs, facts, fitting_chips, heading, link, link_to, none, not_yet,
   notice, quiet, row, shown, status, url,
 } from './parts.js';
-import { health_bar, health_rank, instances_on, summarize } from './service_health.js';
+import { health_bar, health_rank, instances_on, summarize, with_totals } from './service_health.js';
 import { session_table } from './sessions.js';
 import { table } from './table.js';
 
 const far = seconds => seconds == null ? h('span', { class: 'quiet' }, '–') : duration(seconds);
 
 const node_state = node => state_of(node.Checks.filter(check => !check.ServiceID));
-const rank = node => [STATES.indexOf(node_state(node)),
-  node.health.total ? health_rank(node.health) : 'last', node.Node.toLowerCase()].join(' ');
+const rank = node => `${STATES.indexOf(node.Status)} ${node.total ? health_rank(node) : 'last'}`;
 
-const columns = view => {
-  const near = node => round_trip(view.places?.get(own_node()), view.places?.get(node));
-  return [
-    { title: 'Node', class: 'name two', sort: one => one.Node.toLowerCase(), cell: one => [
-      link_to('nodes', one.Node),
+const columns = view => [
+  { title: 'Node', class: 'name two', order: 'name', sort: one => one.Name.toLowerCase(),
+    cell: one => [link_to('nodes', one.Name),
       view.leader?.startsWith(one.Address + ':') && h('small', null, 'leader')] },
-    { title: 'Health', class: 'state', sort: rank, cell: one => status(node_state(one)) },
-    { title: 'Services', class: 'health', sort: one => -one.health.total,
-      cell: one => one.health.total ? health_bar(one.health) : '–' },
-    { title: 'Address', class: 'second address', sort: one => one.Address,
-      cell: one => shown(one.Address) },
-    { title: 'Round trip', class: 'number second', sort: one => near(one.Node) ?? Infinity,
-      cell: one => far(near(one.Node)) },
-  ];
-};
+  { title: 'Health', class: 'state', order: 'health', sort: rank, cell: one => status(one.Status) },
+  { title: 'Services', class: 'health', order: 'instances', sort: one => -one.total,
+    cell: one => with_totals(one).total ? health_bar(with_totals(one)) : '–' },
+  { title: 'Address', class: 'second address', order: 'address', sort: one => one.Address,
+    cell: one => shown(one.Address) },
+  { title: 'Round trip', class: 'number second', order: 'round-trip',
+    sort: one => one.RoundTrip ?? Infinity, cell: one => far(one.RoundTrip) },
+];
 
-function open_all(view) {
-  view.follow('/v1/internal/ui/nodes', {}, async (list, index, signal) => {
-    for (const node of list) node.health = summarize(instances_on(node));
-    view.data = list.sort(by(rank));
-    view.redraw();
-    view.places = await coordinates(signal);
-  });
+async function node_rows(nodes, signal) {
+  const places = await coordinates(signal);
+  return nodes.map(node => ({
+    Name: node.Node, Address: node.Address, Status: node_state(node),
+    RoundTrip: round_trip(places?.get(own_node()), places?.get(node.Node)),
+    ...summarize(instances_on(node)),
+    texts: [node.Node, node.Address, node.Services.map(service => service.Service),
+      Object.entries(node.Meta || {})].flat(2) }));
 }
+
+const node_list = view => ({
+  id: 'nodes', path: '/v1/internal/ui/nodes', needs_agent: true,
+  query: () => ({ near: own_node() }), columns: columns(view),
+  rows_of: node_rows, states_of: node => [node.Status], texts_of: node => node.texts,
+});
+
+const open_all = view => follow_page(view, node_list(view));
 
 function draw_all(view) {
   const waiting = not_yet(view);
   if (waiting) return [heading(view, 'Nodes'), waiting];
-  const some = view.data.filter(one => passes(view, { status: [node_state(one)] }) && matches(view,
-    one.Node, one.Address, node_state(one), one.Services.map(service => service.Service),
-    Object.entries(one.Meta || {}).flat()));
+  const { Total, Matches } = view.data;
   return [
     heading(view, 'Nodes'),
-    view.data.length > 0 && h('p', { class: 'summary' }, count(view.data.length, 'node'), ', ',
-      own_node() && view.places ? ['round-trip times from ', shown(own_node())]
+    Total > 0 && h('p', { class: 'summary' }, count(Total, 'node'), ', ',
+      own_node() ? ['round-trip times from ', shown(own_node())]
         : 'round-trip times from this agent are not available'),
     filter_bar(view, 'Filter by name, address, service or metadata', []),
-    some.length ? table(view, 'nodes', 'Nodes', columns(view), some, one => one.Node)
-      : view.data.length ? notice('quiet', 'No node matches', 'Clear the filter to see all.')
+    Matches ? paged_table(view, node_list(view), 'Nodes')
+      : Total ? notice('quiet', 'No node matches', 'Clear the filter to see all.')
         : notice('quiet', none('No nodes'))];
 }
 
 const trouble = view => {
-  const bad = view.data.filter(one => node_state(one) === 'critical').length;
+  const bad = view.data.Counts.critical;
   return bad && `${bad} critical`;
 };
 

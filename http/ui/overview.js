@@ -3,13 +3,14 @@
 import { h } from './view.js';
 import { explain, get, is_partial, place, poll, quorum } from './api.js';
 import { change_strip, follow_strip } from './changes.js';
-import { by, clock, count } from './format.js';
+import { follow_failures } from './failures.js';
+import { by, clock, count, number } from './format.js';
 import { failure_reason, in_maintenance } from './health.js';
 import {
   button, command, heading, link, link_to, not_yet, notice, shown, status, url,
 } from './parts.js';
 import { follow_servers, missing_servers, server_table } from './servers.js';
-import { follow_service_health } from './service_health.js';
+import { with_totals } from './service_health.js';
 
 const DOCTOR_MS = 15_000; // it queries every server, and every agent that has a proxy
 const NAMED_MAX = 5; // problems of one kind; a link leads to the others
@@ -24,8 +25,7 @@ async function read_findings(view) {
 }
 
 function open(view) {
-  follow_service_health(view, services => { view.data = services; });
-  view.follow('/v1/health/state/critical', {}, checks => { view.checks = checks || []; });
+  follow_failures(view, NAMED_MAX + 1);
   follow_strip(view, {});
   const refresh_servers = follow_servers(view);
   view.refresh_doctor = poll(view, DOCTOR_MS, () => read_findings(view));
@@ -54,9 +54,8 @@ const lost_quorum = view => ({ level: 'critical', topic: 'quorum',
   advice: ['Start the missing servers. If they cannot come back, follow the ',
     link(url('cluster'), 'recovery steps'), '.'] });
 
-function dead_service(view, service) {
-  const check = view.checks?.find(({ ServiceName }) =>
-    ServiceName === service.Name || service.Sidecars.includes(ServiceName));
+function dead_service(row) {
+  const service = with_totals(row), check = row.Cause;
   const cause = !service.Critical ? 'End the maintenance, or start another instance.'
     : check ? `On ${check.Node}, ${failure_reason(check)}`
       : 'The service’s page shows the failing checks.';
@@ -74,36 +73,35 @@ const node_problem = check => in_maintenance([check])
       what: [link_to('nodes', check.Node), ' is failing, so its instances get no traffic.'],
       advice: shown(`Cause: ${failure_reason(check)}`) };
 
-// Problems of different levels are limited separately, so that none hides another.
-const limited = (problems, to) => LEVELS.flatMap(level => {
-  const same = problems.filter(problem => problem.level === level);
-  const more = same.length - NAMED_MAX;
-  return more <= 1 ? same : [...same.slice(0, NAMED_MAX),
-    { level, topic: same[0].topic, weight: more, what: link(to, `${more} more like these`) }];
-});
+function limited({ Items, Matches }, describe, to) {
+  const problems = Items.map(describe);
+  const more = Matches - NAMED_MAX;
+  return more <= 1 ? problems : [...problems.slice(0, NAMED_MAX),
+    { ...problems[0], weight: more, what: link(to, `${more} more like these`), advice: null }];
+}
 
-function degraded_services(services) {
-  const names = services.slice(0, NAMED_MAX).map(service =>
+function degraded_services({ Items, Matches }) {
+  const names = Items.slice(0, NAMED_MAX).map(with_totals).map(service =>
     [link_to('services', service.Name), ` (${service.healthy} of ${service.total} healthy), `]);
   return { level: 'warning', topic: 'service',
-    what: `${count(services.length, 'service has', 'services have')} lost some instances.`,
+    what: `${count(Matches, 'service has', 'services have')} lost some instances.`,
     advice: [names, link(url('services', '', { status: 'critical' }), 'see the list')] };
 }
 
 function problems_of(view) {
-  const services = view.data || [];
-  const degraded = services.filter(service => service.healthy && service.Critical);
+  const { data } = view;
+  const listed = (state, describe, to) => data ? limited(data[state], describe, to) : [];
   // Without a leader, `lost_quorum` says the same and names the servers.
   const findings = (view.doctor?.findings || []).filter(({ Check }) =>
     !quorum.is_lost || !['quorum', 'servers'].includes(Check));
   return [
     quorum.is_lost && lost_quorum(view),
-    ...limited(services.filter(service => !service.healthy)
-      .map(service => dead_service(view, service)), url('services', '', { status: 'down' })),
+    ...['failed', 'drained'].flatMap(state =>
+      listed(state, dead_service, url('services', '', { status: 'down' }))),
     ...findings.map(from_finding),
-    ...limited((view.checks || []).filter(check => !check.ServiceID).map(node_problem),
-      url('nodes')),
-    degraded.length > 0 && degraded_services(degraded),
+    ...['critical', 'maintenance'].flatMap(state =>
+      listed(state, node => node_problem(node.Cause), url('nodes', '', { status: state }))),
+    data?.degraded.Matches > 0 && degraded_services(data.degraded),
   ].filter(Boolean).sort(by(problem => LEVELS.indexOf(problem.level)));
 }
 
@@ -116,7 +114,7 @@ function verdict(view, problems) {
     return [critical > 0 && status('critical', count(critical, 'critical problem')),
       warnings > 0 && status('warning', count(warnings, 'warning'))];
   if (view.error || view.doctor?.error || is_partial()) return status('none', 'Not fully checked');
-  if (!view.data || !view.checks || !view.doctor) return status('none', 'Checking');
+  if (!view.data || !view.doctor) return status('none', 'Checking');
   return total(problems, 'maintenance') ? status('maintenance', 'Maintenance in progress')
     : status('passing', 'No problems found');
 }
@@ -127,12 +125,13 @@ const problem_item = ({ level, topic, what, advice }) => h('li', { class: `probl
 
 function draw(view) {
   const problems = problems_of(view);
-  const { doctor, data: services } = view;
+  const { doctor } = view;
+  const { Total, Counts } = view.data?.services || {};
   return [heading(view, 'Overview'), view.error && not_yet(view),
     h('div', { class: 'line verdict', key: 'verdict' },
       h('span', { role: 'status', class: 'line' }, verdict(view, problems)),
-      services?.length > 0 && link(url('services'), `${services.filter(
-        service => service.healthy).length} of ${count(services.length, 'service')} available`),
+      Total > 0 && link(url('services'),
+        `${number(Total - (Counts.down || 0))} of ${count(Total, 'service')} available`),
       h('small', null, !doctor ? 'Running doctor'
         : doctor.at && `doctor ran at ${clock(doctor.at)}`),
       button('Check again', view.refresh_doctor)),

@@ -161,8 +161,10 @@ export const filter_box = (view, label) => h('input', {
   oninput: event => view.set_query('q', event.target.value) });
 
 // Whether every word of the filter is somewhere in the texts.
-export function matches(view, ...texts) {
-  const words = (view.query.get('q') || '').toLowerCase().split(/\s+/).filter(Boolean);
+export const matches = (view, ...texts) => has_words(view.query.get('q'), ...texts);
+
+export function has_words(search, ...texts) {
+  const words = (search || '').toLowerCase().split(/\s+/).filter(Boolean);
   if (!words.length) return true;
   const all = texts.flat().join('\n').toLowerCase();
   return words.every(word => all.includes(word));

@@ -1,12 +1,14 @@
-// A search in all keys and values below a prefix. It reads all of them, so it
-// shows its progress and can be stopped.
+// A search in all keys and values below a prefix. The server selects the keys, and
+// this page reads their values. Servers of earlier releases return every key, so the
+// page shows its progress and can be stopped.
 
 import { h } from './view.js';
 import { explain } from './api.js';
-import { bytes_of_base64, count } from './format.js';
+import { by, bytes_of_base64, count } from './format.js';
 import { button, heading, link_to, none, notice, row, shown } from './parts.js';
 import { key_crumbs, search_form } from './folder.js';
 import { keys_below, read_all } from './kv.js';
+import { search_text } from './paging.js';
 import { table } from './table.js';
 
 const FOUND_MAX = 1000; // results; with more the search was too wide
@@ -28,6 +30,18 @@ function look(entry, wanted) {
   return { key: entry.Key, excerpt: at < 0 ? null : excerpt(text, at, wanted.length) };
 }
 
+// The server ignores the case of ASCII letters only, so it gets the longest part of the
+// text without other letters that have a case.
+const server_text = wanted => search_text(
+  wanted.split(/(?![a-z])\p{Changes_When_Casemapped}/u).sort(by(part => -part.length))[0]);
+
+async function candidates(prefix, wanted, signal) {
+  const search = server_text(wanted);
+  const keys = await keys_below(prefix, signal, { search, limit: FOUND_MAX });
+  // If the limit cut the matches of a part, those of the whole text may be missing.
+  return search !== wanted && keys.length === FOUND_MAX ? keys_below(prefix, signal) : keys;
+}
+
 async function run(view) {
   const wanted = view.query.get('find').toLowerCase();
   view.data = { found: [], done: 0, total: 0, running: true, problem: null };
@@ -35,12 +49,12 @@ async function run(view) {
   view.runner = new AbortController();
   view.signal.addEventListener('abort', () => view.runner.abort());
   try {
-    const keys = await keys_below(view.name, view.runner.signal);
+    const keys = await candidates(view.name, wanted, view.runner.signal);
     data.total = keys.length;
     for await (const { entries, done } of read_all(keys, view.runner.signal)) {
       data.done = done;
       data.found.push(...entries.map(entry => look(entry, wanted)).filter(Boolean));
-      if (data.found.length > FOUND_MAX) {
+      if (data.found.length >= FOUND_MAX) {
         data.problem = `The search stopped at the limit of ${FOUND_MAX} matches.`;
         break;
       }
@@ -65,7 +79,7 @@ const columns = [
 
 function draw(view) {
   const { data } = view;
-  const stopped = !data.running && data.done < data.total;
+  const stopped = view.runner.signal.aborted;
   return [
     key_crumbs(view.name),
     heading(view, 'Search'),
@@ -74,10 +88,10 @@ function draw(view) {
     row(h('progress', { 'aria-label': 'Keys searched', max: String(data.total || 1),
                         value: data.done }),
       h('span', { class: 'quiet' }, count(data.found.length, 'key'),
-        ` found in ${data.done} of ${data.total}`, stopped ? ', stopped' : '')),
+        ' found', data.running && ' so far', stopped ? ', stopped' : '')),
     data.problem && notice('care', 'Incomplete result', data.problem),
     data.found.length ? table(view, 'found', 'Keys found', columns, data.found, one => one.key)
-      : !data.running
+      : !data.running && !stopped && !data.problem
         && notice('quiet', none('Nothing found'), 'The search is case-insensitive.')];
 }
 

@@ -3,11 +3,10 @@
 
 import { h } from './view.js';
 import { get } from './api.js';
-import { by } from './format.js';
 import { with_sidecars } from './health.js';
 import { bar, status } from './parts.js';
 
-const with_totals = row => ({ ...row, healthy: row.Passing + row.Warning,
+export const with_totals = row => ({ ...row, healthy: row.Passing + row.Warning,
   total: row.Passing + row.Warning + row.Critical + row.Maintenance });
 
 // `instances` come from `with_sidecars`.
@@ -38,19 +37,21 @@ async function summarize_nodes(signal) {
 export const health_rank = row => [!row.healthy && row.Critical, !row.healthy, row.Critical,
   row.Warning, row.Maintenance, true].findIndex(Boolean);
 
-// Calls `on_services` with all services, the least healthy first.
+// Converts the response to ?instance-health of any release.
+export const service_rows = (rows, signal) =>
+  rows.every(row => 'Passing' in row) ? rows.map(with_totals) : summarize_nodes(signal);
+
+// Calls `on_services` with all services.
 export const follow_service_health = (view, on_services) =>
-  view.follow('/v1/internal/ui/services', { 'instance-health': '' }, async (rows, _, signal) => {
-    const services = rows.every(row => 'Passing' in row) ? rows.map(with_totals)
-      : await summarize_nodes(signal);
-    on_services(services.sort(by(row => `${health_rank(row)} ${row.Name.toLowerCase()}`)));
-  });
+  view.follow('/v1/internal/ui/services', { 'instance-health': '' },
+    async (rows, _, signal) => on_services(await service_rows(rows, signal)));
 
 const counts = row => ({ passing: row.Passing, warning: row.Warning, critical: row.Critical,
                          maintenance: row.Maintenance });
 
 // The values of the status filter that select a service.
 export const states_of = row => [!row.healthy && 'down', row.Passing === row.total && 'passing',
+  ['failed', 'drained', 'degraded'][health_rank(row)],
   ...['critical', 'warning', 'maintenance'].filter(state => counts(row)[state])].filter(Boolean);
 
 export const healthy_share = row => status(

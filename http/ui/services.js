@@ -1,45 +1,47 @@
 // The list of services, with their health.
 
 import { h } from './view.js';
-import { filter_bar, passes, STATUSES } from './filters.js';
+import { filter_bar, STATUSES } from './filters.js';
 import { count } from './format.js';
-import {
-  fitting_chips, heading, link_to, matches, none, not_yet, notice, shown,
-} from './parts.js';
-import { follow_service_health, health_bar, health_rank, states_of } from './service_health.js';
-import { table } from './table.js';
+import { follow_page, paged_table } from './paging.js';
+import { fitting_chips, heading, link_to, none, not_yet, notice, shown } from './parts.js';
+import { health_bar, health_rank, service_rows, states_of, with_totals } from './service_health.js';
 
 const check_types = service => service.CheckTypes.filter(type => type !== 'maintenance')
   .map(type => type || 'untyped');
 
 const columns = [
-  { title: 'Service', class: 'name two', sort: service => service.Name.toLowerCase(),
+  { title: 'Service', class: 'name two', order: 'name', sort: service => service.Name.toLowerCase(),
     cell: service => [h('div', { title: service.Name }, link_to('services', service.Name)),
       h('small', null, shown(service.Sidecars.length ? 'with sidecar' : service.Kind || ''))] },
-  { title: 'Instances', class: 'health', sort: health_rank, cell: health_bar },
+  { title: 'Instances', class: 'health', order: 'health', sort: health_rank,
+    cell: service => health_bar(with_totals(service)) },
   { title: 'Check types', class: 'second',
     cell: service => shown(check_types(service).join(', ')) },
   { title: 'Tags', class: 'second tags', cell: service => fitting_chips(service.Tags) },
 ];
 
-const open = view => follow_service_health(view, services => { view.data = services; });
-const count_down = view => view.data.filter(service => !service.healthy).length;
+export const service_list = {
+  id: 'services', path: '/v1/internal/ui/services', query: () => ({ 'instance-health': '' }),
+  columns, rows_of: service_rows, states_of,
+  texts_of: row => [row.Name, row.Sidecars, row.Tags, check_types(row)].flat(),
+};
+
+const open = view => follow_page(view, service_list);
+const count_down = view => view.data.Counts.down;
 
 function draw(view) {
   const waiting = not_yet(view);
   if (waiting) return [heading(view, 'Services'), waiting];
-  const all = view.data;
-  const some = all.filter(service => passes(view, { status: states_of(service), tag: service.Tags })
-    && matches(view, service.Name, service.Sidecars, service.Tags, check_types(service),
-      states_of(service)));
+  const { Total, Matches, Tags } = view.data;
   return [
     heading(view, 'Services'),
-    all.length > 0 && h('p', { class: 'summary' }, `${count(all.length, 'service')}, `,
+    Total > 0 && h('p', { class: 'summary' }, `${count(Total, 'service')}, `,
       count_down(view) ? `${count_down(view)} without` : 'each with', ' a healthy instance'),
-    filter_bar(view, 'Filter by name, tag or check type', all.flatMap(service => service.Tags),
+    filter_bar(view, 'Filter by name, tag or check type', Tags,
       [['down', 'No healthy instance'], ...STATUSES]),
-    some.length ? table(view, 'services', 'Services', columns, some, service => service.Name)
-      : all.length ? notice('quiet', 'No service matches', 'Clear the filters to see all.')
+    Matches ? paged_table(view, service_list, 'Services')
+      : Total ? notice('quiet', 'No service matches', 'Clear the filters to see all.')
         : notice('quiet', none('No services')),
   ];
 }

@@ -40,7 +40,7 @@ const gap = (key, rows, columns) => rows > 0 && h('tr', {
 
 // The order is part of the address, so that links and the way back keep it:
 // a column's title, with a minus for descending.
-function order_of(view, id) {
+export function order_of(view, id) {
   const [, minus, title] = /^(-?)(.*)$/.exec(view.query.get(`by-${id}`) || '');
   return { title, down: Boolean(minus) };
 }
@@ -67,10 +67,12 @@ function head_cell(view, id, column, order) {
 // `columns`: { title, cell(row), sort(row)?, class? }. The first one names the
 // row. `details(row)` is the content below an expanded row. Such rows differ in
 // height, so the first `limit` rows are drawn instead of the visible ones.
-export function table(view, id, caption, columns, rows, key_of, { details, limit } = {}) {
+// `is_sorted` means that the rows already have the selected order.
+export function table(view, id, caption, columns, rows, key_of, options = {}) {
+  const { details, limit, is_sorted } = options;
   view.tables ||= {};
   const order = order_of(view, id);
-  const list = sorted(rows, columns, order);
+  const list = is_sorted ? rows : sorted(rows, columns, order);
   const [from, to] = limit ? [0, limit] : in_sight(view.tables[id], list.length);
   const detail_row = (key, content) => content && h('tr', { key, class: 'details' },
     h('td', { colspan: String(visible_columns(columns)) }, content));

@@ -139,7 +139,7 @@ def many_services(binary):
         tab = see(node, "services", "service-0000")
         times.append(tab.js("return window.listed"))
     print(f"the list was there after {min(times):.0f} ms")
-    check(tab.count("tbody tr") < 100, "all rows are in the page")
+    equal(tab.count("tbody tr"), 100, "rows in the page")
     tab.devtools("Page.removeScriptToEvaluateOnNewDocument", **script)
     tab.until_text("untyped", "tbody")
     tab.js("""window.changes = [];
@@ -155,8 +155,8 @@ def many_services(binary):
     check(0 < changed < 20, f"{changed} changes of the page for one check")
     check(tab.js("return window.rows.every(row => row.isConnected)"),
           "rows were replaced")
-    tab.js("scrollTo(0, 500 * 44)")
-    tab.until_text("service-0500", "tbody")
+    tab.click_text("Next")
+    tab.until_text("service-0150", "tbody")
     type_in(tab, ".filter", "0777")
     until("one row", lambda: tab.count("tbody tr") == 1)
     contains(tab.text("tbody"), "service-0777")
@@ -330,7 +330,7 @@ def many_keys(binary):
     until("one row", lambda: tab.count("tbody tr") == 1)
     tab.fill("input[name=find]", "NUMBER 4242")
     tab.press(ENTER)
-    tab.until_text("1 key found in 10000 of 10000")
+    tab.until_text("1 key found")
     contains(tab.text("tbody"), "key-04242")
     contains(tab.text("tbody mark"), "number 4242")
     tab.fill("input[name=find]", "value")
@@ -343,8 +343,9 @@ def many_keys(binary):
           { window.let_go = go; });
         return fetch_now(...of);
       };""")
-    tab.fill("input[name=find]", "nowhere")
+    tab.fill("input[name=find]", "number 1")
     tab.press(ENTER)
+    until("a read is held", lambda: tab.js("return !!window.let_go"))
     tab.click_text("Stop")
     tab.js("window.let_go()")
     tab.until_text("stopped")
@@ -668,7 +669,7 @@ def accessible(binary):
               "dc1/config": "No configuration",
               "dc1/nodes": "n-passing", "dc1/nodes/one": "Round-trip times",
               "dc1/kv/": "dir/", "dc1/kv/lock": "holder",
-              "dc1/kv/dir/key": "00000000", "dc1/kv/?find=1": "found in",
+              "dc1/kv/dir/key": "00000000", "dc1/kv/?find=1": "keys found",
               "dc1/lookup?ask=web": "Reason",
               "dc1/coordination": "holder", "dc1/coordination/locks": "lock",
               "dc1/coordination/queries": "No prepared",
