@@ -1,9 +1,11 @@
 #include "actors/transport/link.hpp"
 
+#include "actors/messages/remote.hpp"
 #include "actors/transport/link_frame.hpp"
 #include "tests/unit/actors/link_world.hpp"
 
 #include <arpa/inet.h>
+#include <deque>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -237,6 +239,79 @@ TEST_CASE("a full queue refuses requests and drops messages") {
   CHECK(caf::to_string(refused.why).find("queue full") != std::string::npos);
   caf::anon_send(there, std::string("and more"));
   CHECK(one.carrier->counts().dropped == 1);
+}
+
+TEST_CASE("a full queue has a reserve for session renewals") {
+  auto settings = settings_of("one");
+  settings.limits.bulk_queue_bytes_max = 1000;
+  world_node one(settings);
+  auto there = one.carrier->reach("127.0.0.1:1", by_name, priority::bulk);
+  caf::anon_send(there, std::string(1000, 'x'));
+  remote_request request;
+  request.target = "/v1/session/renew/id";
+  caf::anon_send(there, at::call::value, request);
+  caf::anon_send(there, at::renew::value, std::string("id"));
+  CHECK(one.carrier->counts().dropped == 0);
+  caf::anon_send(there, at::call::value, remote_request());
+  CHECK(one.carrier->counts().dropped == 1);
+}
+
+link_settings impatient_settings() {
+  auto settings = settings_of("one");
+  settings.limits.attempt_max = std::chrono::milliseconds(10);
+  settings.limits.retry_min = {};
+  return settings;
+}
+
+TEST_CASE("requests to a busy peer fail, but the connection waits for it") {
+  auto settings = impatient_settings();
+  settings.limits.connected_attempt_max = std::chrono::hours(1);
+  auto one = tests::start_echo(settings);
+  std::atomic<int> accepted = 0;
+  settings = settings_of("busy");
+  settings.on_accept = [&] { ++accepted; };
+  world_node busy(settings);
+  busy.offer_echo();
+  auto there = one->carrier->reach(busy.address(), by_name, priority::bulk);
+  auto call = [&] { return wait_for(ask(one->system, there, std::string())); };
+  constexpr int requests = 10;
+  for (int i = 0; i < requests; ++i)
+    CHECK(call().why == caf::sec::cannot_connect_to_node);
+  busy.start();
+  for (auto end = steady_now() + tests::deadline; !call().text;)
+    REQUIRE(bool(steady_now() < end));
+  CHECK(accepted < requests);
+}
+
+TEST_CASE("requests do not shorten the pause after a failed handshake") {
+  auto settings = impatient_settings();
+  settings.limits.connected_attempt_max = {};
+  settings.limits.retry_max = std::chrono::hours(1);
+  settings.limits.busy_retry_max = std::chrono::hours(1);
+  auto one = tests::start_echo(settings);
+  world_node busy(settings_of("busy"));
+  auto there = one->carrier->reach(busy.address(), by_name, priority::bulk);
+  auto has_dialled = [&] {
+    auto why = wait_for(ask(one->system, there, std::string())).why;
+    return caf::to_string(why).find("timed out") != std::string::npos;
+  };
+  for (int attempts = 0; has_dialled(); ++attempts)
+    REQUIRE(attempts < 100);
+  CHECK_FALSE(has_dialled());
+}
+
+TEST_CASE("all peers get pings when a sweep takes several turns") {
+  auto settings = settings_of("two");
+  settings.limits.ping_interval = std::chrono::milliseconds(50);
+  settings.limits.silence_max = std::chrono::hours(1);
+  auto two = tests::start_echo(settings);
+  auto hello = encode(link_hello{"dc1", "two", 1, priority::control});
+  std::deque<raw_client> peers;
+  for (int i = 0; i < 150; ++i)
+    peers.emplace_back(two->carrier->ports().front()).send(hello);
+  auto size = hello.size() + frame_header_bytes;
+  for (auto& peer : peers)
+    REQUIRE(peer.receive(size).size() == size);
 }
 
 TEST_CASE("no more requests wait than may") {

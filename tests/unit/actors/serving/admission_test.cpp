@@ -1,0 +1,55 @@
+#include "actors/serving/admission.hpp"
+
+#include "http/uri.hpp"
+#include "tests/unit/actors/serving/http/session_world.hpp"
+
+namespace praetor::actors::admission_test {
+namespace {
+
+using namespace std::chrono_literals;
+using session_world::has;
+using session_world::session_fixture;
+
+TEST_CASE_FIXTURE(session_fixture, "a backlog of writes rejects only writes") {
+  services.admission = std::make_shared<admission_gates>();
+  std::vector<backlog_gate::lease> pending;
+  while (
+      pending.emplace_back(services.admission->writes.enter(world.time.now())))
+    world.pass(5ms);
+  auto response_to = [&](const std::string& method) {
+    auto session = connect();
+    send(session, method + " /v1/kv/new HTTP/1.1\r\nHost: x\r\n\r\n");
+    return session.client->got;
+  };
+  CHECK(has(response_to("PUT"), "HTTP/1.1 503"));
+  CHECK(has(response_to("GET"), "HTTP/1.1 404"));
+  pending.clear();
+  CHECK(has(response_to("PUT"), "HTTP/1.1 200"));
+}
+
+TEST_CASE_FIXTURE(session_fixture, "late forwarded requests are rejected, "
+                                   "unless locks or operators need them") {
+  auto is_rejected = [&](const char* method, const char* target) {
+    remote_request origin;
+    origin.received_at = io::steady_now() - 3s;
+    services.admission = std::make_shared<admission_gates>();
+    for (int i = 0; i < 300; ++i)
+      services.admission->forwarded.admit(3s, origin.received_at + (i * 1s));
+    http::request request;
+    request.method_text = method;
+    request.verb = http::method_named(method);
+    request.target = target;
+    REQUIRE(http::read_target(request));
+    auto routed = http::dispatch(request, *services.node_context);
+    return admit_request(services, request, routed, origin) != nullptr;
+  };
+  CHECK(is_rejected("GET", "/v1/kv/a"));
+  CHECK(is_rejected("PUT", "/v1/kv/a"));
+  CHECK_FALSE(is_rejected("GET", "/v1/kv/a?index=5"));
+  CHECK_FALSE(is_rejected("GET", "/v1/operator/raft/configuration"));
+  CHECK_FALSE(is_rejected(
+      "PUT", "/v1/session/renew/0a0a0a0a-1111-2222-3333-444444444444"));
+}
+
+} // namespace
+} // namespace praetor::actors::admission_test
