@@ -1,8 +1,6 @@
 #include "actors/raft/telemetry.hpp"
 
-#include "actors/raft/kv_shard.hpp"
 #include "actors/raft/peer.hpp"
-#include "actors/raft/state_applier.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -131,17 +129,10 @@ void raft_telemetry::sample_saturation() {
   auto elapsed = now - std::exchange(sampled_at_, now);
   if (loop_ == nullptr || elapsed <= span{})
     return;
-  auto record = [&](const char* name, span& before, span busy) {
-    auto share =
-        in_seconds(busy - std::exchange(before, busy)) / in_seconds(elapsed);
-    metrics_.sample(name, std::clamp(share, 0.0, 1.0));
-  };
-  auto loads = loop_->loads();
-  record("raft.thread.main.saturation", raft_busy_,
-         loads[raft_peer_state::name].busy);
-  record("raft.thread.fsm.saturation", fsm_busy_,
-         loads[state_applier_state::name].busy +
-             loads[kv_shard_state::name].busy);
+  auto busy = loop_->loads()[raft_peer_state::name].busy;
+  auto share =
+      in_seconds(busy - std::exchange(raft_busy_, busy)) / in_seconds(elapsed);
+  metrics_.sample("raft.thread.main.saturation", std::clamp(share, 0.0, 1.0));
 }
 
 } // namespace praetor::actors

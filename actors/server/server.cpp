@@ -1,5 +1,6 @@
 #include "actors/server/server.hpp"
 
+#include "actors/raft/apply_meter.hpp"
 #include "actors/raft/kv_shard.hpp"
 
 #include <caf/actor_system.hpp>
@@ -25,6 +26,8 @@ void spawn_state_machine(server_parts& from, server& spawned) {
     return state_applier(self, shards, published);
   };
   spawned.keeper = io::spawn_main(*from.system, where, applier);
+  if (metrics && where)
+    spawn_apply_meter(*from.system, *where, metrics);
 }
 
 void spawn_writers(server_parts& from, server& made) {
