@@ -76,7 +76,7 @@ bool is_delayed(session_expirer_state& state, const std::string& key) {
 bool may_be_delayed(const session_expirer_state& state,
                     const model::kv_operation& lock) {
   const auto& raft = state.readers->raft;
-  if (!state.leads || !raft.is_backlogged() ||
+  if ((state.expiring.empty() && !raft.is_backlogged()) ||
       !raft.lease_covers(state.time->now(), UINT64_MAX))
     return false;
   auto newest = state.readers->state.newest();
@@ -85,7 +85,8 @@ bool may_be_delayed(const session_expirer_state& state,
   if (!entry || !entry->session || *entry->session == lock.session)
     return false;
   auto holder = newest->catalog.session(*entry->session);
-  return holder && holder->lock_delay >= apply_lag_max;
+  return holder && holder->lock_delay >= apply_lag_max &&
+         (raft.is_backlogged() || state.expiring.contains(holder->id));
 }
 
 bool is_delayed_lock(session_expirer_state& state,
@@ -127,12 +128,13 @@ void submit_write(session_expirer_ptr self, proposal write,
                   model::logged_command command, Done done,
                   const Ts&... origin) {
   auto& state = self->state;
+  // A new leader knows the time and the lock delays once it has applied the
+  // earlier terms.
+  if (!state.leads)
+    return done(model::outcome{.failure = no_leader()});
   if (auto rejection = refusal(state, command.what))
     return done(*std::move(rejection));
   bool has_ttl = model::begins_time(command.what);
-  // A new leader's clock is valid once it has applied the earlier terms.
-  if (has_ttl && !state.leads)
-    return done(model::outcome{.failure = no_leader()});
   if (has_ttl)
     write.data = with_time(state, std::move(command)).data;
   state.ttls_pending += has_ttl;

@@ -180,6 +180,28 @@ TEST_CASE_FIXTURE(backlog_fixture, "a backlog does not bypass the lock delay") {
   CHECK(!call(leader, acquire(1)).outcome.accepted);
 }
 
+TEST_CASE_FIXTURE(backlog_fixture, "the lock delay starts with the expiry") {
+  call(leader, create_session(1, ""));
+  call(leader, create_session(0, "1s"));
+  REQUIRE(call(leader, acquire(0)).outcome.accepted);
+  cluster.run_for(1600ms);
+  stall(leader, 900ms);
+  cluster.run_for(400ms);
+  CHECK(!call(leader, acquire(1)).outcome.accepted);
+}
+
+TEST_CASE_FIXTURE(backlog_fixture, "a new leader keeps the lock delay") {
+  call(leader, create_session(0, ""));
+  call(leader, create_session(1, ""));
+  REQUIRE(call(leader, acquire(0)).outcome.accepted);
+  stall(follower, 3s);
+  call(leader, write_of(model::session_destroy{id_of(0)}));
+  cluster.at(leader).transfer_leadership(cluster.at(follower).id());
+  cluster.after_event();
+  cluster.run_for(500ms);
+  CHECK(!call(leader, acquire(1)).outcome.accepted);
+}
+
 TEST_CASE_FIXTURE(backlog_fixture, "many sessions expire in bounded steps") {
   for (std::size_t i = 0; i < actors::expiries_in_flight_max + 20; ++i)
     send(leader, create_session(i, "1s"));
