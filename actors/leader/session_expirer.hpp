@@ -77,7 +77,8 @@ struct session_expirer_state {
   /// Exact sessions whose renewals arrived while this server, as the new
   /// leader, was still applying the earlier terms.
   std::set<session_id> early_renewals;
-  storage::limit_table exact_sessions; // as of the last update
+  storage::limit_table exact_sessions;               // as of the last update
+  decltype(storage::state::restored) last_restore{}; // likewise
 
   /// Each starts one write; the first is in progress. Their senders wait, so
   /// the limits on connections bound the queue.

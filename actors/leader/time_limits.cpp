@@ -176,6 +176,15 @@ void end_overdue(session_expirer_ptr self) {
       state.time->now() >= state.reading_due && first_end(*newest);
   if (ends.empty() && !owes_reading)
     return watch_ends(self, *newest);
+  // Behind a restore in the log, the command would meet the snapshot's old
+  // deadlines before `renew_after_restore` has extended them.
+  if (!state.exact_sessions.empty() &&
+      (newest->restoring.part_count() > 0 ||
+       newest->restored != state.last_restore ||
+       state.readers->raft.is_backlogged())) {
+    state.time->cancel(state.end_timer);
+    return remind_at(self, renewal_delay_max);
+  }
   for (const auto& [id, pending] : state.renewals)
     repeat_if_delayed(self, id);
   auto upto = ends.size() < ends_at_once ? publish_time(state) : ends.back();
@@ -202,6 +211,7 @@ void propose_renewal(session_expirer_ptr self, const session_id& id) {
 void renew_after_restore(session_expirer_ptr self, const state_update& update) {
   const auto& restored = update.state->session_limits;
   auto previous = std::exchange(self->state.exact_sessions, restored);
+  self->state.last_restore = update.state->restored;
   if (!update.changes->everything)
     return;
   previous.each("", [&](const session_id& id, const model::time_limit& limit) {

@@ -144,7 +144,14 @@ TEST_CASE_FIXTURE(backlog_fixture, "a restore expires no renewed session") {
     restore.bytes += chunk;
   restore.bytes = storage::compress_state(restore.bytes);
   keep_renewing(leader, 2s);
+  auto last_part = restore;
+  last_part.number = 1;
+  last_part.bytes = restore.bytes.substr(10);
+  restore.bytes.resize(10);
+  restore.last = false;
   call(leader, write_of(restore));
+  cluster.at(leader).stall_applier(900ms);
+  call(leader, write_of(last_part));
   cluster.run_for(500ms);
   CHECK(session_count() == 1);
 }
