@@ -49,11 +49,10 @@ struct shared_state {
   }
 
   /// True on a follower that cannot keep up with the log, because its disk is
-  /// full or stalled, its applier is behind, or it is leaving. It forwards
+  /// full or stalled, or because it is leaving. It forwards
   /// reads to the leader.
   bool is_lagging_follower() const {
-    return (disk.is_full() || disk.is_stalled() || raft.is_backlogged() ||
-            shutdown.is_leaving()) &&
+    return (disk.is_full() || disk.is_stalled() || shutdown.is_leaving()) &&
            raft.current_leadership()->has_remote_leader();
   }
 };

@@ -156,6 +156,14 @@ TEST_CASE_FIXTURE(backlog_fixture, "a restore expires no renewed session") {
   CHECK(session_count() == 1);
 }
 
+TEST_CASE_FIXTURE(backlog_fixture, "a backlog moves no reads to the leader") {
+  stall(follower, 3s);
+  cluster.run_for(2s);
+  const auto& shared = *cluster.at(follower).handles().readers;
+  CHECK(shared.raft.is_backlogged());
+  CHECK(!shared.is_lagging_follower());
+}
+
 TEST_CASE_FIXTURE(backlog_fixture, "a read waits for a long backlog") {
   stall(leader, 10s);
   asked read;
