@@ -91,15 +91,25 @@ storage::member_view view_of(const member_reconciler_state& state,
   return made;
 }
 
-// An unlisted node may join while the command is being committed.
+std::optional<member_status>
+status_of_member(const member_reconciler_state& state,
+                 const std::string& name) {
+  auto found = state.members.find(name);
+  if (found == state.members.end())
+    return std::nullopt;
+  return found->second.status;
+}
+
+// The member may join or recover before the command is applied.
 void propose(member_reconciler_ptr self, const model::command& command,
-             const std::string& about, bool is_unlisted = false) {
+             const std::string& about) {
+  auto before = status_of_member(self->state, about);
   auto bytes = std::make_shared<const std::string>(model::encode(command));
   request(self, self->state.cluster, at::propose::value,
           proposal{std::move(bytes)})
       .then(
           [=](const model::outcome& done) {
-            if (is_unlisted)
+            if (status_of_member(self->state, about) != before)
               self->state.dirty.insert(about);
             if (done.failure.code == errc::ok)
               return;
@@ -160,7 +170,7 @@ void reconcile_unlisted(member_reconciler_ptr self) {
   auto newest = state.readers->state.newest();
   for (auto& view : age_unlisted(state))
     for (auto& command : storage::to_show(newest->catalog, view))
-      propose(self, command, view.name, true);
+      propose(self, command, view.name);
 }
 
 void reconcile_dirty(member_reconciler_ptr self) {
