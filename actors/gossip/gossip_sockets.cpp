@@ -19,6 +19,10 @@ static_assert(packet_bytes_max > gossip::datagram_bytes_max);
 // Closed streams are removed from the list once it has this many.
 constexpr std::size_t streams_swept = 64;
 
+// Less than a push/pull with one member. A fallback ping that waited behind
+// push/pulls would make this node a suspect.
+constexpr std::size_t ping_call_bytes_max = 160;
+
 // Limits the pause after a call that was slow only because the process stalled.
 constexpr span call_pause_max = std::chrono::milliseconds(100);
 
@@ -115,7 +119,8 @@ public:
     auto done = [this, peer](std::shared_ptr<gossip_stream> stream,
                              std::string bytes) {
       // Consul's streams are closed at once, and only logged.
-      const bool is_free = gossip::is_memberlist_stream(bytes);
+      const bool is_free = bytes.size() <= ping_call_bytes_max ||
+                           gossip::is_memberlist_stream(bytes);
       calls_.push_back({peer, std::move(bytes), std::move(stream)});
       if (is_free || uv_is_active(reinterpret_cast<uv_handle_t*>(pause_)) == 0)
         serve_call();
