@@ -12,11 +12,21 @@ constexpr const char* overload_metric = "rpc.overload.rejected";
 // Measuring the wait of a socket takes a system call.
 constexpr std::uint64_t requests_per_delay_sample = 64;
 
+// Client libraries do not retry these, so the lock would stay held.
+bool releases_lock(const model::command& command) {
+  const auto* operation = std::get_if<model::kv_operation>(&command);
+  return operation != nullptr
+             ? operation->verb == model::kv_verb::unlock
+             : std::holds_alternative<model::session_destroy>(command);
+}
+
 // A client gives up its lock if a renewal or its blocking query on the key
 // fails. Blocking queries also arrive in bursts after every change.
 bool may_shed(const http::request& request, const http::routed& routed) {
   const auto* read = std::get_if<http::read_action>(&routed.what);
-  return (read == nullptr || read->options.index == 0) &&
+  const auto* write = std::get_if<http::write_action>(&routed.what);
+  return (write == nullptr || !releases_lock(write->command)) &&
+         (read == nullptr || read->options.index == 0) &&
          !request.path.starts_with(session_renewal_path) &&
          !is_exempt_from_limits(request, routed);
 }
@@ -57,8 +67,9 @@ http::rendered_ptr admit_request(const serving_parts& with,
   return apply_rate_limit(with, request, routed);
 }
 
-result<backlog_gate::lease> admit_write(const serving_parts& with) {
-  if (!with.admission)
+result<backlog_gate::lease> admit_write(const serving_parts& with,
+                                        const model::command& command) {
+  if (!with.admission || releases_lock(command))
     return backlog_gate::lease();
   auto lease = with.admission->writes.enter(with.time->now());
   // During an election, writes wait for up to rpc_hold_timeout.

@@ -30,6 +30,7 @@ http::rendered_ptr admit_request(const serving_parts& with,
                                  const remote_request& origin);
 
 /// The caller holds the lease until the write has an outcome.
-result<backlog_gate::lease> admit_write(const serving_parts& with);
+result<backlog_gate::lease> admit_write(const serving_parts& with,
+                                        const model::command& command);
 
 } // namespace praetor::actors

@@ -239,7 +239,7 @@ status prepare_write(model::command& command, const storage::state& state,
 
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who) {
-  auto lease = admit_write(with);
+  auto lease = admit_write(with, asked.command);
   if (!lease)
     return refuse(to, lease.failure());
   std::shared_ptr<http::write_action> migrating;

@@ -46,6 +46,8 @@ TEST_CASE_FIXTURE(session_fixture, "late forwarded requests are rejected, "
   CHECK(is_rejected("GET", "/v1/kv/a"));
   CHECK(is_rejected("PUT", "/v1/kv/a"));
   CHECK_FALSE(is_rejected("GET", "/v1/kv/a?index=5"));
+  CHECK_FALSE(is_rejected(
+      "PUT", "/v1/kv/a?release=0a0a0a0a-1111-2222-3333-444444444444"));
   CHECK_FALSE(is_rejected("GET", "/v1/operator/raft/configuration"));
   CHECK_FALSE(is_rejected(
       "PUT", "/v1/session/renew/0a0a0a0a-1111-2222-3333-444444444444"));
