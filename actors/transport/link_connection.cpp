@@ -144,6 +144,9 @@ void connection::on_ready(std::uint32_t /*events*/) {
   // What is read before the hello may have to wait for a handshake worker.
   auto buffer = uv_buf_init(read_buffer(), greeted_ ? read_buffer_bytes_max
                                                     : tls_record_bytes);
+  input_delay_ = turns_of(core_->on).agents->is_saturated()
+                     ? input_age(descriptor())
+                     : span{};
   auto size = ::recv(descriptor(), buffer.base, buffer.len, MSG_DONTWAIT);
   if (size >= 0)
     on_read(size > 0 ? size : ssize_t{UV_EOF}, &buffer);
@@ -154,6 +157,7 @@ void connection::on_ready(std::uint32_t /*events*/) {
 void connection::prioritize() {
   set_reading(false);
   is_from_server_ = true;
+  input_delay_ = {};
   set_reading(true);
 }
 
@@ -338,7 +342,8 @@ void connection::on_request(const frame_header& header,
   auto& one = **what;
   if (auto& values = one.content();
       values.size() == 2 && values.match_element<remote_request>(1))
-    values.get_mutable_as<remote_request>(1).received_at = instant{heard_};
+    values.get_mutable_as<remote_request>(1).received_at =
+        instant{heard_ - input_delay_};
   one.mid = caf::message_id{header.id | caf::message_id::default_async_value};
   one.sender = is_request ? answers_ : nullptr;
   found->second->enqueue(*std::move(what), &core_->on);

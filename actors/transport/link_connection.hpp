@@ -281,9 +281,9 @@ private:
   std::string peer_;
   std::weak_ptr<dialler> who_;
   byte_gauge gauge_;
-  std::optional<praetor::io::tls_stream> secure_; // none: no TLS
-  std::string hello_;                             // received bytes of the
-                                                  // peer's hello
+  std::unique_ptr<praetor::io::tls_stream> secure_; // null: no TLS
+  std::string hello_;                               // received bytes of the
+                                                    // peer's hello
   /// While a handshake step has the TLS stream, `secure_` is empty, and nothing
   /// is read or written.
   std::optional<handshake_pool::ticket> step_;
@@ -300,6 +300,7 @@ private:
   bool writing_ = false;
   bool dirty_ = false;
   span heard_{};
+  span input_delay_{}; // how long the last input waited for its turn
   span sent_{};
   span born_{};
 };

@@ -30,7 +30,7 @@ status connection::choose_protocol(char first) {
 status connection::begin_tls(praetor::io::tls_ptr ssl) {
   if (!ssl)
     return fail(errc::unavailable, "tls: out of memory");
-  secure_.emplace(std::move(ssl));
+  secure_ = std::make_unique<praetor::io::tls_stream>(std::move(ssl));
   return {};
 }
 
@@ -58,7 +58,7 @@ status connection::on_wire(std::string_view bytes) {
 
 void connection::queue_handshake(std::string_view bytes) {
   set_reading(false);
-  auto stream = std::make_shared<praetor::io::tls_stream>(*std::move(secure_));
+  auto stream = std::make_shared<praetor::io::tls_stream>(std::move(*secure_));
   secure_.reset();
   auto rank = has_tls_reply_ ? handshake_rank::started : handshake_rank::fresh;
   auto self = shared_from_this();
@@ -86,7 +86,7 @@ void connection::resume_handshake(praetor::io::tls_stream stream) {
   if (BIO_ctrl_pending(SSL_get_wbio(stream.raw())) > 0 &&
       !std::exchange(has_tls_reply_, true))
     born_ = link_clock();
-  secure_.emplace(std::move(stream));
+  secure_ = std::make_unique<praetor::io::tls_stream>(std::move(stream));
   heard_ = link_clock();
   set_reading(true);
   if (auto ok = on_tls_progress(false); !ok)
