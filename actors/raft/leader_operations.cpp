@@ -13,10 +13,10 @@ struct leader_question {
   caf::typed_response_promise<Answer> promise;
 };
 
-const error& failure_of(const cluster_view& answer) {
+error failure_of(const cluster_view& answer) {
   return answer.failure;
 }
-const error& failure_of(const error& answer) {
+error failure_of(const error& answer) {
   return answer;
 }
 void refuse(leader_question<cluster_view>& job, error why) {
@@ -33,7 +33,7 @@ void send_question(leader_client_ptr self,
   // What stands in the way passes soon, such as another change of members.
   auto wait = [=](const error& why) {
     hold(self, {job->until, [=] { send_question(self, job); },
-                [=](error) { refuse(*job, why); }});
+                [=](const error&) { refuse(*job, why); }});
   };
   auto whom = leader(state, state.raft, &leader_client_state::neighbour::raft);
   if (!whom)
@@ -41,7 +41,7 @@ void send_question(leader_client_ptr self,
   self->request(caf::actor_cast<caf::actor>(whom), caf::infinite, job->what)
       .then(
           [=](const Answer& answer) {
-            auto& why = failure_of(answer);
+            auto why = failure_of(answer);
             if (why.code == errc::no_leader || why.code == errc::unavailable)
               wait(why);
             else

@@ -12,7 +12,7 @@ namespace praetor::actors {
 /// exists only if Prometheus or a sink is configured.
 class raft_telemetry {
 public:
-  /// `loop` runs the peer and the state machine. It is null in simulations.
+  /// `loop` runs the peer. It is null in simulations.
   raft_telemetry(metrics_recorder metrics, const io::loop* loop)
       : metrics_(metrics), loop_(loop), sampled_at_(metrics.now()) {}
 
@@ -50,7 +50,6 @@ private:
   std::size_t last_applied_count_ = 0;
   instant sampled_at_;
   span raft_busy_{};
-  span fsm_busy_{};
 };
 
 } // namespace praetor::actors

@@ -182,7 +182,7 @@ void serve_transaction(const open_request& call, const serving_parts& with,
     return respond(
         with.readers->count(encode_transaction(read, *newest, *who),
                             [&] { return call.client(read.options.token); }));
-  const state_ptr state = newest.shared();
+  const state_ptr state = std::move(newest).shared();
   auto shared = std::make_shared<const http::transaction_read>(std::move(read));
   auto run = [=](const cancel_check&) {
     return encode_transaction(*shared, *state, *who);
