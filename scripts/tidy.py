@@ -87,6 +87,11 @@ QUALIFIER = re.compile(r"(?:\)|\bconst|\bnoexcept|\boverride|\bfinal|\btry"
 INITIALISED = re.compile(r"[\w>]\s*$")
 SLEEP = re.compile(r"\b(?:sleep_for|sleep_until|usleep|nanosleep|sleep)\s*\(")
 INSPECT = re.compile(r"\binspect\s*\(\s*\w+\s*&\s*\w*\s*,([^()]*)\)\s*$")
+TABLE = re.compile(r"\bconst(?:expr)?\b[^;(){}=]*"
+                   r"(?:\[\]|\bstd::array\b[^;(){}=]*)[\s=]*\{")
+SWITCH = re.compile(r"\bswitch\s*\([^{}]*\{")
+CASE = re.compile(r"\bcase\b")
+DEFAULT = re.compile(r"\bdefault\s*:")
 
 findings = []
 
@@ -219,12 +224,44 @@ def functions(source):
             start = begin if keeps else at + 1
 
 
+def closing_brace(code, start):
+    """The position of the brace that closes the block open at `start`."""
+    depth = 1
+    for match in BRACE.finditer(code, start):
+        depth += {"{": 1, "}": -1}.get(match.group(), 0)
+        if depth == 0:
+            return match.start()
+    return len(code)
+
+
+def counted_lines(source, start, end):
+    """The lines of a range that count towards a size limit.
+
+    Splitting a table or an exhaustive switch would hide a missing entry. So
+    the rows of a table do not count, and of a switch only its longest case.
+    """
+    code, line = source.code, source.line
+    lines = set(range(line(start), line(end) + 1))
+    for table in TABLE.finditer(code, start, end):
+        close = closing_brace(code, table.end())
+        lines -= set(range(line(table.end()) + 1, line(close)))
+    for switch in SWITCH.finditer(code, start, end):
+        close = closing_brace(code, switch.end())
+        if DEFAULT.search(code, switch.end(), close):
+            continue
+        labels = [line(label.start())
+                  for label in CASE.finditer(code, switch.end(), close)]
+        cases = sorted(map(range, labels, [*labels[1:], line(close)]), key=len)
+        lines.difference_update(*cases[:-1])
+    return len(lines)
+
+
 def check_functions(source):
     for header, start, opened, end in functions(source):
         begin = start + FIRST_WORD.match(header).end()
-        first, last = source.line(begin), source.line(end)
-        if last - first + 1 > FUNCTION_LINES_MAX:
-            report(source.path, first, f"function has {last - first + 1} "
+        first, count = source.line(begin), counted_lines(source, begin, end)
+        if count > FUNCTION_LINES_MAX:
+            report(source.path, first, f"function has {count} "
                    f"lines; the limit is {FUNCTION_LINES_MAX}")
         check_inspect(source, header, first, source.code[opened:end])
 
@@ -323,6 +360,8 @@ def check_size(path, text):
     count = text.count("\n")
     most = (TEST_FILE_LINES_MAX if path.startswith("tests/")
             else FILE_LINES_MAX)
+    if count > most and path.endswith((".hpp", ".cpp")):
+        count = counted_lines(Source(path, text), 0, len(text) - 1)
     if count > most:
         report(path, most + 1, f"file has {count} lines; the limit is {most}")
 
