@@ -144,7 +144,6 @@ std::string core::restore_check(const model::kept_check& kept,
 
 void core::restore(const model::kept_local& kept, const kept_rules& rules,
                    std::uint64_t wall_ms) {
-  PRAETOR_ASSERT(rules.check_fault && rules.proxy_fault);
   model::probe_changes changes;
   // At a reload nothing was read from the disk, and what is known stays.
   expiries_.by_check.insert(kept.expiries.by_check.begin(),

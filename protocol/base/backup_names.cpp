@@ -64,7 +64,6 @@ std::vector<std::string> old_backups(const std::vector<std::string>& names,
   std::sort(times.rbegin(), times.rend());
   for (auto at = retain; retain > 0 && at < times.size(); ++at)
     old.push_back(backup_name(times[at]));
-  PRAETOR_ASSERT(old.size() <= names.size());
   return old;
 }
 

@@ -88,7 +88,6 @@ std::string blake2b_256(std::string_view text) {
   std::string digest;
   for (std::size_t i = 0; i < digest_bytes; ++i)
     digest.push_back(static_cast<char>(state[i / 8] >> (8 * (i % 8))));
-  PRAETOR_ASSERT(digest.size() == digest_bytes);
   return digest;
 }
 

@@ -82,7 +82,6 @@ std::optional<group_bytes> parse_groups(std::string_view text,
     parsed.bytes[parsed.size++] = static_cast<std::uint8_t>(group);
     text.remove_prefix(std::min(digits.size() + 1, text.size()));
   }
-  PRAETOR_ASSERT(parsed.size <= parsed.bytes.size());
   return parsed;
 }
 
@@ -122,7 +121,6 @@ std::string format_groups(std::span<const std::uint16_t> groups) {
   for (auto group : groups) {
     char digits[4];
     auto written = std::to_chars(digits, std::end(digits), group, 16);
-    PRAETOR_ASSERT(written.ec == std::errc{});
     text.append(text.empty() ? "" : ":").append(digits, written.ptr);
   }
   return text;

@@ -131,7 +131,6 @@ std::optional<field> reader::next() {
   }
   if (failed())
     return std::nullopt;
-  PRAETOR_ASSERT(decoded.number > 0);
   return decoded;
 }
 

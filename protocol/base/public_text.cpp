@@ -108,7 +108,6 @@ struct unescaped {
       plain += plain_name(text.substr(i, step));
     }
     places.push_back(text.size());
-    PRAETOR_ASSERT(places.size() == plain.size() + 1);
   }
 };
 

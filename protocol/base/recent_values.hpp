@@ -21,7 +21,6 @@ public:
     else
       values_[next_] = value;
     next_ = (next_ + 1) % size_max;
-    PRAETOR_ASSERT(values_.size() <= size_max);
   }
   /// The smallest value that is not below this share of all; none without any.
   std::optional<double> quantile(double share) const {

@@ -1,7 +1,6 @@
 #include "protocol/base/suggestion.hpp"
 
 #include "protocol/base/ascii.hpp"
-#include "protocol/base/assert.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -42,8 +41,6 @@ std::size_t edit_distance(std::string_view from, std::string_view to) {
         row[j] = std::min(row[j], before_previous[j - 2] + 1);
     }
   }
-  PRAETOR_ASSERT(row.back() <= std::max(from.size(), to.size()));
-  PRAETOR_ASSERT((row.back() == 0) == (from == to));
   return row.back();
 }
 

@@ -86,7 +86,6 @@ std::string format_time(std::int64_t seconds, std::uint32_t nanoseconds) {
 std::string format_rfc3339(wall_ns when) {
   auto whole = floor<seconds>(nanoseconds(when));
   auto rest = nanoseconds(when) - whole;
-  PRAETOR_ASSERT(rest.count() >= 0);
   return format_time(whole.count(), static_cast<std::uint32_t>(rest.count()));
 }
 

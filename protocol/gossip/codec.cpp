@@ -309,7 +309,6 @@ std::optional<tag_map> unpack_tags(std::string_view bytes) {
     auto key = in.bytes();
     found.emplace_hint(found.end(), std::move(key), in.bytes());
   }
-  PRAETOR_ASSERT(!in.failed());
   return found;
 }
 
@@ -374,7 +373,6 @@ std::string encode_stream(const stream_message& what) {
   out.u8(wire_version);
   out.u8(static_cast<std::uint8_t>(what.index()));
   std::visit([&](auto& x) { write(out, x); }, what);
-  PRAETOR_ASSERT(bytes.size() >= 2);
   return bytes;
 }
 

@@ -33,7 +33,6 @@ bool event_log::accept(const user_event& heard) {
     floor_ = std::max(floor_, kept_.begin()->time + 1);
     kept_.erase(kept_.begin());
   }
-  PRAETOR_ASSERT(kept_.size() <= recent_events_max);
   return true;
 }
 

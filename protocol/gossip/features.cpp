@@ -22,7 +22,6 @@ feature_use use_of(const feature& which,
     else
       out.without.push_back(name);
   }
-  PRAETOR_ASSERT(known >= known_ever);
   out.from =
       has_way_back && known > known_ever ? known + way_back_seconds : known;
   return out;

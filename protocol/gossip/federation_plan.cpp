@@ -15,7 +15,6 @@ Value value_under(const std::optional<std::map<std::string, Value>>& map,
 
 std::string dialed_address(const model::service_entry& gateway,
                            bool is_remote) {
-  PRAETOR_ASSERT(gateway.node && gateway.service);
   const auto& service = *gateway.service;
   model::service_address chosen{.address = service.address,
                                 .port = service.port};

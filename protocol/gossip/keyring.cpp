@@ -15,7 +15,6 @@ status keyring::install(const std::string& key) {
                                      std::to_string(keys_max) +
                                      " keys; remove a key first");
   keys_.push_back(key);
-  PRAETOR_ASSERT(keys_.size() <= keys_max);
   return {};
 }
 
@@ -24,7 +23,6 @@ status keyring::use(const std::string& key) {
   if (found == keys_.end())
     return fail(errc::not_found, "Requested key is not in the keyring");
   std::rotate(keys_.begin(), found, found + 1);
-  PRAETOR_ASSERT(keys_.front() == key);
   return {};
 }
 

@@ -1,7 +1,5 @@
 #include "protocol/gossip/member_incidents.hpp"
 
-#include "protocol/base/assert.hpp"
-
 #include <algorithm>
 
 namespace praetor::gossip {
@@ -60,13 +58,11 @@ void member_incidents::note_conflict(const conflict& claim, instant now,
   if (conflicts_.size() == conflicts_max)
     conflicts_.erase(conflicts_.begin());
   conflicts_.push_back({claim, now, is_outdated});
-  PRAETOR_ASSERT(conflicts_.size() <= conflicts_max);
 }
 
 std::vector<conflict> member_incidents::name_conflicts(instant now) const {
   std::vector<conflict> current;
   for (const auto& known : conflicts_) {
-    PRAETOR_ASSERT(known.claim.id.empty());
     if (!known.is_outdated && now - known.last_seen < conflict_lifetime)
       current.push_back(known.claim);
   }

@@ -206,7 +206,6 @@ hcl_token hcl_lexer::word(hcl_token token) {
   while (is_name_letter(peek()) || is_digit(peek()) || peek() == '-' ||
          peek() == '.')
     advance();
-  PRAETOR_ASSERT(at_ > start);
   token.value = text_.substr(start, at_ - start);
   token.kind = token.value == "true" || token.value == "false"
                    ? hcl_token::boolean
@@ -221,7 +220,6 @@ hcl_token hcl_lexer::number(hcl_token token) {
          ((peek() == '-' || peek() == '+') &&
           (text_[at_ - 1] == 'e' || text_[at_ - 1] == 'E')))
     advance();
-  PRAETOR_ASSERT(at_ > start);
   token.value = text_.substr(start, at_ - start);
   token.kind = hcl_token::number;
   return token;

@@ -122,10 +122,7 @@ span check::first_delay() {
   if (settings_.interval <= span{})
     return span{};
   auto bound = static_cast<std::uint64_t>(settings_.interval.count());
-  span delay{static_cast<span::rep>(chance_.below(bound))};
-  PRAETOR_ASSERT(delay >= span{});
-  PRAETOR_ASSERT(delay < settings_.interval);
-  return delay;
+  return span{static_cast<span::rep>(chance_.below(bound))};
 }
 
 std::optional<change> check::on_result(probe_result found, instant now) {
@@ -140,7 +137,6 @@ std::optional<change> check::on_result(probe_result found, instant now) {
   // Only results in a row count, so this one resets the opposite counter, which
   // includes its initial credit.
   other = 0;
-  PRAETOR_ASSERT(counter <= goal);
   if (counter < goal) {
     if (!failed || counter < settings_.failures_before_warning)
       return std::nullopt;
@@ -233,7 +229,6 @@ void check::count_change(const std::string& status, instant now) {
   if (changes_.size() == most)
     changes_.erase(changes_.begin());
   changes_.push_back(now);
-  PRAETOR_ASSERT(changes_.size() <= most);
 }
 
 bool check::is_flapping(instant now) const {

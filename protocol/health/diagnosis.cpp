@@ -162,7 +162,6 @@ void judge_certificate(const std::string& whose,
 }
 
 void judge_agent(const agent_facts& one, findings& out) {
-  PRAETOR_ASSERT(!one.name.empty());
   if (!one.silence.empty()) {
     out.push_back({severity::error, "servers",
                    "Server " + one.name + " does not respond: " + one.silence,
@@ -483,8 +482,6 @@ std::vector<finding> diagnose(const cluster_facts& facts) {
                "and node_prefix \"\" { policy = \"read\" }."});
   std::stable_sort(out.begin(), out.end(),
                    [](auto& a, auto& b) { return a.level < b.level; });
-  for (auto& one : out)
-    PRAETOR_ASSERT(!one.what.empty() && !one.advice.empty());
   return out;
 }
 

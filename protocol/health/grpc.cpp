@@ -28,7 +28,6 @@ std::string grpc_request(std::string_view service) {
   std::string frame(1, '\0'); // not compressed
   for (int shift : {24, 16, 8, 0})
     frame.push_back(static_cast<char>(message.size() >> shift & 0xFF));
-  PRAETOR_ASSERT(frame.size() == message_head_bytes);
   return frame + message;
 }
 

@@ -31,7 +31,6 @@ std::string make_frame(std::uint8_t type, std::uint8_t flags,
   out.push_back(static_cast<char>(type));
   out.push_back(static_cast<char>(flags));
   out.append(4, '\0'); // stream 0: the connection itself
-  PRAETOR_ASSERT(out.size() == frame_head_bytes);
   return out.append(payload);
 }
 

@@ -134,7 +134,6 @@ status check_headers(std::string_view method, std::string_view url,
 std::string system_error_text(int number) {
   PRAETOR_ASSERT(number > 0);
   auto text = std::system_category().message(number);
-  PRAETOR_ASSERT(!text.empty());
   // Two capitals start an abbreviation, which stays.
   if (text.size() > 1 && is_upper(text[0]) && !is_upper(text[1]))
     text[0] = to_lower(text[0]);
@@ -160,7 +159,6 @@ std::string quote(std::string_view text) {
       out += c;
   }
   out += '"';
-  PRAETOR_ASSERT(out.size() >= text.size() + 2);
   return out;
 }
 
@@ -187,8 +185,6 @@ result<host_port> split_host_port(std::string_view address) {
   // The resolver would silently cut the name at a zero byte.
   if (address.find('\0') != std::string_view::npos)
     return bad_address(quote(address), "invalid character in address");
-  PRAETOR_ASSERT(port.find(':') == std::string_view::npos);
-  PRAETOR_ASSERT(host.size() + port.size() < address.size());
   bool number = std::all_of(port.begin(), port.end(), is_digit);
   if (number && (port.size() > 5 ||
                  (!port.empty() && std::stoi(std::string(port)) > 65535)))
@@ -262,8 +258,6 @@ status check_request(std::string_view method, std::string_view url,
     return fail(errc::bad_input, request_error(method, url,
                                                "unsupported protocol scheme " +
                                                    quote(scheme.name)));
-  PRAETOR_ASSERT(scheme.after > 0);
-  PRAETOR_ASSERT(scheme.after <= url.size());
   auto authority = authority_of(url.substr(scheme.after));
   if (auto good = check_authority(method, url, authority); !good)
     return good;

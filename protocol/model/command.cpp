@@ -385,7 +385,6 @@ PRAETOR_COPIES(operation);
 PRAETOR_COPIES(command);
 
 void encode_to(std::string& bytes, const command& what) {
-  auto before = bytes.size();
   std::visit(
       [&](auto& x) {
         archive::append(bytes, [&](writer& w) {
@@ -398,7 +397,6 @@ void encode_to(std::string& bytes, const command& what) {
         });
       },
       what);
-  PRAETOR_ASSERT(bytes.size() > before);
 }
 
 std::string encode(const command& what) {

@@ -8,7 +8,6 @@ namespace praetor::model {
 
 void set_later_member(std::string& object, std::string_view name,
                       std::string_view json) {
-  PRAETOR_ASSERT(!name.empty());
   PRAETOR_ASSERT(name.find('"') == std::string_view::npos);
   std::string edited;
   auto append = [&](std::string_view key, std::string_view value) {

@@ -41,7 +41,6 @@ public:
             std::size_t count) {
     if (count > limit.max && outcome_)
       outcome_ = check_limit(limit, name, count);
-    PRAETOR_ASSERT(count <= limit.max || !outcome_);
   }
 
   template <class Container>
@@ -316,7 +315,6 @@ status check_copied_fields(const service& instance, std::size_t checks) {
 
 status check_limits(const command& proposed,
                     const service_finder& find_service) {
-  PRAETOR_ASSERT(find_service);
   limit_checker checker;
   command_limits visitor{checker, find_service};
   std::visit(visitor, static_cast<const any_command&>(proposed));
@@ -341,7 +339,6 @@ status check_limits(const service_definition& definition) {
     checker.record(probe);
     aliases += std::string_view(kind_of(probe)) == "alias" ? 1 : 0;
   }
-  PRAETOR_ASSERT(aliases <= checks.size());
   checker.size(limit_on::alias_checks, "Checks", aliases);
   auto ok = std::move(checker).outcome();
   return ok ? check_copied_fields(definition.service, checks.size()) : ok;

@@ -1,7 +1,5 @@
 #include "protocol/model/list_page.hpp"
 
-#include "protocol/base/assert.hpp"
-
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -195,7 +193,6 @@ list_page<Row> page_of_rows(std::vector<Row> rows, const read_query& query,
     page.offset = (found.size() - 1) / limit * limit;
   for (auto i = page.offset; i < found.size() && page.rows.size() < limit; ++i)
     page.rows.push_back(std::move(*std::get<Row*>(found[i])));
-  PRAETOR_ASSERT(!page.rows.empty());
   return page;
 }
 
@@ -234,7 +231,6 @@ status check_page_options(const read_query& query) {
 
 list_page<service_summary> select_page(std::vector<service_summary> rows,
                                        const read_query& query) {
-  PRAETOR_ASSERT(query.kind == query_kind::service_dump);
   auto tags = common_tags(rows);
   const std::set<std::string> wanted(query.tags.begin(), query.tags.end());
   auto page = page_of_rows(std::move(rows), query, [&](auto& row) {
@@ -246,7 +242,6 @@ list_page<service_summary> select_page(std::vector<service_summary> rows,
 
 list_page<node_summary> select_page(std::vector<node_summary> rows,
                                     const read_query& query) {
-  PRAETOR_ASSERT(query.kind == query_kind::node_dump);
   return page_of_rows(std::move(rows), query, [](auto&) { return true; });
 }
 

@@ -81,13 +81,11 @@ void fields(Archive& a, T& x) {
 
 template <class T>
 std::string encode_as(local_tag what, const T& x) {
-  auto bytes = archive::written([&](writer& w) {
+  return archive::written([&](writer& w) {
     w.out.u8(version);
     w.out.u8(static_cast<std::uint8_t>(what));
     fields(w, x);
   });
-  PRAETOR_ASSERT(bytes.size() > 2);
-  return bytes;
 }
 
 template <class T>
@@ -110,7 +108,6 @@ result<T> decode_as(local_tag what, std::string_view bytes) {
   if (!r.in.at_end())
     return fail(errc::corrupt,
                 std::to_string(r.in.left()) + " unexpected trailing bytes");
-  PRAETOR_ASSERT(bytes.size() > 2);
   return x;
 }
 

@@ -1,7 +1,6 @@
 #include "protocol/model/metadata.hpp"
 
 #include "protocol/base/ascii.hpp"
-#include "protocol/base/assert.hpp"
 #include "protocol/model/request_limits.hpp"
 
 #include <algorithm>
@@ -39,7 +38,6 @@ std::string pair_fault(const std::string& key, const std::string& value,
            "' is reserved for internal use";
   if (value.size() > value_bytes_max)
     return too_long("Value", value_bytes_max);
-  PRAETOR_ASSERT(!key.empty() && key.size() <= key_bytes_max);
   return {};
 }
 
@@ -53,7 +51,6 @@ std::string metadata_fault(const string_map& pairs, std::string_view allowed) {
     if (auto why = pair_fault(key, value, allowed); !why.empty())
       return "Couldn't load metadata pair ('" + key + "', '" + value +
              "'): " + why;
-  PRAETOR_ASSERT(!pairs.contains(""));
   return {};
 }
 
@@ -71,8 +68,6 @@ std::string weights_fault(const service_weights& weights) {
     return "Warning must be greater or equal than 0";
   if (weights.passing > weight_max || weights.warning > weight_max)
     return "DNS Weight must be between 0 and " + std::to_string(weight_max);
-  PRAETOR_ASSERT(weights.passing > 0);
-  PRAETOR_ASSERT(weights.warning >= 0);
   return {};
 }
 

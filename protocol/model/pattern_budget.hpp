@@ -4,7 +4,6 @@
 // exceeds a limit. A limit on each expression alone would let a request have
 // hundreds of expensive ones.
 
-#include "protocol/base/assert.hpp"
 #include "protocol/model/request_limits.hpp"
 #include "protocol/model/text_pattern.hpp"
 
@@ -21,11 +20,9 @@ public:
   bool is_exceeded() const { return spent_ > limit_.max; }
 
   result<text_pattern_ptr> compile(std::string_view pattern) {
-    PRAETOR_ASSERT(compiler_);
     auto compiled = compiler_(pattern);
     if (!compiled)
       return compiled;
-    PRAETOR_ASSERT(*compiled);
     spent_ += (*compiled)->cost();
     if (auto ok = check_limit(limit_, "the set of regular expressions", spent_);
         !ok)

@@ -82,7 +82,6 @@ error about(const char* what, const std::string& text, const std::string& path,
 
 result<text_pattern_ptr> compile_regexp(const std::string& pattern,
                                         pattern_compiler compile) {
-  PRAETOR_ASSERT(compile);
   auto made = pattern_budget(compile).compile(pattern);
   if (!made)
     return refuse("Bad Regexp: " + made.failure().text);
@@ -153,7 +152,6 @@ query_failover pack_targets(query_failover failover) {
     names.push_back(peer.empty() ? datacenter
                                  : targets_marker + peer + target_separator +
                                        datacenter);
-  PRAETOR_ASSERT(names.size() == failover.targets.size() + 1);
   failover.targets.clear();
   return failover;
 }

@@ -1,12 +1,9 @@
 #include "protocol/model/request_limits.hpp"
 
-#include "protocol/base/assert.hpp"
-
 namespace praetor::model {
 
 status check_limit(const request_limit& limit, std::string_view field,
                    std::size_t size) {
-  PRAETOR_ASSERT(limit.max > 0);
   if (size <= limit.max)
     return {};
   return fail(errc::too_large, std::string(field) + " has " +

@@ -97,7 +97,6 @@ stamped(const std::shared_ptr<const std::string>& command, wall_ns now) {
 
 std::shared_ptr<const std::string>
 unstamped(const std::shared_ptr<const std::string>& command) {
-  PRAETOR_ASSERT(command);
   if (stamped_at(*command) == 0)
     return command;
   auto read = decode_logged(*command);

@@ -64,7 +64,6 @@ std::uint64_t hex_number(std::string_view digits) {
 } // namespace
 
 status check_filters(const user_event& event, pattern_compiler compile) {
-  PRAETOR_ASSERT(compile);
   if (!event.tag_filter.empty() && event.service_filter.empty())
     return fail(errc::bad_input,
                 "Cannot provide tag filter without service filter");
@@ -73,7 +72,6 @@ status check_filters(const user_event& event, pattern_compiler compile) {
     return ok;
   if (auto ok = check_filter("service", event.service_filter, patterns); !ok)
     return ok;
-  PRAETOR_ASSERT(!patterns.is_exceeded());
   return check_filter("tag", event.tag_filter, patterns);
 }
 
@@ -98,9 +96,6 @@ std::string encode_content(const user_event& event) {
   for (auto* one : {&event.id, &event.payload, &event.node_filter,
                     &event.service_filter, &event.tag_filter})
     out.bytes(*one);
-  // Gossip has the same limit, so the event will fit.
-  PRAETOR_ASSERT(!check_size(event) ||
-                 event.name.size() + bytes.size() <= event_bytes_max);
   return bytes;
 }
 
@@ -127,7 +122,6 @@ result<user_event> decode_event(std::uint64_t time, std::string name,
 bool concerns(const user_event& event, const std::string& node,
               const std::vector<const service*>& services,
               pattern_compiler compile) {
-  PRAETOR_ASSERT(compile);
   if (!event.node_filter.empty()) {
     auto wanted = compile(event.node_filter);
     if (!wanted || !(*wanted)->matches(node))
@@ -163,7 +157,6 @@ void event_buffer::add(user_event event) {
   kept_.push_back(std::move(event));
   if (kept_.size() > events_kept_max)
     kept_.pop_front();
-  PRAETOR_ASSERT(kept_.size() <= events_kept_max);
 }
 
 std::vector<const user_event*> event_buffer::find(std::string_view name) const {

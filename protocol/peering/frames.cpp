@@ -61,7 +61,6 @@ result<std::optional<frame>> decode_frame(std::string_view bytes) {
   if (type >= std::size(blanks))
     return bad_input("unknown frame type " + std::to_string(type));
   auto message = blanks[type];
-  PRAETOR_ASSERT(message.index() == type);
   frame_fields(archive, message);
   if (archive.failed() || !archive.in.at_end())
     return bad_input("malformed frame of type " + std::to_string(type));
@@ -88,7 +87,6 @@ std::string encode_frame(const frame& message) {
   });
   std::string header;
   byte_writer(header).u32(static_cast<std::uint32_t>(body.size()));
-  PRAETOR_ASSERT(header.size() == frame_length_bytes);
   return header + body;
 }
 

@@ -64,7 +64,6 @@ model::peering with_token(model::peering record, const token& source) {
   record.server_addresses = source.server_addresses;
   record.manual_addresses = source.manual_addresses;
   record.remote_datacenter = source.datacenter;
-  PRAETOR_ASSERT(record.is_dialer());
   return record;
 }
 

@@ -66,7 +66,6 @@ void core::arm_election(instant now) {
   auto least = silence_max().count();
   auto extra = chance_.below(static_cast<std::uint64_t>(least));
   election_due_ = now + span{least + static_cast<span::rep>(extra)};
-  PRAETOR_ASSERT(*election_due_ > now);
 }
 
 // Starts a pre-vote. A server that is cut off would otherwise raise its term

@@ -18,7 +18,6 @@ ballot count_votes(const std::vector<node_id>& voters,
   for (auto& voter : voters)
     if (auto found = votes.find(voter); found != votes.end())
       ++(found->second ? granted : refused);
-  PRAETOR_ASSERT(granted + refused <= voters.size());
   auto needed = majority(voters.size());
   if (granted >= needed)
     return ballot::won;

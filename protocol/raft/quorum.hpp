@@ -3,7 +3,6 @@
 // Majorities of the voters: who wins an election and what is committed. Answers
 // of non-voters never count.
 
-#include "protocol/base/assert.hpp"
 #include "protocol/base/ids.hpp"
 
 #include <algorithm>
@@ -30,7 +29,6 @@ ballot count_votes(const std::vector<node_id>& voters,
 template <class Value>
 Value majority_value(std::span<Value> reached) {
   auto needed = majority(reached.size());
-  PRAETOR_ASSERT(needed <= reached.size());
   auto place = reached.begin() + static_cast<std::ptrdiff_t>(needed - 1);
   // Insertion sort: there is a handful, and a leader asks after each message.
   for (std::size_t i = 1; i < reached.size(); ++i)

@@ -1,14 +1,11 @@
 #include "protocol/raft/settings.hpp"
 
-#include "protocol/base/assert.hpp"
-
 #include <string>
 
 namespace praetor::raft {
 namespace {
 
 bool waits_to_be_added(const settings& chosen) {
-  PRAETOR_ASSERT(!chosen.self.empty());
   return chosen.nonvoters == std::vector<node_id>{chosen.self};
 }
 

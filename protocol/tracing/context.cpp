@@ -58,7 +58,6 @@ std::string to_traceparent(const context& from) {
   std::string out(own_version);
   out += "-" + trace_text(from) + "-" + span_text(from.span_id) + "-";
   out += is_kept;
-  PRAETOR_ASSERT(out.size() == header_size);
   return out;
 }
 

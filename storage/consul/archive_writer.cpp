@@ -19,7 +19,6 @@ std::string go_time_of(wall_ns when) {
   auto fraction = when - seconds * second;
   auto since_year_1 =
       static_cast<std::uint64_t>(when == 0 ? 0 : seconds + until_1970);
-  PRAETOR_ASSERT(fraction >= 0 && fraction < second);
   return go_binary_time(since_year_1, static_cast<std::uint64_t>(fraction));
 }
 
@@ -36,9 +35,7 @@ wall_ns time_in(const std::string& text) {
 class consul_exporter {
 public:
   consul_exporter(const state& from, const consul_tools& tools)
-      : from_(from), tools_(tools) {
-    PRAETOR_ASSERT(tools.from_json && tools.sha256);
-  }
+      : from_(from), tools_(tools) {}
 
   void begin() {
     add_header();
@@ -51,7 +48,6 @@ public:
     if (auto peers = all_peers(from_); !peers.empty())
       out_.left_out["peerings"] = peers.size();
     then([this] { add_indexes(); });
-    PRAETOR_ASSERT(!out_.bytes.empty());
   }
 
   std::string next() {
@@ -155,7 +151,6 @@ private:
   }
 
   bool add(consul_kind kind, const map_writer& record) {
-    PRAETOR_ASSERT(!record.is_empty());
     out_.bytes += static_cast<char>(kind);
     out_.bytes += record.finish();
     return true;

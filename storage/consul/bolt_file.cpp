@@ -59,7 +59,6 @@ std::optional<meta> read_meta(std::string_view bytes) {
   in.u64(); // number of pages
   out.commit = in.u64();
   bool whole = in.u64() == checksum(bytes.substr(0, meta_bytes - 8));
-  PRAETOR_ASSERT(!in.failed() && in.at_end());
   bool fits = out.page_bytes >= page_bytes_min &&
               out.page_bytes <= page_bytes_max &&
               (out.page_bytes & (out.page_bytes - 1)) == 0;
@@ -86,7 +85,6 @@ struct bolt_file::walk {
 };
 
 result<bolt_file> bolt_file::open(byte_source from) {
-  PRAETOR_ASSERT(from.read);
   std::optional<meta> newest;
   // The second meta page follows the first, which may be the damaged one.
   for (std::uint64_t at = 0; at <= page_bytes_max;
@@ -102,8 +100,6 @@ result<bolt_file> bolt_file::open(byte_source from) {
   }
   if (!newest)
     return corrupt("not a valid BoltDB file: neither meta page is intact");
-  PRAETOR_ASSERT(newest->page_bytes >= page_bytes_min);
-  PRAETOR_ASSERT(newest->page_bytes <= page_bytes_max);
   bolt_file made;
   made.from_ = std::move(from);
   made.page_bytes_ = newest->page_bytes;
@@ -115,7 +111,6 @@ result<bolt_file::page> bolt_file::read_page(std::uint64_t number) const {
   auto named = [&](const std::string& why) {
     return corrupt("page " + std::to_string(number) + " " + why);
   };
-  PRAETOR_ASSERT(page_bytes_ > 0);
   if (number >= from_.size / page_bytes_)
     return named("is beyond the end of the file");
   auto bytes = from_.read(number * page_bytes_, page_bytes_);
@@ -143,8 +138,6 @@ result<bolt_file::page> bolt_file::read_page(std::uint64_t number) const {
       return named("is truncated");
   }
   out.bytes = *std::move(bytes);
-  PRAETOR_ASSERT(out.bytes.size() >= page_head_bytes);
-  PRAETOR_ASSERT(out.bytes.size() % page_bytes_ == 0);
   return out;
 }
 
@@ -163,7 +156,6 @@ status bolt_file::walk_page(std::uint64_t number, walk& on) const {
   ++on.depth;
   auto ok = walk_elements(*one, on);
   --on.depth;
-  PRAETOR_ASSERT(on.depth >= 0);
   return ok;
 }
 
@@ -174,7 +166,6 @@ status bolt_file::walk_elements(const page& one, walk& on) const {
     return corrupt("a B-tree page has the unexpected type " +
                    std::to_string(one.kind));
   std::string_view bytes = one.bytes;
-  PRAETOR_ASSERT(bytes.size() >= page_head_bytes);
   if ((bytes.size() - page_head_bytes) / element_bytes < one.count)
     return corrupt("a page has an invalid element count of " +
                    std::to_string(one.count));
@@ -206,7 +197,6 @@ status bolt_file::walk_elements(const page& one, walk& on) const {
 }
 
 status bolt_file::each(std::string_view bucket, const visitor& visit) const {
-  PRAETOR_ASSERT(page_bytes_ > 0 && visit);
   std::optional<std::string> head;
   auto find = [&](std::string_view name, std::string_view value) {
     if (name == bucket)

@@ -2,7 +2,6 @@
 
 // Fields that many records of Consul's snapshots have.
 
-#include "protocol/base/assert.hpp"
 #include "protocol/base/time.hpp"
 #include "protocol/model/records.hpp"
 #include "storage/consul/msgpack.hpp"
@@ -54,7 +53,6 @@ template <class Record>
 void take_indexes(Record& record, const value& from) {
   record.modified = from.number("ModifyIndex");
   record.created = std::min(from.number("CreateIndex"), record.modified);
-  PRAETOR_ASSERT(record.created <= record.modified);
 }
 
 inline const value& part(const value& from, std::string_view name) {

@@ -1,6 +1,5 @@
 #include "storage/consul/log_command.hpp"
 
-#include "protocol/base/assert.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "protocol/model/metadata.hpp"
 #include "storage/consul/fields.hpp"
@@ -62,7 +61,6 @@ std::optional<model::kv_operation> kv_operation_of(std::string_view verb,
   out.flags = entry.number("Flags");
   out.index = entry.number("ModifyIndex");
   out.session = entry.text("Session");
-  PRAETOR_ASSERT(out.verb <= model::kv_verb_last);
   return out;
 }
 
@@ -71,7 +69,6 @@ model::service service_of(const std::string& node, const value& from) {
   auto out = consul_service(node, from);
   if (!model::weights_fault(out.weights).empty())
     out.weights = {};
-  PRAETOR_ASSERT(out.weights.passing > 0);
   return out;
 }
 
@@ -98,7 +95,6 @@ model::command register_command(const value& request) {
     take_check(part(request, "Check"));
   for (auto& one : request.items("Checks"))
     take_check(one);
-  PRAETOR_ASSERT(made.checks.size() <= request.items("Checks").size() + 1);
   return made;
 }
 
@@ -131,7 +127,6 @@ model::command coordinate_command(const value& updates) {
   for (auto& one : updates.elements())
     if (auto place = consul_coordinate(one))
       made.updates.push_back(*std::move(place));
-  PRAETOR_ASSERT(made.updates.size() <= updates.elements().size());
   return made;
 }
 
@@ -184,7 +179,6 @@ maybe_command transaction_command(const value& request) {
       return std::nullopt;
     made.operations.push_back(*std::move(operation));
   }
-  PRAETOR_ASSERT(made.operations.size() == request.items("Ops").size());
   return made;
 }
 

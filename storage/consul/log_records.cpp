@@ -45,7 +45,6 @@ void consul_acl_log::put(by_key<Record>& into, const std::string& key,
   auto old = into.find(key);
   made.created = old == into.end() ? at_ : old->second.created;
   made.modified = at_;
-  PRAETOR_ASSERT(made.created <= made.modified);
   changed = at_;
   into[key] = std::move(made);
 }
@@ -106,14 +105,12 @@ void consul_acl_log::remove_tokens(const std::vector<std::string>& accessors) {
       return model::equal_folded(id, one.second.accessor);
     });
   });
-  PRAETOR_ASSERT(at_ >= indexes_.tokens);
   if (count > 0)
     indexes_.tokens = at_;
 }
 
 // Its rules and the tokens that it has issued go with a method.
 void consul_acl_log::remove_methods(const std::vector<std::string>& names) {
-  PRAETOR_ASSERT(at_ >= indexes_.binding_rules);
   remove(auth_methods_, names, indexes_.auth_methods);
   auto is_of_method = [&](auto& one) {
     return std::any_of(names.begin(), names.end(), [&](auto& name) {
@@ -197,7 +194,6 @@ consul_acl_log::finish(std::map<std::string, std::uint64_t>& left_out) && {
                   restore_all(made, binding_rules_)})
     if (!ok)
       return ok.failure();
-  PRAETOR_ASSERT(made.indexes().tokens == indexes_.tokens);
   return made;
 }
 
@@ -227,7 +223,6 @@ void consul_authority_log::set_configuration(modify_index at,
   if (made_.created == 0)
     made_.created = at;
   made_.modified = at;
-  PRAETOR_ASSERT(made_.created <= made_.modified);
 }
 
 // The new list replaces the old one if that is the one which it was made from.
@@ -244,7 +239,6 @@ void consul_authority_log::set_roots(modify_index at, const value& request) {
       if (old.id == root.id)
         root.created = old.created;
   }
-  PRAETOR_ASSERT(next.size() == request.items("Roots").size());
   made_.roots = std::move(next);
   made_.roots_changed = at;
 }

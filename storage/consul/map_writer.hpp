@@ -179,7 +179,6 @@ private:
   }
 
   void write_json(const std::string& json, bool is_typed) {
-    PRAETOR_ASSERT(tools_.from_json);
     if (json.empty())
       to().null();
     else

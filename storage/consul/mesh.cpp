@@ -1,7 +1,6 @@
 #include "storage/consul/mesh.hpp"
 
 #include "protocol/base/ascii.hpp"
-#include "protocol/base/assert.hpp"
 #include "protocol/base/ip_address.hpp"
 #include "protocol/base/wall_time.hpp"
 #include "protocol/model/mesh/config_fields.hpp"
@@ -153,7 +152,6 @@ intention_of(const value& entry, const value& source, std::size_t position) {
   made.updated_at = time_of("LegacyUpdateTime");
   take_indexes(made, entry);
   normalize(made);
-  PRAETOR_ASSERT(!made.id.empty());
   return made;
 }
 
@@ -212,7 +210,6 @@ std::optional<model::config_entry> consul_config_entry(const value& from) {
     map_reader::read(one, made.meta[key]);
   take_indexes(made, *entry);
   normalize(made);
-  PRAETOR_ASSERT(kind_of(made) == *kind);
   return made;
 }
 

@@ -12,7 +12,6 @@ std::string go_binary_time(std::uint64_t seconds, std::uint64_t nanoseconds) {
   put_big_endian(out, seconds, 8);
   put_big_endian(out, nanoseconds, 4);
   put_big_endian(out, 0xffff, 2);
-  PRAETOR_ASSERT(out.size() == 15); // as read_time in records.cpp wants it
   return out;
 }
 

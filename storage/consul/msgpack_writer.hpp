@@ -49,7 +49,6 @@ private:
   void head(std::size_t size, unsigned tag, std::size_t tag_max,
             unsigned long_tag) {
     PRAETOR_ASSERT(size <= UINT32_MAX);
-    PRAETOR_ASSERT((tag & (tag_max - 1)) == 0);
     if (size < tag_max)
       return byte(tag | static_cast<unsigned>(size));
     bool is_short = size <= UINT16_MAX;

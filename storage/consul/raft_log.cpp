@@ -131,7 +131,6 @@ std::size_t count_consul_voters(std::string_view configuration) {
 
 result<consul_log_facts> read_consul_log(byte_source from, log_index base,
                                          const command_visitor& visit) {
-  PRAETOR_ASSERT(visit);
   auto file = bolt_file::open(std::move(from));
   if (!file)
     return file.failure();

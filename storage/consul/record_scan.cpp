@@ -104,9 +104,7 @@ std::string_view native_record_type(state_record kind, byte_reader body) {
 
 record_scanner::record_scanner(bool is_native, scanned_record_visitor visit)
     : is_native_(is_native), visit_(std::move(visit)),
-      needs_header_(!is_native) {
-  PRAETOR_ASSERT(visit_);
-}
+      needs_header_(!is_native) {}
 
 // Consul's records have no length, so one that fails to parse counts as
 // incomplete until it exceeds the limit. Doubling the input before each attempt

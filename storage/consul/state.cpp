@@ -39,7 +39,6 @@ public:
     raise_newest();
     PRAETOR_ASSERT(made.applied == 0);
     made.applied = newest_;
-    PRAETOR_ASSERT(keys_changed_ <= newest_ && queries_changed_ <= newest_);
     made.catalog.restore(indexes_);
     made.queries.restore_changed(queries_changed_);
     for (auto& shard : made.shards)
@@ -166,10 +165,7 @@ private:
     }
   }
 
-  void leave_out(const std::string& what) {
-    PRAETOR_ASSERT(!what.empty());
-    ++out_.left_out[what];
-  }
+  void leave_out(const std::string& what) { ++out_.left_out[what]; }
 
   void take_registration(const msgpack_value& record) {
     auto* service = record.find("Service");

@@ -27,7 +27,6 @@ write_aside(disk& on, const std::string& path,
 } // namespace
 
 result<std::optional<backup>> find_backup(disk& on, const std::string& folder) {
-  PRAETOR_ASSERT(!folder.empty());
   auto names = on.list(folder);
   if (!names)
     return names.failure();
@@ -46,7 +45,6 @@ result<std::optional<backup>> find_backup(disk& on, const std::string& folder) {
 result<backup> write_backup(disk& on, const std::string& folder, wall_ns now,
                             const std::function<std::string()>& next_chunk,
                             const std::function<status(const file&)>& verify) {
-  PRAETOR_ASSERT(!folder.empty());
   auto names = on.list(folder);
   if (!names)
     return names.failure();
@@ -68,7 +66,6 @@ result<backup> write_backup(disk& on, const std::string& folder, wall_ns now,
 
 status remove_old_backups(disk& on, const std::string& folder,
                           std::size_t retain) {
-  PRAETOR_ASSERT(!folder.empty());
   auto names = on.list(folder);
   if (!names)
     return names.failure();

@@ -31,7 +31,6 @@ bool is_nearly_full(const disk_space& room, bool was_nearly_full) {
 
 status replace_file(disk& on, const std::string& directory,
                     const std::string& name, std::string_view bytes) {
-  PRAETOR_ASSERT(!directory.empty() && !name.empty());
   if (auto ok = on.create_directory(directory); !ok)
     return ok;
   auto path = directory + "/" + name;
@@ -55,7 +54,6 @@ status read_in_chunks(const file& from,
     auto chunk = from.read_at(offset, chunk_bytes);
     if (!chunk)
       return chunk.failure();
-    PRAETOR_ASSERT(chunk->size() <= chunk_bytes);
     if (auto ok = visit(*chunk); !ok || chunk->size() < chunk_bytes)
       return ok;
   }

@@ -23,7 +23,6 @@ result<std::string_view> unframe(std::uint32_t magic, std::string_view bytes) {
   auto covered = bytes.substr(0, bytes.size() - 4);
   if (byte_reader(bytes.substr(covered.size())).u32() != crc32c(covered))
     return fail(errc::corrupt, "checksum mismatch");
-  PRAETOR_ASSERT(covered.size() >= 4);
   return covered.substr(4);
 }
 

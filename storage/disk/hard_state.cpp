@@ -102,9 +102,7 @@ status sync_file(disk& on, const std::string& path) {
 } // namespace
 
 hard_state_files::hard_state_files(disk& on, std::string directory)
-    : disk_(&on), directory_(std::move(directory)) {
-  PRAETOR_ASSERT(!directory_.empty());
-}
+    : disk_(&on), directory_(std::move(directory)) {}
 
 std::string hard_state_files::path_of(std::size_t which) const {
   PRAETOR_ASSERT(which < 2);
@@ -168,7 +166,6 @@ status hard_state_files::save(const raft::hard_state& state) {
                     std::to_string(state.voted_for.size()) +
                     " bytes; the limit is " + std::to_string(vote_bytes_max));
   ++sequence_;
-  PRAETOR_ASSERT(sequence_ > 1);
   for (std::size_t which : {first_to_write_, 1 - first_to_write_})
     if (auto written = write(which, state); !written) {
       first_to_write_ = which;

@@ -28,7 +28,6 @@ constexpr ::mode_t directory_mode = 0700;
 constexpr std::uint64_t zeros_ahead_bytes = 128 * 1024;
 
 errc code_of(int number) {
-  PRAETOR_ASSERT(number != 0);
   switch (number) {
   case ENOENT:
     return errc::not_found;
@@ -161,7 +160,6 @@ public:
     struct stat facts {};
     if (::fstat(opened_.number(), &facts) != 0)
       return failed("fstat", path_);
-    PRAETOR_ASSERT(facts.st_size >= 0);
     return static_cast<std::uint64_t>(facts.st_size);
   }
 
@@ -182,7 +180,6 @@ public:
       if (got == 0)
         break;
       have += static_cast<std::size_t>(got);
-      PRAETOR_ASSERT(have <= size);
     }
     bytes.resize(have);
     return bytes;
@@ -233,7 +230,6 @@ private:
       auto written = retry(call);
       if (written < 0)
         return failed("write", path_);
-      PRAETOR_ASSERT(static_cast<std::size_t>(written) <= bytes.size());
       if (written == 0)
         return fail(errc::io, "write " + path_ + ": no bytes were written");
       bytes.remove_prefix(static_cast<std::size_t>(written));

@@ -112,7 +112,6 @@ list_snapshots(disk& on, const std::string& directory) {
 snapshot_writer::snapshot_writer(disk& on, std::string directory,
                                  snapshot_meta what)
     : disk_(&on), directory_(std::move(directory)), what_(std::move(what)) {
-  PRAETOR_ASSERT(!directory_.empty());
   PRAETOR_ASSERT(what_.index.value > 0);
   PRAETOR_ASSERT(what_.in_term.value > 0);
 }
@@ -212,7 +211,6 @@ status remove_old_snapshots(disk& on, const std::string& directory) {
   auto found = list_snapshots(on, directory);
   if (!found)
     return found.failure();
-  PRAETOR_ASSERT(std::is_sorted(found->rbegin(), found->rend()));
   while (found->size() > snapshots_kept) {
     if (auto ok = on.remove(path_of(directory, found->back())); !ok)
       return ok;

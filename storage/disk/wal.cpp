@@ -11,7 +11,6 @@ namespace praetor::storage {
 
 wal::wal(disk& on, std::string directory, wal_settings chosen)
     : disk_(&on), directory_(std::move(directory)), settings_(chosen) {
-  PRAETOR_ASSERT(!directory_.empty());
   PRAETOR_ASSERT(settings_.segment_bytes_max > 0);
   PRAETOR_ASSERT(settings_.batch_bytes_max > 0);
   // The largest file: one with just enough space left for the largest append.

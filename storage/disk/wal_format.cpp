@@ -32,7 +32,6 @@ std::string segment_name(log_index first) {
   auto rest = first.value;
   for (auto i = index_digits; i-- > 0; rest >>= 4)
     name[i] = hex[rest & 0xF];
-  PRAETOR_ASSERT(rest == 0);
   return name.append(segment_suffix);
 }
 

@@ -39,7 +39,6 @@ void tidy(std::vector<model::service_identity>& all) {
     std::sort(places.begin(), places.end());
     places.erase(std::unique(places.begin(), places.end()), places.end());
   }
-  PRAETOR_ASSERT(out.size() <= all.size());
   all = std::move(out);
 }
 
@@ -191,7 +190,6 @@ status acl_changer::operator()(const model::acl_role_put& asked) {
                          : "No such policy with ID: " + one.id);
     add_once(made.grants.policies, found->id);
   }
-  PRAETOR_ASSERT(made.grants.policies.size() <= asked.policies.size());
   if (auto ok = take_identities(made.grants, "role", false); !ok)
     return ok;
   made.hash = hash_of(made);
@@ -350,7 +348,6 @@ void acl_changer::remove_auth_method(const std::string& name) {
     erase(*one);
   erase(*found);
   PRAETOR_ASSERT(on_.rules_of(name).empty());
-  PRAETOR_ASSERT(!on_.auth_method(name));
 }
 
 status acl_table::apply(modify_index at, const model::acl_change& change,

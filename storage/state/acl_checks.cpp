@@ -81,7 +81,6 @@ struct acl_proposal_check {
 
 status check_acl_change(const model::acl_change& change,
                         const acl_table& table) {
-  PRAETOR_ASSERT(!change.what.valueless_by_exception());
   return std::visit(acl_proposal_check{table}, change.what);
 }
 

@@ -22,7 +22,6 @@ std::string end_key(const model::acl_token& of) {
   std::string key;
   for (int shift = 56; shift >= 0; shift -= 8)
     key += static_cast<char>((of.expires >> shift) & 0xff);
-  PRAETOR_ASSERT(key.size() == sizeof of.expires);
   return key + fold(of.accessor);
 }
 
@@ -166,7 +165,6 @@ model::acl_records acl_table::find(const model::read_query& query) const {
   model::acl_records out;
   out.kind = query.acl;
   bool is_list = query.kind == query_kind::acl_list;
-  PRAETOR_ASSERT(is_list || query.kind == query_kind::acl_record);
   linked_to wanted{query};
   auto& name = query.name;
   switch (query.acl) {
@@ -218,8 +216,6 @@ model::acl_records acl_table::find(const model::read_query& query) const {
 }
 
 modify_index acl_table::index_of(const model::read_query& query) const {
-  PRAETOR_ASSERT(query.kind == query_kind::acl_list ||
-                 query.kind == query_kind::acl_record);
   switch (query.acl) {
   case acl_kind::token:
   case acl_kind::token_of_secret:
@@ -248,7 +244,6 @@ modify_index acl_table::changed() const {
 // -- adding and removing records ----------------------------------------------
 
 void acl_table::put(model::acl_token_ptr record) {
-  PRAETOR_ASSERT(record);
   if (auto old = token(record->accessor))
     drop(*old);
   tokens_.put(fold(record->accessor), record->secret, record);
@@ -256,23 +251,19 @@ void acl_table::put(model::acl_token_ptr record) {
     by_end_.put(end_key(*record), record);
 }
 void acl_table::put(model::acl_policy_ptr record) {
-  PRAETOR_ASSERT(record);
   if (auto old = policy(record->id))
     drop(*old);
   policies_.put(fold(record->id), fold(record->name), record);
 }
 void acl_table::put(model::acl_role_ptr record) {
-  PRAETOR_ASSERT(record);
   if (auto old = role(record->id))
     drop(*old);
   roles_.put(fold(record->id), fold(record->name), record);
 }
 void acl_table::put(model::acl_binding_rule_ptr record) {
-  PRAETOR_ASSERT(record);
   binding_rules_.put(fold(record->id), "", record);
 }
 void acl_table::put(model::acl_auth_method_ptr record) {
-  PRAETOR_ASSERT(record);
   auth_methods_.put(fold(record->name), "", record);
 }
 

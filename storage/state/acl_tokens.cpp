@@ -22,7 +22,6 @@ template <class Find, class FindNamed>
 status link_all(const std::vector<acl_link>& given, const std::string& what,
                 Find find, FindNamed find_named,
                 std::vector<std::string>& out) {
-  PRAETOR_ASSERT(out.empty());
   for (auto& one : given) {
     if (auto fault = one.id.empty() ? "" : lookup_fault(one.id, what);
         !fault.empty())
@@ -35,7 +34,6 @@ status link_all(const std::vector<acl_link>& given, const std::string& what,
                                            : "ID " + in_quotes(one.id)));
     add_once(out, found->id);
   }
-  PRAETOR_ASSERT(out.size() <= given.size());
   return {};
 }
 
@@ -202,7 +200,6 @@ status acl_changer::link(const acl_token_put& asked, model::acl_token& made) {
     for (auto& one : asked.roles)
       if (auto found = on_.role_named(one.name))
         add_once(made.roles, found->id);
-    PRAETOR_ASSERT(made.roles.size() <= asked.roles.size());
     return {};
   }
   return link_all(

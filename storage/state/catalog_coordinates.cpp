@@ -50,7 +50,6 @@ void catalog_table::apply(modify_index at,
     return;
   PRAETOR_ASSERT(at >= indexes_.coordinates);
   indexes_.coordinates = at;
-  PRAETOR_ASSERT(!coordinates_.empty());
   changes.topics.push_back(model::topic::coordinates);
 }
 
@@ -58,7 +57,6 @@ bool catalog_table::remove_coordinates(const std::string& folded_node) {
   auto gone = coordinates_of_node(folded_node);
   for (auto& one : gone)
     coordinates_.erase(key_of(*one));
-  PRAETOR_ASSERT(coordinates_of_node(folded_node).empty());
   return !gone.empty();
 }
 

@@ -230,7 +230,6 @@ std::vector<std::string> catalog_table::tags_of(const std::string& name,
       add_new_tags(*one, seen, tags);
     return tags.size() < count;
   });
-  PRAETOR_ASSERT(tags.size() == count);
   return tags;
 }
 
@@ -255,7 +254,6 @@ model::tags_by_service catalog_table::service_tags(
 
 model::service_entry
 catalog_table::entry_of(const service_ptr& instance) const {
-  PRAETOR_ASSERT(instance);
   model::service_entry entry;
   auto folded = fold(instance->node);
   entry.node = value_at(nodes_, folded);

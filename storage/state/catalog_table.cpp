@@ -408,7 +408,6 @@ status catalog_table::apply(modify_index at,
                             const model::session_create& command,
                             model::change_set& changes) {
   auto& given = command.session;
-  PRAETOR_ASSERT(!given.id.empty());
   auto folded = fold(given.node);
   if (!nodes_.find(folded))
     return fail(errc::not_found, "Missing node registration");

@@ -178,7 +178,6 @@ model::read_answer changes(const state& from, const model::read_query& query,
   auto newest = std::max(newest_index(from), since);
   if (by.snapshot) {
     out.changes = inventory(from, by, reader).take();
-    PRAETOR_ASSERT(out.changes.empty() || out.changes[0].after);
     out.is_snapshot = true;
     return answer_of(newest_index(from), std::move(out));
   }

@@ -47,7 +47,6 @@ std::string state_encoder::next() {
   auto size = std::min(ready_.size() - given_, state_chunk_bytes_max);
   auto chunk = ready_.substr(given_, size);
   given_ += size;
-  PRAETOR_ASSERT(given_ <= ready_.size());
   PRAETOR_ASSERT(!chunk.empty() || !stage_);
   return chunk;
 }

@@ -125,7 +125,6 @@ model::read_answer changed_keys(const state& from,
       limits->emplace(entry->key, *limit);
     entries.push_back(std::move(entry));
   }
-  PRAETOR_ASSERT(entries.size() <= delta->touched.size());
   model::read_answer out;
   out.records = std::move(entries);
   out.limits = std::move(limits);

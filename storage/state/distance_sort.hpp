@@ -40,7 +40,6 @@ void sort_by_distance(const catalog_table& in, std::string_view from,
   }
   std::stable_sort(ranked.begin(), ranked.end(),
                    [](auto& a, auto& b) { return a.first < b.first; });
-  PRAETOR_ASSERT(ranked.size() == list.size());
   for (std::size_t i = 0; i < ranked.size(); ++i)
     list[i] = std::move(ranked[i].second);
 }

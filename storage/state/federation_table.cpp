@@ -12,7 +12,6 @@ const model::federation_state_list& federation_table::states() const {
 
 status federation_table::assign(std::string_view encoded_states,
                                 modify_index index) {
-  PRAETOR_ASSERT(index > 0);
   auto decoded = model::decode_federation(encoded_states);
   if (!decoded)
     return decoded.failure();

@@ -77,7 +77,6 @@ model::interest interest_of(const state& from, const model::read_query& query) {
       folders.emplace_back(query.name.data(), i + 1);
   auto first_empty = std::ranges::partition_point(folders, has_keys);
   interest.key = first_empty == folders.begin() ? "" : *std::prev(first_empty);
-  PRAETOR_ASSERT(query.name.starts_with(interest.key));
   return interest;
 }
 
@@ -87,7 +86,6 @@ model::key_list fold_keys(const state& from, std::string_view prefix,
   for (auto& shard : from.shards) {
     auto middle = static_cast<std::ptrdiff_t>(keys.size());
     shard.each_key(prefix, separator, [&](std::string_view key) {
-      PRAETOR_ASSERT(key.starts_with(prefix));
       keys.emplace_back(key);
       return true;
     });

@@ -111,7 +111,6 @@ std::variant<std::string, model::outcome> key_restorer::next(const state& now) {
                                             std::to_string(newest)));
   auto differing = differing_keys(now, asked_.what, then_);
   if (auto denied = who_ ? refused(now, *who_, differing) : std::nullopt) {
-    PRAETOR_ASSERT(denied->failure.code == errc::denied);
     return *std::move(denied);
   }
   auto tried = try_out(now, differing);

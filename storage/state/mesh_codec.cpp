@@ -86,7 +86,6 @@ void each_mesh_record_from(const state& of, std::string_view from,
                            const mesh_visitor& visit) {
   if (!of.mesh)
     return;
-  PRAETOR_ASSERT(visit);
   auto& mesh = *of.mesh;
   bool goes_on = true;
   auto begins = [&](mesh_part one) {

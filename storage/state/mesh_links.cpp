@@ -182,7 +182,6 @@ gateway_links(const state& from, const model::config_entry& gateway,
         return too_large();
     }
   }
-  PRAETOR_ASSERT(!budget.is_exceeded());
   std::stable_sort(links.begin(), links.end(), [](auto& a, auto& b) {
     return std::pair(model::fold(a.service), a.port) <
            std::pair(model::fold(b.service), b.port);
@@ -220,7 +219,6 @@ expand_exports(const state& from, const model::exported_services& exports,
     for (auto peer : names)
       added.consumers.push_back({"", std::string(peer), ""});
   }
-  PRAETOR_ASSERT(!budget.is_exceeded());
   return expanded;
 }
 

@@ -165,7 +165,6 @@ bool is_of_mesh(query_kind kind) {
 
 model::mesh_answer_ptr mesh_records(const state& from,
                                     const read_query& query) {
-  PRAETOR_ASSERT(is_of_mesh(query.kind));
   auto& mesh = mesh_of(from);
   auto made = std::make_shared<model::mesh_answer>();
   // Of the alternatives of an answer, only the chain can hold an error.
@@ -222,7 +221,6 @@ model::mesh_answer_ptr mesh_records(const state& from,
 }
 
 modify_index mesh_index(const state& from, const read_query& query) {
-  PRAETOR_ASSERT(is_of_mesh(query.kind));
   auto& mesh = mesh_of(from);
   auto& catalog = from.catalog;
   switch (query.kind) {

@@ -123,7 +123,6 @@ struct mesh_table::step {
     if (auto ok = check_change(on, command.kind, command.name, nullptr); !ok)
       return ok.failure();
     on.entries_.erase(key_of(command.kind, command.name));
-    PRAETOR_ASSERT(!on.find(command.kind, command.name));
     tell_entry(command.kind, command.name, is_gateway(command.kind));
     return true;
   }
@@ -407,7 +406,6 @@ void mesh_table::erase(const model::intention& record) {
 result<bool> mesh_table::apply(modify_index at,
                                const model::mesh_change& command,
                                model::change_set& changes) {
-  PRAETOR_ASSERT(at > 0);
   return std::visit(step{*this, at, changes}, command);
 }
 

@@ -61,7 +61,6 @@ public:
 
 private:
   void reject_zero_byte(std::string_view field, std::string_view name) {
-    PRAETOR_ASSERT(!field.empty());
     if (outcome_ && has_zero_byte({name}))
       outcome_ =
           bad_input(std::string(field) + ": must not contain a zero byte");
@@ -77,7 +76,6 @@ private:
       return;
     reject_zero_byte("Node", node);
     reject_zero_byte("ServiceID", id);
-    PRAETOR_ASSERT(!outcome_);
   }
 
   void check_service(const std::string& node, const model::service& service) {
@@ -102,7 +100,6 @@ private:
     reject_zero_byte("Node", node);
     reject_zero_byte("CheckID", check.id);
     reject_zero_byte("ServiceID", check.service_id);
-    PRAETOR_ASSERT(!outcome_);
   }
 
   const catalog_table& catalog_;

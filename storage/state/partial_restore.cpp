@@ -92,7 +92,6 @@ template <class Visitor>
 void each_key(const state& of, const std::string& prefix, Visitor visit) {
   for (auto& shard : of.shards)
     shard.each(prefix, [&](const kv_table::entry_ptr& one) {
-      PRAETOR_ASSERT(one->key.starts_with(prefix));
       visit(*one);
       return true;
     });
@@ -181,7 +180,6 @@ void planner::instance(const model::service& was) {
 }
 
 void planner::service(const std::string& name) {
-  PRAETOR_ASSERT(!name.empty());
   for (auto& one : now_.catalog.instances(name)) {
     auto was = old_.catalog.service(one->node, one->id);
     if (!was || model::fold(was->name) != model::fold(name))

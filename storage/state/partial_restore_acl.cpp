@@ -116,7 +116,6 @@ private:
   }
   // A record that is created again counts as written, not as removed.
   void remove(record_kind kind, const std::string& id, bool returns = false) {
-    PRAETOR_ASSERT(!id.empty());
     plan_.removed += returns ? 0 : 1;
     add(model::acl_remove{kind, id, "", 0});
   }

@@ -103,7 +103,6 @@ model::entry_list matching_instances(const state& from, const std::string& peer,
     if (is_match(wanted, entry) && (!who || may_see(*who, entry)))
       entries.push_back(std::move(entry));
   }
-  PRAETOR_ASSERT(entries.size() <= instances.size());
   shuffle(entries, chance);
   if (!node.empty()) {
     sort_by_distance(from.catalog, node, entries,

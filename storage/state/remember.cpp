@@ -49,7 +49,6 @@ std::size_t count_displaced(const model::change_set& changes,
 } // namespace
 
 bool is_remembered(state& on, modify_index at, const model::stamp& when) {
-  PRAETOR_ASSERT(at > 0);
   auto& journal = on.journal;
   if (!journal.is_kept() && when)
     journal.begin(is_untouched(on) ? 0 : at - 1);

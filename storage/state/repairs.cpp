@@ -28,7 +28,6 @@ bool has_service_index(const catalog_table& catalog, const std::string& name) {
 } // namespace
 
 void set_repair_logger(void (*logger)(const std::string&)) {
-  PRAETOR_ASSERT(logger != nullptr);
   repair_logger() = logger;
 }
 

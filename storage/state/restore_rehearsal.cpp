@@ -45,7 +45,6 @@ status status_of(const model::outcome& outcome) {
 
 restore_rehearsal::restore_rehearsal(state current, write_check prepare)
     : current_(std::move(current)), prepare_(std::move(prepare)) {
-  PRAETOR_ASSERT(prepare_);
   current_.journal.end(); // the copy must not append to the server's history
 }
 
@@ -88,7 +87,6 @@ result<std::vector<model::command>> restore_rehearsal::finish() && {
     auto waiting = std::exchange(failed_, {});
     for (auto& retry : waiting)
       attempt(retry.part, std::move(retry.command));
-    PRAETOR_ASSERT(failed_.size() <= waiting.size());
     if (failed_.size() == waiting.size()) {
       const auto& first = failed_.front();
       return fail(first.cause.code, "failed to restore " +

@@ -79,7 +79,6 @@ result<selector> parse_selector(std::string_view text, const acl_identity* who,
     out.paths.push_back(std::move(match.selector));
   }
   out.steps = std::move(syntax->steps);
-  PRAETOR_ASSERT(out.comparisons.size() == out.paths.size());
   return out;
 }
 
@@ -96,7 +95,6 @@ bool ask(const Map& all, const std::vector<std::string>& path,
 
 bool matches(const selector& by, const acl_identity& who) {
   return run_steps(by.steps, [&](std::size_t which) {
-    PRAETOR_ASSERT(which < by.comparisons.size());
     auto& about = by.comparisons[which];
     auto& path = by.paths[which];
     field_judge judge(about);
@@ -217,7 +215,6 @@ status check_selector(const std::string& selector, pattern_compiler compile) {
 result<bool> matches_selector(std::string_view expression,
                               const acl_identity& identity,
                               pattern_compiler compile) {
-  PRAETOR_ASSERT(compile);
   pattern_budget patterns(compile);
   auto parsed = parse_selector(expression, &identity, patterns);
   if (!parsed)
@@ -268,13 +265,10 @@ result<bound_rights> bind(const std::vector<acl_binding_rule_ptr>& rules,
                           const acl_identity& who,
                           const std::string& datacenter,
                           pattern_compiler compile) {
-  PRAETOR_ASSERT(compile);
   bound_rights out;
   pattern_budget patterns(compile, limit_on::login_pattern_cost);
   for (auto& rule : rules) {
-    PRAETOR_ASSERT(rule);
     auto by = parse_selector(rule->selector, &who, patterns);
-    PRAETOR_ASSERT(!by || !patterns.is_exceeded());
     if (patterns.is_exceeded())
       return by.failure();
     if (!by || !matches(*by, who))

@@ -1,6 +1,5 @@
 #include "protocol/model/acl/acl_gate.hpp"
 
-#include "protocol/base/assert.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/command.hpp"
 
@@ -25,7 +24,6 @@ bool is_long_lived(const acl_token_put& put) {
 } // namespace
 
 acl_grants* grants_of(acl_change& change) {
-  PRAETOR_ASSERT(!change.what.valueless_by_exception());
   if (auto* put = std::get_if<acl_token_put>(&change.what))
     return &put->token.grants;
   auto* put = std::get_if<acl_role_put>(&change.what);

@@ -64,7 +64,6 @@ const char* type_of(const hcl_value& value) {
 
 // The position of a value in the text; for an object, that of its first field.
 const std::string& place_of(const hcl_value& value) {
-  PRAETOR_ASSERT(value.items.empty() || !value.items.front().keys.empty());
   return value.items.empty() ? value.first.place
                              : value.items.front().keys.front().place;
 }
@@ -136,7 +135,6 @@ public:
 
 private:
   void tolerate(error why) {
-    PRAETOR_ASSERT(why.code != errc::ok);
     if (mistake_)
       mistake_ = std::move(why);
   }

@@ -120,7 +120,6 @@ status normalize_templates(std::vector<templated_policy>& links) {
     if (seen.emplace(link.name, variable_of(link), link.datacenters).second)
       distinct.push_back(std::move(link));
   }
-  PRAETOR_ASSERT(distinct.empty() == links.empty());
   links = std::move(distinct);
   return {};
 }

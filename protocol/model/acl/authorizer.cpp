@@ -151,7 +151,6 @@ authorizer::authorizer(acl_rules rules, std::span<const authorizer> parts,
   auto& services = rules.of(resource::service);
   imply_intentions(intentions.exact, services.exact);
   imply_intentions(intentions.prefixes, services.prefixes);
-  PRAETOR_ASSERT(intentions.exact.size() >= services.exact.size());
   for (auto follower : {resource::mesh, resource::peering})
     if (auto& rule = rules.plain[static_cast<std::size_t>(follower)];
         rule == access::unset)

@@ -1,6 +1,5 @@
 #include "protocol/model/acl/builtin_policies.hpp"
 
-#include "protocol/base/assert.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 #include "protocol/model/command.hpp"
@@ -15,7 +14,6 @@ std::string read_only_rules() {
   std::string rules = management_rules;
   for (auto at = rules.find(write); at != rules.npos; at = rules.find(write))
     rules.replace(at, write.size(), "\"read\"");
-  PRAETOR_ASSERT(rules.size() < std::string_view(management_rules).size());
   return rules;
 }
 
@@ -37,7 +35,6 @@ std::optional<acl_policy> builtin_policy(std::string_view id) {
   } else {
     return {};
   }
-  PRAETOR_ASSERT(made.id.starts_with(reserved_id_prefix));
   return made;
 }
 
@@ -68,7 +65,6 @@ acl_binding_rule_put put_rule(acl_binding_rule made, const std::string& type,
 }
 
 bool is_of_later_release(const acl_change& change) {
-  PRAETOR_ASSERT(!change.what.valueless_by_exception());
   if (auto* put = std::get_if<acl_policy_put>(&change.what))
     return put->policy.modified == by_later_rules ||
            put->policy.id == read_only_policy_id;

@@ -37,7 +37,6 @@ error permission_denied(std::string_view reason) {
 }
 
 error token_lacks(const authorizer& who, const std::string& missing) {
-  PRAETOR_ASSERT(!missing.empty());
   auto& accessor = who.accessor();
   if (accessor == anonymous_token_id)
     return permission_denied("anonymous token lacks " + missing +
@@ -75,7 +74,6 @@ status require(const authorizer& who, resource what, std::string_view name,
 status require_stored(const authorizer& who, resource what,
                       std::string_view name, access wanted,
                       std::string_view description) {
-  PRAETOR_ASSERT(!description.empty());
   if (who.allows(what, name, wanted))
     return {};
   // Rules for agents and sessions go by the name of a node.

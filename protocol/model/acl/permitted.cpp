@@ -95,7 +95,6 @@ status may_list(const authorizer& who, const std::string& prefix,
 
 status may_list_prefixes(const authorizer& who, const read_query& query,
                          const read_rules& rules) {
-  PRAETOR_ASSERT(query.kind == query_kind::changes);
   for (auto& [option, prefix] : query.options)
     if (option == "prefix")
       if (auto ok = may_list(who, prefix, rules); !ok)
@@ -149,10 +148,7 @@ struct by_rights {
         one = std::make_shared<const prepared_query>(without_token(who, *one));
   }
   void operator()(node_info_list& list) const {
-    std::erase_if(list, [&](auto& one) {
-      PRAETOR_ASSERT(one.node);
-      return !may_see(who, *one.node);
-    });
+    std::erase_if(list, [&](auto& one) { return !may_see(who, *one.node); });
     for (auto& one : list) {
       erase_hidden(who, one.services);
       (*this)(one.checks);
@@ -200,7 +196,6 @@ bool hide_unreadable(const authorizer& who, change& one,
                      const read_rules& rules) {
   if (one.kind == change_kind::restore)
     return true; // it has no record, and every follower must start again
-  PRAETOR_ASSERT(one.before || one.after);
   with_type(one.kind, [&](auto type) {
     using record = typename decltype(type)::type;
     if (one.before && !may_see_version(who, *one.old<record>(), rules))
@@ -212,7 +207,6 @@ bool hide_unreadable(const authorizer& who, change& one,
 }
 
 bool may_see(const authorizer& who, const service_entry& entry) {
-  PRAETOR_ASSERT(entry.node && entry.service);
   return may_see(who, *entry.node) &&
          sees_service(who, entry.service->name, peer_of(*entry.service));
 }

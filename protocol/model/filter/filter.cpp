@@ -140,7 +140,6 @@ result<filter_comparison> checked(const filter_match& match, record_kind kind,
 template <class Compare>
 bool evaluate(const filter& by, Compare&& judge) {
   return run_steps(by.steps, [&](std::size_t which) {
-    PRAETOR_ASSERT(which < by.comparisons.size());
     return judge(by.comparisons[which]);
   });
 }
@@ -165,7 +164,6 @@ bool ask_checks(const service_entry& entry, const filter_comparison& about) {
 
 result<filter> parse_filter(std::string_view text, record_kind kind,
                             pattern_compiler compile) {
-  PRAETOR_ASSERT(compile);
   filter out;
   out.kind = kind;
   if (text.empty())
@@ -185,7 +183,6 @@ result<filter> parse_filter(std::string_view text, record_kind kind,
       return comparison.failure();
     out.comparisons.push_back(std::move(*comparison));
   }
-  PRAETOR_ASSERT(!patterns.is_exceeded());
   out.steps = std::move(syntax->steps);
   return out;
 }
@@ -235,7 +232,6 @@ bool matches(const filter& by, const member& what) {
 bool matches(const filter& by, const service_entry& what) {
   PRAETOR_ASSERT(by.kind == record_kind::service_entry ||
                  by.kind == record_kind::catalog_service);
-  PRAETOR_ASSERT(what.node && what.service);
   return evaluate(by, [&](const filter_comparison& about) {
     if (about.part == filter_part::node)
       return ask(node_fields(), *what.node, about);

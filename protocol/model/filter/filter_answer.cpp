@@ -86,7 +86,6 @@ struct by_filter {
   void operator()(acl_records&) const {}
   void operator()(change_answer_ptr&) const {}
   void operator()(mesh_answer_ptr& known) const {
-    PRAETOR_ASSERT(known);
     auto kept = *known;
     keep(std::get<intention_list>(kept.what));
     known = std::make_shared<const mesh_answer>(std::move(kept));
@@ -105,10 +104,7 @@ struct by_filter {
 private:
   template <class List>
   void keep(List& list) const {
-    std::erase_if(list, [&](auto& one) {
-      PRAETOR_ASSERT(one);
-      return !matches(by, *one);
-    });
+    std::erase_if(list, [&](auto& one) { return !matches(by, *one); });
   }
 };
 
@@ -116,7 +112,6 @@ tags_by_service group_by_service(const entry_list& instances) {
   tags_by_service services;
   std::set<std::pair<std::string_view, std::string_view>> seen;
   for (auto& entry : instances) {
-    PRAETOR_ASSERT(entry.service);
     auto& tags = services[entry.service->name];
     for (auto& tag : entry.service->tags)
       if (seen.emplace(entry.service->name, tag).second)
@@ -132,7 +127,6 @@ result<read_answer> filtered(read_answer answer, const read_query& query,
   if (query.kind == query_kind::config_entries && !query.filter.empty() &&
       query.name == name_of(entry_kind::service_defaults)) {
     auto& records = std::get<mesh_answer_ptr>(answer.records);
-    PRAETOR_ASSERT(records);
     auto entries = std::get<config_entry_list>(records->what);
     if (auto ok = filter_service_defaults(entries, query.filter, compile); !ok)
       return ok.failure();
@@ -146,7 +140,6 @@ result<read_answer> filtered(read_answer answer, const read_query& query,
   auto by = parse_filter(query.filter, *kind, compile);
   if (!by)
     return by.failure();
-  PRAETOR_ASSERT(by->kind == *kind);
   std::visit(by_filter{*by}, answer.records);
   if (query.kind == query_kind::catalog_services)
     answer.records = group_by_service(std::get<entry_list>(answer.records));

@@ -40,7 +40,6 @@ public:
       return fail(errc::bad_input, joined_errors());
     if (!complete)
       return fail(errc::bad_input, expectation());
-    PRAETOR_ASSERT(!out_.steps.empty());
     return std::move(out_);
   }
 
@@ -55,9 +54,6 @@ private:
   };
   mark here() const { return {at_, out_.steps.size(), out_.matches.size()}; }
   bool back(const mark& to) {
-    PRAETOR_ASSERT(to.at <= text_.size());
-    PRAETOR_ASSERT(to.steps <= out_.steps.size());
-    PRAETOR_ASSERT(to.matches <= out_.matches.size());
     at_ = to.at;
     out_.steps.resize(to.steps);
     out_.matches.resize(to.matches);

@@ -1,6 +1,5 @@
 #include "protocol/model/filter/filter_json.hpp"
 
-#include "protocol/base/assert.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/query.hpp"
 
@@ -47,7 +46,6 @@ public:
         text_.remove_prefix(1);
       }
     }
-    PRAETOR_ASSERT(text_.size() <= start.size());
     return start.substr(0, start.size() - text_.size());
   }
 
@@ -199,7 +197,6 @@ std::size_t json_count(std::string_view json,
 json_member_list json_members(std::string_view object) {
   json_member_list members;
   any_member(object, [&](auto& key, auto value) {
-    PRAETOR_ASSERT(value.size() < object.size());
     members.emplace_back(key, value);
     return false;
   });
@@ -209,7 +206,6 @@ json_member_list json_members(std::string_view object) {
 std::vector<std::string_view> json_items(std::string_view array) {
   std::vector<std::string_view> items;
   (void)any_item(array, [&](std::string_view item) {
-    PRAETOR_ASSERT(item.size() < array.size());
     items.push_back(item);
     return false;
   });

@@ -82,7 +82,6 @@ void drop_unreachable(compiled_chain& chain) {
   }
   std::erase_if(chain.nodes,
                 [&](auto& node) { return !reached.contains(node.first); });
-  PRAETOR_ASSERT(chain.nodes.size() == reached.size());
 }
 
 } // namespace

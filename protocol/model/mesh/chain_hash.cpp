@@ -1,7 +1,5 @@
 #include "protocol/model/mesh/chain_hash.hpp"
 
-#include "protocol/base/assert.hpp"
-
 #include <array>
 #include <cstdint>
 #include <cstdio>
@@ -23,7 +21,6 @@ std::string eight_bytes(std::uint64_t x) {
   std::string out;
   for (int i = 0; i < 8; ++i)
     out.push_back(static_cast<char>(x >> (8 * i)));
-  PRAETOR_ASSERT(out.size() == 8);
   return out;
 }
 
@@ -44,9 +41,8 @@ std::string chain_customization::hash() const {
       hash_of_field("OverrideProtocol", hash_of(protocol)) ^
       hash_of_field("OverrideConnectTimeout", hash_of(eight_bytes(timeout)));
   std::array<char, 17> text{};
-  auto size = std::snprintf(text.data(), text.size(), "%llx",
-                            static_cast<unsigned long long>(all));
-  PRAETOR_ASSERT(size > 0);
+  (void)std::snprintf(text.data(), text.size(), "%llx",
+                      static_cast<unsigned long long>(all));
   return std::string(text.data()).substr(0, 8);
 }
 

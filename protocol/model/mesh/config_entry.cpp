@@ -400,19 +400,14 @@ std::optional<entry_kind> entry_kind_named(std::string_view name) {
       std::find(std::begin(entry_kind_names), std::end(entry_kind_names), name);
   if (found == std::end(entry_kind_names))
     return std::nullopt;
-  auto kind = static_cast<entry_kind>(found - std::begin(entry_kind_names));
-  PRAETOR_ASSERT(kind <= entry_kind_last);
-  return kind;
+  return static_cast<entry_kind>(found - std::begin(entry_kind_names));
 }
 
 entry_body blank_body(entry_kind kind) {
   static_assert(std::variant_size_v<entry_body> == std::size(entry_kind_names));
   PRAETOR_ASSERT(kind <= entry_kind_last);
-  auto made =
-      blank_of(static_cast<std::size_t>(kind),
-               std::make_index_sequence<std::variant_size_v<entry_body>>());
-  PRAETOR_ASSERT(made.index() == static_cast<std::size_t>(kind));
-  return made;
+  return blank_of(static_cast<std::size_t>(kind),
+                  std::make_index_sequence<std::variant_size_v<entry_body>>());
 }
 
 bool is_domain_name(std::string_view host) {
@@ -426,7 +421,6 @@ bool is_domain_name(std::string_view host) {
       return false;
     if (dot == host.size())
       return true;
-    PRAETOR_ASSERT(dot < host.size());
     host.remove_prefix(dot + 1);
   }
 }

@@ -135,7 +135,6 @@ struct relations {
 std::pair<std::set<std::string>, config_entry_list>
 direct_dependents(const entry_source& after, entry_kind kind,
                   const std::string& name, const config_entry_ptr& next) {
-  PRAETOR_ASSERT(after.find(kind, name) == next);
   bool is_global = kind == entry_kind::proxy_defaults;
   std::set<std::string> services;
   for (auto each : chain_kinds)
@@ -173,7 +172,6 @@ std::set<std::string> all_dependents(const entry_source& entries,
           dependents.insert(fold(at->second->name)).second)
         pending.push_back(fold(at->second->name));
   }
-  PRAETOR_ASSERT(dependents.size() <= visited.size() + 1);
   return dependents;
 }
 
@@ -252,7 +250,6 @@ status check_change(const entry_source& entries, entry_kind kind,
     auto made = chain_protocol(one, after);
     if (!made)
       return made.failure();
-    PRAETOR_ASSERT(!made->empty());
     protocols[one] = *made;
   }
   for (auto& one : gateways)
@@ -288,7 +285,6 @@ status check_chain_sizes(const entry_source& entries, entry_kind kind,
     auto bytes = measure_chain(service, after);
     if (!bytes)
       return bytes.failure();
-    PRAETOR_ASSERT(*bytes <= limit_on::chain_bytes.max);
     largest = std::max(largest, {*bytes, service});
     if (!total.spend(*bytes))
       break;

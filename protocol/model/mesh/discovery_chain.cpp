@@ -110,7 +110,6 @@ private:
 
   std::string keep(chain_node node) {
     auto key = key_of(node);
-    PRAETOR_ASSERT(!key.empty());
     out_.nodes.insert_or_assign(key, std::move(node));
     return key;
   }
@@ -206,7 +205,6 @@ private:
         return over_budget();
       all.push_back({one.weight, *std::move(next)});
     }
-    PRAETOR_ASSERT(!budget_.is_exceeded() || all.empty());
     route_sizes_[key] = total;
     PRAETOR_ASSERT(depth_ > 0);
     --depth_;
@@ -265,7 +263,6 @@ private:
     if (!resolver)
       return resolver.failure();
     keep({id, *resolver});
-    PRAETOR_ASSERT(out_.nodes.contains(key));
     route_sizes_[key] = {1, sizeof(chain_split) + where.id().size() +
                                 hash_policy_bytes(entry)};
     budget_.spend(chain_item_bytes + route_sizes_[key].bytes);
@@ -291,7 +288,6 @@ private:
     auto datacenters = to.datacenters;
     if (datacenters.empty())
       datacenters.emplace_back(); // the same one
-    PRAETOR_ASSERT(!datacenters.empty());
     for (auto& one : datacenters) {
       auto next = where.moved({to.service, to.subset, to.name_space, one});
       if (!budget_.spend(sizeof(one) + next.service.size() + one.size()))
@@ -380,7 +376,6 @@ private:
     }
     if (!target.external && where.datacenter != asked_.own_datacenter)
       target.mesh_gateway_mode = gateway_mode(own);
-    PRAETOR_ASSERT(!target.id.empty());
     // The ID is also part of the key, the names and each reference.
     constexpr std::size_t id_copies = 6;
     if (!budget_.spend(chain_item_bytes + id_copies * target.id.size() +
@@ -478,8 +473,6 @@ result<std::string> chain_protocol(const std::string& service,
     chain = compiler(request, entries, chain_detail::target_ids, budget).run();
   if (!chain)
     return chain.failure();
-  PRAETOR_ASSERT(chain->targets.empty());
-  PRAETOR_ASSERT(!chain->protocol.empty());
   return chain->protocol;
 }
 

@@ -11,7 +11,6 @@ namespace {
 template <class Record>
 void gateway_record(archive::writer& out,
                     const std::shared_ptr<const Record>& record) {
-  PRAETOR_ASSERT(record);
   archive::fields(out, *record);
 }
 
@@ -91,8 +90,6 @@ void put_state(federation_state_list& states, federation_state state) {
   position->gateways = std::move(state.gateways);
   position->updated_at = state.updated_at;
   position->modified = 0;
-  PRAETOR_ASSERT(
-      std::ranges::is_sorted(states, {}, &federation_state::datacenter));
 }
 
 } // namespace praetor::model

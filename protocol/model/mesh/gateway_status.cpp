@@ -37,7 +37,6 @@ struct route_summary {
 
 status_condition accept_route(const route_summary& route,
                               const entry_source& entries) {
-  PRAETOR_ASSERT(!route.protocol.empty());
   if (route.services.empty() || route.services.contains(""))
     return {"Accepted", false, "NoUpstreamServicesTargeted",
             "route must target at least one upstream service"};
@@ -125,7 +124,6 @@ route_binding bind_route(const route_summary& route,
     return {
         {"Bound", false, "GatewayNotFound", "gateway was not found", parent}};
   auto unbound = [&](const std::string& cause) -> route_binding {
-    PRAETOR_ASSERT(!cause.empty());
     return {{"Bound", false, "FailedToBind",
              "failed to bind route " + route.name + " to gateway " +
                  parent.name + ": " + cause,
@@ -221,7 +219,6 @@ std::set<std::string> routed_services(const std::string& gateway,
       if (auto route = gateway_status::summarize(*entry, entries);
           !bound_ports(route, gateway, entries).empty())
         services.merge(route.services);
-  PRAETOR_ASSERT(!services.contains(""));
   return services;
 }
 

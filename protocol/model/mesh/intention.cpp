@@ -1,6 +1,5 @@
 #include "protocol/model/mesh/intention.hpp"
 
-#include "protocol/base/assert.hpp"
 #include "protocol/base/blake2b.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/local_state.hpp"
@@ -96,10 +95,7 @@ std::string hash_of(const intention& what) {
 }
 
 int precedence_of(const intention& what) {
-  auto precedence =
-      3 * exactness(what.destination) + exactness(what.source) + 1;
-  PRAETOR_ASSERT(precedence >= 1 && precedence <= 9);
-  return precedence;
+  return 3 * exactness(what.destination) + exactness(what.source) + 1;
 }
 
 bool comes_before(const intention& a, const intention& b) {

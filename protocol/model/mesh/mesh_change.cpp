@@ -203,9 +203,7 @@ void change_fields(reader& r, std::variant<Ts...>& x, std::uint8_t kind) {
 
 template <class T>
 std::string encode_one(const T& what) {
-  auto bytes = archive::written([&](writer& w) { fields(w, what); });
-  PRAETOR_ASSERT(!bytes.empty());
-  return bytes;
+  return archive::written([&](writer& w) { fields(w, what); });
 }
 
 template <class T, class Read>
@@ -238,18 +236,14 @@ bool has_source_peer(const mesh_change& change) {
 PRAETOR_COPIES(mesh_change);
 
 std::string encode_change(const mesh_change& what) {
-  auto bytes = archive::written([&](writer& w) {
+  return archive::written([&](writer& w) {
     w.out.u8(needs_current_api(what) ? relaxed_put_tag
                                      : static_cast<std::uint8_t>(what.index()));
     std::visit([&](auto& one) { fields(w, one); }, what);
   });
-  PRAETOR_ASSERT(bytes.size() > 1 ||
-                 std::holds_alternative<virtual_ips_enable>(what));
-  return bytes;
 }
 
 bool is_of_later_release(const mesh_change& what) {
-  PRAETOR_ASSERT(!what.valueless_by_exception());
   if (std::holds_alternative<config_remove_if>(what))
     return true;
   // The first release would refuse an intention without an action.

@@ -197,7 +197,6 @@ status may_ask_mesh(const authorizer& who, const read_query& query) {
 result<mesh_answer_ptr> permitted_mesh(const authorizer& who,
                                        const mesh_answer_ptr& answer,
                                        const read_query& query) {
-  PRAETOR_ASSERT(answer);
   auto shown = std::make_shared<mesh_answer>(*answer);
   std::visit(by_mesh_rights{who, query}, shown->what);
   auto* found = std::get_if<intention_list>(&shown->what);

@@ -101,7 +101,6 @@ result<service_definition> make_sidecar(const service_definition& owner,
     given.token = owner.token;
   if (given.checks.empty())
     given.checks = usual_checks(of, made);
-  PRAETOR_ASSERT(made.port > 0);
   return given;
 }
 

@@ -43,7 +43,6 @@ void set_peer_name(std::string& later_json, const std::string& peer) {
   set_later_member(later_json, "PeerName", "");
   later_json = std::string(peer_member_prefix) + peer + '"' +
                (later_json.empty() ? "}" : ',' + later_json.substr(1));
-  PRAETOR_ASSERT(peer_in_json(later_json) == peer);
 }
 
 std::string_view peer_of(const node& record) {

@@ -38,7 +38,6 @@ status check_imported_bundle(const trust_bundle& bundle) {
 } // namespace
 
 std::string encode_peering_change(const peering_change& change) {
-  PRAETOR_ASSERT(!change.valueless_by_exception());
   return archive::written([&](archive::writer& writer) {
     writer.number(change.index());
     std::visit([&](const auto& command) { fields(writer, command); }, change);

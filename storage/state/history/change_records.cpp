@@ -96,7 +96,6 @@ std::uint64_t change_cost(const model::change& change) {
 }
 
 bool is_large_record(model::change_kind kind, const void* record) {
-  PRAETOR_ASSERT(record != nullptr);
   return version_bytes(kind, record) > (kind == model::change_kind::key
                                             ? small_entry_bytes_max
                                             : small_record_bytes_max);
@@ -104,7 +103,6 @@ bool is_large_record(model::change_kind kind, const void* record) {
 
 void encode_record(model::archive::writer& out, model::change_kind kind,
                    const void* record) {
-  PRAETOR_ASSERT(record != nullptr);
   model::with_type(kind, [&](auto type) {
     using record_type = typename decltype(type)::type;
     write_fields(out, *static_cast<const record_type*>(record));

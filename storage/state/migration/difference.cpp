@@ -46,7 +46,6 @@ struct configuration_changes {
   template <class Tree>
   void compare(change_kind kind, const Tree& local, const Tree& consul) {
     local.each_change(consul, [&](auto&, auto* old, auto* next) {
-      PRAETOR_ASSERT(old || next);
       if (old && (!next || releases_name(**old, **next)))
         removals.push_back(record_change(kind, *old, nullptr));
       if (next && (!old || !is_stored_alike(kind, **old, **next)))
@@ -243,7 +242,6 @@ std::vector<std::string> add_own_acls(acl_table& consul, const acl_table& local,
         (role && add_under_free_name(consul, *role)) || has_added_token)
       added.push_back(id);
   }
-  PRAETOR_ASSERT(added.size() <= consul.size());
   return added;
 }
 

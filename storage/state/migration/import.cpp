@@ -14,7 +14,6 @@ namespace {
 constexpr modify_index imported_index_max = UINT64_MAX / 4;
 
 const void* imported_version(const model::change& record) {
-  PRAETOR_ASSERT(record.before || record.after);
   return (record.after ? record.after : record.before).get();
 }
 

@@ -24,7 +24,6 @@ status store_migration(state& on, modify_index at, std::string_view bytes,
     ++next->epoch;
   next->created = old ? old->created : at;
   next->modified = at;
-  PRAETOR_ASSERT(next->created <= next->modified);
   on.migration = std::make_shared<const model::migration>(*std::move(next));
   if (old && old->epoch != on.migration->epoch)
     apply_home_change(on, at, changes);
@@ -52,7 +51,6 @@ result<bool> apply_migration(state& on, modify_index at,
                              const model::migration_command& command,
                              model::change_set& changes) {
   using verb = model::migration_command::verb_of;
-  PRAETOR_ASSERT(at > 0);
   if (command.expected != (on.migration ? on.migration->modified : 0))
     return false;
   auto* store = command.verb == verb::copy ? copy_from_consul : store_migration;

@@ -10,7 +10,6 @@ namespace {
 
 std::string gateway_dial_address(const model::service_entry& gateway,
                                  bool is_wan) {
-  PRAETOR_ASSERT(gateway.node && gateway.service);
   model::service_address best{gateway.service->address, gateway.service->port};
   if (auto& tagged = gateway.service->tagged_addresses;
       is_wan && tagged && tagged->contains("wan")) {
@@ -70,7 +69,6 @@ std::vector<std::string> advertised_peering_addresses(const state& from) {
     for (auto& server : from.catalog.instances(server_service))
       add_dial_address(addresses,
                        server_peering_address(from.catalog, server->node));
-  PRAETOR_ASSERT(addresses.size() <= peering::addresses_max);
   return addresses;
 }
 

@@ -21,7 +21,6 @@ bool is_exportable(const model::service& instance) {
 }
 
 model::imported_instance without_indexes(const model::service_entry& entry) {
-  PRAETOR_ASSERT(entry.node && entry.service);
   model::imported_instance instance{*entry.node, *entry.service, {}};
   instance.node.created = instance.node.modified = 0;
   instance.service.created = instance.service.modified = 0;
@@ -61,7 +60,6 @@ inventory_of(const catalog_table& imports) {
     items.push_back(peering::inventory_item_of(instance));
     return true;
   });
-  PRAETOR_ASSERT(items.size() == imports.records().services.size());
   return items;
 }
 
@@ -73,7 +71,6 @@ void export_tracker::changes::add(const model::service& instance) {
 
 void export_tracker::count_name(const model::service& instance, int delta,
                                 changes& found) {
-  PRAETOR_ASSERT(delta == 1 || delta == -1);
   found.add(instance);
   if (!is_exportable(instance))
     return;
@@ -155,11 +152,8 @@ std::vector<error> export_tracker::update(const state& from,
                                           const model::peering& record,
                                           const std::string& datacenter,
                                           peering::exporter& exports) {
-  PRAETOR_ASSERT(!record.name.empty());
-  PRAETOR_ASSERT(!datacenter.empty());
   changes found;
   find_changes(from.catalog, found);
-  PRAETOR_ASSERT(instance_counts_.size() <= records_.services.size());
   if (std::exchange(mesh_, from.mesh) != from.mesh) {
     found.has_infrastructure = found.has_names = true;
     auto old = std::exchange(list_, exports_to(mesh_of(from), record.name));

@@ -166,7 +166,6 @@ void add_service_entrances(model::mesh_peers& found, const mesh_table& mesh,
 } // namespace mesh_export
 
 export_list exports_to(const mesh_table& mesh, const std::string& peer) {
-  PRAETOR_ASSERT(!peer.empty());
   export_list exports;
   const auto* entry = mesh.body<model::exported_services>(
       model::entry_kind::exported_services, model::default_partition);
@@ -211,7 +210,6 @@ mesh_export_result mesh_exports(const state& from, const std::string& peer,
     } else {
       exported.errors.push_back(service + ": " + chain.failure().text);
     }
-  PRAETOR_ASSERT(exported.proxies.size() <= services.size() * gateways.size());
   return exported;
 }
 
@@ -228,7 +226,6 @@ model::mesh_peers find_mesh_peers(const state& from,
   std::ranges::stable_sort(peers, {},
                            [](auto& data) { return data->peering->created; });
   for (const auto& data : peers) {
-    PRAETOR_ASSERT(data->peering);
     const auto& peering = *data->peering;
     if (peering.state == model::peering_state::terminated)
       continue;

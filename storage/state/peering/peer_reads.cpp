@@ -26,7 +26,6 @@ state peer_view(const state& from, const model::read_query& query) {
   // discarded, and when the state that responses report changes.
   view.restored = std::max(from.restored, peer ? peer->state_changed
                                                : peerings_of(from).changed);
-  PRAETOR_ASSERT(view.restored <= newest_index(view));
   if (peer)
     view.catalog = peer->catalog;
   if (query.delta_after)

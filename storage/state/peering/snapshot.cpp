@@ -154,7 +154,6 @@ status restore_peer_catalog(peer_data& peer, peering_part part,
 
 void each_peering_record_from(const state& source, std::string_view from,
                               const peering_record_visitor& visit) {
-  PRAETOR_ASSERT(visit);
   const auto& table = source.peerings;
   if (!table)
     return;

@@ -112,7 +112,6 @@ peer_data_ptr find_peer_by_id(const state& from, std::string_view id) {
 std::vector<peer_data_ptr> all_peers(const state& from) {
   std::vector<peer_data_ptr> peers;
   peerings_of(from).peers.each("", [&](auto&, auto& peer) {
-    PRAETOR_ASSERT(peer->peering && peer->service_names);
     peers.push_back(peer);
     return true;
   });

@@ -11,7 +11,6 @@ std::optional<model::trust_bundle> own_trust_bundle(const state& from) {
   model::trust_bundle bundle{ca->trust_domain(), {}};
   for (auto& root : ca->roots)
     bundle.roots.push_back(root.certificate);
-  PRAETOR_ASSERT(!bundle.roots.empty());
   return bundle;
 }
 

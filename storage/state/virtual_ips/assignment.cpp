@@ -76,7 +76,6 @@ struct virtual_ip_candidates {
   template <class Tree>
   void compare(const Tree& before, const Tree& after) {
     before.each_change(after, [&](auto&, auto* old, auto* next) {
-      PRAETOR_ASSERT(old || next);
       if (old)
         add(**old, false);
       if (next)

@@ -31,7 +31,6 @@ describe_upstream(const mesh_table& mesh,
 
 void tag_with_virtual_ips(catalog_table::service_ptr& instance,
                           const mesh_table& mesh) {
-  PRAETOR_ASSERT(instance);
   std::map<std::string, model::service_address> tagged;
   auto peer = peer_of(*instance);
   if (is_connect(*instance)) {

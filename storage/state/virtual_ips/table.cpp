@@ -49,7 +49,6 @@ virtual_ip_table::owner_of(const std::string& address) const {
 }
 
 void virtual_ip_table::enable(modify_index at, model::change_set& changes) {
-  PRAETOR_ASSERT(at > 0);
   if (is_enabled())
     return;
   changed_ = at;

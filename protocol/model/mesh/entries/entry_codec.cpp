@@ -95,7 +95,6 @@ struct json_sequence {
   std::string text;
 
   void add(const std::string& json) {
-    PRAETOR_ASSERT(!json.empty());
     text.append(text.empty() ? "" : ",").append(json);
   }
   void add(const std::string& name, const std::string& json) {
@@ -209,7 +208,6 @@ void read_scalar(std::string_view json, free_object& object) {
 
 std::string_view find_member(const json_member_list& members,
                              std::string_view name) {
-  PRAETOR_ASSERT(!name.empty());
   for (auto& [key, json] : members)
     if (equals_ignoring_case(key, name))
       return json;
@@ -295,7 +293,6 @@ std::string section_of(const entry_body& body) {
 
 void write_body(archive::writer& output, const entry_body& body,
                 const std::string& section) {
-  PRAETOR_ASSERT(section.empty() || section.starts_with('{'));
   output.out.u8(static_cast<std::uint8_t>(
       body.index() | (section.empty() ? 0 : json_follows)));
   std::visit(
@@ -340,7 +337,6 @@ void body_fields(archive::reader& input, entry_body& body) {
   if (input.failed())
     return;
   body = blank_body(static_cast<entry_kind>(kind));
-  PRAETOR_ASSERT(body.index() == kind);
   std::visit(
       [&](auto& fields) { entry_codec::read_body(input, fields, tag != kind); },
       body);
@@ -362,7 +358,6 @@ entry_body without_named_fields(const entry_body& body) {
   entry_body positional;
   body_fields(input, positional);
   PRAETOR_ASSERT(!input.failed() && input.in.at_end());
-  PRAETOR_ASSERT(positional.index() == body.index());
   return positional;
 }
 

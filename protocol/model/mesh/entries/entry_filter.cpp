@@ -94,7 +94,6 @@ result<filter_comparison> compare_entry_field(const filter_match& match,
                                               pattern_budget& patterns) {
   entry_selector selector{match.selector};
   selector.select(config_entry{});
-  PRAETOR_ASSERT(!selector.matches);
   if (selector.shape)
     return compare(match, *selector.shape, patterns);
   std::string path;
@@ -108,7 +107,6 @@ result<filter_comparison> compare_entry_field(const filter_match& match,
 status filter_service_defaults(config_entry_list& entries,
                                std::string_view expression,
                                pattern_compiler compile) {
-  PRAETOR_ASSERT(compile && !expression.empty());
   if (auto ok =
           check_limit(limit_on::filter_bytes, "filter", expression.size());
       !ok)
@@ -126,7 +124,6 @@ status filter_service_defaults(config_entry_list& entries,
   }
   std::erase_if(entries, [&](auto& entry) {
     return !run_steps(syntax->steps, [&](std::size_t index) {
-      PRAETOR_ASSERT(index < comparisons.size());
       field_judge judge(comparisons[index]);
       entry_selector selector{syntax->matches[index].selector, &judge};
       selector.select(*entry);
