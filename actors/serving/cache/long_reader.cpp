@@ -45,6 +45,7 @@ private:
 struct pending_read {
   struct waiter {
     caf::typed_response_promise<http::rendered_ptr> promise;
+    client_id client;
     quota_lease lease;
   };
 
@@ -116,6 +117,19 @@ void add_reusable(long_reader_state& state, const std::string& key,
   entry.head.body = nullptr;
 }
 
+// One client's unread responses must not fail the others that share its job.
+http::rendered_ptr charge_a_waiter(unsent_answers& unsent,
+                                   const pending_read& read,
+                                   const http::rendered_ptr& response) {
+  auto charged = response;
+  for (const auto& waiter : read.waiters) {
+    charged = unsent.count(response, waiter.client);
+    if (charged->status == response->status)
+      break;
+  }
+  return charged;
+}
+
 // `response` is null if the job was canceled.
 void complete_long_read(long_reader_state& state, pending_read& read,
                         http::rendered_ptr response) {
@@ -126,7 +140,7 @@ void complete_long_read(long_reader_state& state, pending_read& read,
   if (!response)
     response = http::error_reply(503, "the read was canceled");
   if (state.unsent)
-    response = state.unsent->count(response, job.client);
+    response = charge_a_waiter(*state.unsent, read, response);
   if (job.is_reusable && response->body && response->status == 200)
     add_reusable(state, job.key, *response);
   // Each loop needs its own copy, in which it stores the compressed body.
@@ -187,7 +201,7 @@ caf::result<http::rendered_ptr> enqueue_long_read(long_reader_ptr self,
   if (!job.key.empty())
     state.pending[job.key] = read;
   auto promise = self->make_response_promise<http::rendered_ptr>();
-  read->waiters.push_back({promise, std::move(lease)});
+  read->waiters.push_back({promise, job.client, std::move(lease)});
   start_long_reads(self);
   return promise;
 }

@@ -78,6 +78,21 @@ TEST_CASE_FIXTURE(long_fixture, "a large answer is shared as long as somebody "
   CHECK(unsent.bytes() == 0);
 }
 
+TEST_CASE_FIXTURE(long_fixture,
+                  "a shared job is charged to a client with room") {
+  auto large = http::text_reply(std::string(1U << 20, 'x'));
+  std::vector<http::rendered_ptr> unread;
+  while (unread.emplace_back(unsent.count(large, client_id{1}))->status ==
+         200) {
+  }
+  auto run = [&](const cancel_check&) { return large; };
+  world.inside(client, [&] {
+    submit({.run = run, .key = "same", .client = client_id{1}});
+    submit({.run = run, .key = "same", .client = client_id{2}});
+  });
+  CHECK(statuses == std::vector{200, 200});
+}
+
 TEST_CASE_FIXTURE(long_fixture, "who may see nothing is told so") {
   reader_rights denied{fail(errc::denied, "Permission denied"), false};
   CHECK(encode_read(*asks("k/"), raft.state(), denied)->status == 403);
