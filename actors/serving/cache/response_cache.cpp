@@ -68,8 +68,9 @@ http::rendered_ptr response_cache::refused(const http::read_action& asked,
 modify_index response_cache::version_of(const http::read_action& asked,
                                         const storage::state& state) const {
   return storage::version_of(state, asked.query) +
-         (access_ && shows_acl_records(asked.query) ? access_->version(state)
-                                                    : 0);
+         (access_ && shows_acl_records(asked.query)
+              ? access_control::acl_version(state)
+              : 0);
 }
 
 // The key includes what the token may see now, so a change of its rules takes
