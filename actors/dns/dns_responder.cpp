@@ -139,7 +139,10 @@ model::rights rights_for(const dns_responder_state& state,
   auto who = state.help.access->rights_of(token, *now);
   if (who)
     return *who;
-  return std::make_shared<const model::authorizer>(model::acl_rules(), false);
+  // Cached selections are keyed by the ID of their authorizer.
+  static const auto deny_all =
+      std::make_shared<const model::authorizer>(model::acl_rules(), false);
+  return deny_all;
 }
 
 void send_failure(const dns_responder_state& state,
