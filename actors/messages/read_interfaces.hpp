@@ -30,6 +30,15 @@ struct reader_rights {
 enum class job_size : std::uint8_t { small, large, huge };
 inline constexpr std::size_t job_sizes = 3;
 
+/// The size of a job that makes one pass over a body.
+constexpr job_size size_of_body_job(std::size_t bytes) {
+  constexpr std::size_t small_bytes_max = 1U << 20;
+  constexpr std::size_t large_bytes_max = 16U << 20;
+  if (bytes <= small_bytes_max)
+    return job_size::small;
+  return bytes <= large_bytes_max ? job_size::large : job_size::huge;
+}
+
 /// Returns true once no client waits for the job any more.
 using cancel_check = std::function<bool()>;
 

@@ -16,14 +16,6 @@ constexpr const char* accepted_codings = "Accept-Encoding";
 // A longer compressed body is reused only while a client is receiving it.
 constexpr std::size_t retained_gzip_bytes_max = 512U << 10;
 
-job_size size_of_compression(std::size_t bytes) {
-  constexpr std::size_t small_bytes_max = 1U << 20;
-  constexpr std::size_t large_bytes_max = 16U << 20;
-  if (bytes <= small_bytes_max)
-    return job_size::small;
-  return bytes <= large_bytes_max ? job_size::large : job_size::huge;
-}
-
 // Long bodies use the fastest level, because their clients wait for it.
 std::optional<std::string>
 gzip_unless_canceled(std::string_view plain, const cancel_check& is_canceled) {
@@ -104,7 +96,7 @@ void compress(const open_request& call, response_cache& readers,
         auto packed = gzip_unless_canceled(*body, is_canceled);
         return packed ? http::text_reply(*std::move(packed)) : nullptr;
       },
-      .size = [bytes = body->size()] { return size_of_compression(bytes); },
+      .size = [bytes = body->size()] { return size_of_body_job(bytes); },
       .key = "gzip " + std::to_string(address),
       .client = client,
       .presence = call.presence()};

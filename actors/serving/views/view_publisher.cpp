@@ -151,7 +151,11 @@ bool view_publisher::defer(const open_request& call,
              std::to_string(missing->version);
   with_.readers->run_job(
       call.actor(),
-      {.run = run, .key = key, .is_reusable = true, .client = waiting.client},
+      {.run = run,
+       .size = [body] { return size_of_body_job(body->size()); },
+       .key = key,
+       .is_reusable = true,
+       .client = waiting.client},
       if_awaited<http::rendered_ptr>(call, done));
   return true;
 }
