@@ -62,9 +62,9 @@ def writes(connections=64):
                      'wrk.format("PUT", nil, nil, string.format("%064d", n))')
 
 
-def dns_load(address):
+def dns_load(address, services=("web",)):
     names = scratch_directory() / "names"
-    names.write_text("web.service.consul A\n")
+    names.write_text("".join(f"{name}.service.consul A\n" for name in services))
     report = output_of("dnsperf", "-s", address, "-p", "8600", "-d", names,
                        "-l", str(SECONDS), "-q", "64")
     answered = re.search(r"NOERROR (\d+) \(100", report)

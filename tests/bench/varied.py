@@ -1,0 +1,90 @@
+#!/usr/bin/env python3
+"""Measures praetor beside Consul through a client agent, with random names and
+tokens while the data changes. Requires wrk and dnsperf."""
+
+import contextlib
+import itertools
+import random
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+from measuring import main
+from versus import (
+    AS_ROOT,
+    KEYS,
+    both_binaries,
+    compare,
+    dns_load,
+    http_load,
+    start_clusters,
+)
+
+TOKENS = 100
+TOKEN_FORMAT = "00000000-0000-4000-8000-%012d"
+APP_POLICY = {"Policies": [{"Name": "app"}]}
+
+
+def set_instances(leader, service, count):
+    leader.put("/v1/txn", [
+        {"Service": {"Verb": "set", "Node": f"web{(service + offset) % 10}",
+                     "Service": {"ID": f"s{service}", "Service": f"s{service}",
+                                 "Port": random.randrange(1024, 65536)}}}
+        for offset in range(count)], headers=AS_ROOT)
+
+
+@contextlib.contextmanager
+def changing_data(leader):
+    """Changes ten instances and creates two tokens per second."""
+    stopped = threading.Event()
+
+    def change():
+        for step in itertools.count():
+            if stopped.wait(0.1):
+                return
+            set_instances(leader, random.randrange(KEYS), 1)
+            if step % 5 == 0:
+                leader.put("/v1/acl/token", APP_POLICY, headers=AS_ROOT)
+
+    with ThreadPoolExecutor(1) as pool:
+        changes = pool.submit(change)
+        try:
+            yield
+        finally:
+            stopped.set()
+        changes.result()
+
+
+def random_requests(method, path_format):
+    path = f'string.format("{path_format}", math.random({KEYS}) - 1)'
+    token = f'string.format("{TOKEN_FORMAT}", math.random({TOKENS}))'
+    body = 'string.format("%064d", n)' if method == "PUT" else "nil"
+    return http_load("/", 64, f'wrk.format("{method}", {path}, '
+                     f'{{["X-Consul-Token"] = {token}}}, {body})')
+
+
+def varied(options):
+    sides = start_clusters(*both_binaries(options))
+    leaders = {side["client"].address: side["leader"] for side in sides}
+    for leader in leaders.values():
+        for number in range(1, TOKENS + 1):
+            leader.put("/v1/acl/token", {"SecretID": TOKEN_FORMAT % number,
+                                         **APP_POLICY}, headers=AS_ROOT)
+        for service in range(KEYS):
+            set_instances(leader, service, 3)
+
+    def row(title, workload):
+        def during_changes(address):
+            with changing_data(leaders[address]):
+                return workload(address)
+        return title, "client", during_changes
+
+    services = [f"s{random.randrange(KEYS)}" for _ in range(20 * KEYS)]
+    compare(sides, options.rounds, [
+        row("Key read", random_requests("GET", "/v1/kv/app/%d")),
+        row("Key write", random_requests("PUT", "/v1/kv/app/%d")),
+        row("Health", random_requests("GET", "/v1/health/service/s%d?passing")),
+        row("DNS", lambda address: dns_load(address, services))])
+
+
+if __name__ == "__main__":
+    main(varied)
