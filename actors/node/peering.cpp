@@ -1,7 +1,7 @@
 // Wires cluster peering into a server.
 
 #include "actors/node/parts.hpp"
-#include "actors/peering/manager.hpp"
+#include "actors/peering/host.hpp"
 
 namespace praetor::actors {
 
@@ -9,12 +9,12 @@ void node::parts::spawn_peering_manager() {
   if (!config.server)
     return;
   auto& first = *loops.front();
-  auto manager = std::make_shared<peering_manager>(first, facts->config, core);
-  auto actor = spawn_peering(system, first, *apply_loop, core, manager);
+  auto host = std::make_shared<peering_host>(first, facts->config, core);
+  auto actor = spawn_peering(system, first, *apply_loop, core, host);
   for (auto& loop : per_loop)
     loop->services.peering = actor;
-  proxies.share_tls_port({std::bind_front(&peering_manager::classify, manager),
-                          [manager] { manager->stop(); }});
+  proxies.share_tls_port({std::bind_front(&peering_host::classify, host),
+                          [host] { host->stop(); }});
 }
 
 } // namespace praetor::actors

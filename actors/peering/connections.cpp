@@ -2,13 +2,10 @@
 
 #include "actors/base/wall_clock.hpp"
 #include "actors/peering/manager.hpp"
-#include "actors/peering/tls.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/public_text.hpp"
 #include "storage/state/peering/addresses.hpp"
 
 #include <bit>
-#include <unistd.h>
 
 namespace praetor::actors {
 namespace {
@@ -29,45 +26,28 @@ peering_manager::add_connection(phase step, const std::string& peer_name) {
   auto& link = connections_[++last_connection_];
   link.step = step;
   link.peer_name = peer_name;
-  link.deadline = loop_.now() + peering_handshake_max;
+  link.deadline = io_.now() + peering_handshake_max;
   return last_connection_;
 }
 
-void peering_manager::attach(connection_id id, int socket,
-                             praetor::io::tls_ptr ssl, std::string greeting) {
-  auto on_input = [this, id](const result<std::string>& input) {
-    post([this, id, input] {
-      auto* link = find(id);
-      if (!input)
-        return close(id, input.failure());
-      if (!link || link->step == phase::closing)
-        return;
-      link->reader.append(*input);
-      read_frames(id);
-    });
-  };
-  auto& link = connections_.at(id);
-  link.socket = std::make_shared<io::peer_socket>(loop_, socket, std::move(ssl),
-                                                  on_input);
-  link.socket->start(std::move(greeting));
+void peering_manager::on_input(connection_id id,
+                               const result<std::string>& input) {
+  auto* link = find(id);
+  if (!input)
+    return close(id, input.failure());
+  if (!link || link->step == phase::closing)
+    return;
+  link->reader.append(*input);
+  read_frames(id);
 }
 
-void peering_manager::accept(int socket) {
-  arm_tick();
-  if (!is_leader_ && !is_stopped_)
-    return port_.relay(socket, leader_address());
-  renew_certificate();
-  auto ssl = is_leader_ && tls_ ? tls_->accept() : nullptr;
-  if (!ssl) {
-    ::close(socket);
-    return;
-  }
+peering_manager::connection_id peering_manager::on_accepted() {
   auto is_unknown = [](auto& entry) { return entry.second.peer_name.empty(); };
   if (std::ranges::count_if(connections_, is_unknown) >=
       unauthenticated_peers_max)
     close(std::ranges::find_if(connections_, is_unknown)->first,
           fail(errc::unavailable, "too many unauthenticated connections"));
-  attach(add_connection(phase::accepted, {}), socket, std::move(ssl), {});
+  return add_connection(phase::accepted, {});
 }
 
 peering_manager::connection_id
@@ -77,24 +57,13 @@ peering_manager::dial(peer& remote, const model::peering& record,
   if (addresses.empty())
     return 0;
   remote.next_dial =
-      loop_.now() + peering::redial_delay(remote.failures, addresses.size());
+      io_.now() + peering::redial_delay(remote.failures, addresses.size());
   auto id = add_connection(
       token_secret.empty() ? phase::dialed : phase::exchanging, remote.name);
   auto greeting = peering::encode_frame(peering::hello{
       record.peer_id, record.secrets.active, token_secret, config_.datacenter});
-  auto on_socket = [this, id, record, greeting](const result<int>& socket) {
-    auto ssl = socket ? io::make_peering_client(record.peer_roots,
-                                                record.peer_server_name)
-                      : socket.failure();
-    if (ssl)
-      return attach(id, *socket, *std::move(ssl), greeting);
-    if (socket)
-      ::close(*socket);
-    post([this, id, cause = ssl.failure()] { close(id, cause); });
-  };
   connections_.at(id).secret = record.secrets.active;
-  connections_.at(id).dial = io::dial_socket(
-      loop_, addresses[remote.failures % addresses.size()], on_socket);
+  io_.dial(id, addresses[remote.failures % addresses.size()], record, greeting);
   return id;
 }
 
@@ -113,7 +82,7 @@ void peering_manager::read_frames(connection_id id) {
     }
     if (link->stream) {
       auto& remote = peer_named(link->peer_name);
-      link->deadline = loop_.now() + peering::silence_max;
+      link->deadline = io_.now() + peering::silence_max;
       remote.status.last_receive = wall_now();
       advance(remote);
     }
@@ -138,7 +107,7 @@ status peering_manager::on_frame(connection_id id, peering::frame message) {
     finish_establishment(peer_named(link.peer_name), {});
   } else if (is_welcome && link.step == phase::dialed) {
     link.step = phase::opening;
-    link.socket->set_reading(false);
+    io_.set_reading(id, false);
     enqueue(link.peer_name,
             [this, id](peer& remote) { open_stream(id, remote); });
   } else {
@@ -150,21 +119,15 @@ status peering_manager::on_frame(connection_id id, peering::frame message) {
 // A deposed leader must not claim that a new peering does not exist.
 void peering_manager::on_hello(connection_id id,
                                const peering::hello& greeting) {
-  request(self_, core_.cluster, at::read::value, read_mode::quorum)
-      .then(
-          [this, id, greeting](const read_index_reply& confirmed) {
-            if (confirmed.failure.code != errc::ok)
-              return close(id, confirmed.failure);
-            auto stored =
-                storage::find_peer_by_id(*newest(), greeting.peering_id);
-            if (!stored)
-              return close_with(id, peering::deleted());
-            enqueue(stored->peering->name,
-                    [=, this](peer& remote) { admit(id, remote, greeting); });
-          },
-          [this, id](caf::error&) {
-            close(id, fail(errc::unavailable, "the server is shutting down"));
-          });
+  io_.confirm_leadership([this, id, greeting](const status& confirmed) {
+    if (!confirmed)
+      return close(id, confirmed.failure());
+    auto stored = storage::find_peer_by_id(*newest(), greeting.peering_id);
+    if (!stored)
+      return close_with(id, peering::deleted());
+    enqueue(stored->peering->name,
+            [=, this](peer& remote) { admit(id, remote, greeting); });
+  });
 }
 
 void peering_manager::admit(connection_id id, peer& remote,
@@ -193,7 +156,7 @@ void peering_manager::admit(connection_id id, peer& remote,
                peering::goodbye{"a newer stream replaced this one"});
     remote.status.is_connected = false;
     if (auto* link = find(id); link && link->step == phase::admitting) {
-      link->socket->write(peering::encode_frame(peering::welcome{}));
+      io_.send(id, peering::encode_frame(peering::welcome{}));
       open_stream(id, remote);
     }
   });
@@ -235,7 +198,7 @@ void peering_manager::detach(connection_id id, const error& cause) {
         remote.failures >=
             storage::dial_addresses(*newest(), exchange->record).size();
     if (cause.code == errc::denied || is_untrusted ||
-        loop_.now() >= exchange->deadline)
+        io_.now() >= exchange->deadline)
       finish_establishment(remote, cause);
   } else if (remote.link == id) {
     remote.link = 0;
@@ -250,12 +213,10 @@ void peering_manager::detach(connection_id id, const error& cause) {
 }
 
 void peering_manager::close(connection_id id, const error& cause) {
-  auto* link = find(id);
-  if (!link)
+  if (!find(id))
     return;
   detach(id, cause);
-  if (link->socket)
-    link->socket->close();
+  io_.close(id);
   connections_.erase(id);
 }
 
@@ -268,12 +229,11 @@ void peering_manager::close_with(connection_id id, const peering::frame& last) {
   auto* farewell = std::get_if<peering::goodbye>(&last);
   auto cause = fail(errc::unavailable,
                     farewell ? farewell->reason : "the secret was exchanged");
-  if (!link->socket)
+  if (!io_.send(id, peering::encode_frame(last)))
     return close(id, cause);
   detach(id, cause);
-  link->deadline = loop_.now() + peering_handshake_max;
-  link->socket->set_reading(true);
-  link->socket->write(peering::encode_frame(last));
+  link->deadline = io_.now() + peering_handshake_max;
+  io_.set_reading(id, true);
 }
 
 void peering_manager::close_all(const std::string& reason) {

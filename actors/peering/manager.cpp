@@ -1,28 +1,14 @@
 #include "actors/peering/manager.hpp"
 
-#include "actors/base/wall_clock.hpp"
-#include "actors/peering/tls.hpp"
-#include "actors/runtime/caf/ask.hpp"
-#include "storage/state/mesh_table.hpp"
 #include "storage/state/peering/addresses.hpp"
 
 namespace praetor::actors {
 namespace {
 
-constexpr span peering_tick = std::chrono::milliseconds(200);
-// The pause after a failure to listen, to sign a certificate or to write.
-constexpr span peering_retry_delay = std::chrono::seconds(5);
 // A new leader waits this long for a stream before it reports FAILING.
 constexpr span peering_resume_grace = std::chrono::seconds(3);
 
 } // namespace
-
-peering_manager::peering_manager(io::loop& on, const agent_config& config,
-                                 const server& core)
-    : loop_(on), config_(config), core_(core),
-      port_(on, config,
-            [this](int socket) { post([this, socket] { accept(socket); }); }),
-      signer_(config.connect.ca_config_json) {}
 
 model::peering_ptr peering_manager::record_of(const peer& remote) const {
   auto stored = storage::find_peer(*newest(), remote.name);
@@ -37,7 +23,7 @@ peering_manager::peer& peering_manager::peer_named(const std::string& name) {
 
 // Empty unless another server leads.
 std::string peering_manager::leader_address() const {
-  auto leader = core_.readers->raft.current_leadership()->leader;
+  auto leader = shared_.raft.current_leadership()->leader;
   auto state = newest();
   auto node = leader.empty() ? nullptr : state->catalog.node_by_id(leader);
   return node && node->name != config_.node_name
@@ -57,26 +43,16 @@ peering_streams peering_manager::report() const {
   return streams;
 }
 
-void peering_manager::classify(int socket,
-                               const peering_port::socket_handler& on_proxy) {
-  if (!is_used_)
-    return on_proxy(socket);
-  port_.classify(socket, on_proxy);
-  arm_tick();
-}
-
 void peering_manager::stop() {
   is_stopped_ = true;
   is_leader_ = false;
-  port_.close();
   for (auto& [id, link] : std::exchange(connections_, {}))
-    if (link.socket)
-      link.socket->close();
+    io_.close(id);
 }
 
 // Another leader may have changed the imports since an earlier term.
 void peering_manager::on_leadership() {
-  auto current = core_.readers->raft.current_leadership();
+  auto current = shared_.raft.current_leadership();
   if (is_stopped_ ||
       (current->is_leader == is_leader_ && current->in_term == term_))
     return;
@@ -84,7 +60,7 @@ void peering_manager::on_leadership() {
   close_all("the server lost its leadership");
   is_leader_ = current->is_leader;
   term_ = current->in_term;
-  leader_since_ = loop_.now();
+  leader_since_ = io_.now();
   refresh();
 }
 
@@ -94,18 +70,11 @@ void peering_manager::on_state(bool is_restored) {
   refresh();
 }
 
-void peering_manager::arm_tick() {
-  if (!is_stopped_ && !std::exchange(is_tick_armed_, true))
-    loop_.remind(self_, peering_tick, at::tick::value);
-}
-
 void peering_manager::on_tick() {
-  is_tick_armed_ = false;
   on_leadership();
-  port_.expire(leader_address());
   std::vector<connection_id> silent;
   for (auto& [id, link] : connections_)
-    if (loop_.now() > link.deadline)
+    if (io_.now() > link.deadline)
       silent.push_back(id);
   for (auto id : silent)
     close(id, fail(errc::timed_out, "the peer did not respond in time"));
@@ -120,69 +89,19 @@ void peering_manager::on_tick() {
 void peering_manager::refresh() {
   if (is_stopped_)
     return;
-  auto state = newest();
-  is_used_ |= config_.peering_enabled && state->peerings != nullptr;
-  bool lacks_port = false;
-  for (auto& stored : storage::all_peers(*state)) {
-    lacks_port |= is_used_ && !stored->peering->is_dialer() &&
-                  !port_.is_open() && !config_.addresses.peering.empty();
-    if (is_leader_)
+  if (is_leader_)
+    for (auto& stored : storage::all_peers(*newest()))
       peer_named(stored->peering->name);
-  }
-  if (lacks_port && loop_.now() >= next_listen_) {
-    next_listen_ = loop_.now() + peering_retry_delay;
-    if (auto opened = port_.open(); !opened)
-      log::error("agent.server.peering: {}", opened.failure().text);
-  }
-  renew_certificate();
   start_requests();
   for (auto& [name, remote] : peers_)
     advance(remote);
-  if (lacks_port || !peers_.empty() || !connections_.empty() ||
-      !waiting_.empty() || !port_.is_idle())
-    arm_tick();
-}
-
-void peering_manager::renew_certificate() {
-  if (!is_leader_ || !is_used_ || !port_.is_open())
-    return;
-  auto ca = storage::mesh_of(*newest()).authority();
-  if (!ca || !http::ca::can_sign(*ca) ||
-      (ca == signed_by_ && loop_.now() < next_renewal_))
-    return;
-  signed_by_ = ca;
-  next_renewal_ = instant::max();
-  auto now = static_cast<std::int64_t>(wall_now_ms() / 1000);
-  signer_.run<http::issued_leaf>(
-      self_, http::ca::uses_vault(*ca),
-      [ca, now, datacenter = config_.datacenter](http::ca::providers& signer) {
-        auto name = peering::server_name(datacenter, ca->trust_domain());
-        auto settings = http::read_authority_settings(ca->config_json);
-        return settings
-                   ? signer.sign_leaf(
-                         {*ca, datacenter, "server", settings->leaf_ttl, now,
-                          std::vector{name}, peering::server_uri(name)})
-                   : settings.failure();
-      },
-      [this, now](const result<http::issued_leaf>& leaf) {
-        next_renewal_ = loop_.now() + peering_retry_delay;
-        auto tls = leaf ? io::make_peering_server(*leaf) : leaf.failure();
-        if (!tls)
-          return log::error("agent.server.peering: failed to issue the server "
-                            "certificate: {}",
-                            tls.failure().text);
-        tls_ = *tls;
-        next_renewal_ += std::chrono::seconds(
-            std::max<std::int64_t>(leaf->valid_before - now, 0) / 2);
-      });
 }
 
 // The task runs in a later message, so callers need not expect its effects.
 void peering_manager::enqueue(const std::string& name,
                               std::function<void(peer&)> task) {
   peer_named(name).tasks.push_back(std::move(task));
-  post([this, name] { advance(peer_named(name)); });
-  arm_tick();
+  io_.post([this, name] { advance(peer_named(name)); });
 }
 
 void peering_manager::advance(peer& remote) {
@@ -202,7 +121,7 @@ void peering_manager::advance(peer& remote) {
   auto stored = storage::find_peer(*newest(), remote.name);
   if (remote.is_writing || !remote.tasks.empty())
     return;
-  if (config_.peering_enabled && loop_.now() >= remote.next_dial) {
+  if (config_.peering_enabled && io_.now() >= remote.next_dial) {
     if (exchange && exchange->attempt == 0)
       exchange->attempt =
           dial(remote, exchange->record, exchange->token_secret);
@@ -211,7 +130,7 @@ void peering_manager::advance(peer& remote) {
              !stored->peering->secrets.active.empty())
       remote.link = dial(remote, *stored->peering, {});
   }
-  if (stored && !exchange && loop_.now() >= remote.next_write)
+  if (stored && !exchange && io_.now() >= remote.next_write)
     store_observation(remote, *stored);
   if (stored && !remote.is_writing)
     store_import(remote, *stored);
@@ -224,31 +143,29 @@ void peering_manager::store_observation(peer& remote,
   if (stream && stream->is_synced() && link->step != phase::synced) {
     link->step = phase::synced;
     remote.failures = 0;
-    remote.next_dial = loop_.now() + peering::redial_delay(0, 1);
+    remote.next_dial = io_.now() + peering::redial_delay(0, 1);
     remote.status.last_error.clear();
     log::info("agent.server.peering: the stream is active: peer_name={}",
               remote.name);
   }
   bool is_overdue = !stream &&
                     stored.peering->state == model::peering_state::active &&
-                    loop_.now() - leader_since_ > peering_resume_grace;
+                    io_.now() - leader_since_ > peering_resume_grace;
   auto record = peering::observed(
       *stored.peering, {stream, stored.bundle.get(),
                         is_overdue || !remote.status.last_error.empty(),
                         remote.status.last_receive});
   put(remote, std::move(record), [this, &remote](const status& written) {
     if (!written)
-      remote.next_write = loop_.now() + peering_retry_delay;
+      remote.next_write = io_.now() + peering_retry_delay;
     log_failure(remote)(written);
   });
 }
 
-// Proposes to this server's own Raft peer. Forwarding to a new leader could
-// store an import after that leader has taken its inventory.
 void peering_manager::write(peer& remote, const model::peering_change& change,
                             const write_handler& done) {
   PRAETOR_ASSERT(!remote.is_writing);
-  if (!core_.readers->gossip.allows(gossip::feature_id::current_api))
+  if (!shared_.gossip.allows(gossip::feature_id::current_api))
     return done(fail(errc::unavailable,
                      "a server runs a release without cluster peering"));
   remote.is_writing = true;
@@ -258,20 +175,8 @@ void peering_manager::write(peer& remote, const model::peering_change& change,
     std::exchange(remote.on_written, nullptr)(written);
     advance(remote);
   };
-  auto bytes = std::make_shared<const std::string>(model::encode(model::command(
-      model::peering_command{model::encode_peering_change(change)})));
-  request(self_, core_.raft, at::propose::value, proposal{std::move(bytes)})
-      .then(
-          [finish](const model::outcome& outcome) {
-            if (outcome.failure.code != errc::ok)
-              return finish(outcome.failure);
-            finish(outcome.accepted ? status()
-                                    : fail(errc::conflict,
-                                           "the peering changed concurrently"));
-          },
-          [finish](caf::error&) {
-            finish(fail(errc::unavailable, "the server is shutting down"));
-          });
+  io_.propose(model::peering_command{model::encode_peering_change(change)},
+              finish);
 }
 
 void peering_manager::put(peer& remote, model::peering record,

@@ -1,45 +1,76 @@
 #pragma once
 
-// The actor that runs a server's cluster peerings. It is idle until the state
-// has a peering. Only the leader has streams.
+// Runs a server's cluster peerings, with all I/O behind `peering_io`. It is
+// idle until the state has a peering. Only the leader has streams.
 //
 // A peering has one Raft proposal in flight at most, and each task starts from
 // the state that includes the previous proposal.
 
 #include "actors/base/log_line.hpp"
-#include "actors/certificates/ca_runner.hpp"
+#include "actors/config/config.hpp"
 #include "actors/messages/peering_interfaces.hpp"
-#include "actors/peering/port.hpp"
-#include "actors/server/server.hpp"
+#include "actors/messages/shared_state.hpp"
 #include "protocol/peering/lifecycle.hpp"
 #include "storage/state/peering/export_tracker.hpp"
 
 namespace praetor::actors {
 
+/// The time for each step of a connection before it is authenticated.
+inline constexpr span peering_handshake_max = std::chrono::seconds(5);
+/// The pause after a failure to listen, to sign a certificate or to write.
+inline constexpr span peering_retry_delay = std::chrono::seconds(5);
+
+/// No function calls back before it has returned.
+class peering_io {
+public:
+  using connection_id = std::uint64_t;
+  using handler = std::function<void(const status&)>;
+
+  virtual ~peering_io() = default;
+  virtual instant now() const = 0;
+  virtual void post(std::function<void()> work) = 0;
+  virtual void propose(const model::command& command, handler done) = 0;
+  virtual void confirm_leadership(handler done) = 0;
+  /// Opens the port for peers if necessary, and returns its number.
+  virtual result<int> listen() = 0;
+  /// Sends `greeting` once the server has proved to be the peer of `record`.
+  virtual void dial(connection_id id, const std::string& address,
+                    const model::peering& record, std::string greeting) = 0;
+  /// Returns the size of the send queue, or nothing during the dial.
+  virtual std::optional<std::size_t> send(connection_id id,
+                                          std::string_view bytes) = 0;
+  virtual void set_reading(connection_id id, bool on) = 0;
+  virtual void close(connection_id id) = 0;
+};
+
 class peering_manager {
 public:
-  using write_handler = std::function<void(const status&)>;
+  using connection_id = peering_io::connection_id;
+  using write_handler = peering_io::handler;
   using reply_handler = std::function<void(const result<std::string>& token)>;
 
-  /// All three must outlive the manager's work.
-  peering_manager(io::loop& on, const agent_config& config, const server& core);
+  peering_manager(peering_io& io, const agent_config& config,
+                  const shared_state& shared)
+      : io_(io), config_(config), shared_(shared) {}
 
-  // These run in the actor.
-  void start(caf::scheduled_actor* self) { self_ = self; }
   void execute(const peering_request& request, reply_handler reply);
   peering_streams report() const;
   void on_leadership();
   void on_state(bool is_restored);
   void on_tick();
-
-  // These run on the actor's loop.
-  /// Takes over a connection to the configured `grpc_tls` port.
-  void classify(int socket, const peering_port::socket_handler& on_proxy);
+  connection_id on_accepted();
+  /// Takes decrypted bytes, or the reason why the connection ended.
+  void on_input(connection_id id, const result<std::string>& input);
   void stop();
 
-private:
-  using connection_id = std::uint64_t;
+  bool is_leader() const { return is_leader_; }
+  bool is_stopped() const { return is_stopped_; }
+  bool needs_tick() const {
+    return !peers_.empty() || !connections_.empty() || !waiting_.empty();
+  }
+  std::string leader_address() const;
 
+private:
   enum class phase : std::uint8_t {
     accepted,   // awaits `hello`
     admitting,  // the secret is being checked
@@ -56,8 +87,6 @@ private:
     instant deadline;
     std::string peer_name; // empty until an inbound stream is authenticated
     std::string secret;    // of the stream
-    praetor::io::probe dial;
-    std::shared_ptr<io::peer_socket> socket;
     peering::frame_reader reader;
     std::unique_ptr<peering::stream> stream;
     storage::export_tracker tracker;
@@ -94,14 +123,10 @@ private:
   };
 
   // manager.cpp
-  state_ptr newest() const { return core_.readers->state.newest().shared(); }
+  state_ptr newest() const { return shared_.state.newest().shared(); }
   model::peering_ptr record_of(const peer& remote) const;
   peer& peer_named(const std::string& name);
-  std::string leader_address() const;
-  void post(std::function<void()> work);
-  void arm_tick();
   void refresh();
-  void renew_certificate();
   void enqueue(const std::string& name, std::function<void(peer&)> task);
   void advance(peer& remote);
   void store_observation(peer& remote, const storage::peer_data& stored);
@@ -120,9 +145,6 @@ private:
   // connections.cpp
   connection* find(connection_id id);
   connection_id add_connection(phase step, const std::string& peer_name);
-  void attach(connection_id id, int socket, praetor::io::tls_ptr ssl,
-              std::string greeting);
-  void accept(int socket);
   connection_id dial(peer& remote, const model::peering& record,
                      const std::string& token_secret);
   void read_frames(connection_id id);
@@ -140,33 +162,18 @@ private:
   void send_exports(peer& remote);
   void store_import(peer& remote, const storage::peer_data& stored);
 
-  io::loop& loop_;
+  peering_io& io_;
   const agent_config& config_;
-  const server& core_;
-  caf::scheduled_actor* self_ = nullptr;
-  peering_port port_;
-  instant next_listen_;
-  bool is_used_ = false;
+  const shared_state& shared_;
   bool is_stopped_ = false;
-  bool is_tick_armed_ = false;
   bool is_leader_ = false;
   std::uint64_t term_ = 0;
   instant leader_since_;
-
-  ca_runner signer_;
-  std::shared_ptr<const io::tls_server> tls_;
-  model::mesh_authority_ptr signed_by_;
-  instant next_renewal_;
 
   std::vector<waiting_request> waiting_;
   std::map<std::string, peer> peers_;
   std::map<connection_id, connection> connections_;
   connection_id last_connection_ = 0;
 };
-
-/// Spawns the actor of `manager` on `on`, and subscribes it to the server.
-peering_actor spawn_peering(caf::actor_system& system, io::loop& on,
-                            io::loop& apply_loop, const server& core,
-                            std::shared_ptr<peering_manager> manager);
 
 } // namespace praetor::actors

@@ -61,7 +61,7 @@ reply_when_written(const peering_manager::reply_handler& reply,
 void peering_manager::execute(const peering_request& request,
                               reply_handler reply) {
   waiting_.push_back(
-      {request, std::move(reply), loop_.now() + peering_startup_wait});
+      {request, std::move(reply), io_.now() + peering_startup_wait});
   on_leadership();
   refresh();
 }
@@ -72,7 +72,7 @@ void peering_manager::start_requests() {
     bool is_starting = is_leader_ ? config_.connect.enabled &&
                                         !storage::own_trust_bundle(*newest())
                                   : leader_address().empty();
-    if (is_starting && loop_.now() < call.deadline)
+    if (is_starting && io_.now() < call.deadline)
       waiting_.push_back(std::move(call));
     else if (!is_leader_)
       call.reply(fail(errc::no_leader, "No cluster leader"));
@@ -106,13 +106,12 @@ void peering_manager::generate_token(peer& remote,
   auto ready = peering::check_addresses("ServerExternalAddresses", manual);
   if (ready && manual.empty())
     ready = check_peers_can_connect(config_);
-  if (ready)
-    ready = port_.open();
-  if (!ready)
-    return call.reply(ready.failure());
+  auto port = ready ? io_.listen() : ready.failure();
+  if (!port)
+    return call.reply(port.failure());
   auto addresses = storage::advertised_peering_addresses(*state);
   if (addresses.empty() && !storage::peers_through_gateways(*state))
-    addresses = {host_and_port(config_.addresses.advertise, port_.number())};
+    addresses = {host_and_port(config_.addresses.advertise, *port)};
   if (addresses.empty() && manual.empty())
     return call.reply(bad_input("PeerThroughMeshGateways is set, but no mesh "
                                 "gateway is registered"));
@@ -153,7 +152,7 @@ void peering_manager::establish(peer& remote, const waiting_request& call) {
       storage::peers_through_gateways(*state) && !remote.status.is_connected;
   remote.establishing = std::make_unique<establishment>(
       establishment{dialer, token->secret, previous, writes_ahead, call.reply,
-                    loop_.now() + establishment_timeout});
+                    io_.now() + establishment_timeout});
   remote.establishing->record.secrets.active = make_uuid();
   remote.failures = 0;
   remote.next_dial = {};
@@ -179,7 +178,7 @@ void peering_manager::finish_establishment(peer& remote,
       same.failures = 0;
       return overwrite(exchange->record, [=, this, &same](auto& written) {
         // Consul's clients expect to see the state ESTABLISHING first.
-        same.next_dial = loop_.now() + peering::redial_delay(0, 1);
+        same.next_dial = io_.now() + peering::redial_delay(0, 1);
         reply_when_written(exchange->reply)(written);
       });
     }

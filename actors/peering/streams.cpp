@@ -39,13 +39,13 @@ void peering_manager::open_stream(connection_id id, peer& remote) {
   link->secret = stored->peering->secrets.active;
   link->stream = std::make_unique<peering::stream>(
       stored->peering->id, storage::inventory_of(stored->catalog));
-  link->deadline = loop_.now() + peering::silence_max;
-  link->socket->set_reading(true);
+  link->deadline = io_.now() + peering::silence_max;
+  io_.set_reading(id, true);
   remote.link = id;
   remote.status.is_connected = true;
   // The exporter must know the exports before it sees the peer's inventory.
   send_exports(remote);
-  post([this, id] { read_frames(id); });
+  io_.post([this, id] { read_frames(id); });
 }
 
 void peering_manager::send_exports(peer& remote) {
@@ -62,12 +62,11 @@ void peering_manager::send_exports(peer& remote) {
     log::warn("agent.server.peering: failed to export an instance: "
               "peer_name={} error=\"{}\"",
               remote.name, skipped.text);
-  auto bytes = link->stream->take_output(loop_.now());
+  auto bytes = link->stream->take_output(io_.now());
   if (bytes.empty())
     return;
   remote.status.last_send = wall_now();
-  link->socket->write(bytes);
-  if (link->socket->unsent() > peer_unread_bytes_max)
+  if (io_.send(remote.link, bytes) > peer_unread_bytes_max)
     close(remote.link, fail(errc::too_large, "the peer does not read"));
 }
 
