@@ -5,10 +5,9 @@
 #include "dns/responder.hpp"
 
 #include "dns/drawer.hpp"
-#include "protocol/model/filter/filter_json.hpp"
+#include "protocol/model/stored_types.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <functional>
 #include <span>
 #include <utility>
@@ -121,20 +120,10 @@ std::optional<int> srv_port(const model::service& service,
                             const instance_set& set) {
   if (set.port_name.empty())
     return port_of(service, set.from.use_wan);
-  std::size_t position = 0;
-  auto is_named = [&](const std::string& name) {
-    ++position;
-    return equal_ignoring_case(name, set.port_name);
-  };
-  if (!model::json_any(service.later_json, {"Ports", "Name"}, "", is_named))
-    return std::nullopt;
-  int port = 0;
-  model::json_any(service.later_json, {"Ports", "Port"}, "0",
-                  [&](const std::string& number) {
-                    port = std::atoi(number.c_str());
-                    return --position == 0;
-                  });
-  return port;
+  for (const auto& port : service.later_json.decode().ports)
+    if (equal_ignoring_case(port.name, set.port_name))
+      return port.number;
+  return std::nullopt;
 }
 
 // Leaves one instance for each address of the type. If there is none, one host

@@ -4,7 +4,6 @@
 #include "actors/agent/agent.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/config/node_settings.hpp"
-#include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -46,11 +45,9 @@ std::map<std::string, exposed_check> wanted_checks(const agent_state& state) {
   std::map<std::string, const model::service*> sidecars; // by their instance
   for (auto& id : state.local.proxies) {
     auto& one = state.local.services.at(id);
-    if (auto& proxy = *one.definition.service.proxy; !proxy.expose_json.empty())
-      if (auto read = http::parse_json(proxy.expose_json);
-          read && http::member_of(*read, "Checks") == true &&
-          !proxy.destination_id.empty())
-        sidecars[proxy.destination_id] = &one.definition.service;
+    if (auto& proxy = *one.definition.service.proxy;
+        proxy.expose_json.decode().checks && !proxy.destination_id.empty())
+      sidecars[proxy.destination_id] = &one.definition.service;
   }
   std::map<std::string, exposed_check> out;
   if (sidecars.empty())
@@ -129,7 +126,7 @@ model::service with_exposed_checks(const agent_state& state,
   for (auto& [id, one] : state.exposed_checks) {
     if (one.proxy != proxy.id)
       continue;
-    auto all = http::parse_json(proxy.proxy->expose_json);
+    auto all = http::parse_json(proxy.proxy->expose_json.text);
     if (!all || !all->is_object())
       continue;
     auto& paths = all->get_object()["Paths"];
@@ -139,7 +136,7 @@ model::service with_exposed_checks(const agent_state& state,
                     {"LocalPathPort", one.path.local_path_port},
                     {"Protocol", one.path.protocol},
                     {"ParsedFromCheck", true}});
-    proxy.proxy.edit()->expose_json = http::canonical_json(*all);
+    proxy.proxy.edit()->expose_json.text = http::canonical_json(*all);
   }
   return proxy;
 }

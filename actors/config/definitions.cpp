@@ -94,7 +94,7 @@ struct definition_key_reader {
   void operator()(schema::passthrough target) const {
     std::string error;
     if (const auto* value = in.anything(key))
-      http::take_later(key, *value, target.record, *target.json, error);
+      http::take_later(key, *value, target.extras, error);
     if (!error.empty())
       in.log().bad_values.push_back(std::move(error));
   }
@@ -137,27 +137,26 @@ struct definition_key_reader {
   }
   void operator()(schema::upstream_list target) const {
     in.sections(key, [](section_reader& block) {
-      schema::upstream validated_only;
-      read_schema_fields(block, upstream_fields(validated_only));
+      model::upstream validated_only;
+      read_schema_fields(block, schema::upstream_fields(validated_only));
     });
-    store_api_json(*target.json);
+    store_api_json(target.json->text);
   }
   void operator()(schema::expose_block target) const {
-    schema::expose_config validated_only;
+    model::exposure validated_only;
     in.section(key, [&](section_reader& block) {
-      read_schema_fields(block, expose_fields(validated_only));
+      read_schema_fields(block, schema::expose_fields(validated_only));
       if (block.anything("port") != nullptr)
         in.log().warnings.push_back(
             block.path() + ".port has no effect: Consul ignores it too");
     });
-    store_api_json(*target.json);
+    store_api_json(target.json->text);
   }
-  void operator()(schema::expose_path_list target) const {
-    schema::expose_path validated_only;
+  void operator()(schema::expose_path_list) const {
+    model::exposed_path validated_only;
     in.sections(key, [&](section_reader& block) {
-      read_schema_fields(block, expose_path_fields(validated_only));
+      read_schema_fields(block, schema::expose_path_fields(validated_only));
     });
-    store_api_json(*target.json);
   }
 };
 

@@ -6,7 +6,7 @@
 #include "actors/config/reader.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/json/hcl.hpp"
-#include "http/records/later_records.hpp"
+#include "http/records/encode_stored.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/router.hpp"
 
@@ -152,14 +152,9 @@ model::node make_node_record(const agent_config& config,
   record.meta = config.node_meta;
   record.meta->emplace("consul-network-segment", config.segment);
   record.meta->emplace("consul-version", api_version);
-  if (!config.locality_region.empty() || !config.locality_zone.empty()) {
-    boost::json::object locality{{"Region", config.locality_region},
-                                 {"Zone", config.locality_zone}};
-    std::string fault;
-    http::take_later("Locality", locality, http::later_record::node,
-                     record.later_json, fault);
-    PRAETOR_ASSERT(fault.empty());
-  }
+  if (!config.locality_region.empty() || !config.locality_zone.empty())
+    record.later_json = http::to_stored(model::node_extras{
+        model::locality{config.locality_region, config.locality_zone}});
   return record;
 }
 

@@ -7,6 +7,7 @@
 #include "protocol/model/local_state.hpp"
 #include "protocol/model/mesh/sidecar.hpp"
 #include "protocol/model/metadata.hpp"
+#include "protocol/model/stored_types.hpp"
 
 #include <algorithm>
 
@@ -50,15 +51,14 @@ std::string service_fault(const model::service_definition& definition,
 
 // A sidecar reaches a service without a port through the service's socket.
 void inherit_socket_path(const model::service& owner, model::service& sidecar) {
-  constexpr std::string_view field = "LocalServiceSocketPath";
   if (owner.socket_path.empty() || owner.port != 0 ||
       sidecar.proxy->local_port != 0 ||
-      sidecar.proxy->later_json.find(field) != std::string::npos)
+      !sidecar.proxy->later_json.decode().local_socket_path.empty())
     return;
   std::string fault; // every string is a valid value
-  http::take_later(field, boost::json::value(owner.socket_path),
-                   http::later_record::proxy, sidecar.proxy.edit()->later_json,
-                   fault);
+  http::take_later("LocalServiceSocketPath",
+                   boost::json::value(owner.socket_path),
+                   &sidecar.proxy.edit()->later_json, fault);
 }
 
 } // namespace

@@ -50,7 +50,7 @@ status inherit_jwt_requirement(model::intention& written,
   auto stored = mesh.intentions_for(normalized.destination, std::nullopt);
   if (stored.empty())
     return {};
-  std::string requirement;
+  model::stored_requirement requirement;
   for (auto& sibling : stored)
     if (requirement.empty() && http::requires_jwt(sibling->token_json))
       requirement = sibling->token_json;

@@ -1,10 +1,9 @@
 #include "actors/serving/topology.hpp"
 
-#include "http/json/members.hpp"
-#include "http/json/read.hpp"
 #include "http/json/write.hpp"
 #include "http/records/permissions.hpp"
 #include "http/replies.hpp"
+#include "protocol/model/stored_types.hpp"
 #include "storage/state/mesh_reads.hpp"
 
 #include <array>
@@ -37,25 +36,17 @@ std::set<mesh_call> calls_of(const storage::state& state,
     for (auto& service :
          model::routed_services(proxy.name, storage::mesh_of(state)))
       out.insert({proxy.name, service, {}});
-  if (proxy.proxy->upstreams_json.empty())
-    return out;
-  auto upstreams = http::parse_json(proxy.proxy->upstreams_json);
-  for (auto& one : http::items_of(upstreams ? *upstreams : nullptr)) {
-    if (!one.is_object())
-      continue;
-    auto text = [&](auto* name) {
-      return http::text_at(one.get_object(), name);
-    };
-    if (!text("DestinationPeer").empty())
+  for (const auto& upstream : proxy.proxy->upstreams_json.decode()) {
+    if (!upstream.destination_peer.empty())
       continue; // only the peer knows its intentions
-    auto name = text("DestinationName");
-    if (text("DestinationType") == "prepared_query")
+    auto name = upstream.destination_name;
+    if (upstream.destination_type == "prepared_query")
       for (auto& query : state.queries.all())
         if (query->name == name) {
           name = query->wanted.service;
           break;
         }
-    out.insert({proxy.proxy->destination_name, name, text("Datacenter")});
+    out.insert({proxy.proxy->destination_name, name, upstream.datacenter});
   }
   return out;
 }
@@ -68,7 +59,7 @@ auto group_equal_proxies(const model::entry_list& entries) {
   for (auto& entry : entries) {
     auto& service = *entry.service;
     groups[{service.name, service.kind, service.proxy->destination_name,
-            service.proxy->upstreams_json}]
+            service.proxy->upstreams_json.text}]
         .push_back(&service);
   }
   return groups;

@@ -196,13 +196,15 @@ model::service_proxy with_defaults(const model::service& what,
   if (!found.config.empty())
     made.config_json = filled_object(made.config_json, found.config);
   if (!found.transparency.empty())
-    made.later_json = filled_object(made.later_json, found.transparency);
+    made.later_json.text =
+        filled_object(made.later_json.text, found.transparency);
   if (made.mesh_gateway_mode.empty())
     made.mesh_gateway_mode = found.mesh_gateway_mode;
   if (found.expose != model::exposure{})
-    made.expose_json = filled_exposure(made.expose_json, found.expose);
-  made.upstreams_json =
-      filled_upstreams(made.upstreams_json, made.mesh_gateway_mode, entries);
+    made.expose_json.text =
+        filled_exposure(made.expose_json.text, found.expose);
+  made.upstreams_json.text = filled_upstreams(made.upstreams_json.text,
+                                              made.mesh_gateway_mode, entries);
   return made;
 }
 

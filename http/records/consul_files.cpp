@@ -5,6 +5,7 @@
 #include "http/json/write.hpp"
 #include "http/records/decode.hpp"
 #include "http/records/definition_fields.hpp"
+#include "protocol/model/stored_types.hpp"
 
 #include <boost/json/serialize.hpp>
 #include <boost/json/value_from.hpp>
@@ -69,7 +70,7 @@ boost::json::value without_central_upstreams(boost::json::value service) {
 }
 
 model::service without_redundant_port(model::service service) {
-  if (service.later_json.find("\"Ports\":") != std::string::npos)
+  if (!service.later_json.decode().ports.empty())
     service.port = 0;
   return service;
 }

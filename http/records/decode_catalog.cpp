@@ -2,10 +2,10 @@
 #include "http/json/field_writer.hpp"
 #include "http/records/decode_parts.hpp"
 #include "http/records/later_records.hpp"
-#include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/later_json.hpp"
 #include "protocol/model/metadata.hpp"
 #include "protocol/model/record_fields.hpp"
+#include "protocol/model/stored_types.hpp"
 
 namespace praetor::http {
 namespace {
@@ -31,7 +31,7 @@ void store_probe_kinds(const probe_kinds& kinds, model::check_spec& spec) {
     std::string text;
     json_writer json(text);
     field_writer{json}.value(value);
-    model::set_later_member(spec.later_json, name, text);
+    model::set_later_member(spec.later_json.text, name, text);
   };
   store("OutputMaxSize", std::max(kinds.output_max_size, 0));
   store("ScriptArgs", kinds.args);
@@ -53,12 +53,8 @@ bool read_check_timing(json_field& f, std::string_view name, span& duration) {
 
 const char* type_of(const model::check_spec& what, const probe_kinds& kinds) {
   bool repeated = what.interval > span{};
-  auto has_target = [&](std::string_view field) {
-    return repeated &&
-           model::json_any(what.later_json, {field}, "",
-                           [](auto& text) { return !text.empty(); });
-  };
-  if (has_target("GRPC"))
+  auto extras = what.later_json.decode();
+  if (!extras.grpc.empty() && repeated)
     return "grpc";
   if (!what.http.empty() && repeated)
     return "http";
@@ -66,11 +62,11 @@ const char* type_of(const model::check_spec& what, const probe_kinds& kinds) {
     return "ttl";
   if (!what.tcp.empty() && repeated)
     return "tcp";
-  if (has_target("UDP"))
+  if (!extras.udp.empty() && repeated)
     return "udp";
-  if (has_target("H2PING"))
+  if (!extras.h2ping.empty() && repeated)
     return "h2ping";
-  if (has_target("OSService"))
+  if (!extras.os_service.empty() && repeated)
     return "os_service";
   if (!kinds.alias_node.empty() || !kinds.alias_service.empty())
     return "alias";
@@ -117,7 +113,7 @@ bool definition(json_field& f, parts::dialect spelling, model::check_spec& out,
              g.string("Shell", kinds.shell) ||
              g.string("AliasNode", kinds.alias_node) ||
              g.string("AliasService", kinds.alias_service) ||
-             take_later(g, later_record::check, out.later_json);
+             take_later(g, &out.later_json);
     });
     auto duration = [&](const bj::value* main, const bj::value* second,
                         span& to) {
@@ -188,7 +184,7 @@ void parts::node_service(const bj::value& value, const json_place& place,
            (in_transaction &&
             (f.string("ContentHash", unused) ||
              f.string("Datacenter", unused) || default_namespace(f))) ||
-           take_later(f, later_record::service, out.later_json);
+           take_later(f, &out.later_json);
   });
   settle_port(out);
   // Weights that cannot be are replaced as a whole.
@@ -266,7 +262,7 @@ result<catalog_registration> read_catalog_registration(std::string_view body) {
                  checks(f) ||
                  f.boolean("SkipNodeUpdate", out.skip_node_update) ||
                  f.string("Token", out.token) ||
-                 take_later(f, later_record::node, node.later_json);
+                 take_later(f, &node.later_json);
         });
       });
   if (!ok)

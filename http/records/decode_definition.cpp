@@ -3,6 +3,7 @@
 
 #include "http/records/decode_parts.hpp"
 #include "http/records/definition_fields.hpp"
+#include "http/records/encode_stored.hpp"
 #include "http/records/entries/rules.hpp"
 #include "http/scope.hpp"
 
@@ -77,67 +78,6 @@ void decode_service_check(json_field& member, const bj::value& value,
   check.service_id.clear();
 }
 
-void encode_upstream(json_writer& json, const schema::upstream& upstream,
-                     std::string_view default_type) {
-  std::string_view type = upstream.destination_type;
-  json.begin_object();
-  json.field("DestinationType", type.empty() ? default_type : type);
-  if (!upstream.destination_namespace.empty())
-    json.field("DestinationNamespace", upstream.destination_namespace);
-  if (!upstream.destination_partition.empty())
-    json.field("DestinationPartition", upstream.destination_partition);
-  if (!upstream.destination_peer.empty())
-    json.field("DestinationPeer", upstream.destination_peer);
-  json.field("DestinationName", upstream.destination_name);
-  json.field("Datacenter", upstream.datacenter);
-  if (!upstream.local_bind_address.empty())
-    json.field("LocalBindAddress", upstream.local_bind_address);
-  json.field("LocalBindPort", upstream.local_bind_port);
-  if (!upstream.local_bind_socket_path.empty())
-    json.field("LocalBindSocketPath", upstream.local_bind_socket_path);
-  if (!upstream.local_bind_socket_mode.empty())
-    json.field("LocalBindSocketMode", upstream.local_bind_socket_mode);
-  json.key("Config");
-  json.raw(upstream.config_json.empty() ? "null" : upstream.config_json);
-  json.key("MeshGateway");
-  json.begin_object();
-  if (!upstream.mesh_gateway_mode.empty())
-    json.field("Mode", upstream.mesh_gateway_mode);
-  json.end_object();
-  json.end_object();
-}
-
-void encode_expose_path(json_writer& json, const schema::expose_path& path) {
-  json.begin_object();
-  if (path.listener_port != 0)
-    json.field("ListenerPort", path.listener_port);
-  if (!path.path.empty())
-    json.field("Path", path.path);
-  if (path.local_path_port != 0)
-    json.field("LocalPathPort", path.local_path_port);
-  if (!path.protocol.empty())
-    json.field("Protocol", path.protocol);
-  json.field("ParsedFromCheck", path.parsed_from_check);
-  json.end_object();
-}
-
-/// Returns an empty string if nothing is exposed.
-std::string encode_expose(const schema::expose_config& expose) {
-  if (!expose.checks && expose.paths_json.empty())
-    return {};
-  std::string text;
-  json_writer json(text);
-  json.begin_object();
-  if (expose.checks)
-    json.field("Checks", true);
-  if (!expose.paths_json.empty()) {
-    json.key("Paths");
-    json.raw(expose.paths_json);
-  }
-  json.end_object();
-  return text;
-}
-
 /// Decodes one member of an object into the target of the field it matched.
 struct member_decoder {
   json_field& member;
@@ -208,7 +148,7 @@ struct member_decoder {
     member.free_object(key, *target.json);
   }
   void operator()(schema::passthrough target) const {
-    take_later(member, target.record, *target.json);
+    take_later(member, target.extras);
   }
   void operator()(schema::single_check) const {
     auto& check = context.single_check;
@@ -246,13 +186,12 @@ struct member_decoder {
            });
   }
   void operator()(schema::upstream_list target) const {
+    // Limits are checked later, so a long list must not be held as structs.
     std::string text;
-    json_writer json(text);
-    json.begin_array();
     member.list(key, "structs.Upstreams", [&](const bj::value& item) {
-      schema::upstream upstream;
+      model::upstream upstream;
       decode_opaque(member, item, "structs.Upstream",
-                    upstream_fields(upstream));
+                    schema::upstream_fields(upstream));
       if (auto fault = entries::first_fault(
               {entries::peer_fault("DestinationPeer",
                                    upstream.destination_peer),
@@ -260,29 +199,28 @@ struct member_decoder {
                                upstream.destination_partition)});
           !fault.empty())
         member.errors().end(std::move(fault));
-      encode_upstream(json, upstream, context.default_upstream_type);
+      if (upstream.destination_type.empty())
+        upstream.destination_type = context.default_upstream_type;
+      text.append(text.empty() ? "[" : ",").append(to_stored(upstream).text);
     });
-    json.end_array();
-    *target.json = text == "[]" ? std::string() : text;
+    if (!text.empty())
+      text += ']';
+    target.json->text = text;
   }
   void operator()(schema::expose_block target) const {
-    schema::expose_config expose;
-    decode_struct(member, key, "ExposeConfig", expose_fields(expose));
-    *target.json = encode_expose(expose);
+    model::exposure expose;
+    decode_struct(member, key, "ExposeConfig", schema::expose_fields(expose));
+    *target.json = to_stored(expose);
   }
   void operator()(schema::expose_path_list target) const {
-    std::string text;
-    json_writer json(text);
-    json.begin_array();
+    target.paths->clear();
     member.list(key, "[]structs.ExposePath", [&](const bj::value& item) {
-      schema::expose_path path;
+      model::exposed_path path;
       decode_opaque(member, item, "structs.ExposePath",
-                    expose_path_fields(path));
+                    schema::expose_path_fields(path));
       if (item.is_object())
-        encode_expose_path(json, path);
+        target.paths->push_back(std::move(path));
     });
-    json.end_array();
-    *target.json = text == "[]" ? std::string() : text;
   }
 };
 
@@ -290,7 +228,7 @@ struct member_decoder {
 bool decode_passthrough(json_field& member, const schema::field_list& fields) {
   for (const auto& field : fields)
     if (const auto* target = std::get_if<schema::passthrough>(&field.target))
-      return take_later(member, target->record, *target->json);
+      return take_later(member, target->extras);
   return false;
 }
 

@@ -49,7 +49,8 @@ read_dns_service(const boost::json::value& json) {
   service->weights = {read_dns_number(weights, "Passing"),
                       read_dns_number(weights, "Warning")};
   if (auto& ports = member_of(json, "Ports"); ports.is_array())
-    service->later_json = "{\"Ports\":" + boost::json::serialize(ports) + "}";
+    service->later_json.text =
+        "{\"Ports\":" + boost::json::serialize(ports) + "}";
   return service;
 }
 

@@ -63,8 +63,7 @@ void read_node(const bj::value& value, const json_place& place,
     read_object(object, inside, own, unknown::refused, [&](json_field& f) {
       plain_reader reader{{f}};
       describe(reader, out.node);
-      return reader.found ||
-             take_later(f, later_record::node, out.node.later_json);
+      return reader.found || take_later(f, &out.node.later_json);
     });
   };
   read_object(value, place, errors, unknown::refused, [&](json_field& f) {

@@ -12,7 +12,7 @@ constexpr auto api_too = snake_case::files_and_api;
 
 field_list service_fields(model::service_definition& definition) {
   auto& service = definition.service;
-  const passthrough stored{later_record::service, &service.later_json};
+  const passthrough stored{&service.later_json};
   return {
       {"kind", "Kind", typed_string{&service.kind, "structs.ServiceKind"}},
       {"id", "ID", &service.id},
@@ -111,7 +111,7 @@ field_list connect_fields(bool& native, std::string* sidecar_json) {
 }
 
 field_list proxy_fields(model::service_proxy& proxy) {
-  const passthrough stored{later_record::proxy, &proxy.later_json};
+  const passthrough stored{&proxy.later_json};
   return {
       {"destination_service_name", "DestinationServiceName",
        &proxy.destination_name, api_too},
@@ -138,40 +138,34 @@ field_list mesh_gateway_fields(std::string& mode) {
       field{"mode", "Mode", typed_string{&mode, "structs.MeshGatewayMode"}}};
 }
 
-field_list upstream_fields(upstream& record) {
+field_list upstream_fields(model::upstream& record) {
+  auto& [type, name_space, partition, peer, name, datacenter, address, port,
+         socket_path, socket_mode, config, mesh_gateway] = record;
   return {
-      {"destination_type", "DestinationType", &record.destination_type,
+      {"destination_type", "DestinationType", &type, api_too},
+      {"destination_namespace", "DestinationNamespace", &name_space, api_too},
+      {"destination_partition", "DestinationPartition", &partition, api_too},
+      {"destination_peer", "DestinationPeer", &peer, api_too},
+      {"destination_name", "DestinationName", &name, api_too},
+      {"datacenter", "Datacenter", &datacenter},
+      {"local_bind_address", "LocalBindAddress", &address, api_too},
+      {"local_bind_socket_path", "LocalBindSocketPath", &socket_path, api_too},
+      {"local_bind_socket_mode", "LocalBindSocketMode", &socket_mode, api_too},
+      {"local_bind_port", "LocalBindPort", &port, api_too},
+      {"config", "Config", free_form_object{&config.json}},
+      {"mesh_gateway", "MeshGateway", mesh_gateway_block{&mesh_gateway.mode},
        api_too},
-      {"destination_namespace", "DestinationNamespace",
-       &record.destination_namespace, api_too},
-      {"destination_partition", "DestinationPartition",
-       &record.destination_partition, api_too},
-      {"destination_peer", "DestinationPeer", &record.destination_peer,
-       api_too},
-      {"destination_name", "DestinationName", &record.destination_name,
-       api_too},
-      {"datacenter", "Datacenter", &record.datacenter},
-      {"local_bind_address", "LocalBindAddress", &record.local_bind_address,
-       api_too},
-      {"local_bind_socket_path", "LocalBindSocketPath",
-       &record.local_bind_socket_path, api_too},
-      {"local_bind_socket_mode", "LocalBindSocketMode",
-       &record.local_bind_socket_mode, api_too},
-      {"local_bind_port", "LocalBindPort", &record.local_bind_port, api_too},
-      {"config", "Config", free_form_object{&record.config_json}},
-      {"mesh_gateway", "MeshGateway",
-       mesh_gateway_block{&record.mesh_gateway_mode}, api_too},
   };
 }
 
-field_list expose_fields(expose_config& expose) {
+field_list expose_fields(model::exposure& expose) {
   return {
       {"checks", "Checks", &expose.checks},
-      {"paths", "Paths", expose_path_list{&expose.paths_json}},
+      {"paths", "Paths", expose_path_list{&expose.paths}},
   };
 }
 
-field_list expose_path_fields(expose_path& record) {
+field_list expose_path_fields(model::exposed_path& record) {
   return {
       {"listener_port", "ListenerPort", &record.listener_port, api_too},
       {"local_path_port", "LocalPathPort", &record.local_path_port, api_too},

@@ -8,6 +8,7 @@
 
 #include "http/records/later_records.hpp"
 #include "protocol/model/definition.hpp"
+#include "protocol/model/stored_types.hpp"
 
 #include <cstdint>
 #include <map>
@@ -33,10 +34,9 @@ struct ignored_string {};
 struct free_form_object {
   std::string* json;
 };
-/// A Consul 1.9+ field that is only stored; kept_later_fields.hpp has its type.
+/// A Consul 1.9+ field; model/stored_types.hpp has its type.
 struct passthrough {
-  later_record record;
-  std::string* json;
+  extras_target extras;
 };
 struct single_check {
   std::vector<model::check_definition>* checks;
@@ -53,18 +53,18 @@ struct connect_block {
 struct mesh_gateway_block {
   std::string* mode;
 };
-// The next four are stored as JSON with the keys of the API.
+// The next three are stored as JSON with the keys of the API.
 struct sidecar_block {
   std::string* json; // null: validate the sidecar without storing it
 };
 struct upstream_list {
-  std::string* json;
+  model::stored_upstreams* json;
 };
 struct expose_block {
-  std::string* json;
+  model::stored_json<model::exposure>* json;
 };
 struct expose_path_list {
-  std::string* json;
+  std::vector<model::exposed_path>* paths;
 };
 
 /// The type of a field, and where its value is stored.
@@ -93,34 +93,6 @@ struct field {
 /// Points into the record that it was built for, and must not outlive it.
 using field_list = std::vector<field>;
 
-struct upstream {
-  std::string destination_type;
-  std::string destination_namespace;
-  std::string destination_partition;
-  std::string destination_peer;
-  std::string destination_name;
-  std::string datacenter;
-  std::string local_bind_address;
-  int local_bind_port = 0;
-  std::string local_bind_socket_path;
-  std::string local_bind_socket_mode;
-  std::string config_json;
-  std::string mesh_gateway_mode;
-};
-
-struct expose_config {
-  bool checks = false;
-  std::string paths_json;
-};
-
-struct expose_path {
-  int listener_port = 0;
-  int local_path_port = 0;
-  std::string path;
-  std::string protocol;
-  bool parsed_from_check = false;
-};
-
 /// The API has different keys for a check that is part of a service.
 enum class check_scope : std::uint8_t { standalone, in_service };
 
@@ -131,8 +103,8 @@ field_list weights_fields(model::service_weights& weights);
 field_list connect_fields(bool& native, std::string* sidecar_json);
 field_list proxy_fields(model::service_proxy& proxy);
 field_list mesh_gateway_fields(std::string& mode);
-field_list upstream_fields(upstream& record);
-field_list expose_fields(expose_config& expose);
-field_list expose_path_fields(expose_path& record);
+field_list upstream_fields(model::upstream& record);
+field_list expose_fields(model::exposure& expose);
+field_list expose_path_fields(model::exposed_path& record);
 
 } // namespace praetor::http::schema

@@ -154,16 +154,16 @@ struct definition_translator::visitor {
     return translated;
   }
   bj::value operator()(schema::upstream_list) const {
-    schema::upstream upstream;
-    return block_list(upstream_fields(upstream));
+    model::upstream upstream;
+    return block_list(schema::upstream_fields(upstream));
   }
   bj::value operator()(schema::expose_block) const {
-    schema::expose_config expose;
-    return block(expose_fields(expose));
+    model::exposure expose;
+    return block(schema::expose_fields(expose));
   }
   bj::value operator()(schema::expose_path_list) const {
-    schema::expose_path exposed;
-    return block_list(expose_path_fields(exposed));
+    model::exposed_path exposed;
+    return block_list(schema::expose_path_fields(exposed));
   }
 };
 

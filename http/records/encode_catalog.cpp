@@ -120,7 +120,7 @@ struct catalog_writer : field_writer {
   void field(const char (&name)[N], const model::check_spec& spec, blank) {
     model::json_member_list later;
     if (!spec.later_json.empty())
-      later = model::json_members(spec.later_json);
+      later = model::json_members(spec.later_json.text);
     write_check_members(json, later, true);
     json.key(name);
     json.begin_object();
@@ -129,8 +129,8 @@ struct catalog_writer : field_writer {
     write_check_members(json, later, false);
     json.end_object();
   }
-  template <std::size_t N, class T>
-  void field(const char (&name)[N], const model::upstreams_text<T>& x, blank) {
+  template <std::size_t N>
+  void field(const char (&name)[N], const model::stored_upstreams& x, blank) {
     if (x.text.empty())
       return;
     json.key(name);
@@ -139,8 +139,9 @@ struct catalog_writer : field_writer {
     else
       json.raw(x.text);
   }
-  template <std::size_t N, class T>
-  void field(const char (&name)[N], const model::exposure_text<T>& x, blank) {
+  template <std::size_t N>
+  void field(const char (&name)[N],
+             const model::stored_json<model::exposure>& x, blank) {
     json.key(name);
     json.raw(x.text.empty() ? "{}" : x.text);
   }
@@ -275,7 +276,7 @@ void write_catalog_service(json_writer& json, const model::node& node,
   fields.field("ServiceProxy", *service.proxy, blank::shown);
   fields.field("ServiceConnect", model::connect_options{service.connect_native},
                blank::shown);
-  auto later_json = service.later_json;
+  auto later_json = service.later_json.text;
   if (auto peer = peer_of(service); !peer.empty()) {
     json.field("PeerName", peer);
     model::set_later_member(later_json, "PeerName", "");
@@ -315,7 +316,7 @@ void write_agent_service(json_writer& json, const model::service& service,
                  blank::shown);
   if (!datacenter.empty())
     json.field("Datacenter", datacenter);
-  fields.members(service.later_json);
+  fields.members(service.later_json.text);
   json.end_object();
 }
 

@@ -30,7 +30,7 @@ std::string fingerprint_of(const model::intention& what) {
     add(*one);
   add(std::to_string(what.default_port));
   if (!what.permissions_json.empty())
-    add(what.permissions_json);
+    add(what.permissions_json.text);
   for (auto& [name, one] : what.meta) {
     add(name);
     add(one);
@@ -47,7 +47,7 @@ void write_permissions(json_writer& json, const model::intention& what) {
   if (what.permissions_json.empty())
     return;
   json.key("Permissions");
-  json.raw(what.permissions_json);
+  json.raw(what.permissions_json.text);
 }
 
 struct entry_field_writer : field_writer {
@@ -241,7 +241,7 @@ void write(json_writer& json, const model::intention& what) {
   write_permissions(json, what);
   if (!what.token_json.empty()) {
     json.key("JWT");
-    json.raw(what.token_json);
+    json.raw(what.token_json.text);
   }
   json.field("DefaultAddr", what.default_address);
   json.field("DefaultPort", what.default_port);
@@ -283,7 +283,7 @@ void write_intentions_entry(json_writer& json,
     json.end_object();
   }
   json.end_array();
-  auto& token = all.front()->token_json;
+  auto& token = all.front()->token_json.text;
   if (!token.empty()) {
     json.key("JWT");
     json.raw(token);

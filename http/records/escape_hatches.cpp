@@ -33,7 +33,7 @@ bool sets_escape_hatch(const boost::json::value& value) {
 
 bool has_escape_hatch(const model::service_proxy& proxy) {
   for (auto* text :
-       {&proxy.config_json, &proxy.upstreams_json, &proxy.later_json})
+       {&proxy.config_json, &proxy.upstreams_json.text, &proxy.later_json.text})
     if (auto value = parse_json(*text); value && sets_escape_hatch(*value))
       return true;
   return false;

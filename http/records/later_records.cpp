@@ -1,12 +1,11 @@
 #include "http/records/later_records.hpp"
 
-#include "http/json/field_writer.hpp"
 #include "http/json/lenient_read.hpp"
-#include "http/json/members.hpp"
-#include "http/records/kept_later_fields.hpp"
+#include "http/records/encode_stored.hpp"
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/later_json.hpp"
+#include "protocol/model/stored_fields.hpp"
 
 #include <boost/json/parse.hpp>
 
@@ -15,7 +14,7 @@
 namespace praetor::http {
 namespace {
 
-std::string fault_of(const kept::later_service& x) {
+std::string fault_of(const model::service_extras& x) {
   std::set<std::string> names;
   int defaults = 0;
   for (auto& one : x.ports) {
@@ -41,7 +40,7 @@ std::string fault_of(const Other&) {
 
 template <class Fields>
 bool take(std::string_view name, const boost::json::value& value,
-          std::string& kept, std::string& fault) {
+          model::stored_json<Fields>& stored, std::string& fault) {
   boost::json::object alone;
   alone.emplace(name, value);
   lenient_faults faults;
@@ -57,11 +56,9 @@ bool take(std::string_view name, const boost::json::value& value,
     fault = fault_of(x);
   if (!fault.empty())
     return true;
-  std::string text;
-  json_writer json(text);
-  field_writer{json}.value(x);
-  for (auto& [key, member] : model::json_members(text))
-    model::set_later_member(kept, key, member);
+  auto encoded = to_stored(x);
+  for (auto& [key, member] : model::json_members(encoded.text))
+    model::set_later_member(stored.text, key, member);
   return true;
 }
 
@@ -77,17 +74,17 @@ void describe(lenient_reader& reader, synced_check_fields& fields) {
   reader.field("ExposedPort", fields.exposed_port, model::blank::left_out);
 }
 
-template <class Fields>
+template <class Stored, class Fields = Stored>
 status check_encoded_fields(const std::string& record,
-                            const std::string& json) {
+                            const model::stored_json<Stored>& json,
+                            Fields fields = {}) {
   if (json.empty())
     return {};
-  auto parsed = parse_json(json);
+  auto parsed = parse_json(json.text);
   if (!parsed || !parsed->is_object())
     return bad_input(record + ": the encoded fields are not a JSON object");
   lenient_faults faults;
   lenient_reader reader(parsed->get_object(), record, faults);
-  Fields fields;
   describe(reader, fields);
   reader.finish();
   auto fault = faults.text();
@@ -97,23 +94,14 @@ status check_encoded_fields(const std::string& record,
 } // namespace
 
 bool take_later(std::string_view name, const boost::json::value& value,
-                later_record of, std::string& kept, std::string& fault) {
-  switch (of) {
-  case later_record::node:
-    return take<kept::later_node>(name, value, kept, fault);
-  case later_record::service:
-    return take<kept::later_service>(name, value, kept, fault);
-  case later_record::proxy:
-    return take<kept::later_proxy>(name, value, kept, fault);
-  case later_record::check:
-    return take<kept::later_probe>(name, value, kept, fault);
-  }
-  return false;
+                extras_target target, std::string& fault) {
+  return std::visit(
+      [&](auto* stored) { return take(name, value, *stored, fault); }, target);
 }
 
-bool take_later(json_field& f, later_record of, std::string& kept) {
+bool take_later(json_field& f, extras_target target) {
   std::string fault;
-  if (!take_later(f.name(), f.value(), of, kept, fault))
+  if (!take_later(f.name(), f.value(), target, fault))
     return false;
   if (!fault.empty())
     f.errors().end(std::move(fault));
@@ -121,27 +109,23 @@ bool take_later(json_field& f, later_record of, std::string& kept) {
 }
 
 status check_later_fields(const model::catalog_register& command) {
-  auto ok =
-      check_encoded_fields<kept::later_node>("Node", command.node.later_json);
+  auto ok = check_encoded_fields("Node", command.node.later_json);
   if (ok && command.service)
-    ok = check_encoded_fields<kept::later_service>("Service",
-                                                   command.service->later_json);
+    ok = check_encoded_fields("Service", command.service->later_json);
   if (ok && command.service)
-    ok = check_encoded_fields<kept::later_proxy>(
-        "Proxy", command.service->proxy->later_json);
+    ok = check_encoded_fields("Proxy", command.service->proxy->later_json);
   for (auto& check : command.checks)
     if (ok)
-      ok = check_encoded_fields<synced_check_fields>(
-          "Check", check.definition->later_json);
+      ok = check_encoded_fields("Check", check.definition->later_json,
+                                synced_check_fields{});
   return ok;
 }
 
 status check_imported_json(const model::peering_import& batch) {
   for (const auto& [node, service, check] : batch.upserts) {
-    auto ok = check_encoded_fields<kept::later_node>("Node", node.later_json);
+    auto ok = check_encoded_fields("Node", node.later_json);
     if (ok)
-      ok = check_encoded_fields<kept::later_service>("Service",
-                                                     service.later_json);
+      ok = check_encoded_fields("Service", service.later_json);
     if (!ok)
       return ok;
     // Responses repeat this text, and `parse_json` ignores trailing bytes.
@@ -154,13 +138,11 @@ status check_imported_json(const model::peering_import& batch) {
 }
 
 void settle_port(model::service& service) {
-  if (service.port != 0 || service.later_json.empty())
+  if (service.port != 0)
     return;
-  auto fields = parse_json(service.later_json);
-  PRAETOR_ASSERT(fields && fields->is_object());
-  for (auto& one : items_of(member_of(*fields, "Ports")))
-    if (member_of(one, "Default") == true)
-      service.port = static_cast<int>(whole_number(member_of(one, "Port")));
+  for (const auto& port : service.later_json.decode().ports)
+    if (port.is_default)
+      service.port = port.number;
 }
 
 } // namespace praetor::http

@@ -8,16 +8,20 @@
 #include "protocol/model/peering/peering_change.hpp"
 
 #include <string>
+#include <variant>
 
 namespace praetor::http {
 
-enum class later_record : unsigned char { node, service, proxy, check };
+using extras_target = std::variant<model::stored_json<model::node_extras>*,
+                                   model::stored_json<model::service_extras>*,
+                                   model::stored_json<model::proxy_extras>*,
+                                   model::stored_json<model::check_extras>*>;
 
-/// Whether the record has such a field; then it is added to the object in
-/// `kept`, an empty text at first, or `fault` says what is wrong with it.
+/// Whether the extras have such a field. If so, adds it to the target, or sets
+/// `fault` if its value is invalid.
 bool take_later(std::string_view name, const boost::json::value& value,
-                later_record of, std::string& kept, std::string& fault);
-bool take_later(json_field& f, later_record of, std::string& kept);
+                extras_target target, std::string& fault);
+bool take_later(json_field& f, extras_target target);
 
 /// Checks the names and types in a command that another agent has encoded.
 /// Responses repeat these members, so an unknown one could override any field.

@@ -372,7 +372,7 @@ std::string proxy_warning(const model::service& instance) {
   using namespace mesh_checks;
   if (!instance.proxy)
     return {};
-  auto fields = parsed_or_null(instance.proxy->later_json);
+  auto fields = parsed_or_null(instance.proxy->later_json.text);
   auto config = parsed_or_null(instance.proxy->config_json);
   auto ok = within("Proxy", check_proxy_tuning({&fields, &config}));
   return ok ? entries::proxy_values_fault(*instance.proxy) : ok.failure().text;
@@ -405,10 +405,11 @@ status check_written_intentions(std::span<const model::intention> sources) {
   };
   for (std::size_t i = 0; i < sources.size(); ++i) {
     if (auto ok = xds::jwt::check_requirement(
-            mesh_checks::parsed_or_null(sources[i].token_json));
+            mesh_checks::parsed_or_null(sources[i].token_json.text));
         !ok)
       return ok;
-    auto permissions = mesh_checks::parsed_or_null(sources[i].permissions_json);
+    auto permissions =
+        mesh_checks::parsed_or_null(sources[i].permissions_json.text);
     if (auto ok =
             mesh_checks::each_of(permissions, "Permissions", check_permission);
         !ok)
@@ -419,12 +420,12 @@ status check_written_intentions(std::span<const model::intention> sources) {
 
 status check_written_proxy(const model::service_proxy& proxy) {
   using namespace mesh_checks;
-  auto fields = parsed_or_null(proxy.later_json);
+  auto fields = parsed_or_null(proxy.later_json.text);
   auto config = parsed_or_null(proxy.config_json);
   if (!fields.is_null() || !config.is_null())
     if (auto ok = check_proxy_settings({&fields, &config}); !ok)
       return within("Proxy", ok);
-  return each_of(parsed_or_null(proxy.upstreams_json), "Proxy.Upstreams",
+  return each_of(parsed_or_null(proxy.upstreams_json.text), "Proxy.Upstreams",
                  check_upstream);
 }
 

@@ -1,11 +1,10 @@
 #include "http/records/permissions.hpp"
 
-#include "http/json/field_writer.hpp"
 #include "http/json/lenient_read.hpp"
+#include "http/records/encode_stored.hpp"
 #include "http/records/entries/rules.hpp"
-#include "http/xds/read_json.hpp"
-#include "http/xds/safeguards.hpp"
 #include "protocol/model/filter/filter_text.hpp"
+#include "protocol/model/stored_fields.hpp"
 
 #include <algorithm>
 #include <set>
@@ -13,7 +12,7 @@
 namespace praetor::http {
 namespace {
 
-std::string fault_of(const entries::header_permission& x,
+std::string fault_of(const model::header_permission& x,
                      const std::string& place) {
   if (x.name.empty())
     return place + " missing required Name field";
@@ -27,7 +26,7 @@ std::string fault_of(const entries::header_permission& x,
                              "Prefix, Suffix, Contains, or Regex";
 }
 
-std::string fault_of(const entries::http_permission& x,
+std::string fault_of(const model::http_permission& x,
                      const std::string& place) {
   for (auto& [name, path] :
        {std::pair{"PathExact", &x.exact}, {"PathPrefix", &x.prefix}})
@@ -57,7 +56,7 @@ std::string fault_of(const entries::http_permission& x,
              : "";
 }
 
-std::string fault_of(const entries::intention_permission& x,
+std::string fault_of(const model::intention_permission& x,
                      const std::string& place) {
   if (x.action != "allow" && x.action != "deny")
     return place + ".Action must be set to 'allow' or 'deny'";
@@ -78,18 +77,10 @@ void take(json_field& f, Fields& x) {
     f.errors().end(std::move(text));
 }
 
-template <class T>
-std::string text_of(const T& x) {
-  std::string text;
-  json_writer json(text);
-  field_writer{.json = json}.value(x);
-  return text;
-}
-
 } // namespace
 
-std::string
-stored_permissions(std::vector<entries::intention_permission> permissions,
+model::stored_permissions
+stored_permissions(std::vector<model::intention_permission> permissions,
                    std::size_t source, std::string& fault) {
   auto place = "Sources[" + std::to_string(source) + "].Permissions[";
   for (std::size_t i = 0; i < permissions.size() && fault.empty(); ++i) {
@@ -98,50 +89,53 @@ stored_permissions(std::vector<entries::intention_permission> permissions,
         method = entries::upper_case(method);
     fault = fault_of(permissions[i], place + std::to_string(i) + "]");
   }
-  return permissions.empty() ? std::string() : text_of(permissions);
+  return to_stored(permissions);
 }
 
-std::string
+model::stored_requirement
 stored_requirement(const std::optional<model::jwt_requirement>& requirement) {
-  return requirement ? text_of(*requirement) : std::string();
+  if (!requirement)
+    return {};
+  // Clients read back an empty requirement as they wrote it.
+  return requirement->providers.empty() ? model::stored_requirement{"{}"}
+                                        : to_stored(*requirement);
 }
 
-bool take_permissions(json_field& f, std::string& kept, std::string& fault) {
+bool take_permissions(json_field& f, model::stored_permissions& stored,
+                      std::string& fault) {
   if (!is_weak_name(f.name(), "Permissions"))
     return false;
-  std::vector<entries::intention_permission> permissions;
+  std::vector<model::intention_permission> permissions;
   take(f, permissions);
-  kept = stored_permissions(std::move(permissions), 0, fault);
+  stored = stored_permissions(std::move(permissions), 0, fault);
   return true;
 }
 
-bool requires_jwt(const std::string& requirement_json) {
-  if (requirement_json.empty())
-    return false;
-  auto requirement = parse_json(requirement_json);
-  return !requirement || xds::names_jwt_provider(*requirement);
+bool requires_jwt(const model::stored_requirement& requirement) {
+  // A requirement that cannot be parsed fails closed.
+  return !requirement.empty() && (!requirement.decode().providers.empty() ||
+                                  !parse_json(requirement.text));
 }
 
 std::vector<std::string> jwt_providers_of(const model::intention& intention) {
   std::vector<std::string> names;
-  auto add = [&](const boost::json::value& requirement) {
-    for (auto& provider : xds::elements_of(member_of(requirement, "Providers")))
-      names.push_back(xds::text_of(provider, "Name"));
+  auto add = [&](const model::jwt_requirement& requirement) {
+    for (const auto& provider : requirement.providers)
+      names.push_back(provider.name);
   };
-  if (auto requirement = parse_json(intention.token_json))
-    add(*requirement);
-  if (auto permissions = parse_json(intention.permissions_json))
-    for (auto& permission : xds::elements_of(*permissions))
-      add(member_of(permission, "JWT"));
+  add(intention.token_json.decode());
+  for (const auto& permission : intention.permissions_json.decode())
+    if (permission.jwt)
+      add(*permission.jwt);
   return names;
 }
 
-bool take_requirement(json_field& f, std::string& kept) {
+bool take_requirement(json_field& f, model::stored_requirement& stored) {
   if (!is_weak_name(f.name(), "JWT"))
     return false;
   std::optional<model::jwt_requirement> requirement;
   take(f, requirement);
-  kept = stored_requirement(requirement);
+  stored = stored_requirement(requirement);
   return true;
 }
 

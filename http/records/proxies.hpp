@@ -1,7 +1,6 @@
 #pragma once
 
-// What is wrong with services that stand for others. Their upstreams are kept
-// as JSON, so they are looked at here.
+// Validates the registrations of proxies and gateways.
 
 #include "protocol/model/records.hpp"
 

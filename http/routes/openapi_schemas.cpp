@@ -27,8 +27,8 @@ model::service full_service() {
   proxy.destination_name = proxy.destination_id = "text";
   proxy.local_address = proxy.mesh_gateway_mode = "text";
   proxy.local_port = 1;
-  proxy.config_json = proxy.expose_json = "{}";
-  proxy.upstreams_json = "[{}]";
+  proxy.config_json = proxy.expose_json.text = "{}";
+  proxy.upstreams_json.text = "[{}]";
   out.proxy = std::move(proxy);
   return out;
 }

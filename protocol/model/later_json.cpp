@@ -34,12 +34,12 @@ void set_check_timing(check& record, span interval, span timeout) {
   for (auto [name, duration] :
        {std::pair("Interval", interval), std::pair("Timeout", timeout)})
     set_later_member(
-        definition->later_json, name,
+        definition->later_json.text, name,
         duration == span{} ? "" : '"' + format_duration(duration) + '"');
 }
 
 void set_exposed_port(check& record, int port) {
-  set_later_member(record.definition.edit()->later_json, "ExposedPort",
+  set_later_member(record.definition.edit()->later_json.text, "ExposedPort",
                    port == 0 ? "" : std::to_string(port));
 }
 

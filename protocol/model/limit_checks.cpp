@@ -109,24 +109,24 @@ public:
   void record(const node& host) {
     items(limit_on::map_entries, "NodeMeta", host.meta);
     items(limit_on::map_entries, "TaggedAddresses", host.tagged_addresses);
-    json("Node", host.later_json);
+    json("Node", host.later_json.text);
   }
 
   void record(const service& instance) {
     items(limit_on::service_tags, "Tags", instance.tags);
     items(limit_on::meta_pairs, "Meta", instance.meta);
     items(limit_on::map_entries, "TaggedAddresses", instance.tagged_addresses);
-    json("Service", instance.later_json);
+    json("Service", instance.later_json.text);
     json("Config", instance.proxy->config_json);
-    json("Upstreams", instance.proxy->upstreams_json);
-    json("Expose", instance.proxy->expose_json);
-    json("Proxy", instance.proxy->later_json);
+    json("Upstreams", instance.proxy->upstreams_json.text);
+    json("Expose", instance.proxy->expose_json.text);
+    json("Proxy", instance.proxy->later_json.text);
   }
 
   void record(const check& probe) {
     items(limit_on::service_tags, "ServiceTags", probe.service_tags);
     headers(probe.definition->header);
-    json("Definition", probe.definition->later_json);
+    json("Definition", probe.definition->later_json.text);
   }
 
   void record(const check_definition& definition) {
@@ -136,8 +136,8 @@ public:
 
   void record(const intention& rule) {
     items(limit_on::map_entries, "Meta", rule.meta);
-    json("Permissions", rule.permissions_json);
-    json("JWT", rule.token_json);
+    json("Permissions", rule.permissions_json.text);
+    json("JWT", rule.token_json.text);
   }
 
   void record(const acl_grants& grants) {

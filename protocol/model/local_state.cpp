@@ -127,7 +127,7 @@ std::vector<std::string> gateway_faults(const service& what) {
     refuse("LocalServiceAddress");
   if (what.proxy->local_port != 0)
     refuse("LocalServicePort");
-  auto& upstreams = what.proxy->upstreams_json;
+  auto& upstreams = what.proxy->upstreams_json.text;
   if (!upstreams.empty() && upstreams != "[]" && upstreams != "null")
     refuse("Upstreams");
   return faults;

@@ -18,8 +18,8 @@ void describe(V& v, T& x) {
   v.field("Address", address, blank::shown);
   v.field("Datacenter", datacenter, blank::shown);
   v.field("TaggedAddresses", tagged, blank::shown);
-  field_with_later(v, "Meta", meta, blank::shown, later);
-  describe_later(v, later);
+  field_with_later(v, "Meta", meta, blank::shown, later.text);
+  describe_later(v, later.text);
   v.field("CreateIndex", created, blank::shown);
   v.field("ModifyIndex", modified, blank::shown);
 }
@@ -56,21 +56,12 @@ void describe(V& v, const connect_options<T>& x) {
   v.field("Native", x.native, blank::left_out);
 }
 
-/// Upstreams and exposed paths as JSON in our form; empty: none.
 template <class T>
-struct upstreams_text {
-  T& text;
-};
-template <class T>
-struct exposure_text {
-  T& text;
-};
-template <class Archive, class T>
-void describe(archive::plain<Archive>& v, upstreams_text<T>& x) {
+void describe(archive::plain<archive::writer>& v, const stored_json<T>& x) {
   v.value(x.text);
 }
-template <class Archive, class T>
-void describe(archive::plain<Archive>& v, exposure_text<T>& x) {
+template <class T>
+void describe(archive::plain<archive::reader>& v, stored_json<T>& x) {
   v.value(x.text);
 }
 
@@ -90,10 +81,10 @@ void describe(V& v, T& x) {
       },
       [&] {
         v.field("Config", object_text{x.config_json}, blank::left_out);
-        v.field("Upstreams", upstreams_text{x.upstreams_json}, blank::left_out);
+        v.field("Upstreams", x.upstreams_json, blank::left_out);
       });
-  v.field("Expose", exposure_text{exposure}, blank::shown);
-  describe_later(v, later);
+  v.field("Expose", exposure, blank::shown);
+  describe_later(v, later.text);
 }
 
 template <class V, is_a<service> T>
@@ -109,14 +100,15 @@ void describe(V& v, T& x) {
   v.field("Tags", tags, blank::shown);
   v.field("Address", address, blank::shown);
   v.field("TaggedAddresses", tagged, blank::left_out);
-  field_with_later(v, "Meta", meta, blank::shown, later, proxy->later_json);
+  field_with_later(v, "Meta", meta, blank::shown, later.text,
+                   proxy->later_json.text);
   v.field("Port", port, blank::shown);
   v.field("SocketPath", socket, blank::left_out);
   v.field("Weights", weights, blank::shown);
   v.field("EnableTagOverride", override_tags, blank::shown);
   v.field("Proxy", *proxy, blank::shown);
   v.field("Connect", connect_options{native}, blank::shown);
-  describe_later(v, later);
+  describe_later(v, later.text);
   v.field("CreateIndex", created, blank::shown);
   v.field("ModifyIndex", modified, blank::shown);
 }
@@ -135,7 +127,7 @@ void describe(V& v, T& x) {
             v, [&] { v.field("Method", x.method, blank::left_out); },
             [&] {
               field_with_later(v, "Header", x.header, blank::left_out,
-                               x.later_json);
+                               x.later_json.text);
             });
         v.field("Body", x.body, blank::left_out);
         v.field("TCP", x.tcp, blank::left_out);
@@ -146,7 +138,7 @@ void describe(V& v, T& x) {
         v.field("DeregisterCriticalServiceAfter", x.deregister_after,
                 blank::left_out);
       });
-  describe_later(v, x.later_json);
+  describe_later(v, x.later_json.text);
 }
 
 template <class V, is_a<check> T>

@@ -9,6 +9,7 @@
 #include "protocol/base/rare.hpp"
 #include "protocol/base/time.hpp"
 #include "protocol/base/wall_time.hpp"
+#include "protocol/model/stored_json.hpp"
 
 #include <cstdint>
 #include <map>
@@ -48,9 +49,6 @@ struct time_limit {
 /// By the name of the key, or the id of the session.
 using time_limits = std::map<std::string, time_limit, std::less<>>;
 
-// `later_json` of a record has the fields that Consul added after 1.8, as a
-// compact JSON object, or is empty. http/records/later_records.hpp checks it.
-
 /// One node of the catalogue. The name is its key and ignores letter case.
 struct node {
   node_id id; // empty for nodes registered without one
@@ -61,7 +59,7 @@ struct node {
   std::optional<string_map> meta;
   modify_index created = 0;
   modify_index modified = 0;
-  std::string later_json;
+  stored_json<node_extras> later_json;
 
   friend bool operator==(const node&, const node&) = default;
 };
@@ -90,9 +88,9 @@ struct service_proxy {
   int local_port = 0;
   std::string mesh_gateway_mode;
   std::string config_json;
-  std::string upstreams_json;
-  std::string expose_json;
-  std::string later_json;
+  stored_upstreams upstreams_json;
+  stored_json<exposure> expose_json;
+  stored_json<proxy_extras> later_json;
   friend bool operator==(const service_proxy&, const service_proxy&) = default;
 };
 
@@ -114,7 +112,7 @@ struct service {
   bool connect_native = false;
   modify_index created = 0;
   modify_index modified = 0;
-  std::string later_json;
+  stored_json<service_extras> later_json;
 
   friend bool operator==(const service&, const service&) = default;
 };
@@ -142,7 +140,7 @@ struct check_spec {
   span interval{};
   span timeout{};
   span deregister_after{};
-  std::string later_json;
+  stored_json<check_extras> later_json;
   friend bool operator==(const check_spec&, const check_spec&) = default;
 };
 

@@ -64,10 +64,10 @@ private:
     if (is_there(from, name))
       x.text = consul_json(part(from, name));
   }
-  void read(std::string_view, model::upstreams_text<std::string>& x) {
+  void read(std::string_view, model::stored_upstreams& x) {
     x.text = consul_upstreams(from);
   }
-  void read(std::string_view name, model::exposure_text<std::string>& x) {
+  void read(std::string_view name, model::stored_json<model::exposure>& x) {
     x.text = consul_exposure(part(from, name));
   }
   void read(std::string_view name, model::policy_links<strings>& x) {

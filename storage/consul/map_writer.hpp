@@ -106,11 +106,7 @@ private:
     write_json(x.text, false);
   }
   template <class T>
-  void write(const model::upstreams_text<T>& x) {
-    write_json(x.text, true);
-  }
-  template <class T>
-  void write(const model::exposure_text<T>& x) {
+  void write(const model::stored_json<T>& x) {
     write_json(x.text, true);
   }
   template <class T>

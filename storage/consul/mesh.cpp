@@ -119,9 +119,9 @@ intention_of(const value& entry, const value& source, std::size_t position) {
     return std::nullopt;
   model::intention made;
   if (auto* all = source.find("Permissions"))
-    made.permissions_json = consul_lean_json(*all);
+    made.permissions_json.text = consul_lean_json(*all);
   if (auto* token = entry.find("JWT"))
-    made.token_json = consul_lean_json(*token);
+    made.token_json.text = consul_lean_json(*token);
   made.source = {source.text("Namespace"), source.text("Name")};
   auto peer = source.text("Peer");
   if (!peer.empty())

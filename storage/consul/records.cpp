@@ -4,6 +4,7 @@
 #include "protocol/base/wall_time.hpp"
 #include "protocol/model/later_json.hpp"
 #include "protocol/model/query_fields.hpp"
+#include "protocol/model/stored_fields.hpp"
 #include "storage/consul/map_fields.hpp"
 
 #include <charconv>
@@ -113,33 +114,49 @@ std::string json_object(const value& from,
   return out + "}";
 }
 
-// Whether each is omitted when it is empty.
-constexpr std::pair<const char*, bool> upstream_members[] = {
-    {"DestinationType", false},
-    {"DestinationNamespace", true},
-    {"DestinationPartition", true},
-    {"DestinationPeer", true},
-    {"DestinationName", false},
-    {"Datacenter", false},
-    {"LocalBindAddress", true},
-    {"LocalBindPort", false},
-    {"LocalBindSocketPath", true},
-    {"LocalBindSocketMode", true},
-    {"Config", false}};
+// Copies the members that `model::upstream` has, with Consul's values.
+struct upstream_importer {
+  const value& from;
+  std::string json; // without the closing brace
 
-// The `later_json` of a catalog record. Lists are copied whole, because an
+  void add(const char* name, const std::string& member) {
+    json += json.empty() ? '{' : ',';
+    quote(json, name);
+    json.append(":").append(member);
+  }
+  template <class T>
+  void field(const char* name, const T&, model::blank empty) {
+    const auto& member = part(from, name);
+    if (empty == model::blank::shown || !is_empty(member))
+      add(name, consul_json(member));
+  }
+  void field(const char* name, const model::mesh_gateway_choice&,
+             model::blank) {
+    add(name, json_object(part(from, name), {"Mode"}));
+  }
+};
+
+// Copies the extras of a catalog record. Lists are copied whole, because an
 // empty value can matter in the arguments of an Envoy extension.
-std::string later_members(const value& from,
-                          std::initializer_list<const char*> names) {
-  std::string object;
-  for (const auto* name : names) {
+struct extras_importer {
+  const value& from;
+  std::string& object;
+
+  template <class T>
+  void field(const char* name, const T&, model::blank) {
     const auto& member = part(from, name);
     auto json = member.elements().empty() ? consul_lean_json(member)
                                           : consul_json(member);
     if (!json.empty() && json != "{}")
       model::set_later_member(object, name, json);
   }
-  return object;
+};
+
+template <class Extras>
+void import_extras(const value& from, model::stored_json<Extras>& stored) {
+  extras_importer importer{from, stored.text};
+  const Extras fields;
+  describe(importer, fields);
 }
 
 } // namespace
@@ -160,18 +177,10 @@ std::string consul_lean_json(const value& from) {
 std::string consul_upstreams(const value& proxy) {
   std::string out;
   for (auto& one : proxy.items("Upstreams")) {
-    out += out.empty() ? "[{" : ",{";
-    for (auto [name, may_lack] : upstream_members) {
-      auto& member = part(one, name);
-      if (may_lack && is_empty(member))
-        continue;
-      quote(out, name);
-      out += ':';
-      write_json(out, member);
-      out += ',';
-    }
-    out += "\"MeshGateway\":";
-    out += json_object(part(one, "MeshGateway"), {"Mode"}) + "}";
+    upstream_importer importer{one, {}};
+    const model::upstream fields;
+    describe(importer, fields);
+    out.append(out.empty() ? "[" : ",").append(importer.json) += '}';
   }
   return out.empty() ? out : out + "]";
 }
@@ -242,33 +251,24 @@ model::node consul_node(const value& from) {
   auto out = consul_record<model::node>(from);
   // The archive has the request that made the node.
   map_fields{from}.field("NodeMeta", out.meta, model::blank::shown);
-  out.later_json = later_members(from, {"Locality"});
+  import_extras(from, out.later_json);
   return out;
 }
 
 model::service consul_service(const std::string& node, const value& from) {
   auto out = consul_record<model::service>(from);
   out.node = node;
-  out.later_json = later_members(from, {"Locality", "Ports"});
+  import_extras(from, out.later_json);
   for (const auto& port : from.items("Ports"))
     if (out.port == 0 && port.flag("Default"))
       out.port = small_number(port, "Port");
-  auto proxy_json = later_members(part(from, "Proxy"),
-                                  {"EnvoyExtensions", "LocalServiceSocketPath",
-                                   "Mode", "TransparentProxy", "AccessLogs"});
-  if (!proxy_json.empty())
-    out.proxy.edit()->later_json = std::move(proxy_json);
+  import_extras(part(from, "Proxy"), out.proxy.edit()->later_json);
   return out;
 }
 
 model::check consul_check(const value& from) {
   auto check = consul_record<model::check>(from);
-  auto probe_json = later_members(part(from, "Definition"),
-                                  {"TCPUseTLS", "UDP", "OSService",
-                                   "TLSServerName", "DisableRedirects", "GRPC",
-                                   "GRPCUseTLS", "H2PING", "H2PingUseTLS"});
-  if (!probe_json.empty())
-    check.definition.edit()->later_json = std::move(probe_json);
+  import_extras(part(from, "Definition"), check.definition.edit()->later_json);
   return check;
 }
 

@@ -31,7 +31,7 @@ status add_defaults(model::answer_records& found,
     auto merged = std::make_shared<model::service>(*service);
     merged->proxy = http::with_defaults(*merged, from);
     budget.spend(merged->proxy->config_json.size() +
-                 merged->proxy->expose_json.size());
+                 merged->proxy->expose_json.text.size());
     service = std::move(merged);
   };
   if (auto* node = std::get_if<model::node_services>(&found))

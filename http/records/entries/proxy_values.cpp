@@ -189,19 +189,19 @@ value parsed(const std::string& text) {
 
 std::string proxy_values_fault(const model::service_proxy& proxy) {
   using namespace proxy_values;
-  auto fields = parsed(proxy.later_json);
-  auto upstreams = parsed(proxy.upstreams_json);
-  return prefixed(
-      "Proxy.",
-      first_fault(
-          {shared_fault(parsed(proxy.config_json), parsed(proxy.expose_json),
-                        member_of(fields, "AccessLogs")),
-           prefixed("LocalServicePort: ",
-                    proxy_values::number_fault(proxy.local_port, UINT16_MAX)),
-           socket_fault(fields, "LocalServiceSocketPath"),
-           gateway_mode_fault(proxy.mesh_gateway_mode),
-           item_fault(elements_of(upstreams), "Upstreams", ".",
-                      registered_upstream_fault)}));
+  auto fields = parsed(proxy.later_json.text);
+  auto upstreams = parsed(proxy.upstreams_json.text);
+  return prefixed("Proxy.",
+                  first_fault({shared_fault(parsed(proxy.config_json),
+                                            parsed(proxy.expose_json.text),
+                                            member_of(fields, "AccessLogs")),
+                               prefixed("LocalServicePort: ",
+                                        proxy_values::number_fault(
+                                            proxy.local_port, UINT16_MAX)),
+                               socket_fault(fields, "LocalServiceSocketPath"),
+                               gateway_mode_fault(proxy.mesh_gateway_mode),
+                               item_fault(elements_of(upstreams), "Upstreams",
+                                          ".", registered_upstream_fault)}));
 }
 
 std::string proxy_values_fault(const model::config_entry& entry) {

@@ -7,16 +7,20 @@
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/intention_names.hpp"
 #include "protocol/model/request_limits.hpp"
+#include "protocol/model/stored_fields.hpp"
 
 #include <set>
 #include <utility>
 
 namespace praetor::http::entries {
+
+using model::blank;
+
 namespace {
 
 struct source_input {
   model::intention intention;
-  std::vector<intention_permission> permissions;
+  std::vector<model::intention_permission> permissions;
   std::string peer;
 };
 
@@ -100,7 +104,7 @@ result<service_intentions_entry> read_sources(lenient_reader& reader,
   reader.field("Sources", sources, blank::shown);
   reader.field("JWT", requirement, blank::left_out);
   auto requirement_json = stored_requirement(requirement);
-  auto copied_bytes = name.size() + requirement_json.size();
+  auto copied_bytes = name.size() + requirement_json.text.size();
   for (auto& [key, value] : meta)
     copied_bytes += 2 * sizeof(std::string) + key.size() + value.size();
   if (auto ok = check_limit(model::limit_on::copied_source_bytes, "Sources",

@@ -32,7 +32,7 @@ result<model::node> decode_mirrored_node(const bj::value& json) {
            field.string_map("TaggedAddresses", node.tagged_addresses) ||
            field.string_map("Meta", node.meta) ||
            field.integer("ModifyIndex", node.modified) ||
-           take_later(field, later_record::node, node.later_json);
+           take_later(field, &node.later_json);
   });
   if (node.name.empty() || node.name.find('\0') != std::string::npos)
     errors.save("Node must be a name without NUL characters");
@@ -200,7 +200,7 @@ std::string consul_request_body(const model::catalog_register& registration) {
   json.field("Address", node.address);
   fields.field("TaggedAddresses", node.tagged_addresses, model::blank::shown);
   fields.field("NodeMeta", node.meta, model::blank::shown);
-  fields.members(node.later_json);
+  fields.members(node.later_json.text);
   json.field("SkipNodeUpdate", registration.skip_node_update);
   if (registration.service) {
     json.key("Service");

@@ -4,8 +4,7 @@
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/peering/peering.hpp"
-
-#include <cstdlib>
+#include "protocol/model/stored_types.hpp"
 
 namespace praetor::model {
 
@@ -14,48 +13,35 @@ namespace {
 using enum field_shape;
 using judge = field_judge;
 
-// Upstreams and Expose are kept as JSON text; lists are asked item by item.
-template <std::string service_proxy::*Json>
-bool json_text(const service& x, const judge& j,
-               std::vector<std::string_view> path) {
-  return json_any((*x.proxy).*Json, path, "",
-                  [&](const std::string& value) { return j.text(value); });
+bool judge_value(const judge& j, const std::string& value) {
+  return j.text(value);
+}
+bool judge_value(const judge& j, int value) {
+  return j.number(value);
+}
+bool judge_value(const judge& j, const mesh_gateway_choice& gateway) {
+  return j.text(gateway.mode);
 }
 
-template <std::string service_proxy::*Json>
-bool json_number(const service& x, const judge& j,
-                 std::vector<std::string_view> path) {
-  return json_any((*x.proxy).*Json, path, "0", [&](const std::string& value) {
-    return j.number(std::strtoll(value.c_str(), nullptr, 10));
-  });
+template <auto field>
+bool any_upstream(const service& x, const judge& j) {
+  for (const auto& item : x.proxy->upstreams_json.decode())
+    if (judge_value(j, item.*field))
+      return true;
+  return false;
 }
 
-template <std::string service_proxy::*Json>
-bool json_boolean(const service& x, const judge& j,
-                  std::vector<std::string_view> path) {
-  return json_any(
-      (*x.proxy).*Json, path, "false",
-      [&](const std::string& value) { return j.number(value == "true"); });
+template <auto field>
+bool any_exposed_path(const service& x, const judge& j) {
+  for (const auto& item : x.proxy->expose_json.decode().paths)
+    if (judge_value(j, item.*field))
+      return true;
+  return false;
 }
 
-bool has_upstreams(const service& x) {
-  return json_count(x.proxy->upstreams_json, {}) > 0;
-}
-
-bool upstream_text(const service& x, const judge& j, std::string_view name) {
-  return has_upstreams(x) &&
-         json_text<&service_proxy::upstreams_json>(x, j, {name});
-}
-
-bool expose_path_text(const service& x, const judge& j, std::string_view name) {
-  return json_count(x.proxy->expose_json, {"Paths"}) > 0 &&
-         json_text<&service_proxy::expose_json>(x, j, {"Paths", name});
-}
-
-bool expose_path_number(const service& x, const judge& j,
-                        std::string_view name) {
-  return json_count(x.proxy->expose_json, {"Paths"}) > 0 &&
-         json_number<&service_proxy::expose_json>(x, j, {"Paths", name});
+transparent_proxy_config transparent_proxy_of(const service& x) {
+  return x.proxy->later_json.decode().transparent_proxy.value_or(
+      transparent_proxy_config{});
 }
 
 const service_address* address_of(const service& x, const std::string& key) {
@@ -121,89 +107,64 @@ constexpr record_field<service> of_services[] = {
      [](auto& x, auto& j) { return j.text(x.socket_path); }},
     {"Proxy.Mode", text,
      [](auto& x, auto& j) {
-       return json_text<&service_proxy::later_json>(x, j, {"Mode"});
+       return j.text(x.proxy->later_json.decode().mode);
      }},
     {"Proxy.LocalServiceSocketPath", text,
      [](auto& x, auto& j) {
-       return json_text<&service_proxy::later_json>(x, j,
-                                                    {"LocalServiceSocketPath"});
+       return j.text(x.proxy->later_json.decode().local_socket_path);
      }},
     {"Proxy.TransparentProxy.OutboundListenerPort", number,
      [](auto& x, auto& j) {
-       return json_number<&service_proxy::later_json>(
-           x, j, {"TransparentProxy", "OutboundListenerPort"});
+       return j.number(transparent_proxy_of(x).outbound_listener_port);
      }},
     {"Proxy.TransparentProxy.DialedDirectly", boolean,
      [](auto& x, auto& j) {
-       return json_boolean<&service_proxy::later_json>(
-           x, j, {"TransparentProxy", "DialedDirectly"});
+       return j.number(transparent_proxy_of(x).dialed_directly);
      }},
     {"Proxy.MeshGateway.Mode", text,
      [](auto& x, auto& j) { return j.text(x.proxy->mesh_gateway_mode); }},
     {"Proxy.Upstreams", records,
      [](auto& x, auto& j) {
-       return j.collection(json_count(x.proxy->upstreams_json, {}), false);
+       return j.collection(json_count(x.proxy->upstreams_json.text, {}), false);
      }},
     {"Proxy.Upstreams.DestinationType", text,
-     [](auto& x, auto& j) { return upstream_text(x, j, "DestinationType"); }},
+     any_upstream<&upstream::destination_type>},
     {"Proxy.Upstreams.DestinationNamespace", text,
-     [](auto& x, auto& j) {
-       return upstream_text(x, j, "DestinationNamespace");
-     }},
+     any_upstream<&upstream::destination_namespace>},
     {"Proxy.Upstreams.DestinationName", text,
-     [](auto& x, auto& j) { return upstream_text(x, j, "DestinationName"); }},
-    {"Proxy.Upstreams.Datacenter", text,
-     [](auto& x, auto& j) { return upstream_text(x, j, "Datacenter"); }},
+     any_upstream<&upstream::destination_name>},
+    {"Proxy.Upstreams.Datacenter", text, any_upstream<&upstream::datacenter>},
     {"Proxy.Upstreams.LocalBindAddress", text,
-     [](auto& x, auto& j) { return upstream_text(x, j, "LocalBindAddress"); }},
+     any_upstream<&upstream::local_bind_address>},
     {"Proxy.Upstreams.DestinationPartition", text,
-     [](auto& x, auto& j) {
-       return upstream_text(x, j, "DestinationPartition");
-     }},
+     any_upstream<&upstream::destination_partition>},
     {"Proxy.Upstreams.DestinationPeer", text,
-     [](auto& x, auto& j) { return upstream_text(x, j, "DestinationPeer"); }},
+     any_upstream<&upstream::destination_peer>},
     {"Proxy.Upstreams.LocalBindSocketPath", text,
-     [](auto& x, auto& j) {
-       return upstream_text(x, j, "LocalBindSocketPath");
-     }},
+     any_upstream<&upstream::local_bind_socket_path>},
     {"Proxy.Upstreams.LocalBindSocketMode", text,
-     [](auto& x, auto& j) {
-       return upstream_text(x, j, "LocalBindSocketMode");
-     }},
+     any_upstream<&upstream::local_bind_socket_mode>},
     {"Proxy.Upstreams.LocalBindPort", number,
-     [](auto& x, auto& j) {
-       return has_upstreams(x) && json_number<&service_proxy::upstreams_json>(
-                                      x, j, {"LocalBindPort"});
-     }},
+     any_upstream<&upstream::local_bind_port>},
     {"Proxy.Upstreams.MeshGateway.Mode", text,
-     [](auto& x, auto& j) {
-       return has_upstreams(x) && json_text<&service_proxy::upstreams_json>(
-                                      x, j, {"MeshGateway", "Mode"});
-     }},
+     any_upstream<&upstream::mesh_gateway>},
     {"Proxy.Expose.Checks", boolean,
      [](auto& x, auto& j) {
-       return json_boolean<&service_proxy::expose_json>(x, j, {"Checks"});
+       return j.number(x.proxy->expose_json.decode().checks);
      }},
     {"Proxy.Expose.Paths", records,
      [](auto& x, auto& j) {
-       return j.collection(json_count(x.proxy->expose_json, {"Paths"}), false);
+       return j.collection(x.proxy->expose_json.decode().paths.size(), false);
      }},
     {"Proxy.Expose.Paths.ListenerPort", number,
-     [](auto& x, auto& j) { return expose_path_number(x, j, "ListenerPort"); }},
-    {"Proxy.Expose.Paths.Path", text,
-     [](auto& x, auto& j) { return expose_path_text(x, j, "Path"); }},
+     any_exposed_path<&exposed_path::listener_port>},
+    {"Proxy.Expose.Paths.Path", text, any_exposed_path<&exposed_path::path>},
     {"Proxy.Expose.Paths.LocalPathPort", number,
-     [](auto& x, auto& j) {
-       return expose_path_number(x, j, "LocalPathPort");
-     }},
+     any_exposed_path<&exposed_path::local_path_port>},
     {"Proxy.Expose.Paths.Protocol", text,
-     [](auto& x, auto& j) { return expose_path_text(x, j, "Protocol"); }},
+     any_exposed_path<&exposed_path::protocol>},
     {"Proxy.Expose.Paths.ParsedFromCheck", boolean,
-     [](auto& x, auto& j) {
-       return json_count(x.proxy->expose_json, {"Paths"}) > 0 &&
-              json_boolean<&service_proxy::expose_json>(
-                  x, j, {"Paths", "ParsedFromCheck"});
-     }},
+     any_exposed_path<&exposed_path::parsed_from_check>},
 };
 
 constexpr record_field<check> of_checks[] = {

@@ -91,7 +91,7 @@ std::string hash_of(const intention& what) {
               what.destination.name + what.source_type + what.action;
   for (auto& [key, value] : what.meta)
     text += key + value;
-  return blake2b_256(text + what.permissions_json);
+  return blake2b_256(text + what.permissions_json.text);
 }
 
 int precedence_of(const intention& what) {

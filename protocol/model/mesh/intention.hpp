@@ -44,8 +44,8 @@ struct intention {
   modify_index modified = 0;
   /// What later releases ask of single requests, as JSON: only proxies act on
   /// it. To everybody else, an intention with permissions allows nothing.
-  std::string permissions_json; // a list
-  std::string token_json;       // of all intentions for the destination
+  stored_permissions permissions_json;
+  stored_requirement token_json; // of all intentions for the destination
   friend bool operator==(const intention&, const intention&) = default;
 };
 

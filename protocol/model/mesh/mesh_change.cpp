@@ -71,7 +71,7 @@ void fields(Archive& a, T& x) {
     a.text(*one);
   a.integer(port);
   archive::plain<Archive> map{a};
-  later::field(map, meta, permissions, token);
+  later::field(map, meta, permissions.text, token.text);
   a.text(created_at);
   a.text(updated_at);
   a.number(created);

@@ -87,8 +87,8 @@ node comparable(node record) {
 service comparable(service record) {
   clear_indexes_and_empty_maps(record);
   record.node.clear();
-  if (record.proxy->expose_json == "{}")
-    record.proxy.edit()->expose_json.clear();
+  if (record.proxy->expose_json.text == "{}")
+    record.proxy.edit()->expose_json = {};
   return record;
 }
 
@@ -117,20 +117,20 @@ bool records_differ(const Record* left, const Record* right) {
 
 void drop_unknown_field(node_records& records, const std::string& field) {
   bool has_agent = records.checks.contains(serf_check_id);
-  set_later_member(records.node.later_json, field, "");
+  set_later_member(records.node.later_json.text, field, "");
   for (auto& [id, instance] : records.services) {
-    set_later_member(instance.later_json, field, "");
+    set_later_member(instance.later_json.text, field, "");
     if (field == "SocketPath")
       instance.socket_path.clear();
     auto proxy = instance.proxy.edit();
-    set_later_member(proxy->later_json, field, "");
+    set_later_member(proxy->later_json.text, field, "");
     // Only the proxy's own agent reads its upstreams.
-    if (!has_agent &&
-        proxy->upstreams_json.find('"' + field + "\":") != std::string::npos)
-      proxy->upstreams_json.clear();
+    if (!has_agent && proxy->upstreams_json.text.find('"' + field + "\":") !=
+                          std::string::npos)
+      proxy->upstreams_json = {};
   }
   for (auto& [id, health] : records.checks)
-    set_later_member(health.definition.edit()->later_json, field, "");
+    set_later_member(health.definition.edit()->later_json.text, field, "");
 }
 
 // What Consul has after it was sent these records. It drops unknown fields of
@@ -142,12 +142,13 @@ node_records as_stored_by_consul(node_records records,
     drop_unknown_field(records, field);
   for (auto& [id, health] : records.checks) {
     const auto* stored = record_with_id(in_consul.checks, id);
-    auto sent = json_members(health.definition->later_json);
+    auto sent = json_members(health.definition->later_json.text);
     auto was_sent = [&](const auto& member) {
       return std::ranges::find(sent, member) != sent.end();
     };
-    if (stored && std::ranges::all_of(
-                      json_members(stored->definition->later_json), was_sent))
+    if (stored &&
+        std::ranges::all_of(json_members(stored->definition->later_json.text),
+                            was_sent))
       health.definition.edit()->later_json = stored->definition->later_json;
   }
   return records;

@@ -46,15 +46,15 @@ void set_peer_name(std::string& later_json, const std::string& peer) {
 }
 
 std::string_view peer_of(const node& record) {
-  return peer_in_json(record.later_json);
+  return peer_in_json(record.later_json.text);
 }
 
 std::string_view peer_of(const service& record) {
-  return peer_in_json(record.later_json);
+  return peer_in_json(record.later_json.text);
 }
 
 std::string_view peer_of(const check& record) {
-  return peer_in_json(record.definition->later_json);
+  return peer_in_json(record.definition->later_json.text);
 }
 
 std::string imported_name(std::string_view peer, std::string_view service) {

@@ -91,15 +91,15 @@ imported_instance as_imported(imported_instance instance,
                               const std::string& peer) {
   PRAETOR_ASSERT(!peer.empty());
   auto& [host, service, health] = instance;
-  set_peer_name(host.later_json, peer);
-  set_peer_name(service.later_json, peer);
+  set_peer_name(host.later_json.text, peer);
+  set_peer_name(service.later_json.text, peer);
   service.node = host.name;
   if (service.proxy) {
     // These settings only concern the cluster in which the proxy runs.
     auto proxy = service.proxy.edit();
-    proxy->upstreams_json.clear();
-    proxy->expose_json.clear();
-    proxy->later_json.clear();
+    proxy->upstreams_json = {};
+    proxy->expose_json = {};
+    proxy->later_json = {};
   }
   if (health) {
     health->node = host.name;
@@ -107,7 +107,7 @@ imported_instance as_imported(imported_instance instance,
     health->service_name = service.name;
     health->service_tags = service.tags;
     check_spec definition;
-    set_peer_name(definition.later_json, peer);
+    set_peer_name(definition.later_json.text, peer);
     health->definition = std::move(definition);
   }
   return instance;

@@ -1,13 +1,10 @@
 #include "protocol/model/mesh/entries/entry_codec.hpp"
 
-#include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/uuid.hpp"
-#include "protocol/model/filter/filter_json.hpp"
+#include "protocol/model/json_reader.hpp"
 #include "protocol/model/mesh/config_fields.hpp"
-
-#include <charconv>
 
 namespace praetor::model {
 namespace entry_codec {
@@ -178,71 +175,7 @@ struct section_writer {
   }
 };
 
-// -- reading: recursion follows the types, so input cannot deepen it ----------
-
-void read_scalar(std::string_view json, std::string& text) {
-  text = json_scalar(json);
-}
-void read_scalar(std::string_view json, bool& flag) {
-  flag = json == "true";
-}
-template <std::integral Number>
-void read_scalar(std::string_view json, Number& number) {
-  std::from_chars(json.data(), json.data() + json.size(), number);
-}
-void read_scalar(std::string_view json, span& time) {
-  if (auto parsed = parse_duration(json_scalar(json)))
-    time = *parsed;
-}
-void read_scalar(std::string_view json, counted_span& count) {
-  span::rep nanoseconds = 0;
-  read_scalar(json, nanoseconds);
-  count.time = span(nanoseconds);
-}
-void read_scalar(std::string_view json, free_object& object) {
-  // An unclosed object would swallow the fields that are written after it.
-  auto followed = "[" + std::string(json) + ",0]";
-  if (json.starts_with('{') && json_count(followed, {}) == 2)
-    object.json = json;
-}
-
-std::string_view find_member(const json_member_list& members,
-                             std::string_view name) {
-  for (auto& [key, json] : members)
-    if (equals_ignoring_case(key, name))
-      return json;
-  return {};
-}
-
-struct value_reader {
-  json_member_list members;
-
-  template <class T>
-  void field(const char* name, T& value, blank) {
-    read(find_member(members, name), value);
-  }
-
-  template <class T>
-  static void read(std::string_view json, T& value) {
-    if (json.empty() || json == "null")
-      return;
-    if constexpr (is_scalar<T>) {
-      read_scalar(json, value);
-    } else if constexpr (is_optional<T>::value) {
-      read(json, value.emplace());
-    } else if constexpr (is_list<T>::value) {
-      PRAETOR_ASSERT(value.empty());
-      for (auto item : json_items(json))
-        read(item, value.emplace_back());
-    } else if constexpr (is_map<T>::value) {
-      for (auto& [key, item] : json_members(json))
-        read(item, value[key]);
-    } else {
-      value_reader object{json_members(json)};
-      describe(object, value);
-    }
-  }
-};
+// -- reading ------------------------------------------------------------------
 
 // Adds named fields to the objects that the positional section has created.
 struct section_reader {
@@ -250,12 +183,12 @@ struct section_reader {
 
   template <class T>
   void field(const char* name, T& value, blank) {
-    read(find_member(members, name), value);
+    read(find_json_member(members, name), value);
   }
   template <class T>
   void named(const char* name, T& value) {
     PRAETOR_ASSERT(value == T{});
-    value_reader::read(find_member(members, name), value);
+    json_reader::read(find_json_member(members, name), value);
   }
 
   template <class T>
@@ -317,7 +250,7 @@ void read_body(archive::reader& input, Body& body, bool has_section) {
     section_reader::read(json, body);
   } else {
     input.text(json);
-    value_reader::read(json, body);
+    json_reader::read(json, body);
     if (has_section)
       input.text(json);
   }
