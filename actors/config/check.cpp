@@ -115,9 +115,8 @@ status check_config_entries(agent_config& config) {
       return bad_input(where + ok.failure().text);
     // Agents of earlier releases started with such entries. Proxies fail closed
     // if they cannot enforce one.
-    for (auto check : {http::check_entry_rules, http::check_written_entry})
-      if (auto ok = check(*entry); !ok)
-        config.warnings.push_back(where + ok.failure().text);
+    if (auto ok = http::validate_entry(*entry); !ok)
+      config.warnings.push_back(where + ok.failure().text);
     if (auto warning = http::entry_warning(*entry); !warning.empty())
       config.warnings.push_back(where + warning);
   }

@@ -346,16 +346,14 @@ status check_upstream(const value& upstream) {
 } // namespace
 } // namespace mesh_checks
 
-status check_entry_rules(const model::config_entry& entry) {
+status validate_entry(const model::config_entry& entry) {
   if (auto ok = check_entry(entry); !ok)
     return ok;
   auto fault = entries::first_fault({entries::security_fault(entry),
                                      entries::gateway_fault(entry),
                                      entries::jwt_provider_fault(entry)});
-  return fault.empty() ? status() : status(bad_input(std::move(fault)));
-}
-
-status check_written_entry(const model::config_entry& entry) {
+  if (!fault.empty())
+    return bad_input(std::move(fault));
   return mesh_checks::check_as_json(entry, mesh_checks::check_fields);
 }
 

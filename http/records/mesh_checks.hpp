@@ -17,10 +17,9 @@ namespace praetor::http {
 inline constexpr std::size_t entry_pattern_bytes_max = 32 << 10;
 inline constexpr int entry_pattern_instructions_max = 100'000;
 
-/// Those of Consul's rules that reject a write. Includes `model::check_entry`.
-status check_entry_rules(const model::config_entry& entry);
-/// Whether proxies can enforce the entry.
-status check_written_entry(const model::config_entry& entry);
+/// The rules that reject a write: `model::check_entry`, Consul's other rules,
+/// and whether proxies can enforce the entry.
+status validate_entry(const model::config_entry& entry);
 /// The sources of one destination.
 status check_written_intentions(std::span<const model::intention> sources);
 /// The field Proxy of a registration.

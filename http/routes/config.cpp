@@ -69,9 +69,8 @@ action config_apply(const call& c) {
                ? refuse(500, entry.failure().text)
                : bad_request("Request decoding failed: " +
                              entry.failure().text);
-  for (auto check : {check_entry_rules, check_written_entry})
-    if (auto ok = check(*entry); !ok)
-      return refuse(500, ok.failure().text);
+  if (auto ok = validate_entry(*entry); !ok)
+    return refuse(500, ok.failure().text);
   if (auto ok = check_addressable("Name", entry->name); !ok)
     return refuse(400, ok.failure().text);
   model::config_put command;

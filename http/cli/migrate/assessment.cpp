@@ -45,9 +45,7 @@ status validate_config_entry(const std::string& body) {
   auto entry = read_config_entry(body);
   if (!entry)
     return entry.failure();
-  auto ok = check_entry_rules(*entry);
-  if (ok)
-    ok = check_written_entry(*entry);
+  auto ok = validate_entry(*entry);
   auto warning = ok ? entry_warning(*entry) : "";
   return warning.empty() ? ok : bad_input(warning);
 }
