@@ -8,7 +8,6 @@
 #include "actors/base/shared_cell.hpp"
 #include "protocol/gossip/features.hpp"
 
-#include <array>
 #include <atomic>
 #include <memory>
 #include <string>
@@ -28,14 +27,19 @@ public:
   }
 
   void set_allowed(gossip::feature_id feature, bool is_allowed) {
-    blocked_features_[static_cast<std::size_t>(feature)].store(
-        !is_allowed, std::memory_order_relaxed);
+    auto bit = model::feature_set::bit(feature);
+    if (is_allowed)
+      blocked_features_.fetch_and(~bit, std::memory_order_relaxed);
+    else
+      blocked_features_.fetch_or(bit, std::memory_order_relaxed);
+  }
+  model::feature_set features() const {
+    return {blocked_features_.load(std::memory_order_relaxed)};
   }
   /// False while a server lacks the feature, and for 24 hours afterwards to
   /// allow a downgrade. The feature's formats must not be written meanwhile.
   bool allows(gossip::feature_id feature) const {
-    return !blocked_features_[static_cast<std::size_t>(feature)].load(
-        std::memory_order_relaxed);
+    return features().allows(feature);
   }
   /// True if a server runs the first release, or may be downgraded to it.
   bool has_older_servers() const {
@@ -54,7 +58,7 @@ public:
 private:
   shared_cell<std::vector<std::string>> datacenters_{
       std::make_shared<const std::vector<std::string>>()};
-  std::array<std::atomic<bool>, gossip::features.size()> blocked_features_{};
+  std::atomic<unsigned> blocked_features_{0};
   std::atomic<bool> enforces_agent_tokens_{false};
 };
 

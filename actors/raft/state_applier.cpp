@@ -8,8 +8,8 @@
 #include "actors/raft/state_applier.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/raft/fsm_metrics.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "protocol/model/command_traits.hpp"
 #include "storage/state/migration/record.hpp"
 #include "storage/state/remember.hpp"
 
@@ -120,6 +120,18 @@ bool dispatch(state_applier_ptr self) {
               [=](caf::error& why) { stop_on(self, why); });
   }
   return state.shards_busy > 0;
+}
+
+void measure_command(const metrics_recorder& metrics,
+                     const model::command& command, span duration) {
+  if (const auto* name = traits_of(command).apply_timer.name_for(command))
+    metrics.time(name, duration);
+  // Earlier parts of a snapshot are only collected.
+  const auto* part = std::get_if<model::restore_part>(&command);
+  if (part != nullptr && part->last) {
+    metrics.count("raft.restore");
+    metrics.time("raft.restoreUserSnapshot", duration);
+  }
 }
 
 void apply_here(state_applier_ptr self, apply_job& current, log_index at,

@@ -2,6 +2,7 @@
 
 #include "actors/serving/execution.hpp"
 #include "http/records/migration/consul_call.hpp"
+#include "protocol/model/command_traits.hpp"
 #include "storage/state/migration/record.hpp"
 
 namespace praetor::actors {
@@ -90,7 +91,7 @@ bool send_home(const open_request& to, const serving_parts& with,
 
 bool send_home(const open_request& to, const serving_parts& with,
                const http::transaction_read& read) {
-  if (!has_home_in_consul(with) || !storage::writes_homed_data(read.what))
+  if (!has_home_in_consul(with) || !model::writes_homed_data(read.what))
     return false;
   relay_to_consul(to, with, to_consul(read), read);
   return true;
@@ -98,7 +99,7 @@ bool send_home(const open_request& to, const serving_parts& with,
 
 bool send_home(const open_request& to, const serving_parts& with,
                const http::write_action& write) {
-  if (!has_write_fence(with) || !storage::writes_homed_data(write.command))
+  if (!has_write_fence(with) || !model::writes_homed_data(write.command))
     return false;
   relay_to_consul(to, with, to_consul(write), write);
   return true;

@@ -193,27 +193,6 @@ bool takes_locks(const model::command& command) {
                             });
 }
 
-const char* metric_of(const model::command& command) {
-  using namespace model;
-  if (std::holds_alternative<kv_operation>(command))
-    return "kvs.apply";
-  if (std::holds_alternative<transaction>(command))
-    return "txn.apply";
-  if (std::holds_alternative<catalog_register>(command))
-    return "catalog.register";
-  if (std::holds_alternative<catalog_deregister>(command))
-    return "catalog.deregister";
-  if (std::holds_alternative<session_create>(command) ||
-      std::holds_alternative<session_destroy>(command))
-    return "session.apply";
-  if (std::holds_alternative<query_put>(command) ||
-      std::holds_alternative<query_remove>(command))
-    return "prepared-query.apply";
-  if (std::holds_alternative<acl_change>(command))
-    return "acl.apply";
-  return "operator.apply"; // the rarer ones together
-}
-
 http::rendered_ptr render_status(const shared_state& source,
                                  const http::agent::status& asked,
                                  bool pretty) {

@@ -128,8 +128,6 @@ query_answer with_source(const serving_parts& with,
 
 bool takes_locks(const model::command& command);
 
-/// Under which name the time that it takes is measured: "kvs.apply".
-const char* metric_of(const model::command& command);
 /// What a token that nobody knows is told by an agent.
 http::rendered_ptr refuse_agent(const http::agent_action& asked,
                                 const error& why);

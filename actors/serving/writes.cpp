@@ -11,6 +11,7 @@
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
+#include "protocol/model/command_traits.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "storage/state/acl_checks.hpp"
 #include "storage/state/expansions.hpp"
@@ -268,7 +269,7 @@ void send_write(const open_request& to, const serving_parts& with,
   auto followed = leave_for_log(to, with);
   proposal bytes{encode_for(to, with, asked), followed};
   bool is_checked_by_leader = needs_leader_check(with, asked.command);
-  auto* metric = metric_of(asked.command);
+  auto* metric = traits_of(asked.command).request_timer;
   auto began = with.time->now();
   auto done =
       [=, &with, spec = std::move(asked.response), pending = *std::move(lease),

@@ -6,6 +6,7 @@
 // them decide alike from these tags, whoever leads and whoever was restarted.
 
 #include "protocol/gossip/messages.hpp"
+#include "protocol/model/feature_set.hpp"
 
 #include <array>
 #include <cstdint>
@@ -21,12 +22,7 @@ struct feature {
   const char* about;
 };
 
-/// A position in `features`.
-enum class feature_id : std::uint8_t {
-  later_records,
-  current_api,
-  large_restores
-};
+using model::feature_id;
 
 /// New formats on the disk and between nodes go here.
 inline constexpr std::array features = {

@@ -1,14 +1,17 @@
-// The serialization of commands: one tag byte, then the fields as archive.hpp
-// writes them. New fields may only be added at the end of a command, under a
-// new tag.
+// The table of commands, and their serialization: one tag byte, then the fields
+// as archive.hpp writes them. New fields may only be added at the end of a
+// command, under a new tag.
 
 #include "protocol/model/command.hpp"
 
 #include "protocol/model/acl/acl_archive.hpp"
+#include "protocol/model/command_traits.hpp"
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 
 #include <algorithm>
+#include <array>
+#include <functional>
 
 namespace praetor::model {
 namespace {
@@ -19,35 +22,6 @@ using archive::fields;
 using archive::is_a;
 using archive::reader;
 using archive::writer;
-
-enum class tag : std::uint8_t {
-  kv = 1,
-  transaction,
-  catalog_register,
-  catalog_deregister,
-  session_create,
-  session_destroy,
-  reap_tombstones,
-  mixed_transaction, // with operations on the catalogue
-  autopilot_set,
-  query_put = 10,
-  query_remove = 11,
-  restore_part = 12,
-  restore_abort = 13,
-  coordinate_update = 14,
-  acl_change = 20,
-  keys_restore = 30,
-  journal_note = 31,
-  mesh_command = 40,
-  peering_command = 43,
-  migration_command = 45,
-  // With a time to live; servers of the first release do not know it.
-  limited_kv = 50,
-  limited_session = 51,
-  session_renew = 52,
-  end_overdue = 53,
-};
-constexpr auto tag_last = tag::end_overdue;
 
 /// So that the sum with the longest time to live is still a time.
 constexpr wall_ns moment_max = INT64_MAX - time_to_live_max.count();
@@ -124,20 +98,12 @@ void variant_fields(reader& r, std::variant<Ts...>& x) {
 
 constexpr auto as_variant = [](auto& a, auto& x) { variant_fields(a, x); };
 
-bool is_mixed(const transaction& x) {
-  return !std::all_of(x.operations.begin(), x.operations.end(), [](auto& one) {
-    return std::holds_alternative<kv_operation>(one);
-  });
-}
-
+// A transaction of key operations only.
 void fields(writer& w, const transaction& x) {
-  if (is_mixed(x))
-    return w.list(x.operations, as_variant);
   w.list(x.operations,
          [](auto& a, auto& one) { fields(a, std::get<kv_operation>(one)); });
 }
 
-// A transaction of key operations only; `read_mixed` reads the others.
 void fields(reader& r, transaction& x) {
   r.list(x.operations, [](auto& a, auto& one) {
     fields(a, one.template emplace<kv_operation>());
@@ -150,31 +116,6 @@ void fields(Archive& a, T& x) {
   fields(a, config);
   a.small(only_if, autopilot_set::condition::absent);
   a.number(index);
-}
-
-tag tag_of(const kv_operation& x) {
-  return has_limit(x) || x.verb == kv_verb::renew ? tag::limited_kv : tag::kv;
-}
-tag tag_of(const transaction& x) {
-  return is_mixed(x) ? tag::mixed_transaction : tag::transaction;
-}
-tag tag_of(const catalog_register&) {
-  return tag::catalog_register;
-}
-tag tag_of(const catalog_deregister&) {
-  return tag::catalog_deregister;
-}
-tag tag_of(const session_create& x) {
-  return has_limit(x) ? tag::limited_session : tag::session_create;
-}
-tag tag_of(const session_destroy&) {
-  return tag::session_destroy;
-}
-tag tag_of(const reap_tombstones&) {
-  return tag::reap_tombstones;
-}
-tag tag_of(const autopilot_set&) {
-  return tag::autopilot_set;
 }
 
 template <class Archive, is_a<catalog_register> T>
@@ -265,9 +206,6 @@ void fields(Archive& a, T& x) {
   variant_fields(a, what);
 }
 
-tag tag_of(const acl_change&) {
-  return tag::acl_change;
-}
 template <class Archive, is_a<mesh_command> T>
 void fields(Archive& a, T& x) {
   auto& [change] = x;
@@ -305,78 +243,149 @@ void fields(Archive& a, T& x) {
   a.text(change);
 }
 
-tag tag_of(const peering_command&) {
-  return tag::peering_command;
-}
-tag tag_of(const migration_command&) {
-  return tag::migration_command;
-}
-tag tag_of(const query_put&) {
-  return tag::query_put;
-}
-tag tag_of(const query_remove&) {
-  return tag::query_remove;
-}
-tag tag_of(const restore_part&) {
-  return tag::restore_part;
-}
-tag tag_of(const restore_abort&) {
-  return tag::restore_abort;
-}
-tag tag_of(const coordinate_update&) {
-  return tag::coordinate_update;
-}
-tag tag_of(const mesh_command&) {
-  return tag::mesh_command;
-}
-tag tag_of(const session_renew&) {
-  return tag::session_renew;
-}
-tag tag_of(const end_overdue&) {
-  return tag::end_overdue;
-}
-tag tag_of(const journal_note&) {
-  return tag::journal_note;
-}
-tag tag_of(const keys_restore&) {
-  return tag::keys_restore;
+// -- commands with a second format --------------------------------------------
+
+// The first format is used whenever it can hold the command.
+bool is_extended(const command& what) {
+  if (auto* key = std::get_if<kv_operation>(&what))
+    return has_limit(*key) || key->verb == kv_verb::renew;
+  if (auto* session = std::get_if<session_create>(&what))
+    return has_limit(*session);
+  auto* batch = std::get_if<transaction>(&what);
+  return batch && !std::ranges::all_of(batch->operations, [](auto& step) {
+           return std::holds_alternative<kv_operation>(step);
+         });
 }
 
-template <class T, class Read>
-status decode_by(byte_reader in, command& into, Read read) {
-  reader r{in};
-  read(r, into.emplace<T>());
-  if (r.failed())
-    return fail(errc::corrupt, "command: a field is truncated or out of range");
-  if (!r.in.at_end())
-    return fail(errc::corrupt, "command: " + std::to_string(r.in.left()) +
-                                   " unexpected trailing bytes");
-  return {};
+void extended_fields(auto& a, is_a<kv_operation> auto& x) {
+  archive::fields(a, x, kv_verb::renew);
+  limit(a, x);
 }
 
-template <class T>
-status decode_as(byte_reader in, command& into) {
-  return decode_by<T>(in, into, [](reader& r, T& x) { fields(r, x); });
+void extended_fields(auto& a, is_a<session_create> auto& x) {
+  fields(a, x);
+  limit(a, x);
 }
 
-status decode_limited_key(byte_reader in, command& into) {
-  return decode_by<kv_operation>(in, into, [](reader& r, kv_operation& x) {
-    archive::fields(r, x, kv_verb::renew);
-    limit(r, x);
+void extended_fields(auto& a, is_a<transaction> auto& x) {
+  a.list(x.operations, as_variant);
+}
+
+// -- the table ----------------------------------------------------------------
+
+struct command_row {
+  std::uint8_t tag;
+  std::size_t position; // in `any_command`
+  bool is_extended;
+  void (*write)(writer&, const command&);
+  void (*read)(reader&, command&);
+  command_traits traits;
+};
+
+template <class T, std::size_t Position = 0>
+constexpr std::size_t command_position() {
+  if constexpr (among<T, std::variant_alternative_t<Position, any_command>>)
+    return Position;
+  else
+    return command_position<T, Position + 1>();
+}
+
+template <bool IsExtended>
+void command_fields(auto& a, auto& x) {
+  if constexpr (IsExtended)
+    extended_fields(a, x);
+  else
+    fields(a, x);
+}
+
+template <class T, bool IsExtended = false>
+constexpr command_row tagged(std::uint8_t tag, command_traits declared) {
+  auto write = [](writer& w, const command& what) {
+    command_fields<IsExtended>(w, std::get<T>(what));
+  };
+  auto read = [](reader& r, command& into) {
+    command_fields<IsExtended>(r, into.emplace<T>());
+  };
+  return {tag, command_position<T>(), IsExtended, write, read, declared};
+}
+
+// Sorted by tag. Tags are stored on disk: never change or reuse one.
+constexpr auto command_table = [] {
+  using namespace traits;
+  constexpr bool extended = true;
+  constexpr command_gate later_records = needs<feature_id::later_records>;
+  constexpr command_gate current_api = needs<feature_id::current_api>;
+  return std::array{
+      tagged<kv_operation>(1, {ungated, fenced, "kvs.apply", "fsm.kvs"}),
+      tagged<transaction>(2, {ungated, txn_fence, "txn.apply", "fsm.txn"}),
+      tagged<catalog_register>(
+          3, {ungated, unfenced, "catalog.register", "fsm.register"}),
+      tagged<catalog_deregister>(
+          4, {ungated, unfenced, "catalog.deregister", "fsm.deregister"}),
+      tagged<session_create>(5,
+                             {ungated, fenced, "session.apply", "fsm.session"}),
+      tagged<session_destroy>(
+          6, {ungated, fenced, "session.apply", "fsm.session"}),
+      tagged<reap_tombstones>(
+          7, {ungated, unfenced, rare_request, "fsm.tombstone"}),
+      tagged<transaction, extended>(
+          8, {ungated, txn_fence, "txn.apply", "fsm.txn"}),
+      tagged<autopilot_set>(9,
+                            {ungated, unfenced, rare_request, "fsm.autopilot"}),
+      tagged<query_put>(
+          10, {ungated, fenced, "prepared-query.apply", "fsm.prepared-query"}),
+      tagged<query_remove>(
+          11, {ungated, fenced, "prepared-query.apply", "fsm.prepared-query"}),
+      // A part is opaque, so the archiver checks the features of the archive.
+      tagged<restore_part>(12, {ungated, unfenced, rare_request, untimed}),
+      tagged<restore_abort>(13, {ungated, unfenced, rare_request, untimed}),
+      tagged<coordinate_update>(
+          14, {ungated, unfenced, rare_request, "fsm.coordinate.batch-update"}),
+      tagged<acl_change>(20,
+                         {acl_gate, change_fence, "acl.apply", change_timer}),
+      tagged<keys_restore>(30,
+                           {later_records, fenced, rare_request, "fsm.kvs"}),
+      tagged<journal_note>(31,
+                           {later_records, unfenced, rare_request, untimed}),
+      tagged<mesh_command>(
+          40, {mesh_gate, change_fence, rare_request, change_timer}),
+      tagged<peering_command>(43,
+                              {current_api, unfenced, rare_request, untimed}),
+      tagged<migration_command>(
+          45, {migration_gate, unfenced, rare_request, untimed}),
+      tagged<kv_operation, extended>(
+          50, {ttl_gate, fenced, "kvs.apply", "fsm.kvs"}),
+      tagged<session_create, extended>(
+          51, {ttl_gate, fenced, "session.apply", "fsm.session"}),
+      // A TTL that has started keeps working if its gate closes again.
+      tagged<session_renew>(52, {ungated, fenced, rare_request, untimed}),
+      tagged<end_overdue>(53, {ungated, fenced, rare_request, untimed}),
+  };
+}();
+
+constexpr auto find_command_row(std::size_t position, bool extended) {
+  return std::ranges::find_if(command_table, [=](const command_row& row) {
+    return row.position == position && row.is_extended == extended;
   });
 }
 
-status decode_limited_session(byte_reader in, command& into) {
-  return decode_by<session_create>(in, into, [](reader& r, session_create& x) {
-    fields(r, x);
-    limit(r, x);
-  });
+constexpr bool has_row_for_every_command() {
+  for (std::size_t i = 0; i < std::variant_size_v<any_command>; ++i)
+    if (find_command_row(i, false) == command_table.end())
+      return false;
+  return true;
 }
+static_assert(has_row_for_every_command());
+static_assert(std::ranges::adjacent_find(command_table, std::greater_equal(),
+                                         &command_row::tag) ==
+                      command_table.end() &&
+                  command_table.back().tag < 0x80,
+              "tags must increase, and stay below that of a stamp");
 
-status decode_mixed(byte_reader in, command& into) {
-  return decode_by<transaction>(in, into, [](reader& r, transaction& x) {
-    r.list(x.operations, as_variant);
-  });
+const command_row& command_row_of(const command& what) {
+  auto row = find_command_row(what.index(), is_extended(what));
+  PRAETOR_ASSERT(row != command_table.end());
+  return *row;
 }
 
 } // namespace
@@ -384,19 +393,20 @@ status decode_mixed(byte_reader in, command& into) {
 PRAETOR_COPIES(operation);
 PRAETOR_COPIES(command);
 
+const command_traits& traits_of(const command& proposed) {
+  return command_row_of(proposed).traits;
+}
+
+bool writes_homed_data(const command& proposed) {
+  return traits_of(proposed).fence(proposed);
+}
+
 void encode_to(std::string& bytes, const command& what) {
-  std::visit(
-      [&](auto& x) {
-        archive::append(bytes, [&](writer& w) {
-          auto kind = tag_of(x);
-          w.out.u8(static_cast<std::uint8_t>(kind));
-          fields(w, x);
-          if constexpr (limited<decltype(x)>)
-            if (kind == tag::limited_kv || kind == tag::limited_session)
-              limit(w, x);
-        });
-      },
-      what);
+  const auto& row = command_row_of(what);
+  archive::append(bytes, [&](writer& w) {
+    w.out.u8(row.tag);
+    row.write(w, what);
+  });
 }
 
 std::string encode(const command& what) {
@@ -413,61 +423,20 @@ result<command> decode_command(std::string_view bytes) {
 }
 
 status decode_command(std::string_view bytes, command& into) {
-  byte_reader in(bytes);
-  auto kind = in.u8();
-  switch (static_cast<tag>(kind)) {
-  case tag::kv:
-    return decode_as<kv_operation>(in, into);
-  case tag::transaction:
-    return decode_as<transaction>(in, into);
-  case tag::catalog_register:
-    return decode_as<catalog_register>(in, into);
-  case tag::catalog_deregister:
-    return decode_as<catalog_deregister>(in, into);
-  case tag::session_create:
-    return decode_as<session_create>(in, into);
-  case tag::session_destroy:
-    return decode_as<session_destroy>(in, into);
-  case tag::reap_tombstones:
-    return decode_as<reap_tombstones>(in, into);
-  case tag::query_put:
-    return decode_as<query_put>(in, into);
-  case tag::query_remove:
-    return decode_as<query_remove>(in, into);
-  case tag::restore_part:
-    return decode_as<restore_part>(in, into);
-  case tag::restore_abort:
-    return decode_as<restore_abort>(in, into);
-  case tag::coordinate_update:
-    return decode_as<coordinate_update>(in, into);
-  case tag::acl_change:
-    return decode_as<acl_change>(in, into);
-  case tag::mesh_command:
-    return decode_as<mesh_command>(in, into);
-  case tag::peering_command:
-    return decode_as<peering_command>(in, into);
-  case tag::migration_command:
-    return decode_as<migration_command>(in, into);
-  case tag::limited_kv:
-    return decode_limited_key(in, into);
-  case tag::limited_session:
-    return decode_limited_session(in, into);
-  case tag::session_renew:
-    return decode_as<session_renew>(in, into);
-  case tag::end_overdue:
-    return decode_as<end_overdue>(in, into);
-  case tag::journal_note:
-    return decode_as<journal_note>(in, into);
-  case tag::keys_restore:
-    return decode_as<keys_restore>(in, into);
-  case tag::mixed_transaction:
-    return decode_mixed(in, into);
-  case tag::autopilot_set:
-    return decode_as<autopilot_set>(in, into);
-  }
-  return fail(errc::corrupt, "command: unknown tag " + std::to_string(kind) +
-                                 "; the highest known tag is " +
-                                 std::to_string(static_cast<int>(tag_last)));
+  reader r{byte_reader(bytes)};
+  auto tag = r.in.u8();
+  auto row = std::ranges::find(command_table, tag, &command_row::tag);
+  if (row == command_table.end())
+    return fail(errc::corrupt, "command: unknown tag " + std::to_string(tag) +
+                                   "; the highest known tag is " +
+                                   std::to_string(command_table.back().tag));
+  row->read(r, into);
+  if (r.failed())
+    return fail(errc::corrupt, "command: a field is truncated or out of range");
+  if (!r.in.at_end())
+    return fail(errc::corrupt, "command: " + std::to_string(r.in.left()) +
+                                   " unexpected trailing bytes");
+  return {};
 }
 
 std::string encode(const std::vector<transaction_result>& results) {

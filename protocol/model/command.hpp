@@ -305,6 +305,16 @@ struct command : any_command {
   PRAETOR_OUTLINED_COPIES(command);
 };
 
+template <class T, class... Kinds>
+concept among = (std::is_same_v<T, Kinds> || ...);
+
+/// Commands that only servers build. Request limits do not apply to them, and
+/// no ACL rule short of full access permits them.
+template <class T>
+concept server_command =
+    among<T, reap_tombstones, restore_part, restore_abort, session_renew,
+          end_overdue, journal_note, migration_command, peering_command>;
+
 std::string encode(const command& what);
 /// Appends the same bytes.
 void encode_to(std::string& bytes, const command& what);

@@ -266,8 +266,8 @@ struct command_limits {
     for (auto& rule : x.all)
       checker.record(rule);
   }
-  // The leader calls `check_import` on what it receives.
-  void operator()(const peering_command&) {}
+  // The leader calls `check_import` on what it receives from a peer.
+  void operator()(const server_command auto&) {}
   // The virtual IP table enforces `manual_virtual_ips_max`.
   void operator()(const manual_virtual_ips_set&) {}
   // `decode_federation` enforces `federation_bytes_max`.
@@ -276,19 +276,14 @@ struct command_limits {
     checker.json("Config", x.config_json);
   }
 
-  template <class T, class... Kinds>
-  static constexpr bool is_any_of = (std::is_same_v<T, Kinds> || ...);
-
   // These have no list that a client fills, or they carry restored data. The
   // selector of a binding rule is limited where it is parsed.
   template <class T>
-  requires is_any_of<T, impossible_operation, catalog_deregister,
-                     session_destroy, session_renew, end_overdue,
-                     reap_tombstones, autopilot_set, query_remove, restore_part,
-                     restore_abort, keys_restore, journal_note,
-                     migration_command, acl_binding_rule_put, acl_remove,
-                     acl_begin, config_remove, config_remove_if,
-                     intention_remove, roots_remove, virtual_ips_enable>
+  requires among<T, impossible_operation, catalog_deregister, session_destroy,
+                 autopilot_set, query_remove, keys_restore,
+                 acl_binding_rule_put, acl_remove, acl_begin, config_remove,
+                 config_remove_if, intention_remove, roots_remove,
+                 virtual_ips_enable>
   void operator()(const T&) {}
 };
 

@@ -236,14 +236,7 @@ public:
   }
 
   // These concern the whole state, secrets included.
-  status operator()(const model::restore_part&) const { return all(); }
-  status operator()(const model::restore_abort&) const { return all(); }
-  status operator()(const model::reap_tombstones&) const { return all(); }
-  status operator()(const model::session_renew&) const { return all(); }
-  status operator()(const model::end_overdue&) const { return all(); }
-  status operator()(const model::journal_note&) const { return all(); }
-  status operator()(const model::peering_command&) const { return all(); }
-  status operator()(const model::migration_command&) const { return all(); }
+  status operator()(const model::server_command auto&) const { return all(); }
 
   // -- operations of transactions --------------------------------------------
 

@@ -1,6 +1,7 @@
 #include "storage/state/store.hpp"
 
 #include "protocol/base/uuid.hpp"
+#include "protocol/model/command_traits.hpp"
 #include "storage/state/key_restore.hpp"
 #include "storage/state/mesh_reads.hpp"
 #include "storage/state/migration/record.hpp"

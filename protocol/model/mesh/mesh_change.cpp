@@ -299,17 +299,6 @@ status adapt_to_older_servers(mesh_change& change) {
   return {};
 }
 
-status adapt_to_older_servers(mesh_command& command) {
-  auto change = decode_change(command.change);
-  if (!change)
-    return change.failure();
-  if (auto ok = adapt_to_older_servers(*change); !ok)
-    return ok;
-  command.change = encode_change(*change);
-  PRAETOR_ASSERT(command.change.front() != relaxed_put_tag);
-  return {};
-}
-
 result<mesh_change> decode_change(std::string_view bytes) {
   bool is_relaxed = false;
   auto change =

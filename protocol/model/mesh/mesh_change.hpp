@@ -103,8 +103,6 @@ bool needs_current_api(const mesh_change& change);
 /// Fails for such a change. Otherwise adds the defaults that those servers fill
 /// in when they apply it, so that all servers store the same entry.
 status adapt_to_older_servers(mesh_change& change);
-struct mesh_command;
-status adapt_to_older_servers(mesh_command& command);
 result<mesh_change> decode_change(std::string_view bytes);
 
 /// The serialization of single records, for snapshots.

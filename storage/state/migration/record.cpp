@@ -1,17 +1,9 @@
 #include "storage/state/migration/record.hpp"
 
-#include "protocol/model/mesh/mesh_change.hpp"
 #include "storage/state/migration/import.hpp"
-
-#include <algorithm>
 
 namespace praetor::storage {
 namespace {
-
-template <class... Kinds>
-bool is_one_of_kinds(const auto& variant) {
-  return (std::holds_alternative<Kinds>(variant) || ...);
-}
 
 status store_migration(state& on, modify_index at, std::string_view bytes,
                        model::change_set& changes) {
@@ -72,30 +64,6 @@ status restore_migration(state& on, std::string_view bytes) {
                                "its index is beyond the last index");
   on.migration = std::make_shared<const model::migration>(*std::move(record));
   return {};
-}
-
-bool writes_homed_data(const model::command& command) {
-  using namespace model;
-  if (const auto* batch = std::get_if<transaction>(&command))
-    return std::ranges::any_of(batch->operations, [](const auto& step) {
-      return std::holds_alternative<kv_operation>(step);
-    });
-  // Each side creates its initial tokens and deletes expired ones by itself.
-  if (const auto* acl = std::get_if<acl_change>(&command)) {
-    const auto* removal = std::get_if<acl_remove>(&acl->what);
-    return removal ? removal->what != acl_remove::kind::expired_tokens
-                   : !std::holds_alternative<acl_begin>(acl->what);
-  }
-  // Each side also maintains its CA and assigns virtual IPs.
-  if (const auto* mesh = std::get_if<mesh_command>(&command)) {
-    auto change = decode_change(mesh->change);
-    return change &&
-           !is_one_of_kinds<authority_set, roots_remove, virtual_ips_enable,
-                            manual_virtual_ips_set>(*change);
-  }
-  return is_one_of_kinds<kv_operation, keys_restore, session_create,
-                         session_destroy, session_renew, end_overdue, query_put,
-                         query_remove>(command);
 }
 
 error fenced_write() {

@@ -15,10 +15,7 @@ result<bool> apply_migration(state& on, modify_index at,
 /// Reads the record from a snapshot.
 status restore_migration(state& on, std::string_view bytes);
 
-/// Whether the command writes data that has a single home during a migration.
-bool writes_homed_data(const model::command& command);
-
-/// Whether such commands are rejected in this state.
+/// Whether this state rejects the commands that write homed data.
 inline bool is_fenced(const state& on) {
   return on.migration &&
          on.migration->phase != model::migration_phase::cut_over;
