@@ -24,7 +24,7 @@ MAY_INCLUDE = {
 ROOMS = {
     "actors": ["base", "messages", "config", "runtime", "acl", "net",
                "transport", "probes", "certificates", "metrics", "profile",
-               "raft", "leader", "server", "backup", "serving", "dns",
+               "writes", "raft", "leader", "server", "backup", "serving", "dns",
                "gossip", "agent", "proxies", "offline", "migration", "peering",
                "node", "sim", "lab", ""],
     "http": ["ui", "", "json", "xds", "pki", "auth", "records", "routes",

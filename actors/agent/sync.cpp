@@ -4,6 +4,7 @@
 #include "actors/agent/agent.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 #include "protocol/gossip/member_incidents.hpp"
 #include "storage/state/agent_catalog.hpp"
 
@@ -49,26 +50,25 @@ void update_blocked_tag(agent_ptr self) {
 void send(agent_ptr self, const model::command& command, std::string what,
           const std::function<void(bool)>& done, const model::stamp& when = {},
           const std::string& token = {}) {
-  auto bytes = std::make_shared<const std::string>(
-      when ? model::encode(when, command) : model::encode(command));
-  auto credentials = std::make_shared<const agent_credentials>(
-      agent_credentials{token, self->state.context->agent_token()});
-  request(self, self->state.context->cluster, at::propose::value,
-          proposal{std::move(bytes), {}, std::move(credentials)})
-      .then(
-          [what, done](const model::outcome& outcome) {
-            bool is_denied = outcome.failure.code == errc::denied;
-            if (outcome.failure.code == errc::ok)
-              log::info("agent: Synced {}", what);
-            else if (!is_denied)
-              log::warn("agent: Syncing {} failed: {}", what,
-                        outcome.failure.text);
-            done(is_denied);
-          },
-          [what, done](caf::error&) {
-            log::warn("agent: Syncing {} failed: no server responded", what);
-            done(false);
-          });
+  auto& context = *self->state.context;
+  auto write = admit(command, command_origin::agent, *context.published, when);
+  if (write)
+    write->credentials = std::make_shared<const agent_credentials>(
+        agent_credentials{token, context.agent_token()});
+  submit(
+      self, context.cluster, std::move(write),
+      [what, done](const model::outcome& outcome) {
+        bool is_denied = outcome.failure.code == errc::denied;
+        if (outcome.failure.code == errc::ok)
+          log::info("agent: Synced {}", what);
+        else if (!is_denied)
+          log::warn("agent: Syncing {} failed: {}", what, outcome.failure.text);
+        done(is_denied);
+      },
+      [what, done](caf::error&) {
+        log::warn("agent: Syncing {} failed: no server responded", what);
+        done(false);
+      });
 }
 
 // Whether the token lacks a permission for the command. On a server this is the

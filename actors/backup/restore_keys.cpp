@@ -1,6 +1,6 @@
 #include "actors/backup/restore_keys.hpp"
 
-#include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 #include "http/records/render_restore.hpp"
 #include "http/replies.hpp"
 #include "storage/state/key_restorer.hpp"
@@ -24,21 +24,18 @@ void attempt(snapshot_archiver_ptr self, const keys_job_ptr& job) {
   auto step = job->plan.next(*now);
   if (auto* known = std::get_if<model::outcome>(&step))
     return job->answer(*known);
-  proposal command{std::make_shared<const std::string>(
-      std::get<std::string>(std::move(step)))};
-  request(self, self->state.parts.cluster, at::propose::value,
-          std::move(command))
-      .then(
-          [=](const model::outcome& done) {
-            if (auto answer = job->plan.answer_to(done))
-              job->answer(*answer);
-            else
-              attempt(self, job);
-          },
-          [=](caf::error& why) {
-            job->promise.deliver(
-                http::error_reply(500, self->system().render(why)));
-          });
+  submit_restore(
+      self, std::get<model::command>(std::move(step)), job->asked.when,
+      [=](const model::outcome& done) {
+        if (auto answer = job->plan.answer_to(done))
+          job->answer(*answer);
+        else
+          attempt(self, job);
+      },
+      [=](caf::error& why) {
+        job->promise.deliver(
+            http::error_reply(500, self->system().render(why)));
+      });
 }
 
 } // namespace

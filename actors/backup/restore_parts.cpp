@@ -2,7 +2,7 @@
 
 #include "actors/backup/state_archive.hpp"
 #include "actors/base/log_line.hpp"
-#include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 #include "http/json/write.hpp"
 #include "http/replies.hpp"
 #include "storage/state/partial_restore.hpp"
@@ -12,7 +12,8 @@ namespace praetor::actors {
 namespace {
 
 struct part_job {
-  std::vector<proposal> waiting;
+  std::vector<model::command> waiting;
+  model::stamp when;
   std::size_t next = 0;
   std::string report; // JSON, once all is done
   bool pretty = false;
@@ -33,16 +34,13 @@ void go_on(snapshot_archiver_ptr self, const part_job_ptr& job) {
     job->promise.deliver(http::json_reply(std::move(job->report), job->pretty));
     return;
   }
-  request(self, self->state.parts.cluster, at::propose::value,
-          std::move(job->waiting[job->next]))
-      .then(
-          [=](const model::outcome& outcome) {
-            if (auto ok = storage::status_of(outcome); !ok)
-              return give_up(job, ok.failure().text);
-            ++job->next;
-            go_on(self, job);
-          },
-          [=](caf::error& why) { give_up(job, self->system().render(why)); });
+  submit_restore(self, std::move(job->waiting[job->next]), job->when,
+                 [=](const model::outcome& outcome) {
+                   if (auto ok = storage::status_of(outcome); !ok)
+                     return give_up(job, ok.failure().text);
+                   ++job->next;
+                   go_on(self, job);
+                 });
 }
 
 void report_part(http::json_writer& json, const std::string& name,
@@ -64,7 +62,8 @@ bool is_unknown_part(const storage::state_part& part,
 
 // The commands of all parts, or the answer that refuses the request.
 http::rendered_ptr plan_parts(const part_request& asked,
-                              const opened_archive& archive, part_job& job) {
+                              const opened_archive& archive,
+                              model::feature_set features, part_job& job) {
   std::vector<storage::state_part> parts;
   for (auto& name : asked.only) {
     auto part = storage::parse_state_part(name);
@@ -74,7 +73,12 @@ http::rendered_ptr plan_parts(const part_request& asked,
   }
   http::json_writer json(job.report, asked.pretty);
   json.begin_array();
-  storage::restore_rehearsal rehearsal(*asked.now, asked.prepare);
+  storage::restore_rehearsal rehearsal(
+      *asked.now, [=](model::command& command, const storage::state& state) {
+        auto write =
+            admit(command, {command_origin::restore_plan, state, features});
+        return write ? status() : write.failure();
+      });
   std::vector<std::string> summaries;
   for (std::size_t i = 0; i < parts.size(); ++i) {
     auto plan = storage::plan_restore(archive.state, rehearsal.current(),
@@ -103,10 +107,8 @@ http::rendered_ptr plan_parts(const part_request& asked,
     return nullptr;
   for (const auto& summary : summaries)
     log::info("agent.snapshot: restoring {}", summary);
-  for (const auto& command : *commands)
-    job.waiting.push_back({std::make_shared<const std::string>(
-        asked.when ? model::encode(asked.when, command)
-                   : model::encode(command))});
+  job.waiting = *std::move(commands);
+  job.when = asked.when;
   return nullptr;
 }
 
@@ -119,7 +121,8 @@ restore_parts(snapshot_archiver_ptr self, const part_request& asked,
   job->promise = self->make_response_promise<http::rendered_ptr>();
   job->pretty = asked.pretty;
   auto promise = job->promise;
-  if (auto refused = plan_parts(asked, archive, *job))
+  auto features = self->state.parts.cluster_state->gossip.features();
+  if (auto refused = plan_parts(asked, archive, features, *job))
     promise.deliver(refused);
   else
     go_on(self, job);

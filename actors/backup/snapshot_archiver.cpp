@@ -54,8 +54,7 @@ receive_archive(snapshot_archiver_ptr self, const Request& upload,
 
 bool is_feature_enabled(snapshot_archiver_ptr self,
                         gossip::feature_id feature) {
-  const auto& cluster = self->state.parts.cluster_state;
-  return !cluster || cluster->gossip.allows(feature);
+  return self->state.parts.cluster_state->gossip.allows(feature);
 }
 
 struct restoring {
@@ -73,10 +72,7 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job);
 void give_up(snapshot_archiver_ptr self, const restoring_ptr& job,
              const std::string& why) {
   log::error("agent.snapshot: failed to restore the snapshot: {}", why);
-  proposal abort{std::make_shared<const std::string>(
-      model::encode(model::restore_abort{job->id}))};
-  request(self, self->state.parts.cluster, at::propose::value, std::move(abort))
-      .then([](const model::outcome&) {}, [](caf::error&) {});
+  submit_restore(self, model::restore_abort{job->id}, {}, [](auto&) {});
   job->promise.deliver(http::error_reply(500, why));
 }
 
@@ -110,13 +106,14 @@ void send_next(snapshot_archiver_ptr self, const restoring_ptr& job) {
   part.bytes = *std::move(bytes);
   part.last = job->spool->is_read();
   bool last = part.last;
-  model::command command(std::move(part));
-  proposal one{std::make_shared<const std::string>(
-      job->when ? model::encode(job->when, command) : model::encode(command))};
+  auto write = admit(std::move(part), command_origin::restore,
+                     *self->state.parts.cluster_state, job->when);
+  if (!write)
+    return give_up(self, job, write.failure().text);
   // By then, the leader has aborted the restore.
   constexpr std::chrono::seconds part_timeout(60);
   self->request(self->state.parts.cluster, part_timeout, at::propose::value,
-                std::move(one))
+                *std::move(write))
       .then(
           [=](const model::outcome& done) {
             if (done.failure.code == errc::in_doubt && !last)
@@ -220,6 +217,16 @@ snapshot_archiver(snapshot_archiver_ptr self,
         return restore_keys(self, asked);
       },
   };
+}
+
+void submit_restore(snapshot_archiver_ptr self, model::command command,
+                    const model::stamp& when, outcome_handler done,
+                    on_failure lost) {
+  const auto& parts = self->state.parts;
+  submit(self, parts.cluster,
+         admit(std::move(command), command_origin::restore,
+               *parts.cluster_state, when),
+         std::move(done), std::move(lost));
 }
 
 std::shared_ptr<snapshot_archiver_parts>

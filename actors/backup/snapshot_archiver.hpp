@@ -3,6 +3,7 @@
 #include "actors/backup/transfers.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/messages/shared_state.hpp"
+#include "actors/writes/submit.hpp"
 #include "storage/disk/memory_disk.hpp"
 
 #include <caf/stateful_actor.hpp>
@@ -17,8 +18,9 @@ struct snapshot_archiver_parts {
   std::function<std::int64_t()> wall_clock;
   /// Makes the id of a restore, which must be unique.
   std::function<std::string()> make_id;
-  /// For the feature gates; null: all servers run this release.
-  std::shared_ptr<const shared_state> cluster_state = {};
+  /// For the feature gates. By default, all of them are open.
+  std::shared_ptr<const shared_state> cluster_state =
+      std::make_shared<shared_state>();
   node_id server_id = {};
   /// Holds the temporary file of a restore.
   std::shared_ptr<storage::disk> disk =
@@ -44,6 +46,11 @@ using snapshot_archiver_ptr =
 snapshot_archiver_actor::behavior_type
 snapshot_archiver(snapshot_archiver_ptr self,
                   std::shared_ptr<snapshot_archiver_parts> parts);
+
+/// Proposes one command of a restore.
+void submit_restore(snapshot_archiver_ptr self, model::command command,
+                    const model::stamp& when, outcome_handler done,
+                    on_failure lost = {});
 
 /// Dependencies with the machine's clock.
 std::shared_ptr<snapshot_archiver_parts>

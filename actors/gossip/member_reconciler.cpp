@@ -8,6 +8,7 @@
 #include "actors/gossip/member_tags.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 
 #include <algorithm>
 
@@ -104,21 +105,20 @@ status_of_member(const member_reconciler_state& state,
 void propose(member_reconciler_ptr self, const model::command& command,
              const std::string& about) {
   auto before = status_of_member(self->state, about);
-  auto bytes = std::make_shared<const std::string>(model::encode(command));
-  request(self, self->state.cluster, at::propose::value,
-          proposal{std::move(bytes)})
-      .then(
-          [=](const model::outcome& done) {
-            if (status_of_member(self->state, about) != before)
-              self->state.dirty.insert(about);
-            if (done.failure.code == errc::ok)
-              return;
-            log::error("agent.server: failed to reconcile member: "
-                       "member={} error=\"{}\"",
-                       about, done.failure.text);
-            self->state.dirty.insert(about);
-          },
-          [=](caf::error&) { self->state.dirty.insert(about); });
+  submit(
+      self, self->state.cluster,
+      admit(command, command_origin::server, *self->state.readers),
+      [=](const model::outcome& done) {
+        if (status_of_member(self->state, about) != before)
+          self->state.dirty.insert(about);
+        if (done.failure.code == errc::ok)
+          return;
+        log::error("agent.server: failed to reconcile member: "
+                   "member={} error=\"{}\"",
+                   about, done.failure.text);
+        self->state.dirty.insert(about);
+      },
+      [=](caf::error&) { self->state.dirty.insert(about); });
 }
 
 // Gossip distinguishes names by letter case, and the catalog does not. After an

@@ -6,6 +6,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
@@ -225,8 +226,8 @@ bool allows_current_acls(const acl_copier_state& state) {
 
 // While the gate is closed, a record is copied without its templated policies.
 // Skipping it instead would preserve permissions that the primary has revoked.
-status prepare_copy(acl_copier_state& state, std::size_t which,
-                    model::acl_change& change) {
+result<proposal> admit_copy(acl_copier_state& state, std::size_t which,
+                            model::acl_change& change) {
   bool is_open = allows_current_acls(state);
   auto* grants = grants_of(change);
   if (!is_open && grants && !grants->templates.empty()) {
@@ -236,7 +237,7 @@ status prepare_copy(acl_copier_state& state, std::size_t which,
                 "replicated until the feature current-api is enabled (see "
                 "'praetor operator features')");
   }
-  return pass_acl_gate(change, is_open);
+  return admit(change, command_origin::replication, *state.readers);
 }
 
 // Proposes them one after the other.
@@ -252,25 +253,19 @@ void propose(acl_copier_ptr self, std::size_t which,
     self->state.copies[which].index = 0;
     return propose(self, which, all, next + 1, done);
   }
-  if (auto ok = prepare_copy(self->state, which, (*all)[next]); !ok) {
-    note_failure(self, which, ok.failure().text);
+  auto write = admit_copy(self->state, which, (*all)[next]);
+  if (!write) {
+    note_failure(self, which, write.failure().text);
     return done();
   }
-  auto bytes = std::make_shared<const std::string>(
-      model::encode(model::command((*all)[next])));
-  auto go_on = [=, round = self->state.round](const error& why) {
+  auto go_on = [=, round = self->state.round](const model::outcome& outcome) {
     if (self->state.round != round)
       return;
-    if (why.code != errc::ok)
-      note_failure(self, which, why.text);
+    if (outcome.failure.code != errc::ok)
+      note_failure(self, which, outcome.failure.text);
     propose(self, which, all, next + 1, done);
   };
-  request(self, self->state.cluster, at::propose::value,
-          proposal{std::move(bytes)})
-      .then([=](const model::outcome& given) { go_on(given.failure); },
-            [=](caf::error& why) {
-              go_on(fail(errc::in_doubt, self->system().render(why)));
-            });
+  submit(self, self->state.cluster, std::move(write), go_on);
 }
 
 void finish(acl_copier_ptr self, std::size_t which) {

@@ -1,11 +1,11 @@
 #include "actors/leader/acl_housekeeper.hpp"
 
 #include "actors/base/random.hpp"
-#include "actors/runtime/caf/ask.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "storage/state/migration/record.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/writes/submit.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -23,20 +23,18 @@ void look(acl_housekeeper_ptr self);
 
 void propose(acl_housekeeper_ptr self, model::acl_change what) {
   self->state.proposes = true;
-  auto bytes = std::make_shared<const std::string>(
-      model::encode(model::command(std::move(what))));
-  request(self, self->state.cluster, at::propose::value,
-          proposal{std::move(bytes)})
-      .then(
-          [=](const model::outcome& done) {
-            self->state.proposes = false;
-            if (done.failure.code != errc::ok)
-              return log::warn(
-                  "agent.server.acl: failed to apply an ACL change: {}",
-                  done.failure.text);
-            look(self);
-          },
-          [=](caf::error&) { self->state.proposes = false; });
+  submit(
+      self, self->state.cluster,
+      admit(std::move(what), command_origin::server, *self->state.readers),
+      [=](const model::outcome& done) {
+        self->state.proposes = false;
+        if (done.failure.code != errc::ok)
+          return log::warn(
+              "agent.server.acl: failed to apply an ACL change: {}",
+              done.failure.text);
+        look(self);
+      },
+      [=](caf::error&) { self->state.proposes = false; });
 }
 
 void look(acl_housekeeper_ptr self) {

@@ -1,25 +1,21 @@
 #include "actors/leader/coordinate_batcher.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 
 namespace praetor::actors {
 namespace {
 
 void propose(coordinate_batcher_ptr self,
              const model::coordinate_update& batch) {
-  auto failed = [](const std::string& why) {
-    log::warn("agent.server.coordinate: Batch update failed: error=\"{}\"",
-              why);
-  };
-  request(self, self->state.cluster, at::propose::value,
-          proposal{std::make_shared<const std::string>(model::encode(batch))})
-      .then(
-          [=](const model::outcome& done) {
-            if (done.failure.code != errc::ok)
-              failed(done.failure.text);
-          },
-          [=](caf::error& why) { failed(self->system().render(why)); });
+  submit(self, self->state.cluster,
+         admit(batch, command_origin::server, *self->state.readers),
+         [](const model::outcome& done) {
+           if (done.failure.code != errc::ok)
+             log::warn(
+                 "agent.server.coordinate: Batch update failed: error=\"{}\"",
+                 done.failure.text);
+         });
 }
 
 void flush(coordinate_batcher_ptr self) {

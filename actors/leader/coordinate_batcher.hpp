@@ -2,6 +2,7 @@
 
 #include "actors/base/clock.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/messages/shared_state.hpp"
 #include "actors/runtime/loop.hpp"
 
 namespace praetor::actors {
@@ -24,6 +25,7 @@ inline constexpr std::size_t coordinates_waiting_max = 1024;
 struct coordinate_batcher_parts {
   coordinate_batcher_parts() = default;
   cluster_client_actor cluster;
+  std::shared_ptr<const shared_state> readers;
   clock* time = nullptr;
   span period = coordinate_period;
 };

@@ -18,19 +18,18 @@ namespace {
 
 void propose_quietly(session_expirer_ptr self, const model::command& command,
                      const char* what, std::function<void()> then = {}) {
-  request(self, self->state.raft, at::propose::value, to_proposal(command))
-      .then(
-          [what, then](const model::outcome& outcome) {
-            if (outcome.failure.code != errc::ok)
-              log::warn("agent.sessions: failed to {}: {}", what,
-                        outcome.failure.text);
-            else if (then)
-              then();
-          },
-          [what](caf::error&) {
-            log::warn("agent.sessions: failed to {}: Raft did not respond",
-                      what);
-          });
+  propose_as_leader(
+      self, command,
+      [what, then](const model::outcome& outcome) {
+        if (outcome.failure.code != errc::ok)
+          log::warn("agent.sessions: failed to {}: {}", what,
+                    outcome.failure.text);
+        else if (then)
+          then();
+      },
+      [what](caf::error&) {
+        log::warn("agent.sessions: failed to {}: Raft did not respond", what);
+      });
 }
 
 void disarm(session_expirer_state& state, const session_id& id) {
@@ -135,8 +134,12 @@ void submit_write(session_expirer_ptr self, proposal write,
   if (auto rejection = refusal(state, command.what))
     return done(*std::move(rejection));
   bool has_ttl = model::begins_time(command.what);
-  if (has_ttl)
-    write.data = with_time(state, std::move(command)).data;
+  if (has_ttl) {
+    auto timed = with_time(state, std::move(command));
+    if (!timed)
+      return done(model::outcome{.failure = timed.failure()});
+    write.data = timed->data;
+  }
   state.ttls_pending += has_ttl;
   auto finish = [=](auto response) mutable {
     self->state.ttls_pending -= has_ttl;
@@ -260,10 +263,10 @@ void destroy_expired(session_expirer_ptr self, const session_id& id,
       expire_after(self, id, end_retry);
     done(failure);
   };
-  request(self, self->state.raft, at::propose::value,
-          to_proposal(model::session_destroy{id}))
-      .then([=](const model::outcome& outcome) { finish(outcome.failure); },
-            [=](caf::error&) { finish(no_leader()); });
+  propose_as_leader(
+      self, model::session_destroy{id},
+      [=](const model::outcome& outcome) { finish(outcome.failure); },
+      [=](caf::error&) { finish(no_leader()); });
 }
 
 void expire(session_expirer_ptr self, const session_id& id) {

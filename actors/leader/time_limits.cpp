@@ -1,7 +1,7 @@
 #include "actors/leader/time_limits.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 
 #include <algorithm>
 
@@ -87,10 +87,10 @@ void on_refused(session_expirer_ptr self) {
   remind_at(self, end_retry);
 }
 
-proposal renewal_of(session_expirer_state& state, const session_id& id) {
+model::command renewal_of(session_expirer_state& state, const session_id& id) {
   model::command command = model::session_renew{id};
   model::begin_time_at(command, publish_time(state));
-  return to_proposal(command);
+  return command;
 }
 
 void repeat_if_delayed(session_expirer_ptr self, const session_id& id) {
@@ -112,8 +112,12 @@ void finish_exact_renewal(session_expirer_ptr self, const session_id& id,
 
 } // namespace
 
-proposal to_proposal(const model::command& command) {
-  return {std::make_shared<const std::string>(model::encode(command))};
+void propose_as_leader(session_expirer_ptr self, model::command command,
+                       outcome_handler done, on_failure lost) {
+  auto& state = self->state;
+  submit(self, state.raft,
+         admit(std::move(command), command_origin::server, *state.readers),
+         std::move(done), std::move(lost));
 }
 
 void start_ttl_clock(session_expirer_state& state, std::string path,
@@ -139,16 +143,14 @@ void follow_ttl_clock(session_expirer_state& state,
   state.reading_due = now;
 }
 
-proposal with_time(session_expirer_state& state,
-                   model::logged_command command) {
+result<proposal> with_time(session_expirer_state& state,
+                           model::logged_command command) {
   auto newest = state.readers->state.newest();
   if (state.ttls_pending == 0 && !first_end(*newest))
     state.ttl_time.align(state.time->now(), system_time(state));
   model::begin_time_at(command.what, publish_time(state));
-  if (!command.when)
-    return to_proposal(command.what);
-  return {std::make_shared<const std::string>(
-      model::encode(command.when, command.what))};
+  return admit(std::move(command.what), command_origin::server, *state.readers,
+               command.when);
 }
 
 void watch_ends(session_expirer_ptr self, const storage::state& now) {
@@ -189,23 +191,18 @@ void end_overdue(session_expirer_ptr self) {
     repeat_if_delayed(self, id);
   auto upto = ends.size() < ends_at_once ? publish_time(state) : ends.back();
   state.is_ending = true;
-  request(self, state.raft, at::propose::value,
-          to_proposal(model::end_overdue{upto}))
-      .then(
-          [=](const model::outcome& done) {
-            if (done.failure.code == errc::ok)
-              on_ended(self, done);
-            else
-              on_refused(self);
-          },
-          [=](caf::error&) { on_refused(self); });
+  propose_as_leader(self, model::end_overdue{upto},
+                    [=](const model::outcome& done) {
+                      if (done.failure.code == errc::ok)
+                        on_ended(self, done);
+                      else
+                        on_refused(self);
+                    });
 }
 
 void propose_renewal(session_expirer_ptr self, const session_id& id) {
   if (self->state.leads)
-    request(self, self->state.raft, at::propose::value,
-            renewal_of(self->state, id))
-        .then([](const model::outcome&) {}, [](caf::error&) {});
+    propose_as_leader(self, renewal_of(self->state, id), [](auto&) {});
 }
 
 void renew_after_restore(session_expirer_ptr self, const state_update& update) {
@@ -226,18 +223,17 @@ void renew_exactly(session_expirer_ptr self, const session_id& id,
   auto& pending = self->state.renewals[id];
   ++pending.requests;
   pending.proposed_at = self->state.time->now();
-  request(self, self->state.raft, at::propose::value,
-          renewal_of(self->state, id))
-      .then(
-          [=](const model::outcome& done) mutable {
-            finish_exact_renewal(self, id, done.failure.code == errc::ok);
-            auto newest = self->state.readers->state.newest();
-            promise.deliver(read_index_reply{done.failure, {newest->applied}});
-          },
-          [=](caf::error& why) mutable {
-            finish_exact_renewal(self, id, false);
-            promise.deliver(std::move(why));
-          });
+  propose_as_leader(
+      self, renewal_of(self->state, id),
+      [=](const model::outcome& done) mutable {
+        finish_exact_renewal(self, id, done.failure.code == errc::ok);
+        auto newest = self->state.readers->state.newest();
+        promise.deliver(read_index_reply{done.failure, {newest->applied}});
+      },
+      [=](caf::error& why) mutable {
+        finish_exact_renewal(self, id, false);
+        promise.deliver(std::move(why));
+      });
 }
 
 } // namespace praetor::actors

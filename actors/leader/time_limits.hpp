@@ -7,6 +7,7 @@
 // renewed earlier in the log has a later end by then, and stays.
 
 #include "actors/leader/session_expirer.hpp"
+#include "actors/writes/submit.hpp"
 #include "protocol/model/stamp.hpp"
 
 namespace praetor::actors {
@@ -22,7 +23,9 @@ inline constexpr span end_retry = std::chrono::seconds(1);
 /// A server that has caught up with the log is behind by no more than that.
 inline constexpr span ttl_reading_interval = std::chrono::seconds(10);
 
-proposal to_proposal(const model::command& command);
+/// Proposes a command of the leader itself.
+void propose_as_leader(session_expirer_ptr self, model::command command,
+                       outcome_handler done, on_failure lost = {});
 
 void start_ttl_clock(session_expirer_state& state, std::string path,
                      log_index last);
@@ -31,7 +34,8 @@ void start_ttl_clock(session_expirer_state& state, std::string path,
 void follow_ttl_clock(session_expirer_state& state, const state_update& update);
 
 /// The command with the time now as the beginning of its time to live.
-proposal with_time(session_expirer_state& state, model::logged_command command);
+result<proposal> with_time(session_expirer_state& state,
+                           model::logged_command command);
 
 /// Sets the timer for the earliest end in that state.
 void watch_ends(session_expirer_ptr self, const storage::state& now);

@@ -36,8 +36,6 @@ struct part_request {
   state_ptr now;                 // the state that they replace parts of
   std::string secret;            // of the token of whoever asks
   std::int64_t time = 0;         // in nanoseconds since 1970
-  /// The checks of a client's write, against the state that it would change.
-  std::function<status(model::command&, const storage::state&)> prepare;
   bool pretty = false;
   bool is_dry_run = false;
   model::stamp when;

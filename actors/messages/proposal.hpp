@@ -2,11 +2,15 @@
 
 // Commands as the log takes them: bytes that nobody changes any more.
 
+#include "protocol/base/result.hpp"
 #include "protocol/tracing/request_notes.hpp"
 
 #include <memory>
 #include <string>
-#include <type_traits>
+
+namespace praetor::model {
+struct command;
+}
 
 namespace praetor::actors {
 
@@ -22,31 +26,47 @@ typename Inspector::result_type inspect(Inspector& f, agent_credentials& x) {
   return f(token, agent_token);
 }
 
-/// An encoded command on its way into the log.
+struct proposal;
+struct write_context;
+
+/// The bytes of a command that has passed `admit`, on this node or on the one
+/// that sent them. Nothing else can construct them.
+class admitted_command {
+public:
+  const std::string& operator*() const { return *bytes_; }
+  const std::shared_ptr<const std::string>& shared() const { return bytes_; }
+
+private:
+  friend result<proposal> admit(model::command& command,
+                                const write_context& context);
+  template <class Inspector>
+  friend typename Inspector::result_type inspect(Inspector& f, proposal& x);
+
+  std::shared_ptr<const std::string> bytes_;
+};
+
+/// An encoded command on its way into the log. Only `data` leaves the node.
 struct proposal {
-  std::shared_ptr<const std::string> data;
-  /// Set while traces are made. Never leaves the node: another one is told by
-  /// a `tracing::write_origin`.
+  admitted_command data;
+  /// It must pass the leader's `session_expirer` instead of going to Raft.
+  bool needs_leader_check = false;
+  /// Set while traces are made. Another node gets a `tracing::write_origin`.
   tracing::followed_write_ptr followed = {};
   /// Set by an agent. The `server_client` sends them beside the proposal.
   std::shared_ptr<const agent_credentials> credentials = {};
 };
 
 template <class Inspector>
-std::enable_if_t<Inspector::reads_state, typename Inspector::result_type>
-inspect(Inspector& f, proposal& x) {
-  auto& [data, followed, credentials] = x;
-  static const std::string none;
-  return f(const_cast<std::string&>(data ? *data : none));
-}
-template <class Inspector>
-std::enable_if_t<Inspector::writes_state, typename Inspector::result_type>
-inspect(Inspector& f, proposal& x) {
-  auto& [data, followed, credentials] = x;
-  auto read = std::make_shared<std::string>();
-  auto failed = f(*read);
-  data = std::move(read);
-  return failed;
+typename Inspector::result_type inspect(Inspector& f, proposal& x) {
+  auto& [data, needs_leader_check, followed, credentials] = x;
+  if constexpr (Inspector::writes_state) {
+    auto received = std::make_shared<std::string>();
+    data.bytes_ = received;
+    return f(*received);
+  } else {
+    static const std::string none;
+    return f(const_cast<std::string&>(data.bytes_ ? *data : none));
+  }
 }
 
 } // namespace praetor::actors

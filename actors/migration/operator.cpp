@@ -4,6 +4,7 @@
 #include "actors/config/config.hpp"
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 #include "http/records/migration/operator_records.hpp"
 #include "http/replies.hpp"
 #include "storage/state/migration/commands.hpp"
@@ -316,17 +317,16 @@ void migration_operator::propose(const order_ptr& order) {
     return order->reject(
         fail(errc::conflict, "the migration record keeps changing; retry"));
   auto committed = if_ok(order, [this, order] { on_committed(order); });
-  request(self_, context_.raft, at::propose::value,
-          proposal{std::make_shared<const std::string>(
-              model::encode(model::command(*std::move(command))))})
-      .then(
-          [this, order, committed](const model::outcome& outcome) {
-            if (outcome.failure.code == errc::ok && !outcome.accepted)
-              propose(order);
-            else
-              committed(outcome.failure);
-          },
-          as_error(committed));
+  submit(
+      self_, context_.raft,
+      admit(*std::move(command), command_origin::migration, *context_.shared),
+      [this, order, committed](const model::outcome& outcome) {
+        if (outcome.failure.code == errc::ok && !outcome.accepted)
+          propose(order);
+        else
+          committed(outcome.failure);
+      },
+      as_error(committed));
 }
 
 void migration_operator::on_committed(const order_ptr& order) {

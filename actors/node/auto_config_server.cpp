@@ -7,6 +7,7 @@
 #include "actors/config/intro_token.hpp"
 #include "actors/gossip/member_tags.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 #include "http/auth/jwt_check.hpp"
 #include "http/options.hpp"
 
@@ -142,11 +143,12 @@ void create_agent_token(const intro_call& call, const std::string& secret,
     create_token_in_primary(call, token, done);
     return;
   }
-  proposal entry{std::make_shared<const std::string>(
-      model::encode(model::command(model::acl_change{std::move(change)})))};
-  request(call.self, state.rights.cluster, at::propose::value, std::move(entry))
-      .then([done](const model::outcome& outcome) { done(outcome.failure); },
-            call.reject_if_lost());
+  submit(
+      call.self, state.rights.cluster,
+      admit(model::acl_change{std::move(change)}, command_origin::server,
+            *state.shared),
+      [done](const model::outcome& outcome) { done(outcome.failure); },
+      call.reject_if_lost());
 }
 
 void enroll_client(const intro_call& call, const gossip_members& pool,

@@ -7,6 +7,7 @@
 #include "actors/config/config.hpp"
 #include "actors/messages/auto_config_interfaces.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
+#include "actors/messages/shared_state.hpp"
 #include "actors/serving/api_caller.hpp"
 #include "http/auth/jwt.hpp"
 #include "protocol/base/token_bucket.hpp"
@@ -27,6 +28,7 @@ struct auto_config_server_parts {
   gossip_prober_actor lan;
   rights_source rights;
   std::shared_ptr<token_store> tokens;
+  std::shared_ptr<const shared_state> shared;
   clock* time = nullptr;
 };
 

@@ -169,6 +169,7 @@ void node::parts::spawn_auto_config_server(
   setup->signer = io::spawn_main(system, first, certificate_signer,
                                  std::move(without_acls));
   setup->lan = gossip.lan;
+  setup->shared = core.readers;
   setup->rights = signing.rights;
   setup->tokens = access.tokens;
   setup->time = first;

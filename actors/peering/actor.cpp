@@ -3,6 +3,7 @@
 #include "actors/peering/host.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/runtime/caf/tell.hpp"
+#include "actors/writes/submit.hpp"
 
 namespace praetor::actors {
 
@@ -86,19 +87,19 @@ void peering_host::post(std::function<void()> work) {
 // Proposes to this server's own Raft peer. Forwarding to a new leader could
 // store an import after that leader has taken its inventory.
 void peering_host::propose(const model::command& command, handler done) {
-  auto bytes = std::make_shared<const std::string>(model::encode(command));
-  request(self_, core_.raft, at::propose::value, proposal{std::move(bytes)})
-      .then(
-          [done](const model::outcome& outcome) {
-            if (outcome.failure.code != errc::ok)
-              return done(outcome.failure);
-            done(outcome.accepted ? status()
-                                  : fail(errc::conflict,
-                                         "the peering changed concurrently"));
-          },
-          [done](caf::error&) {
-            done(fail(errc::unavailable, "the server is shutting down"));
-          });
+  submit(
+      self_, core_.raft,
+      admit(command, command_origin::replication, *core_.readers),
+      [done](const model::outcome& outcome) {
+        if (outcome.failure.code != errc::ok)
+          return done(outcome.failure);
+        done(outcome.accepted
+                 ? status()
+                 : fail(errc::conflict, "the peering changed concurrently"));
+      },
+      [done](caf::error&) {
+        done(fail(errc::unavailable, "the server is shutting down"));
+      });
 }
 
 void peering_host::confirm_leadership(handler done) {

@@ -228,6 +228,9 @@ void on_applied(raft_peer_ptr self, const applied& done, term reached,
 // -- peer_proposals.cpp
 
 outcome_promise propose(raft_peer_ptr self, const proposal& given);
+/// Appends a command of the peer itself, with a stamp if `time` is set.
+result<log_index> append_own(raft_peer_state& state, model::command command,
+                             wall_ns time = 0);
 /// Proposes the deferred writes once the transfer has succeeded or failed.
 void resume_proposals(raft_peer_ptr self);
 void answer_proposers(raft_peer_ptr self, const applied& done);

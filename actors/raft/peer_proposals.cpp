@@ -5,6 +5,7 @@
 
 #include "actors/raft/leader_requests.hpp"
 #include "actors/raft/peer.hpp"
+#include "actors/writes/admit.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -34,7 +35,7 @@ void fail_proposers_if(raft_peer_state& state, const error& why,
 
 bool is_session_renewal(const proposal& write) {
   constexpr std::size_t renewal_bytes_max = 64;
-  if (write.data->size() > renewal_bytes_max)
+  if (write.data.shared()->size() > renewal_bytes_max)
     return false;
   auto command = model::decode_logged(*write.data);
   return command && std::holds_alternative<model::session_renew>(command->what);
@@ -62,10 +63,11 @@ void append(raft_peer_ptr self, const proposal& given,
                                  std::to_string(apply_backlog_bytes_max >> 20) +
                                  " MiB of writes left to apply, which is the "
                                  "limit; try again later"));
+  const auto& bytes = given.data.shared();
   bool has_journal = state.wall && !state.readers->gossip.has_older_servers();
   auto index =
-      state.core->propose(has_journal ? model::stamped(given.data, state.wall())
-                                      : model::unstamped(given.data));
+      state.core->propose(has_journal ? model::stamped(bytes, state.wall())
+                                      : model::unstamped(bytes));
   if (!index)
     return refuse(promise, index.failure());
   auto [slot, is_new] = state.proposers.try_emplace(*index);
@@ -88,6 +90,15 @@ outcome_promise propose(raft_peer_ptr self, const proposal& given) {
   else
     append(self, given, promise);
   return promise;
+}
+
+result<log_index> append_own(raft_peer_state& state, model::command command,
+                             wall_ns time) {
+  auto write =
+      admit(std::move(command), command_origin::server, *state.readers, {time});
+  if (!write)
+    return write.failure();
+  return state.core->propose(write->data.shared());
 }
 
 void resume_proposals(raft_peer_ptr self) {

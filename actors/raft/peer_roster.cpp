@@ -57,23 +57,21 @@ bool note_roster(raft_peer_ptr self) {
   if (newest->applied < state.roster_noted.value ||
       (state.roster_seen && state.roster_seen == journal.shared_roster()))
     return false;
-  std::string bytes;
+  model::journal_note note{{}, false};
   if (state.wall) {
-    model::journal_note note{roster_of(state, journal.roster())};
+    note = {roster_of(state, journal.roster())};
     if (note.now == journal.roster()) {
       state.roster_seen = journal.shared_roster();
       return false;
     }
-    bytes = model::encode(model::stamp{state.wall()}, std::move(note));
   } else {
     // Once in a term: a server with other settings would begin it again.
     auto now = state.core->current_term();
     if (!journal.is_kept() || std::exchange(state.journal_ended, now) == now)
       return false;
-    bytes = model::encode(model::command(model::journal_note{{}, false}));
   }
-  auto index = state.core->propose(
-      std::make_shared<const std::string>(std::move(bytes)));
+  auto index =
+      append_own(state, std::move(note), state.wall ? state.wall() : 0);
   if (index)
     state.roster_noted = *index;
   return index.has_value();

@@ -185,8 +185,7 @@ void watch_restore(raft_peer_ptr self) {
   if (!state.leads || now < seen.stalled_at ||
       seen.aborted_in == state.core->current_term())
     return;
-  if (!state.core->propose(std::make_shared<const std::string>(
-          model::encode(model::restore_abort{restore.id}))))
+  if (!append_own(state, model::restore_abort{restore.id}))
     return;
   log::warn("agent.snapshot: aborting an incomplete restore; the state is "
             "unchanged: received_bytes={}",

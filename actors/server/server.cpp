@@ -90,6 +90,7 @@ void spawn_coordinates(server_parts& from, server& made) {
   parts->cluster = made.cluster;
   parts->time = from.time;
   parts->period = from.coordinates_wait;
+  parts->readers = made.readers;
   made.coordinates = io::spawn_main(*from.system, from.where,
                                     coordinate_batcher, std::move(parts));
 }

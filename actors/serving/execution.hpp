@@ -70,11 +70,6 @@ void execute_order(const open_request& to, const serving_parts& with,
 void send_write(const open_request& to, const serving_parts& with,
                 http::write_action&& asked, const model::rights& who = {});
 
-/// Validates a command against the state that it is to change, and adapts it to
-/// the releases of the servers. Any thread may call it.
-status prepare_write(model::command& command, const storage::state& state,
-                     const gossip_status& servers);
-
 /// Exchanges credentials for a token, by the auth method that is named.
 void log_in(const open_request& to, const serving_parts& with,
             const http::acl::login& asked, bool pretty);

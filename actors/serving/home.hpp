@@ -5,6 +5,7 @@
 // the request. It executes the action again if the home changes meanwhile.
 
 #include "actors/serving/execute.hpp"
+#include "actors/writes/submit.hpp"
 
 namespace praetor::actors {
 
@@ -23,7 +24,6 @@ bool send_renewal_home(const open_request& to, const serving_parts& with,
 
 /// Wraps the handler of a local write's outcome. If a rollback overtakes the
 /// write in the log, the write is sent to its new home instead of failing.
-using outcome_handler = std::function<void(const model::outcome&)>;
 outcome_handler retry_if_fenced(const open_request& to,
                                 const serving_parts& with,
                                 std::shared_ptr<http::write_action> write,

@@ -10,7 +10,6 @@
 #include "actors/serving/home.hpp"
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/uncached_reads.hpp"
-#include "protocol/model/acl/acl_gate.hpp"
 
 #include <caf/send.hpp>
 
@@ -138,15 +137,6 @@ void install_parts(const open_request& to, const serving_parts& with,
   what.secret = std::move(asked.options.token);
   what.time = wall_now();
   what.pretty = asked.pretty;
-  // The gossip status outlives the archiver, which calls this function.
-  what.prepare = [&servers = with.readers->source().gossip](
-                     model::command& command, const storage::state& state) {
-    auto ok = prepare_write(command, state, servers);
-    if (auto* change = std::get_if<model::acl_change>(&command); ok && change)
-      ok = pass_acl_gate(*change,
-                         servers.allows(gossip::feature_id::current_api));
-    return ok;
-  };
   auto done = [to](const http::rendered_ptr& made) { to.answer(made); };
   request(to.actor(), with.snapshot_archiver, at::install::value,
           std::move(what))

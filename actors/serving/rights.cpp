@@ -4,6 +4,7 @@
 #include "actors/acl/ask_rights.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/writes/submit.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -17,15 +18,15 @@ void when_begun(const open_request& to, const serving_parts& with,
   auto newest = with.readers->newest();
   if (!first_records || newest->acl.policy(model::management_policy_id))
     return act();
-  auto bytes = std::make_shared<const std::string>(
-      model::encode(model::command(model::acl_change{first_records()})));
   auto done = [=, &with](const model::outcome& made) {
     if (made.failure.code != errc::ok)
       return refuse(to, made.failure);
     when_fresh(to, with, {}, act);
   };
-  request(to.actor(), with.cluster, at::propose::value, proposal{bytes})
-      .then(if_awaited<model::outcome>(to, done), answer_failure(to));
+  submit(to.actor(), with.cluster,
+         admit(model::acl_change{first_records()}, command_origin::server,
+               with.readers->source()),
+         if_awaited<model::outcome>(to, done), answer_failure(to));
 }
 
 // Wraps the continuation of a token's resolution so that it records the timer.

@@ -4,6 +4,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/cluster_status.hpp"
 #include "actors/serving/execution.hpp"
+#include "actors/writes/submit.hpp"
 #include "storage/state/member_catalog.hpp"
 
 namespace praetor::actors {
@@ -88,9 +89,9 @@ struct operator_service {
         storage::to_record_removal(newest->catalog, server.name, server.id);
     if (!record)
       return remove({});
-    proposal bytes{std::make_shared<const std::string>(model::encode(*record))};
-    request(to.actor(), with.cluster, at::propose::value, std::move(bytes))
-        .then(if_awaited<model::outcome>(to, remove), answer_failure(to));
+    submit(to.actor(), with.cluster,
+           admit(*record, command_origin::server, with.readers->source()),
+           if_awaited<model::outcome>(to, remove), answer_failure(to));
   }
 
   template <class Atom>

@@ -182,17 +182,6 @@ query_asker asker_of(const serving_parts& with, const storage::state& now,
   return by;
 }
 
-bool takes_locks(const model::command& command) {
-  if (auto* one = std::get_if<model::kv_operation>(&command))
-    return one->verb == model::kv_verb::lock;
-  auto* all = std::get_if<model::transaction>(&command);
-  return all && std::any_of(all->operations.begin(), all->operations.end(),
-                            [](auto& one) {
-                              auto* kv = std::get_if<model::kv_operation>(&one);
-                              return kv && kv->verb == model::kv_verb::lock;
-                            });
-}
-
 http::rendered_ptr render_status(const shared_state& source,
                                  const http::agent::status& asked,
                                  bool pretty) {

@@ -126,8 +126,6 @@ query_answer with_source(const serving_parts& with,
                          const http::query_action& asked,
                          http::rendered_ptr response);
 
-bool takes_locks(const model::command& command);
-
 /// What a token that nobody knows is told by an agent.
 http::rendered_ptr refuse_agent(const http::agent_action& asked,
                                 const error& why);

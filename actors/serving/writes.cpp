@@ -4,54 +4,17 @@
 #include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/home.hpp"
-#include "actors/serving/mesh_writes.hpp"
-#include "http/pattern.hpp"
+#include "actors/writes/mesh_writes.hpp"
+#include "actors/writes/submit.hpp"
 #include "http/records/render_acl.hpp"
 #include "protocol/base/duration.hpp"
-#include "protocol/model/acl/acl_binding.hpp"
-#include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/command_traits.hpp"
-#include "protocol/model/limit_checks.hpp"
-#include "storage/state/acl_checks.hpp"
-#include "storage/state/expansions.hpp"
-#include "storage/state/name_checks.hpp"
+#include "storage/state/migration/record.hpp"
 #include "storage/state/tree_reads.hpp"
 
 namespace praetor::actors {
 namespace {
-
-// Checks a command's regular expressions before it enters the log. Applying
-// the log never does: nodes may have different versions of the library.
-status check_patterns(const model::command& command) {
-  if (auto* put = std::get_if<model::query_put>(&command)) {
-    if (put->query.pattern.regexp.empty())
-      return {};
-    auto ok = model::check_template(put->query, http::compile_pattern);
-    return ok ? ok
-              : fail(ok.failure().code,
-                     "failed compiling template: " + ok.failure().text);
-  }
-  auto* change = std::get_if<model::acl_change>(&command);
-  auto* put = change ? std::get_if<model::acl_binding_rule_put>(&change->what)
-                     : nullptr;
-  return put ? model::check_selector(put->rule.selector, http::compile_pattern)
-             : status();
-}
-
-status check_servers(const model::command& command,
-                     const gossip_status& known) {
-  if (model::begins_time(command) && known.has_older_servers())
-    return fail(errc::unavailable,
-                "key TTLs and ExactTTL are not available until 24 hours after "
-                "the last server is upgraded (see 'praetor operator "
-                "features'): upgrade all servers first");
-  auto* access = std::get_if<model::acl_change>(&command);
-  if (access && known.has_older_servers() &&
-      model::is_of_later_release(*access))
-    return older_server_error();
-  return {};
-}
 
 // Rules for logins by Kubernetes name what the first release does not know.
 void mark(model::command& command, const storage::acl_table& acl) {
@@ -64,22 +27,6 @@ void mark(model::command& command, const storage::acl_table& acl) {
   auto method = acl.auth_method(old ? old->auth_method : put->rule.auth_method);
   *put = model::put_rule(std::move(put->rule), method ? method->type : "",
                          put->must_exist);
-}
-
-// Validates an ACL command and adapts it to the releases of the servers.
-status prepare_acl_write(const open_request& to, const serving_parts& with,
-                         model::command& command) {
-  auto* change = std::get_if<model::acl_change>(&command);
-  if (!change)
-    return {};
-  auto newest = with.readers->newest();
-  storage::assign_datacenter(command, newest->acl, to.acl_datacenter());
-  bool is_open =
-      with.readers->source().gossip.allows(gossip::feature_id::current_api);
-  if (auto* grants = grants_of(*change); grants && !is_open)
-    templates_to_identities(*grants, with.node_context->datacenter);
-  auto ok = storage::check_acl_change(*change, newest->acl);
-  return ok ? pass_acl_gate(*change, is_open) : ok;
 }
 
 // Shows a record that was written just now.
@@ -172,42 +119,38 @@ struct acl_service {
   }
 };
 
-std::shared_ptr<const std::string> encode_for(const open_request& to,
-                                              const serving_parts& with,
-                                              const http::write_action& asked) {
-  auto when = stamp_of(to, with, asked.token);
-  return std::make_shared<const std::string>(
-      when ? model::encode(when, asked.command) : model::encode(asked.command));
-}
-
-// The leader's session expirer knows the lock delays, counts the time, and
-// serializes the writes that could exceed a limit together.
-bool needs_leader_check(const serving_parts& with,
-                        const model::command& command) {
+result<proposal> admit_api_write(const open_request& to,
+                                 const serving_parts& with,
+                                 http::write_action& write,
+                                 const model::rights& who) {
   auto newest = with.readers->newest();
-  return takes_locks(command) || model::begins_time(command) ||
-         storage::needs_serial_check(*newest, command);
+  if (auto* batch = std::get_if<model::transaction>(&write.command))
+    if (auto ok = storage::bound_tree_reads(*newest, *batch, who.get()); !ok)
+      return ok.failure();
+  if (std::holds_alternative<model::acl_change>(write.command))
+    storage::assign_datacenter(write.command, newest->acl, to.acl_datacenter());
+  return admit(write.command, {command_origin::api, *newest,
+                               with.readers->source().gossip.features(),
+                               stamp_of(to, with, write.token),
+                               with.node_context->datacenter});
 }
 
 // A leader proposes to its own Raft peer. If that has just handed over, the
 // `leader_client` takes the write to the next leader.
-template <class Done>
-void propose(const open_request& to, const serving_parts& with,
-             proposal command, Done done) {
-  if (!with.raft || !with.readers->source().raft.is_leader())
-    return request(to.actor(), with.cluster, at::propose::value,
-                   std::move(command))
-        .then(std::move(done), answer_failure(to));
-  request(to.actor(), with.raft, at::propose::value, command)
-      .then(
-          [to, &with, command,
-           done = std::move(done)](const model::outcome& outcome) mutable {
-            if (outcome.failure.code != errc::no_leader)
-              return done(outcome);
-            request(to.actor(), with.cluster, at::propose::value, command)
-                .then(std::move(done), answer_failure(to));
-          },
-          answer_failure(to));
+void propose(const open_request& to, const serving_parts& with, proposal write,
+             outcome_handler done) {
+  if (write.needs_leader_check || !with.raft ||
+      !with.readers->source().raft.is_leader())
+    return submit(to.actor(), with.cluster, std::move(write), std::move(done),
+                  answer_failure(to));
+  outcome_handler retry = [to, &with, write, done = std::move(done)](
+                              const model::outcome& outcome) {
+    if (outcome.failure.code != errc::no_leader)
+      return done(outcome);
+    submit(to.actor(), with.cluster, write, done, answer_failure(to));
+  };
+  submit(to.actor(), with.raft, std::move(write), std::move(retry),
+         answer_failure(to));
 }
 
 } // namespace
@@ -218,24 +161,6 @@ model::stamp stamp_of(const open_request& to, const serving_parts& with,
     return {};
   return {with.wall(),
           std::make_shared<const model::author>(author_of(to, with, secret))};
-}
-
-status prepare_write(model::command& command, const storage::state& state,
-                     const gossip_status& servers) {
-  auto ok = model::check_limits(command, [&](auto& node, auto& id) {
-    return state.catalog.service(node, id);
-  });
-  if (ok)
-    ok = storage::check_names(command, state.catalog);
-  if (ok)
-    ok = storage::check_expansions(state, command);
-  if (ok)
-    ok = check_patterns(command);
-  if (ok)
-    ok = check_servers(command, servers);
-  if (auto* mesh = std::get_if<model::mesh_command>(&command); ok && mesh)
-    ok = prepare_mesh_write(*mesh, state, servers);
-  return ok;
 }
 
 void send_write(const open_request& to, const serving_parts& with,
@@ -249,26 +174,13 @@ void send_write(const open_request& to, const serving_parts& with,
       return;
     migrating = std::make_shared<http::write_action>(asked);
   }
-  if (auto* transaction = std::get_if<model::transaction>(&asked.command)) {
-    auto newest = with.readers->newest();
-    if (auto ok = storage::bound_tree_reads(*newest, *transaction, who.get());
-        !ok)
-      return refuse(to, ok.failure());
-  }
-  auto ok = [&] {
-    auto newest = with.readers->newest();
-    return prepare_write(asked.command, *newest, with.readers->source().gossip);
-  }();
-  if (ok)
-    ok = prepare_acl_write(to, with, asked.command);
-  if (!ok) {
-    model::outcome refused;
-    refused.failure = ok.failure();
-    return to.answer(http::render(asked.response, refused));
-  }
-  auto followed = leave_for_log(to, with);
-  proposal bytes{encode_for(to, with, asked), followed};
-  bool is_checked_by_leader = needs_leader_check(with, asked.command);
+  auto write = admit_api_write(to, with, asked, who);
+  // A rollback may have begun since `send_home` read the state.
+  if (!write && migrating && write.failure() == storage::fenced_write())
+    return execute(to, with, std::move(*migrating));
+  if (!write)
+    return refuse(to, write.failure());
+  auto followed = write->followed = leave_for_log(to, with);
   auto* metric = traits_of(asked.command).request_timer;
   auto began = with.time->now();
   auto done =
@@ -288,11 +200,7 @@ void send_write(const open_request& to, const serving_parts& with,
   auto awaited = if_awaited<model::outcome>(
       to, migrating ? retry_if_fenced(to, with, migrating, std::move(done))
                     : outcome_handler(std::move(done)));
-  if (is_checked_by_leader)
-    request(to.actor(), with.cluster, at::lock::value, std::move(bytes))
-        .then(std::move(awaited), answer_failure(to));
-  else
-    propose(to, with, std::move(bytes), std::move(awaited));
+  propose(to, with, *std::move(write), std::move(awaited));
 }
 
 void execute(const open_request& to, const serving_parts& with,

@@ -75,31 +75,30 @@ bool key_restorer::is_allowed(const state& now,
   return !who_ || !refused(now, *who_, command);
 }
 
-// Empty if that may not be sent.
-std::string key_restorer::encode(const state& now,
-                                 model::keys_restore what) const {
-  model::command command(std::move(what));
-  if (!is_allowed(now, command))
-    return {};
-  auto bytes = model::encode(when_, command);
-  return bytes.size() <= model::command_bytes_max ? bytes : std::string();
+std::optional<model::command>
+key_restorer::if_proposable(const state& now, model::command command) const {
+  if (!is_allowed(now, command) ||
+      model::encode(when_, command).size() > model::command_bytes_max)
+    return std::nullopt;
+  return command;
 }
 
-std::string
+std::optional<model::command>
 key_restorer::command_for(const state& now,
                           const model::keys_restore& differing) const {
   PRAETOR_ASSERT(attempts_ > 0);
-  std::string bytes;
+  std::optional<model::command> command;
   if (attempts_ == 1)
-    bytes = encode(now, differing);
-  if (bytes.empty() && !asked_.unchanged_since)
-    bytes = encode(now, all_keys(asked_.what, then_));
-  if (bytes.empty() && attempts_ > 1)
-    bytes = encode(now, differing);
-  return bytes;
+    command = if_proposable(now, differing);
+  if (!command && !asked_.unchanged_since)
+    command = if_proposable(now, all_keys(asked_.what, then_));
+  if (!command && attempts_ > 1)
+    command = if_proposable(now, differing);
+  return command;
 }
 
-std::variant<std::string, model::outcome> key_restorer::next(const state& now) {
+std::variant<model::command, model::outcome>
+key_restorer::next(const state& now) {
   PRAETOR_ASSERT(attempts_ < attempts_max);
   if (attempts_ == 0)
     if (auto ok = look_back(now); !ok)
@@ -124,9 +123,8 @@ std::variant<std::string, model::outcome> key_restorer::next(const state& now) {
                                   std::to_string(asked_.at) + " or later"));
   if (asked_.is_dry_run || tried.results.empty())
     return tried;
-  auto bytes = command_for(now, differing);
-  if (!bytes.empty())
-    return bytes;
+  if (auto command = command_for(now, differing))
+    return *std::move(command);
   return refusal(fail(errc::too_large,
                       "restoring " + subject() + " exceeds the limit of " +
                           std::to_string(model::command_bytes_max) +

@@ -23,9 +23,8 @@ public:
       : asked_(std::move(asked)), who_(std::move(who)), when_(std::move(when)) {
   }
 
-  /// The bytes of the next command for the log; or the outcome, if there is
-  /// nothing to propose.
-  std::variant<std::string, model::outcome> next(const state& now);
+  /// The next command, or the outcome if there is nothing to propose.
+  std::variant<model::command, model::outcome> next(const state& now);
   /// The answer after the command was applied. Nothing: it was not accepted,
   /// and the next one may be.
   std::optional<model::outcome> answer_to(const model::outcome& done) const;
@@ -36,9 +35,10 @@ public:
 private:
   status look_back(const state& now);
   bool is_allowed(const state& now, const model::command& command) const;
-  std::string encode(const state& now, model::keys_restore what) const;
-  std::string command_for(const state& now,
-                          const model::keys_restore& differing) const;
+  std::optional<model::command> if_proposable(const state& now,
+                                              model::command command) const;
+  std::optional<model::command>
+  command_for(const state& now, const model::keys_restore& differing) const;
   std::string subject() const;
 
   model::key_restore_request asked_;

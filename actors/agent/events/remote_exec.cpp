@@ -4,6 +4,7 @@
 #include "actors/base/sender.hpp"
 #include "actors/probes/process.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/admit.hpp"
 #include "http/uri.hpp"
 #include "storage/state/store.hpp"
 
@@ -50,15 +51,15 @@ void write_next(remote_exec_ptr self) {
   what.key = own_place(state) + state.node + "/" + key;
   what.value = std::move(value);
   what.session = state.place.session;
-  auto bytes =
-      std::make_shared<const std::string>(model::encode(model::command(what)));
-  auto credentials = std::make_shared<const agent_credentials>(
+  auto write = admit(std::move(what), command_origin::agent, *state.readers);
+  if (!write)
+    return give_up(self, write.failure().text);
+  write->credentials = std::make_shared<const agent_credentials>(
       agent_credentials{state.token, {}});
   auto pending = state.own_server
                      ? request(self, state.own_server, at::propose::value,
-                               proposal{bytes}, *credentials)
-                     : request(self, state.cluster, at::lock::value,
-                               proposal{bytes, {}, credentials});
+                               *write, *write->credentials)
+                     : request(self, state.cluster, at::lock::value, *write);
   pending.then(
       [=](const model::outcome& done) {
         self->state.is_writing = false;
@@ -178,7 +179,7 @@ void look(remote_exec_ptr self) {
     if (++self->state.looks >= exec_job_looks)
       give_up(self, "timed out waiting for key " + key);
   };
-  if (state.readers) {
+  if (state.has_keys) {
     auto newest = state.readers->state.newest();
     auto& shards = newest->shards;
     auto found = shards[storage::shard_of(key, shards.size())].get(key);

@@ -57,7 +57,8 @@ struct remote_exec_parts {
   std::string event_id;
   std::string token; // on whose behalf a server is asked
   cluster_client_actor cluster;
-  std::shared_ptr<shared_state> readers; // none: a server is asked
+  std::shared_ptr<shared_state> readers;
+  bool has_keys = true; // false: a server is asked for the job
   /// Replaces `cluster` on a server whose keys may be in Consul.
   rpc_server_actor own_server;
   clock* time = nullptr;

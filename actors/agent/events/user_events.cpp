@@ -49,8 +49,8 @@ void start_exec_job(user_events_ptr self, const model::user_event& event) {
   options->cluster = context.cluster;
   if (config.server && context.published->state.newest().shared()->migration)
     options->own_server = context.rpc_server();
-  else if (config.server)
-    options->readers = context.published;
+  options->has_keys = config.server && !options->own_server;
+  options->readers = context.published;
   options->time = context.time;
   options->start = start_on(*context.loop);
   options->shell = environment_variable("SHELL", "/bin/sh");

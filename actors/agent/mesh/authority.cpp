@@ -2,11 +2,10 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
-#include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 #include "http/records/decode_mesh.hpp"
 #include "http/records/entries/service_intentions.hpp"
 #include "protocol/model/mesh/intention_names.hpp"
-#include "protocol/model/mesh/permissive_tls.hpp"
 #include "storage/state/mesh_reads.hpp"
 #include "storage/state/virtual_ips/assignment.hpp"
 
@@ -16,6 +15,11 @@ namespace {
 struct bootstrap_entry {
   std::string key; // KIND/NAME
   model::mesh_change creation;
+
+  bool has_kind(model::entry_kind kind) const {
+    const auto* put = std::get_if<model::config_put>(&creation);
+    return put && kind_of(put->entry) == kind;
+  }
 };
 
 // Nothing if the entry exists already. The configuration has been validated.
@@ -45,36 +49,31 @@ void bootstrap_config_entries(caf::scheduled_actor* self,
                               const agent_context& context) {
   auto snapshot = context.published->state.newest();
   auto config = context.current_config();
-  // By a `mesh` entry that is earlier in the list, and so not yet in the state.
-  bool allows_permissive = false;
+  // An entry may rely on an earlier one, which is not in the state yet.
+  auto planned = *snapshot;
+  auto mesh = std::make_shared<storage::mesh_table>(storage::mesh_of(planned));
+  planned.mesh = mesh;
   for (auto& json : config->config_entries) {
     auto entry =
         plan_bootstrap_entry(json, storage::mesh_of(*snapshot),
                              std::chrono::milliseconds(context.wall_ms()));
     if (!entry)
       continue;
-    auto report = [name = entry->key](const model::outcome& outcome) {
-      if (outcome.failure.code != errc::ok)
-        log::error("agent.server: Failed to apply configuration entry {}: {}",
+    model::command command =
+        model::mesh_command{encode_change(entry->creation)};
+    auto write = admit(command, {command_origin::bootstrap, planned,
+                                 context.published->gossip.features()});
+    model::change_set changes;
+    if (write && entry->has_kind(model::entry_kind::mesh))
+      (void)mesh->apply(newest_index(planned) + 1, entry->creation, changes);
+    submit(self, context.cluster, std::move(write),
+           [name = entry->key](const model::outcome& outcome) {
+             if (outcome.failure.code != errc::ok)
+               log::error(
+                   "agent.server: Failed to apply configuration entry {}: {}",
                    name, outcome.failure.text);
-    };
-    if (auto* put = std::get_if<model::config_put>(&entry->creation)) {
-      if (auto* mesh = std::get_if<model::mesh_config>(&put->entry.body))
-        allows_permissive = mesh->allow_enabling_permissive_mutual_tls;
-      auto ok = check_permissive_tls(put->entry, storage::mesh_of(*snapshot));
-      if (!ok && !allows_permissive) {
-        report({.failure = ok.failure()});
-        continue;
-      }
-    }
-    propose_mesh_change(self, context, entry->creation, report, true);
+           });
   }
-}
-
-model::outcome failed_mesh_change(errc code, const char* text) {
-  model::outcome outcome;
-  outcome.failure = fail(code, text);
-  return outcome;
 }
 
 } // namespace
@@ -95,33 +94,15 @@ bool is_primary_datacenter(const agent_context& context) {
 void propose_mesh_change(caf::scheduled_actor* self,
                          const agent_context& context,
                          const model::mesh_change& change,
-                         const std::function<void(const model::outcome&)>& done,
-                         bool checks_cost) {
-  if (context.published->gossip.has_older_servers() &&
-      is_of_later_release(change))
-    return done(failed_mesh_change(
-        errc::unavailable, "this change requires all servers to be "
-                           "upgraded; see 'praetor operator features'"));
-  auto adapted = change;
-  if (!context.published->gossip.allows(gossip::feature_id::current_api))
-    if (auto ok = adapt_to_older_servers(adapted); !ok)
-      return done(
-          failed_mesh_change(ok.failure().code, ok.failure().text.c_str()));
-  auto bytes = std::make_shared<const std::string>(
-      model::encode(model::mesh_command{model::encode_change(adapted)}));
-  auto send = [&](auto verb) {
-    request(self, context.cluster, verb, proposal{std::move(bytes)})
-        .then(done, [done](caf::error&) {
-          done(failed_mesh_change(errc::in_doubt,
-                                  "the agent's RPC client has stopped; the "
-                                  "write may or may not have been applied"));
-        });
-  };
-  // A secondary datacenter must store whatever the primary has accepted.
-  if (checks_cost)
-    send(at::lock::value);
-  else
-    send(at::propose::value);
+                         const outcome_handler& done, command_origin origin) {
+  submit(self, context.cluster,
+         admit(model::mesh_command{encode_change(change)}, origin,
+               *context.published),
+         done, [done](caf::error&) {
+           done({.failure = fail(errc::in_doubt,
+                                 "the agent's RPC client has stopped; the "
+                                 "write may or may not have been applied")});
+         });
 }
 
 bool is_ca_imported(const agent_context& context) {

@@ -4,6 +4,7 @@
 // certificate authority (CA).
 
 #include "actors/agent/context.hpp"
+#include "actors/writes/submit.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 
 namespace praetor::actors {
@@ -26,8 +27,8 @@ bool is_primary_datacenter(const agent_context& context);
 void propose_mesh_change(caf::scheduled_actor* self,
                          const agent_context& context,
                          const model::mesh_change& change,
-                         const std::function<void(const model::outcome&)>& done,
-                         bool checks_cost = false);
+                         const outcome_handler& done,
+                         command_origin origin = command_origin::server);
 
 /// On the leader, enables virtual IPs once all servers support them.
 void enable_virtual_ips(caf::scheduled_actor* self,

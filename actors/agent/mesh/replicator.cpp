@@ -82,14 +82,18 @@ void apply_primary_data(mesh_replicator_ptr self, replicated_data data,
   auto& context = *self->state.context;
   auto snapshot = context.published->state.newest();
   for (auto& change : plan_replication(data, storage::mesh_of(*snapshot), json))
-    propose_mesh_change(self, context, change, [self, data](auto& outcome) {
-      if (outcome.failure.code == errc::ok)
-        return;
-      measure_replication(*self->state.context, data, std::nullopt);
-      log::warn("agent.server.replication: failed to apply a change from the "
-                "primary datacenter: {}",
-                outcome.failure.text);
-    });
+    propose_mesh_change(
+        self, context, change,
+        [self, data](auto& outcome) {
+          if (outcome.failure.code == errc::ok)
+            return;
+          measure_replication(*self->state.context, data, std::nullopt);
+          log::warn(
+              "agent.server.replication: failed to apply a change from the "
+              "primary datacenter: {}",
+              outcome.failure.text);
+        },
+        command_origin::replication);
 }
 
 void replicate(mesh_replicator_ptr self, replicated_data data) {

@@ -6,6 +6,7 @@
 #include "actors/gossip/auto_join.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 #include "protocol/gossip/federation_plan.hpp"
 #include "protocol/gossip/gateway_address.hpp"
 #include "storage/state/mesh_table.hpp"
@@ -97,22 +98,16 @@ model::federation_state own_federation_state(gateway_locator_state& state) {
 void store_federation(gateway_locator_ptr self,
                       const model::federation_states_set& command,
                       const federation_callback& done) {
-  model::mesh_change change = command;
-  status valid;
-  if (auto states = model::decode_federation(command.encoded_states); !states)
-    valid = states.failure();
-  else if (!self->state.readers->gossip.allows(gossip::feature_id::current_api))
-    valid = adapt_to_older_servers(change);
-  if (!valid) {
-    done(valid.failure());
+  if (auto states = model::decode_federation(command.encoded_states); !states) {
+    done(states.failure());
     return;
   }
-  auto bytes = std::make_shared<const std::string>(
-      model::encode(model::mesh_command{model::encode_change(change)}));
-  request(self, self->state.cluster, at::propose::value,
-          proposal{std::move(bytes)})
-      .then([done](const model::outcome& outcome) { done(outcome.failure); },
-            fail_federation_call(self, done));
+  submit(
+      self, self->state.cluster,
+      admit(model::mesh_command{model::encode_change(command)},
+            command_origin::replication, *self->state.readers),
+      [done](const model::outcome& outcome) { done(outcome.failure); },
+      fail_federation_call(self, done));
 }
 
 // -- the primary datacenter ---------------------------------------------------

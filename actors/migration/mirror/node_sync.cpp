@@ -2,7 +2,7 @@
 
 #include "actors/config/config.hpp"
 #include "actors/migration/mirror/mirror_state.hpp"
-#include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 #include "http/record_path.hpp"
 #include "http/uri.hpp"
 #include "storage/state/member_catalog.hpp"
@@ -375,16 +375,11 @@ void start_due_syncs(mirror_ptr self) {
 
 void write_locally(mirror_ptr self, const model::command& change,
                    const on_status& done) {
-  auto bytes = std::make_shared<const std::string>(model::encode(change));
-  request(self, self->state.cluster, at::propose::value,
-          proposal{std::move(bytes)})
-      .then(
-          [=](const model::outcome& outcome) {
-            done(outcome.failure.code == errc::ok ? status() : outcome.failure);
-          },
-          [=](caf::error& why) {
-            done(fail(errc::in_doubt, self->system().render(why)));
-          });
+  submit(self, self->state.cluster,
+         admit(change, command_origin::migration, *self->state.shared),
+         [done](const model::outcome& outcome) {
+           done(outcome.failure.code == errc::ok ? status() : outcome.failure);
+         });
 }
 
 } // namespace praetor::actors::mirror

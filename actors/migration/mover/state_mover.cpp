@@ -3,11 +3,11 @@
 // pass through this actor, so they stop when it is killed.
 
 #include "actors/base/log_line.hpp"
-#include "actors/leader/time_limits.hpp"
 #include "actors/migration/bridge.hpp"
 #include "actors/migration/mover/core.hpp"
 #include "actors/runtime/blocking_worker.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/admit.hpp"
 
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
@@ -87,9 +87,13 @@ mover_io worker_io(state_mover_ptr self) {
             return request_from_worker<consul_response>(mover, consul,
                                                         at::call::value, call);
           },
-          [mover, cluster = context.cluster](const model::command& command) {
+          [mover, cluster = context.cluster,
+           shared = context.shared](const model::command& command) {
+            auto write = admit(command, command_origin::migration, *shared);
+            if (!write)
+              return model::outcome{.failure = write.failure()};
             return request_from_worker<model::outcome>(
-                mover, cluster, at::propose::value, to_proposal(command));
+                mover, cluster, at::propose::value, *write);
           },
           [shared = context.shared] { return shared->state.newest().shared(); },
           io::steady_now, [](span time) { std::this_thread::sleep_for(time); }};

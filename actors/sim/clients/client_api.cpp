@@ -1,5 +1,6 @@
 #include "actors/sim/clients/client_api.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/submit.hpp"
 
 namespace praetor::actors::sim {
 namespace {
@@ -26,25 +27,14 @@ told of_outcome(const model::outcome& what) {
   return answer;
 }
 
-bool takes_locks(const model::command& command) {
-  auto* one = std::get_if<model::kv_operation>(&command);
-  return one && one->verb == model::kv_verb::lock;
-}
-
 void write(client_api_ptr self, const asked_ptr& what) {
-  proposal bytes{
-      std::make_shared<const std::string>(model::encode(what->command))};
-  auto done = [what](const model::outcome& outcome) {
-    what->answer(of_outcome(outcome));
-  };
-  auto failed = [what](caf::error& why) { what->answer(doubtful(why)); };
-  auto& cluster = self->state.cluster;
-  if (takes_locks(what->command) || model::begins_time(what->command))
-    request(self, cluster, at::lock::value, std::move(bytes))
-        .then(done, failed);
-  else
-    request(self, cluster, at::propose::value, std::move(bytes))
-        .then(done, failed);
+  submit(
+      self, self->state.cluster,
+      admit(what->command, command_origin::agent, *self->state.readers),
+      [what](const model::outcome& outcome) {
+        what->answer(of_outcome(outcome));
+      },
+      [what](caf::error& why) { what->answer(doubtful(why)); });
 }
 
 void watch_here(client_api_ptr self, const asked_ptr& what) {

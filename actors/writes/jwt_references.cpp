@@ -1,4 +1,4 @@
-#include "actors/serving/jwt_references.hpp"
+#include "actors/writes/jwt_references.hpp"
 
 #include "http/records/permissions.hpp"
 #include "protocol/model/query.hpp"

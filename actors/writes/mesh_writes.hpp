@@ -3,9 +3,15 @@
 // Validates a client's change of config entries, intentions or virtual IPs
 // before it is proposed.
 
-#include "actors/messages/shared_state.hpp"
 #include "http/action.hpp"
 #include "protocol/model/command.hpp"
+
+namespace praetor::model {
+struct mesh_change;
+}
+namespace praetor::storage {
+class mesh_table;
+}
 
 namespace praetor::actors {
 
@@ -13,10 +19,9 @@ namespace praetor::actors {
 /// follower must catch up first.
 bool depends_on_mesh_state(const model::command& command);
 
-/// Also adapts the command to the releases of the servers.
-status prepare_mesh_write(model::mesh_command& command,
-                          const storage::state& state,
-                          const gossip_status& servers);
+/// Bounds the RBAC rules that proxies get for the destination of intentions.
+status check_rbac_size(const model::mesh_change& change,
+                       const storage::mesh_table& mesh);
 
 /// The first mistake in the config entry or proxy that an accepted command
 /// writes; empty if there is none.
@@ -25,8 +30,5 @@ std::string write_warning(const model::command& command);
 /// Logs the warning of a successful write, and adds it to the response.
 http::rendered_ptr with_warning(http::rendered_ptr response,
                                 const std::string& warning);
-
-/// The error for a record that the first release cannot store.
-error older_server_error();
 
 } // namespace praetor::actors

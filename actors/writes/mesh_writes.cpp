@@ -1,7 +1,7 @@
-#include "actors/serving/mesh_writes.hpp"
+#include "actors/writes/mesh_writes.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/serving/jwt_references.hpp"
+#include "actors/writes/jwt_references.hpp"
 #include "http/records/encode_mesh.hpp"
 #include "http/records/mesh_checks.hpp"
 #include "http/xds/access.hpp"
@@ -23,6 +23,14 @@ std::size_t rbac_bytes_of(const model::intention& intention) {
   return rules ? http::xds::request_rule_bytes(*rules) : text.size();
 }
 
+std::string service_warning(const model::service& instance) {
+  return instance.proxy ? http::warning_line("service " + instance.name,
+                                             http::proxy_warning(instance))
+                        : "";
+}
+
+} // namespace
+
 // An intention without permissions, such as an urgent deny, always fits.
 status check_rbac_size(const model::mesh_change& change,
                        const storage::mesh_table& mesh) {
@@ -42,14 +50,6 @@ status check_rbac_size(const model::mesh_change& change,
         break;
   return budget.check("Permissions and JWT");
 }
-
-std::string service_warning(const model::service& instance) {
-  return instance.proxy ? http::warning_line("service " + instance.name,
-                                             http::proxy_warning(instance))
-                        : "";
-}
-
-} // namespace
 
 std::string write_warning(const model::command& command) {
   if (const auto* write = std::get_if<model::catalog_register>(&command))
@@ -90,33 +90,6 @@ bool depends_on_mesh_state(const model::command& command) {
     return false;
   const auto* put = std::get_if<model::config_put>(&*change);
   return put ? is_permissive(put->entry) : concerns_jwt_references(*change);
-}
-
-status prepare_mesh_write(model::mesh_command& command,
-                          const storage::state& state,
-                          const gossip_status& servers) {
-  auto change = model::decode_change(command.change);
-  if (!change)
-    return change.failure();
-  const auto& mesh = storage::mesh_of(state);
-  bool is_gate_open = servers.allows(gossip::feature_id::current_api);
-  auto ok = prepare_jwt_references(*change, mesh, is_gate_open);
-  if (ok && servers.has_older_servers() && is_of_later_release(*change))
-    ok = older_server_error();
-  if (ok && !is_gate_open)
-    ok = adapt_to_older_servers(*change);
-  if (const auto* put = std::get_if<model::config_put>(&*change); ok && put)
-    ok = check_permissive_tls(put->entry, mesh);
-  if (ok)
-    ok = check_rbac_size(*change, mesh);
-  if (ok)
-    command.change = model::encode_change(*change);
-  return ok;
-}
-
-error older_server_error() {
-  return fail(errc::unavailable, "a server runs an older release that cannot "
-                                 "store this entry: upgrade all servers first");
 }
 
 } // namespace praetor::actors

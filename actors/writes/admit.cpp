@@ -1,0 +1,177 @@
+#include "actors/writes/admit.hpp"
+
+#include "actors/writes/jwt_references.hpp"
+#include "actors/writes/mesh_writes.hpp"
+#include "http/pattern.hpp"
+#include "protocol/model/acl/acl_binding.hpp"
+#include "protocol/model/acl/acl_gate.hpp"
+#include "protocol/model/command_traits.hpp"
+#include "protocol/model/limit_checks.hpp"
+#include "protocol/model/mesh/permissive_tls.hpp"
+#include "storage/state/acl_checks.hpp"
+#include "storage/state/expansions.hpp"
+#include "storage/state/mesh_table.hpp"
+#include "storage/state/migration/record.hpp"
+#include "storage/state/name_checks.hpp"
+
+#include <algorithm>
+
+namespace praetor::actors {
+namespace {
+
+// The feature gate is not among these, because no origin may skip it.
+struct write_checks {
+  bool limits = false;      // request limits, names, budgets and patterns
+  bool acl_records = false; // the rules for new ACL records
+  bool jwt_providers = false;
+  bool permissive_tls = false;
+  bool fence = false;  // rejects early what applying the log would reject
+  bool locks = false;  // the leader enforces lock delays and starts TTLs
+  bool serial = false; // the leader checks budgets again, one write at a time
+};
+
+write_checks checks_for_origin(command_origin origin) {
+  switch (origin) {
+  case command_origin::api:
+    return {.limits = true,
+            .acl_records = true,
+            .jwt_providers = true,
+            .permissive_tls = true,
+            .fence = true,
+            .locks = true,
+            .serial = true};
+  case command_origin::restore_plan:
+    return {.limits = true,
+            .jwt_providers = true,
+            .permissive_tls = true,
+            .fence = true};
+  case command_origin::bootstrap:
+    return {.permissive_tls = true, .serial = true};
+  // The agent has checked the limits of its registrations.
+  case command_origin::agent:
+    return {.locks = true};
+  // Data that was accepted once must not fail the rules for new input.
+  case command_origin::restore:
+  case command_origin::replication:
+  case command_origin::migration:
+  case command_origin::server:
+    break;
+  }
+  return {};
+}
+
+// Checks a command's regular expressions before it enters the log. Applying
+// the log never does: nodes may have different versions of the library.
+status check_patterns(const model::command& command) {
+  if (const auto* put = std::get_if<model::query_put>(&command)) {
+    if (put->query.pattern.regexp.empty())
+      return {};
+    auto ok = model::check_template(put->query, http::compile_pattern);
+    return ok ? ok
+              : fail(ok.failure().code,
+                     "failed compiling template: " + ok.failure().text);
+  }
+  const auto* change = std::get_if<model::acl_change>(&command);
+  const auto* put =
+      change ? std::get_if<model::acl_binding_rule_put>(&change->what)
+             : nullptr;
+  return put ? model::check_selector(put->rule.selector, http::compile_pattern)
+             : status();
+}
+
+status check_command_limits(const model::command& command,
+                            const storage::state& state) {
+  auto ok = model::check_limits(command, [&](auto& node, auto& id) {
+    return state.catalog.service(node, id);
+  });
+  if (ok)
+    ok = storage::check_names(command, state.catalog);
+  if (ok)
+    ok = storage::check_expansions(state, command);
+  return ok ? check_patterns(command) : ok;
+}
+
+status prepare_acl_record(model::acl_change& change,
+                          const write_context& context) {
+  auto* grants = grants_of(change);
+  if (grants && !context.features.allows(model::feature_id::current_api))
+    templates_to_identities(*grants, std::string(context.datacenter));
+  return storage::check_acl_change(change, context.state.acl);
+}
+
+status pass_feature_gate(model::command& command,
+                         const write_context& context) {
+  return traits_of(command).gate(command, context.features);
+}
+
+status prepare_mesh_command(model::command& command, write_checks checks,
+                            const write_context& context) {
+  auto& bytes = std::get<model::mesh_command>(command).change;
+  auto change = model::decode_change(bytes);
+  if (!change)
+    return change.failure();
+  const auto& mesh = storage::mesh_of(context.state);
+  if (checks.jwt_providers) {
+    bool is_gate_open = context.features.allows(model::feature_id::current_api);
+    if (auto ok = prepare_jwt_references(*change, mesh, is_gate_open); !ok)
+      return ok;
+    bytes = model::encode_change(*change);
+  }
+  // The remedy for permissive TLS, a `mesh` entry, is itself behind a gate.
+  auto ok = pass_feature_gate(command, context);
+  const auto* put = std::get_if<model::config_put>(&*change);
+  if (ok && put && checks.permissive_tls)
+    ok = check_permissive_tls(put->entry, mesh);
+  return ok && checks.limits ? check_rbac_size(*change, mesh) : ok;
+}
+
+status prepare_command(model::command& command, write_checks checks,
+                       const write_context& context) {
+  if (checks.limits)
+    if (auto ok = check_command_limits(command, context.state); !ok)
+      return ok;
+  if (std::holds_alternative<model::mesh_command>(command))
+    return prepare_mesh_command(command, checks, context);
+  auto* change = std::get_if<model::acl_change>(&command);
+  if (change && checks.acl_records)
+    if (auto ok = prepare_acl_record(*change, context); !ok)
+      return ok;
+  return pass_feature_gate(command, context);
+}
+
+bool takes_locks(const model::command& command) {
+  auto is_lock = [](const auto& step) {
+    const auto* key = std::get_if<model::kv_operation>(&step);
+    return key && key->verb == model::kv_verb::lock;
+  };
+  const auto* batch = std::get_if<model::transaction>(&command);
+  return batch ? std::ranges::any_of(batch->operations, is_lock)
+               : is_lock(command);
+}
+
+} // namespace
+
+result<proposal> admit(model::command& command, const write_context& context) {
+  auto checks = checks_for_origin(context.origin);
+  if (auto ok = prepare_command(command, checks, context); !ok)
+    return ok.failure();
+  if (checks.fence && is_fenced(context.state) && writes_homed_data(command))
+    return storage::fenced_write();
+  proposal admitted;
+  admitted.data.bytes_ = std::make_shared<const std::string>(
+      context.stamp ? model::encode(context.stamp, command)
+                    : model::encode(command));
+  admitted.needs_leader_check =
+      (checks.locks && (takes_locks(command) || begins_time(command))) ||
+      (checks.serial && storage::needs_serial_check(context.state, command));
+  return admitted;
+}
+
+result<proposal> admit(model::command command, command_origin origin,
+                       const shared_state& node, model::stamp stamp) {
+  auto newest = node.state.newest();
+  return admit(command,
+               {origin, *newest, node.gossip.features(), std::move(stamp)});
+}
+
+} // namespace praetor::actors
