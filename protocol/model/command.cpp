@@ -53,31 +53,22 @@ bool has_limit(const limited auto& x) {
   return x.ttl != span{} || x.asked_at != 0;
 }
 
-template <class Archive, is_a<node_operation> T>
-void fields(Archive& a, T& x) {
-  auto& [verb, node] = x;
+template <class T, class... Kinds>
+concept is_some = among<std::remove_const_t<T>, Kinds...>;
+
+template <is_some<node_operation, service_operation, check_operation> T>
+void fields(auto& a, T& x) {
+  auto& [verb, record] = x;
   a.small(verb, record_verb_last);
-  fields(a, node);
+  fields(a, record);
 }
 
-template <class Archive, is_a<service_operation> T>
-void fields(Archive& a, T& x) {
-  auto& [verb, service] = x;
-  a.small(verb, record_verb_last);
-  fields(a, service);
-}
-
-template <class Archive, is_a<check_operation> T>
-void fields(Archive& a, T& x) {
-  auto& [verb, check] = x;
-  a.small(verb, record_verb_last);
-  fields(a, check);
-}
-
-template <class Archive, is_a<impossible_operation> T>
-void fields(Archive& a, T& x) {
-  auto& [why] = x;
-  a.text(why);
+template <is_some<impossible_operation, session_destroy, query_remove,
+                  restore_abort, mesh_command, peering_command>
+              T>
+void fields(auto& a, T& x) {
+  auto& [only_string] = x;
+  a.text(only_string);
 }
 
 // An alternative of a variant: its position, then its fields.
@@ -141,12 +132,6 @@ void fields(Archive& a, T& x) {
   fields(a, session);
 }
 
-template <class Archive, is_a<session_destroy> T>
-void fields(Archive& a, T& x) {
-  auto& [id] = x;
-  a.text(id);
-}
-
 template <class Archive, is_a<session_renew> T>
 void fields(Archive& a, T& x) {
   auto& [id, asked_at] = x;
@@ -173,12 +158,6 @@ void fields(Archive& a, T& x) {
   a.flag(must_exist);
 }
 
-template <class Archive, is_a<query_remove> T>
-void fields(Archive& a, T& x) {
-  auto& [id] = x;
-  a.text(id);
-}
-
 template <class Archive, is_a<restore_part> T>
 void fields(Archive& a, T& x) {
   auto& [id, number, last, bytes] = x;
@@ -186,12 +165,6 @@ void fields(Archive& a, T& x) {
   a.number(number);
   a.flag(last);
   a.text(bytes);
-}
-
-template <class Archive, is_a<restore_abort> T>
-void fields(Archive& a, T& x) {
-  auto& [id] = x;
-  a.text(id);
 }
 
 template <class Archive, is_a<coordinate_update> T>
@@ -204,12 +177,6 @@ template <class Archive, is_a<acl_change> T>
 void fields(Archive& a, T& x) {
   auto& [what] = x;
   variant_fields(a, what);
-}
-
-template <class Archive, is_a<mesh_command> T>
-void fields(Archive& a, T& x) {
-  auto& [change] = x;
-  a.text(change);
 }
 
 template <class Archive, is_a<keys_restore> T>
@@ -235,12 +202,6 @@ void fields(Archive& a, T& x) {
   a.small(verb, migration_command::verb_of::copy);
   a.number(expected);
   a.text(payload);
-}
-
-template <class Archive, is_a<peering_command> T>
-void fields(Archive& a, T& x) {
-  auto& [change] = x;
-  a.text(change);
 }
 
 // -- commands with a second format --------------------------------------------
