@@ -41,6 +41,11 @@ void relay_to_consul(const open_request& to, const serving_parts& with,
                      result<http::consul_call> call, http::action action) {
   auto done = [to, &with, action = std::move(action)](
                   const http::rendered_ptr& response) mutable {
+    // Consul reports the outcome of an agent's write only as a JSON boolean.
+    if (response && response->status == 200 &&
+        to.take_outcome({.accepted = response->body &&
+                                     response->body->starts_with("true")}))
+      return;
     if (response)
       return to.answer(response);
     std::string no_body;

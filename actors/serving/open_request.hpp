@@ -22,6 +22,11 @@ public:
   virtual bool is_awaited(std::uint64_t number) const = 0;
   virtual void answer(std::uint64_t number, const http::rendered_ptr& what,
                       const http::read_source* source) = 0;
+  /// Concludes a write whose sender wants the outcome itself. False: the sender
+  /// needs an HTTP response, and still waits.
+  virtual bool take_outcome(std::uint64_t, const model::outcome&) {
+    return false;
+  }
   /// Has `blocking_queries` answer when that changes, or its time is over.
   virtual void wait(std::uint64_t number,
                     std::shared_ptr<const http::read_action> asked) = 0;
@@ -53,6 +58,9 @@ struct open_request {
   void answer(const http::rendered_ptr& what,
               const http::read_source* source = nullptr) const {
     from->answer(number, what, source);
+  }
+  bool take_outcome(const model::outcome& outcome) const {
+    return from->take_outcome(number, outcome);
   }
   void wait(std::shared_ptr<const http::read_action> asked) const {
     from->wait(number, std::move(asked));

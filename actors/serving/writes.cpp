@@ -1,5 +1,6 @@
 // Commands for the log, and what access control answers beside its records.
 
+#include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
@@ -36,6 +37,25 @@ void show_written(const open_request& to, const serving_parts& with,
     auto newest = with.readers->newest();
     to.answer(with.readers->answer(asked, *newest));
   });
+}
+
+// The last step of a write: only here does its outcome become HTTP.
+void conclude_write(const open_request& to,
+                    const http::write_response_spec& spec,
+                    const model::outcome& outcome,
+                    const std::string& warning = {}) {
+  bool warns = !warning.empty() && outcome.failure.code == errc::ok &&
+               outcome.failures.empty();
+  if (warns)
+    log::warn("agent.server: invalid setting: {}", warning);
+  if (to.take_outcome(outcome))
+    return;
+  auto response = http::render(spec, outcome);
+  if (!warns)
+    return to.answer(response);
+  auto copy = std::make_shared<http::rendered>(*response);
+  copy->headers.push_back({"X-Praetor-Warning", warning});
+  to.answer(copy);
 }
 
 struct acl_service {
@@ -179,7 +199,7 @@ void send_write(const open_request& to, const serving_parts& with,
   if (!write && migrating && write.failure() == storage::fenced_write())
     return execute(to, with, std::move(*migrating));
   if (!write)
-    return refuse(to, write.failure());
+    return conclude_write(to, asked.response, {.failure = write.failure()});
   auto followed = write->followed = leave_for_log(to, with);
   auto* metric = traits_of(asked.command).request_timer;
   auto began = with.time->now();
@@ -192,10 +212,10 @@ void send_write(const open_request& to, const serving_parts& with,
         if (spec.shows && outcome.failure.code == errc::ok)
           return show_written(to, with, *spec.shows);
         if (!who || outcome.results.empty())
-          return to.answer(with_warning(http::render(spec, outcome), warning));
+          return conclude_write(to, spec, outcome, warning);
         auto seen = outcome;
         permitted(*who, seen.results);
-        to.answer(with_warning(http::render(spec, seen), warning));
+        conclude_write(to, spec, seen, warning);
       };
   auto awaited = if_awaited<model::outcome>(
       to, migrating ? retry_if_fenced(to, with, migrating, std::move(done))
@@ -217,7 +237,7 @@ void execute(const open_request& to, const serving_parts& with,
   with_rights(to, with, kept->token, [=, &with](const model::rights& who) {
     auto newest = with.readers->newest();
     if (auto no = storage::refused(*newest, *who, kept->command))
-      return to.answer(http::render(kept->response, *no));
+      return conclude_write(to, kept->response, *no);
     mark(kept->command, newest->acl);
     with_sources(to, with, std::move(*kept),
                  [=, &with](http::write_action&& checked) {

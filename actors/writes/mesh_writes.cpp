@@ -1,6 +1,5 @@
 #include "actors/writes/mesh_writes.hpp"
 
-#include "actors/base/log_line.hpp"
 #include "actors/writes/jwt_references.hpp"
 #include "http/records/encode_mesh.hpp"
 #include "http/records/mesh_checks.hpp"
@@ -69,16 +68,6 @@ std::string write_warning(const model::command& command) {
   return http::warning_line(std::string(name_of(kind_of(put->entry))) + "/" +
                                 put->entry.name,
                             http::entry_warning(put->entry));
-}
-
-http::rendered_ptr with_warning(http::rendered_ptr response,
-                                const std::string& warning) {
-  if (warning.empty() || response->status != 200)
-    return response;
-  log::warn("agent.server: invalid setting: {}", warning);
-  auto copy = std::make_shared<http::rendered>(*response);
-  copy->headers.push_back({"X-Praetor-Warning", warning});
-  return copy;
 }
 
 bool depends_on_mesh_state(const model::command& command) {

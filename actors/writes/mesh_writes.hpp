@@ -3,7 +3,6 @@
 // Validates a client's change of config entries, intentions or virtual IPs
 // before it is proposed.
 
-#include "http/action.hpp"
 #include "protocol/model/command.hpp"
 
 namespace praetor::model {
@@ -26,9 +25,5 @@ status check_rbac_size(const model::mesh_change& change,
 /// The first mistake in the config entry or proxy that an accepted command
 /// writes; empty if there is none.
 std::string write_warning(const model::command& command);
-
-/// Logs the warning of a successful write, and adds it to the response.
-http::rendered_ptr with_warning(http::rendered_ptr response,
-                                const std::string& warning);
 
 } // namespace praetor::actors

@@ -8,13 +8,24 @@
 namespace praetor::actors {
 namespace {
 
-error error_of(const remote_reply& response) {
-  if (response.status == 200)
-    return {errc::ok, {}};
-  if (response.body == no_leader().text)
+// Agents of all releases distinguish only these three failures.
+error error_for_agent(bool is_denied, const std::string& text) {
+  if (text == no_leader().text)
     return no_leader();
-  return fail(response.status == 403 ? errc::denied : errc::unavailable,
-              response.body);
+  return fail(is_denied ? errc::denied : errc::unavailable, text);
+}
+
+error error_of(const remote_reply& rejection) {
+  return error_for_agent(rejection.status == 403, rejection.body);
+}
+
+// The other members name sessions and keys that the agent may not read.
+model::outcome outcome_for_agent(const model::outcome& outcome) {
+  const auto& [code, text] = outcome.failure;
+  if (code == errc::ok)
+    return {.accepted = outcome.accepted};
+  return {.accepted = false,
+          .failure = error_for_agent(code == errc::denied, text)};
 }
 
 // Calls `read` once the token's rights are known, and responds with its result.
@@ -130,15 +141,16 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
   model::author claimed;
   if (logged && logged->when.by)
     claimed = {"", logged->when.by->node, logged->when.by->address};
+  auto conclude = [promise](const model::outcome& outcome) mutable {
+    promise.deliver(outcome_for_agent(outcome));
+  };
   auto call =
-      begin_call(self, claimed, [=](const remote_reply& response) mutable {
-        model::outcome outcome;
-        outcome.failure = error_of(response);
-        outcome.accepted = response.body.starts_with("true");
-        promise.deliver(std::move(outcome));
+      begin_call(self, claimed, [=](const remote_reply& rejection) mutable {
+        conclude({.failure = error_of(rejection)});
       });
   if (!call)
     return promise;
+  self->state.calls.at(call->number).on_outcome = conclude;
   if (!logged || !is_agent_command(logged->what)) {
     refuse(*call, model::permission_denied(
                       "an agent may not send this type of write to a server"));

@@ -95,6 +95,14 @@ public:
               const http::read_source* source) override {
     finish(self_, number, what, source);
   }
+  bool take_outcome(std::uint64_t number,
+                    const model::outcome& outcome) override {
+    auto& calls = self_->state.calls;
+    if (!calls.at(number).on_outcome)
+      return false;
+    calls.extract(number).mapped().on_outcome(outcome);
+    return true;
+  }
   void wait(std::uint64_t number,
             std::shared_ptr<const http::read_action> asked) override {
     leave({this, number}, *self_->state.with, tracing::part::wait);

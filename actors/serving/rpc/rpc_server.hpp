@@ -29,7 +29,8 @@ struct rpc_server_state : rpc_server_parts {
   struct call {
     std::uint64_t ticket = 0; // the caller's
     std::function<void(remote_reply)> deliver;
-    std::shared_ptr<const http::read_action> asked; // while it watches
+    std::function<void(const model::outcome&)> on_outcome; // an agent's write
+    std::shared_ptr<const http::read_action> asked;        // while it watches
     bool is_remote = false; // another datacenter carries it out
     bool is_led = false;    // the leader does, as our state falls behind
     bool takes_parts = false;
