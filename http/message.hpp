@@ -41,6 +41,18 @@ struct body_refusal {
   std::string text;
 };
 
+struct route;
+class route_policy;
+extern const route_policy unrouted_policy;
+
+/// The result of looking up a path in the route table.
+struct found_route {
+  const route* row = nullptr;
+  const route_policy* policy = &unrouted_policy;
+  /// The path is a pattern without its final slash.
+  bool lacks_slash = false;
+};
+
 struct request {
   method verb = method::get;
   /// As the client wrote it; methods are case-sensitive.
@@ -71,7 +83,10 @@ struct request {
   bool keep_alive = true;
   bool head_only = false;
   bool http10 = false;
+  /// Set together with `path`, by `read_target`.
+  found_route match;
 
+  const route_policy& policy() const { return *match.policy; }
   /// The value of the first header of that name, in any case, or null.
   const std::string* find_header(std::string_view name) const;
   // Routes ask for a dozen keys, and most requests have none.

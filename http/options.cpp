@@ -1,6 +1,7 @@
 #include "http/options.hpp"
 
 #include "http/replies.hpp"
+#include "http/route_policy.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
@@ -77,11 +78,6 @@ rendered_ptr parse_wait(const request& from, const node_context& node,
   return nullptr;
 }
 
-bool is_discovery(const request& from) {
-  return from.path.starts_with("/v1/catalog") ||
-         from.path.starts_with("/v1/health");
-}
-
 rendered_ptr parse_consistency(const request& from, read_options& options) {
   bool stale = from.has_query("stale");
   bool consistent = from.has_query("consistent");
@@ -92,7 +88,7 @@ rendered_ptr parse_consistency(const request& from, read_options& options) {
       return error_reply(400, "Invalid max_stale value \"" + std::string(text) +
                                   "\"");
     stale = stale || *longest > span{};
-    if (is_discovery(from)) // Consul applies the limit to no other reads
+    if (from.policy().has(trait::max_stale))
       options.max_stale = *longest;
   }
   if (stale && consistent)
@@ -117,7 +113,7 @@ void apply_settings(const request& from, const node_context& node,
   bool wishes = options.cached || from.has_query("stale") ||
                 from.has_query("consistent") || from.has_query("leader") ||
                 from.has_query("max_stale");
-  if (wishes || !is_discovery(from))
+  if (wishes || !from.policy().has(trait::max_stale))
     return;
   options.level = consistency::stale;
   options.max_stale = node.discovery_max_stale;

@@ -1,5 +1,6 @@
 #include "http/uri.hpp"
 
+#include "http/route_policy.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <algorithm>
@@ -276,13 +277,14 @@ bool read_target(request& head) {
     return false;
   if (!decode(parts->path, false, head.path))
     return false;
+  head.match = find_route(head.path);
   head.raw_path = parts->path;
   head.raw_query = parts->query;
   head.query_malformed = !parse_query(parts->query, head.query);
   // `datacenter` is an alias that overrides `dc`, except where agents resolve
   // tokens: there it names the datacenter whose rules they want.
   if (std::string alias(head.query_value("datacenter"));
-      !alias.empty() && !head.path.starts_with("/v1/internal/acl/"))
+      !alias.empty() && !head.policy().has(trait::no_dc_alias))
     head.query.emplace(head.query.begin(), "dc", std::move(alias));
   return true;
 }

@@ -59,7 +59,9 @@ http::limits make_bounds(const agent_config& config) {
                           config.limits.txn_max_req_len};
   made.body_bytes_for = [set](const http::request& head) {
     // What only reads has no use for a body.
-    return http::body_bytes_max(http::is_write(head) ? head.path : "/", set);
+    return http::body_bytes_max(http::is_write(head) ? head.policy().body
+                                                     : http::body_class::json,
+                                set);
   };
   if (config.acl.enabled || !config.http.allow_write_from.empty())
     made.open_body_bytes = http::open_body_bytes_max;

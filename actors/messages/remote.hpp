@@ -7,6 +7,7 @@
 
 #include "dns/answer.hpp"
 #include "http/records/render.hpp"
+#include "http/route_policy.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"
 
@@ -80,24 +81,25 @@ struct remote_request {
   bool shows_wan_addresses = false;
   /// When the transport decoded it, if that is known. It is not transmitted.
   instant received_at = {};
+  /// Saves a lookup if the sender has routed `target`. It is not transmitted.
+  const http::route_policy* policy = nullptr;
 };
 
-inline constexpr std::string_view session_renewal_path = "/v1/session/renew/";
-
-inline bool is_renewal(const remote_request& request) {
-  return request.target.starts_with(session_renewal_path);
+inline const http::route_policy& policy_of(const remote_request& request) {
+  if (request.policy)
+    return *request.policy;
+  const std::string_view target = request.target;
+  return *http::find_route(target.substr(0, target.find('?'))).policy;
 }
 
-/// A discovery chain is also read by POST, with overrides in the body.
 inline bool is_read(const remote_request& request) {
-  return request.method == "GET" || request.method == "HEAD" ||
-         request.target.starts_with("/v1/discovery-chain/");
+  return policy_of(request).is_read(request.method);
 }
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, remote_request& x) {
   auto& [ticket, node, method, target, headers, body, shows_wan_addresses,
-         local_received_at] = x;
+         local_received_at, local_policy] = x;
   return f(ticket, node, method, target, headers, body, shows_wan_addresses);
 }
 

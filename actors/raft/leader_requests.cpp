@@ -179,7 +179,7 @@ begin_forwarding(leader_client_ptr self, Atom kind, const Question& what,
 caf::typed_response_promise<remote_reply> forward(leader_client_ptr self,
                                                   const remote_request& asked) {
   bool is_repeatable =
-      asked.method == "GET" || asked.target.starts_with("/v1/session/renew/");
+      asked.method == "GET" || policy_of(asked).has(http::trait::renewal);
   return begin_forwarding<remote_reply>(self, at::call::value, asked,
                                         is_repeatable);
 }

@@ -27,7 +27,7 @@ bool may_shed(const http::request& request, const http::routed& routed) {
   const auto* write = std::get_if<http::write_action>(&routed.what);
   return (write == nullptr || !releases_lock(write->command)) &&
          (read == nullptr || read->options.index == 0) &&
-         !request.path.starts_with(session_renewal_path) &&
+         !request.policy().has(http::trait::renewal) &&
          !is_exempt_from_limits(request, routed);
 }
 

@@ -10,11 +10,6 @@
 namespace praetor::actors {
 namespace {
 
-// Operators need these to repair an overloaded cluster. Token resolution is
-// exempt, because agents would otherwise fall back to acl.down_policy.
-constexpr std::string_view rate_exempt_paths[] = {
-    "/v1/agent/", "/v1/status/", "/v1/operator/", "/v1/internal/acl/rules"};
-
 std::optional<token_bucket> bucket_for_rate(double rate) {
   constexpr double burst_seconds = 10; // as Consul
   constexpr double burst_max = 1e9;
@@ -29,9 +24,7 @@ std::optional<token_bucket> bucket_for_rate(double rate) {
 bool is_exempt_from_limits(const http::request& request,
                            const http::routed& routed) {
   return !needs_server(routed.what) || continues_transfer(routed.what) ||
-         std::ranges::any_of(rate_exempt_paths, [&](auto prefix) {
-           return request.path.starts_with(prefix);
-         });
+         request.policy().has(http::trait::unlimited);
 }
 
 void server_rate_limiter::configure(const server_rate_settings& settings) {

@@ -15,35 +15,13 @@ bool is_timed_method(std::string_view method) {
   return std::ranges::find(known, method) != std::end(known);
 }
 
-// Consul's names of the catalog endpoints, by the end of their route timers.
-constexpr std::pair<std::string_view, std::string_view> catalog_endpoints[] = {
-    {"connect._", "service_nodes"},
-    {"datacenters", "datacenters"},
-    {"deregister", "deregister"},
-    {"gateway-services._", "gateway_services"},
-    {"node-services._", "node_service_list"},
-    {"node._", "node_services"},
-    {"nodes", "nodes"},
-    {"register", "register"},
-    {"service._", "service_nodes"},
-    {"services", "services"},
-};
-
 void count_catalog_request(const metrics_recorder& metrics,
-                           std::string_view route_timer, int status) {
-  constexpr std::string_view catalog = ".v1.catalog.";
-  auto start = route_timer.find(catalog);
-  if (start == route_timer.npos)
-    return;
-  for (auto [route, name] : catalog_endpoints) {
-    if (route != route_timer.substr(start + catalog.size()))
-      continue;
-    metrics.count(fmt::format("client.api.catalog_{}", name));
-    if (status == 200)
-      metrics.count(fmt::format("client.api.success.catalog_{}", name));
-    else if (status == 403 || status == 429 || status >= 500)
-      metrics.count(fmt::format("client.rpc.error.catalog_{}", name));
-  }
+                           std::string_view name, int status) {
+  metrics.count(fmt::format("client.api.catalog_{}", name));
+  if (status == 200)
+    metrics.count(fmt::format("client.api.success.catalog_{}", name));
+  else if (status == 403 || status == 429 || status >= 500)
+    metrics.count(fmt::format("client.rpc.error.catalog_{}", name));
 }
 
 } // namespace
@@ -74,6 +52,7 @@ void request_times::begin_measuring(const serving_parts& with,
   if (!with.measures_requests() || !is_timed_method(asked.method_text))
     return;
   metric_ = http::request_metric(asked);
+  counter_ = asked.policy().counter;
   began_ = with.time->now();
 }
 
@@ -83,7 +62,8 @@ void request_times::end_measuring(const serving_parts& with, int status) {
     return;
   auto now = with.time->now();
   with.measured->time(metric_, now - began_, now);
-  count_catalog_request(with.metrics(), metric_, status);
+  if (counter_.name)
+    count_catalog_request(with.metrics(), counter_.name, status);
   metric_.clear();
 }
 

@@ -42,6 +42,7 @@ private:
   void end_measuring(const serving_parts& with, int status);
 
   std::string metric_; // empty: its time is not measured
+  http::catalog_counter counter_;
   instant began_{};
   request_notes_ptr notes_;
 };

@@ -3,18 +3,18 @@
 
 #include "http/routes/acl.hpp"
 #include "http/auth/credentials.hpp"
+#include "http/routes/acl_row.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/model/acl/acl_links.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 
 namespace praetor::http::routes {
+namespace {
 
 using model::acl_kind;
 using model::acl_selector;
 using model::query_kind;
-
-namespace {
 
 // The list of those that a parameter ties to another record.
 action
@@ -133,8 +133,6 @@ action clone_token(const call& c, std::string_view source) {
   auto id = change.token.accessor;
   return write_and_show(c, std::move(change), acl_kind::token, id);
 }
-
-} // namespace
 
 action acl_bootstrap(const call& c) {
   if (auto early = settled(c))
@@ -324,5 +322,51 @@ action acl_auth_method(const call& c) {
     change.fault = settings.failure().text;
   return write_and_show(c, std::move(change), acl_kind::auth_method, name);
 }
+
+constexpr auto acl_rows = std::to_array<route>({
+    acl_row("/v1/acl/auth-method", acl_auth_method, preset::acl_api, "PUT",
+            "Create an auth method"),
+    acl_row("/v1/acl/auth-method/", acl_auth_method, preset::acl_api,
+            "GET,PUT,DELETE", "Read, update or delete an auth method"),
+    acl_row("/v1/acl/auth-methods", acl_auth_methods, preset::acl_api, "GET",
+            "List auth methods", "array"),
+    acl_row("/v1/acl/binding-rule", acl_binding_rule, preset::acl_api, "PUT",
+            "Create a binding rule"),
+    acl_row("/v1/acl/binding-rule/", acl_binding_rule, preset::acl_api,
+            "GET,PUT,DELETE", "Read, update or delete a binding rule"),
+    acl_row("/v1/acl/binding-rules", acl_binding_rules, preset::acl_api, "GET",
+            "List binding rules", "array"),
+    acl_row("/v1/acl/bootstrap", acl_bootstrap,
+            preset::acl_api.with(body_class::credentials), "PUT",
+            "Bootstrap the ACL system"),
+    acl_row("/v1/acl/policies", acl_policies, preset::acl_api, "GET",
+            "List policies", "array"),
+    acl_row("/v1/acl/policy", acl_policy, preset::acl_api, "PUT",
+            "Create a policy"),
+    acl_row("/v1/acl/policy/", acl_policy, preset::acl_api, "GET,PUT,DELETE",
+            "Read, update or delete a policy"),
+    acl_row("/v1/acl/policy/name/", acl_policy_named,
+            preset::acl_api.with(path_name::record), "GET",
+            "Read a policy by name"),
+    acl_row("/v1/acl/role", acl_role, preset::acl_api, "PUT", "Create a role"),
+    acl_row("/v1/acl/role/", acl_role, preset::acl_api, "GET,PUT,DELETE",
+            "Read, update or delete a role"),
+    acl_row("/v1/acl/role/name/", acl_role_named, preset::acl_api, "GET",
+            "Read a role by name"),
+    acl_row("/v1/acl/roles", acl_roles, preset::acl_api, "GET", "List roles",
+            "array"),
+    acl_row("/v1/acl/token", acl_token, preset::acl_api, "PUT",
+            "Create a token"),
+    acl_row("/v1/acl/token/", acl_token, preset::acl_api, "GET,PUT,DELETE",
+            "Read, update or delete a token"),
+    acl_row("/v1/acl/token/self", acl_own_token, preset::acl_api, "GET",
+            "Read the token of the request"),
+    acl_row("/v1/acl/tokens", acl_tokens, preset::acl_api, "GET", "List tokens",
+            "array"),
+});
+
+} // namespace
+
+const route_rows acl_routes = acl_rows;
 
 } // namespace praetor::http::routes

@@ -5,9 +5,11 @@
 #include "http/records/decode_acl.hpp"
 #include "http/records/render_acl.hpp"
 #include "http/routes/acl.hpp"
+#include "http/routes/acl_row.hpp"
 #include "protocol/model/request_limits.hpp"
 
 namespace praetor::http::routes {
+namespace {
 
 action acl_login(const call& c) {
   if (auto early = settled(c))
@@ -108,8 +110,6 @@ action acl_own_rules(const call& c) {
 // -- the old interface
 // ---------------------------------------------------------
 
-namespace {
-
 action put_legacy(const call& c, model::acl_token token, std::string source) {
   model::acl_token_put change;
   change.how = model::acl_token_put::kind::legacy;
@@ -125,8 +125,6 @@ action put_legacy(const call& c, model::acl_token token, std::string source) {
   out.response.session_id = std::move(secret);
   return out;
 }
-
-} // namespace
 
 action acl_legacy_put(const call& c) {
   if (auto early = settled(c))
@@ -166,5 +164,44 @@ action acl_legacy_info(const call& c) {
 action acl_legacy_list(const call& c) {
   return read_list(c, model::acl_kind::legacy_token);
 }
+
+constexpr auto acl_access_rows = std::to_array<route>({
+    acl_row("/v1/acl/clone/", acl_legacy_clone, preset::acl_api, "PUT",
+            "Clone a legacy token"),
+    acl_row("/v1/acl/create", acl_legacy_put, preset::acl_api, "PUT",
+            "Create a legacy token"),
+    acl_row("/v1/acl/destroy/", acl_legacy_destroy, preset::acl_api, "PUT",
+            "Delete a legacy token", "boolean"),
+    acl_row("/v1/acl/info/", acl_legacy_info, preset::acl_api, "GET",
+            "Read a legacy token", "array"),
+    acl_row("/v1/acl/list", acl_legacy_list, preset::acl_api, "GET",
+            "List legacy tokens", "array"),
+    acl_row("/v1/acl/login", acl_login,
+            preset::acl_api.with(body_class::credentials, trait::login), "POST",
+            "Log in with an auth method"),
+    acl_row("/v1/acl/logout", acl_logout,
+            preset::acl_api.with(body_class::credentials), "POST",
+            "Log out and revoke the login token", "boolean"),
+    acl_row("/v1/acl/replication", acl_replication, preset::acl_api, "GET",
+            "Read the ACL replication status"),
+    acl_row("/v1/acl/rules/translate", acl_translate,
+            preset::acl_api.with(body_class::acl_read), "POST",
+            "Translate legacy rules to the current syntax", "text"),
+    acl_row("/v1/acl/rules/translate/", acl_translate_token, preset::acl_api,
+            "GET", "Translate a legacy token's rules to the current syntax",
+            "text"),
+    acl_row("/v1/acl/update", acl_legacy_put, preset::acl_api, "PUT",
+            "Update a legacy token"),
+    acl_row("/v1/internal/acl/authorize", acl_authorize,
+            preset::standard.with(trait::no_dc_alias), "POST",
+            "Check whether the token has specific permissions", "array"),
+    acl_row("/v1/internal/acl/rules", acl_own_rules,
+            preset::standard.with(trait::unlimited, trait::no_dc_alias), "GET",
+            "Read the merged ACL rules of the token", "text"),
+});
+
+} // namespace
+
+const route_rows acl_access_routes = acl_access_rows;
 
 } // namespace praetor::http::routes

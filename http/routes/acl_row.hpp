@@ -9,9 +9,10 @@ namespace praetor::http::routes {
 /// A row of the table for access control, where all methods of a route have to
 /// do with the same.
 constexpr route acl_row(std::string_view pattern, action (*handle)(const call&),
-                        std::string_view methods, std::string_view summary,
+                        route_policy policy, std::string_view methods,
+                        std::string_view summary,
                         std::string_view answer = "object") {
-  route out{pattern, handle, {}, pattern.ends_with('/') ? "name" : ""};
+  route out{pattern, handle, policy, {}, pattern.ends_with('/') ? "name" : ""};
   for (auto& one : out.operations) {
     auto comma = std::min(methods.find(','), methods.size());
     if (methods.empty())
@@ -26,8 +27,5 @@ constexpr route acl_row(std::string_view pattern, action (*handle)(const call&),
   }
   return out;
 }
-
-/// The routes below /v1/acl/, sorted by pattern.
-std::span<const route> acl_routes();
 
 } // namespace praetor::http::routes

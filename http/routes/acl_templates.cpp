@@ -4,6 +4,7 @@
 #include "http/records/encode_acl.hpp"
 #include "http/records/templated_policies.hpp"
 #include "http/routes/acl.hpp"
+#include "http/routes/acl_row.hpp"
 
 namespace praetor::http::routes {
 namespace {
@@ -23,8 +24,6 @@ std::variant<const policy_template*, action> template_of(const call& c) {
     return found;
   return bad_request("Invalid templated policy Name: " + std::string(c.rest));
 }
-
-} // namespace
 
 action acl_templates(const call& c) {
   if (auto early = settled(c))
@@ -71,5 +70,20 @@ action acl_template_preview(const call& c) {
   write_acl_policy(json, *policy);
   return tell(c, std::move(body));
 }
+
+constexpr auto acl_templates_rows = std::to_array<route>({
+    acl_row("/v1/acl/templated-policies", acl_templates, preset::acl_api, "GET",
+            "List templated policies"),
+    acl_row("/v1/acl/templated-policy/name/", acl_template_named,
+            preset::acl_api.with(body_class::acl_read), "GET",
+            "Read a templated policy"),
+    acl_row("/v1/acl/templated-policy/preview/", acl_template_preview,
+            preset::acl_api.with(body_class::acl_read), "POST",
+            "Preview the rules of a templated policy"),
+});
+
+} // namespace
+
+const route_rows acl_templates_routes = acl_templates_rows;
 
 } // namespace praetor::http::routes

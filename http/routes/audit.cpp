@@ -77,12 +77,12 @@ bool is_audited(const request& asked, int status) {
     return true;
   bool is_absent = status == 404 || status == 410;
   // So tells an agent that a service has a warning.
-  bool is_health = status == 429 && asked.path.starts_with("/v1/agent/health/");
+  bool is_health = status == 429 && asked.policy().has(trait::health_status);
   return status >= 400 && status < 500 && !is_absent && !is_health;
 }
 
 bool is_login(const request& asked, int status) {
-  return status == 200 && asked.path == "/v1/acl/login";
+  return status == 200 && asked.policy().has(trait::login);
 }
 
 std::string audit_line(const request& asked, const audit_facts& facts,

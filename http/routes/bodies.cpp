@@ -1,10 +1,11 @@
-// One table for the bodies of all routes: the limit, the setting that moves it,
-// and the right that a long body needs.
+// For each class of request bodies: the limit, the setting that changes it, and
+// the permission that a large body needs.
 
 #include "http/routes/bodies.hpp"
 
 #include "http/connection.hpp"
 #include "http/options.hpp"
+#include "http/routes/router.hpp"
 #include "protocol/model/acl/permitted.hpp"
 
 #include <algorithm>
@@ -53,46 +54,38 @@ enum class sender : std::uint8_t {
 };
 
 struct body_rule {
-  /// With a slash at its end for all paths below, unless a longer one fits.
-  std::string_view path;
   const body_limit& size = of_json;
   sender who = sender::writer;
   resource what = resource::acl;
   access wanted = access::write;
 };
 
-constexpr body_rule body_rules[] = {
-    {"/"},
-    {"/v1/acl/", of_json, sender::of_resource, resource::acl},
-    {"/v1/acl/bootstrap", of_login, sender::anybody},
-    {"/v1/acl/login", of_login, sender::anybody},
-    {"/v1/acl/logout", of_login, sender::anybody},
-    {"/v1/acl/rules/translate", of_json, sender::of_resource, resource::acl,
-     access::read},
-    {"/v1/acl/templated-policy/", of_json, sender::of_resource, resource::acl,
-     access::read},
-    {"/v1/agent/token/", of_json, sender::of_agent, resource::agent},
-    {"/v1/connect/ca/", of_json, sender::of_resource, resource::operators},
-    {"/v1/event/fire/", of_json, sender::of_named, resource::event},
-    {"/v1/kv-restore/", of_value, sender::of_named, resource::key},
-    {"/v1/kv/", of_value, sender::of_named, resource::key},
-    {"/v1/operator/", of_json, sender::of_resource, resource::operators},
-    {"/v1/operator/keyring", of_json, sender::of_resource, resource::keyring},
-    {"/v1/snapshot", of_archive, sender::of_resource, resource::acl},
-    {"/v1/snapshot/part", of_archive, sender::of_resource, resource::acl},
-    {"/v1/snapshot/plan", of_archive, sender::of_resource, resource::acl},
-    {"/v1/txn", of_transaction},
-};
-
-const body_rule& rule_of(std::string_view path) {
-  auto* found = &body_rules[0];
-  for (auto& one : body_rules) {
-    bool fits =
-        one.path.ends_with('/') ? path.starts_with(one.path) : path == one.path;
-    if (fits && one.path.size() > found->path.size())
-      found = &one;
+body_rule rule_of(body_class body) {
+  switch (body) {
+  case body_class::json:
+    break;
+  case body_class::value:
+    return {of_value, sender::of_named, resource::key};
+  case body_class::transaction:
+    return {of_transaction};
+  case body_class::event:
+    return {of_json, sender::of_named, resource::event};
+  case body_class::credentials:
+    return {of_login, sender::anybody};
+  case body_class::archive:
+    return {of_archive, sender::of_resource, resource::acl};
+  case body_class::acl_read:
+    return {of_json, sender::of_resource, resource::acl, access::read};
+  case body_class::acl_write:
+    return {of_json, sender::of_resource, resource::acl};
+  case body_class::agent_write:
+    return {of_json, sender::of_agent, resource::agent};
+  case body_class::keyring_write:
+    return {of_json, sender::of_resource, resource::keyring};
+  case body_class::operator_write:
+    return {of_json, sender::of_resource, resource::operators};
   }
-  return *found;
+  return {of_json};
 }
 
 status may_send(const model::authorizer& who, const body_rule& rule,
@@ -107,7 +100,8 @@ status may_send(const model::authorizer& who, const body_rule& rule,
   case sender::of_resource:
     return require(who, rule.what, rule.wanted);
   case sender::of_named:
-    return require(who, rule.what, head.path.substr(rule.path.size()),
+    return require(who, rule.what,
+                   head.path.substr(head.match.row->pattern.size()),
                    rule.wanted);
   case sender::of_agent:
     return require_stored(who, rule.what, node.node_name, rule.wanted,
@@ -119,17 +113,17 @@ status may_send(const model::authorizer& who, const body_rule& rule,
 
 } // namespace
 
-std::uint64_t body_bytes_max(std::string_view path, const body_settings& set) {
-  return rule_of(path).size.bytes_max(set);
+std::uint64_t body_bytes_max(body_class body, const body_settings& set) {
+  return rule_of(body).size.bytes_max(set);
 }
 
-std::string_view body_setting(std::string_view path) {
-  return rule_of(path).size.setting;
+std::string_view body_setting(body_class body) {
+  return rule_of(body).size.setting;
 }
 
 status may_send_body(const request& head, const result<model::rights>& who,
                      const node_context& node) {
-  auto& rule = rule_of(head.path);
+  auto rule = rule_of(head.policy().body);
   if (rule.who == sender::anybody)
     return {};
   // Another datacenter may know tokens that this one does not. A whole archive

@@ -4,6 +4,7 @@
 // follow from the head, before the first byte of the body is kept.
 
 #include "http/action.hpp"
+#include "http/route_policy.hpp"
 
 namespace praetor::http {
 
@@ -17,10 +18,10 @@ struct body_settings {
   std::uint64_t transaction = 512 * 1024; // limits.txn_max_req_len
 };
 
-std::uint64_t body_bytes_max(std::string_view path, const body_settings& set);
+std::uint64_t body_bytes_max(body_class body, const body_settings& set);
 
-/// The setting that moves the limit of this path, or nothing.
-std::string_view body_setting(std::string_view path);
+/// The setting that moves the limit of such a body, or nothing.
+std::string_view body_setting(body_class body);
 
 /// Whether a long body of this request is read. `who` are the rights of its
 /// token. A path that names what is written needs the right to write that; for

@@ -10,10 +10,9 @@
 #include "protocol/model/local_state.hpp"
 
 namespace praetor::http::routes {
+namespace {
 
 using model::query_kind;
-
-namespace {
 
 // What the catalogue refuses before it is asked; empty when all is well.
 std::string node_fault(const catalog_registration& given) {
@@ -68,8 +67,6 @@ model::catalog_register to_command(catalog_registration given,
   }
   return command;
 }
-
-} // namespace
 
 action catalog_register(const call& c) {
   auto given = read_catalog_registration(c.from.body);
@@ -146,5 +143,62 @@ action catalog_gateway_services(const call& c) {
   return read(c, query_kind::gateway_services,
               {.missing = "Missing gateway name"});
 }
+
+constexpr auto catalog_rows = std::to_array<route>({
+    {"/v1/catalog/connect/",
+     catalog_connect,
+     preset::cached_discovery.with(catalog_counter{"service_nodes"}),
+     {{"GET", "List the mesh-capable instances of a service",
+       "array:CatalogService", "+read,+select,tag,merge-central-config,peer"}},
+     "service"},
+    {"/v1/catalog/datacenters",
+     catalog_datacenters,
+     preset::catalog.with(scoping::global, cache_rule::polled,
+                          catalog_counter{"datacenters"}),
+     {{"GET", "List the known datacenters", "array:string"}}},
+    {"/v1/catalog/deregister",
+     catalog_deregister,
+     preset::catalog.with(catalog_counter{"deregister"}),
+     {{"PUT", "Deregister catalog entries", "boolean", "", "object"}}},
+    {"/v1/catalog/gateway-services/",
+     catalog_gateway_services,
+     preset::catalog.with(catalog_counter{"gateway_services"}),
+     {{"GET", "List the services of a gateway", "array?", "+read"}},
+     "gateway"},
+    {"/v1/catalog/node-services/",
+     catalog_node_services,
+     preset::discovery.with(catalog_counter{"node_service_list"}),
+     {{"GET", "Read a node and a list of its services", "object?",
+       "+read,filter,merge-central-config,peer"}},
+     "node"},
+    {"/v1/catalog/node/",
+     catalog_node,
+     preset::discovery.with(catalog_counter{"node_services"}),
+     {{"GET", "Read a node and its services", "object?", "+read,filter,peer"}},
+     "node"},
+    {"/v1/catalog/nodes",
+     catalog_nodes,
+     preset::discovery.with(scoping::partitioned, catalog_counter{"nodes"}),
+     {{"GET", "List nodes", "array:Node", "+read,+select,peer"}}},
+    {"/v1/catalog/register",
+     catalog_register,
+     preset::catalog.with(catalog_counter{"register"}),
+     {{"PUT", "Register catalog entries", "boolean", "", "object"}}},
+    {"/v1/catalog/service/",
+     catalog_service,
+     preset::cached_discovery.with(catalog_counter{"service_nodes"}),
+     {{"GET", "List the instances of a service", "array:CatalogService",
+       "+read,+select,tag,merge-central-config,peer"}},
+     "service"},
+    {"/v1/catalog/services",
+     catalog_services,
+     preset::cached_discovery.with(catalog_counter{"services"}),
+     {{"GET", "List services and tags", "object",
+       "+read,node-meta,filter,peer"}}},
+});
+
+} // namespace
+
+const route_rows catalog_routes = catalog_rows;
 
 } // namespace praetor::http::routes

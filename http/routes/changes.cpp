@@ -143,6 +143,8 @@ request next_round(request asked, modify_index since) {
   return asked;
 }
 
+namespace {
+
 action changes(const call& c) {
   auto asked = read(c, model::query_kind::changes, {});
   auto* out = std::get_if<read_action>(&asked);
@@ -172,5 +174,19 @@ action changes(const call& c) {
       out->options.index = *since;
   return asked;
 }
+
+constexpr auto changes_rows = std::to_array<route>({
+    {"/v1/changes",
+     changes,
+     preset::standard.with(trait::peer, trait::change_feed),
+     {{"GET", "List or stream the change history", "array:Change",
+       "since,before,kind,prefix,service,node,snapshot,last,check-output,+read,"
+       "peer",
+       "", "410"}}},
+});
+
+} // namespace
+
+const route_rows changes_routes = changes_rows;
 
 } // namespace praetor::http::routes

@@ -6,10 +6,9 @@
 #include "http/routes/reads.hpp"
 
 namespace praetor::http::routes {
+namespace {
 
 using model::query_kind;
-
-namespace {
 
 // Every datacenter's entries are written where they come from.
 std::optional<forward_action> of_primary(const call& c) {
@@ -51,8 +50,6 @@ action remove_entry(const call& c, std::string_view kind,
   return mesh_write(c, model::config_remove{*known, std::string(name)},
                     write_reply::object);
 }
-
-} // namespace
 
 action config_apply(const call& c) {
   auto condition = read_condition(c);
@@ -112,5 +109,30 @@ action config_entry(const call& c) {
 action exported_services(const call& c) {
   return read(c, query_kind::exported_services, {.tells_consistency = false});
 }
+
+constexpr auto config_rows = std::to_array<route>({
+    {"/v1/config",
+     config_apply,
+     preset::standard,
+     {{"PUT", "Apply a configuration entry", "boolean", "dc,cas", "object"}}},
+    {"/v1/config/",
+     config_entry,
+     preset::standard.with(path_name::record),
+     {{"GET",
+       "List the configuration entries of a kind, or read one (kind/name)",
+       "array,object", "+read", "", "404"},
+      {"DELETE", "Delete a configuration entry (kind/name)", "object", "dc", "",
+       "404"}},
+     "kind"},
+    {"/v1/exported-services",
+     exported_services,
+     preset::standard,
+     {{"GET", "List the services that are exported to peers", "array",
+       "+read"}}},
+});
+
+} // namespace
+
+const route_rows config_routes = config_rows;
 
 } // namespace praetor::http::routes

@@ -17,8 +17,6 @@ action read_places(const call& c, model::query_kind kind) {
   return asked;
 }
 
-} // namespace
-
 action coordinate_datacenters(const call& c) {
   return agent_action{agent::datacenter_coordinates{}, pretty(c)};
 }
@@ -46,5 +44,30 @@ action coordinate_update(const call& c) {
     return refuse(500, "incompatible coordinate");
   return agent_action{agent::update_coordinate{std::move(given->where)}};
 }
+
+constexpr auto coordinate_rows = std::to_array<route>({
+    {"/v1/coordinate/datacenters",
+     coordinate_datacenters,
+     preset::node_data,
+     {{"GET", "List the coordinates of servers by datacenter", "array"}}},
+    {"/v1/coordinate/node/",
+     coordinate_node,
+     preset::node_data.with(path_name::record),
+     {{"GET", "Read the coordinates of a node", "array:Coordinate", "+read", "",
+       "404"}},
+     "node"},
+    {"/v1/coordinate/nodes",
+     coordinate_nodes,
+     preset::node_data,
+     {{"GET", "List the coordinates of nodes", "array:Coordinate", "+read"}}},
+    {"/v1/coordinate/update",
+     coordinate_update,
+     preset::node_data,
+     {{"PUT", "Set the coordinates of a node", "nothing", "dc", "object"}}},
+});
+
+} // namespace
+
+const route_rows coordinate_routes = coordinate_rows;
 
 } // namespace praetor::http::routes

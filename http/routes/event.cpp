@@ -4,6 +4,7 @@
 #include "http/routes/routes.hpp"
 
 namespace praetor::http::routes {
+namespace {
 
 action event_fire(const call& c) {
   if (c.rest.empty())
@@ -37,5 +38,22 @@ action event_list(const call& c) {
       c.from.query_value("wait").empty() ? c.node.wait_max : options.wait;
   return agent_action{std::move(asked), pretty(c)};
 }
+
+constexpr auto event_rows = std::to_array<route>({
+    {"/v1/event/fire/",
+     event_fire,
+     preset::global_data.with(body_class::event),
+     {{"PUT", "Fire an event", "object", "node,service,tag,dc", "bytes"}},
+     "name"},
+    {"/v1/event/list",
+     event_list,
+     preset::global_data,
+     {{"GET", "List the latest events", "array", "name,index,wait", "",
+       "429"}}},
+});
+
+} // namespace
+
+const route_rows event_routes = event_rows;
 
 } // namespace praetor::http::routes

@@ -3,6 +3,7 @@
 #include "http/routes/reads.hpp"
 
 namespace praetor::http::routes {
+namespace {
 
 using model::query_kind;
 
@@ -39,5 +40,50 @@ action health_connect(const call& c) {
       c, query_kind::health_connect,
       {.missing = "Missing service name", .passing = true, .merges = true});
 }
+
+constexpr auto health_rows = std::to_array<route>({
+    {"/v1/health/checks/",
+     health_checks,
+     preset::discovery,
+     {{"GET", "List the checks of a service", "array:HealthCheck",
+       "+read,+select,peer"}},
+     "service"},
+    {"/v1/health/connect/",
+     health_connect,
+     preset::cached_discovery,
+     {{"GET", "List the mesh-capable instances of a service with their checks",
+       "array:ServiceEntry",
+       "+read,+select,tag,passing,merge-central-config,peer"}},
+     "service"},
+    {"/v1/health/ingress/",
+     health_ingress,
+     preset::cached_discovery,
+     {{"GET", "List ingress gateways of a service", "array:ServiceEntry",
+       "+read,+select,passing,peer"}},
+     "service"},
+    {"/v1/health/node/",
+     health_node,
+     preset::discovery,
+     {{"GET", "List the checks of a node", "array:HealthCheck",
+       "+read,filter,peer"}},
+     "node"},
+    {"/v1/health/service/",
+     health_service,
+     preset::cached_discovery,
+     {{"GET", "List the instances of a service with their checks",
+       "array:ServiceEntry,Delta",
+       "+read,+select,tag,passing,merge-central-config,delta,peer"}},
+     "service"},
+    {"/v1/health/state/",
+     health_state,
+     preset::discovery,
+     {{"GET", "List the checks in a state", "array:HealthCheck",
+       "+read,+select,peer"}},
+     "state"},
+});
+
+} // namespace
+
+const route_rows health_routes = health_rows;
 
 } // namespace praetor::http::routes

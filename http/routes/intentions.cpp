@@ -12,10 +12,9 @@
 #include <algorithm>
 
 namespace praetor::http::routes {
+namespace {
 
 using model::query_kind;
-
-namespace {
 
 constexpr read_rules intention_reads = {.tells_consistency = false};
 
@@ -106,8 +105,6 @@ action lacks(const char* parameter) {
                          "' not set");
 }
 
-} // namespace
-
 action intentions(const call& c) {
   if (c.from.verb == method::post)
     return create_intention(c);
@@ -166,6 +163,8 @@ action intention_exact(const call& c) {
   return set(c, std::move(change));
 }
 
+} // namespace
+
 action service_intentions(const call& c, std::string_view destination) {
   auto asked = read(c, query_kind::intentions, {.tells_consistency = false});
   if (auto* wanted = std::get_if<read_action>(&asked)) {
@@ -202,6 +201,8 @@ action service_intentions_delete(const call& c, std::string_view destination,
   return set(c, std::move(change),
              condition ? write_reply::boolean : write_reply::object);
 }
+
+namespace {
 
 action intention_match(const call& c) {
   if (auto refused = refused_options(c))
@@ -262,5 +263,43 @@ action intention_check(const call& c) {
   }
   return with_default_intention(c, std::move(asked));
 }
+
+constexpr auto intentions_rows = std::to_array<route>({
+    {"/v1/connect/intentions",
+     intentions,
+     preset::standard,
+     {{"GET", "List intentions", "array", "+read,filter"},
+      {"POST", "Create an intention", "object", "dc", "object"}}},
+    {"/v1/connect/intentions/",
+     intention,
+     preset::standard,
+     {{"GET", "Read an intention", "object", "dc", "", "404"},
+      {"PUT", "Update an intention", "object", "dc", "object"},
+      {"DELETE", "Delete an intention", "boolean", "dc"}},
+     "id"},
+    {"/v1/connect/intentions/check",
+     intention_check,
+     preset::standard,
+     {{"GET", "Check whether intentions allow a connection", "object",
+       "source,destination,source-type,dc"}}},
+    {"/v1/connect/intentions/exact",
+     intention_exact,
+     preset::standard,
+     {{"GET", "Read the intention between two services", "object",
+       "source,destination,dc", "", "404"},
+      {"PUT", "Create or update the intention between two services", "boolean",
+       "source,destination,dc", "object"},
+      {"DELETE", "Delete the intention between two services", "boolean",
+       "source,destination,dc"}}},
+    {"/v1/connect/intentions/match",
+     intention_match,
+     preset::standard.with(cache_rule::subscribed),
+     {{"GET", "List the intentions that match a source or a destination",
+       "object", "by,name,peers,seen-default,dc"}}},
+});
+
+} // namespace
+
+const route_rows intentions_routes = intentions_rows;
 
 } // namespace praetor::http::routes

@@ -4,10 +4,9 @@
 #include "http/routes/reads.hpp"
 
 namespace praetor::http::routes {
+namespace {
 
 using model::query_kind;
-
-namespace {
 
 constexpr read_rules quiet = {.tells_consistency = false};
 
@@ -42,8 +41,6 @@ action own_federation(const call& c, read_form form, const read_rules& rules) {
   }
   return asked;
 }
-
-} // namespace
 
 action internal_ui_nodes(const call& c) {
   if (c.from.has_query("paged"))
@@ -101,5 +98,51 @@ action internal_federation_states(const call& c) {
 action internal_mesh_gateways(const call& c) {
   return own_federation(c, read_form::mesh_gateways, quiet);
 }
+
+constexpr auto internal_rows = std::to_array<route>({
+    {"/v1/internal/federation-state/",
+     internal_federation_state,
+     preset::standard,
+     {{"GET", "Read a federation state", "object", "+read", "", "404"}},
+     "datacenter"},
+    {"/v1/internal/federation-states",
+     internal_federation_states,
+     preset::standard,
+     {{"GET", "List federation states", "array", "+read"}}},
+    {"/v1/internal/federation-states/mesh-gateways",
+     internal_mesh_gateways,
+     preset::standard,
+     {{"GET", "List mesh gateways by datacenter", "object", "+read"}}},
+    {"/v1/internal/ui/catalog-overview",
+     internal_ui_overview,
+     preset::strict,
+     {{"GET", "Count nodes, services and checks", "object", "+read"}}},
+    {"/v1/internal/ui/gateway-services-nodes/",
+     internal_ui_gateway_services,
+     preset::strict.with(path_name::record),
+     {{"GET", "List the services of a gateway for the web UI", "array",
+       "+read"}},
+     "gateway"},
+    {"/v1/internal/ui/node/",
+     internal_ui_node,
+     preset::strict.with(path_name::record, trait::peer),
+     {{"GET", "Read a node for the web UI", "object?", "+read,peer"}},
+     "node"},
+    {"/v1/internal/ui/nodes",
+     internal_ui_nodes,
+     preset::strict.with(trait::peer),
+     {{"GET", "List nodes for the web UI", "array,object",
+       "+read,filter,peer,paged,limit,offset,search,sort,health,near"}}},
+    {"/v1/internal/ui/services",
+     internal_ui_services,
+     preset::strict.with(trait::peer),
+     {{"GET", "List services for the web UI", "array,object",
+       "+read,filter,instance-health,peer,paged,limit,offset,search,sort,"
+       "health,tag"}}},
+});
+
+} // namespace
+
+const route_rows internal_routes = internal_rows;
 
 } // namespace praetor::http::routes

@@ -221,8 +221,6 @@ const char* unsafe_key_reason(std::string_view key) {
   return nullptr;
 }
 
-} // namespace
-
 action kv(const call& c) {
   auto options = parse_options(c.from, c.node);
   if (auto* refused = std::get_if<rendered_ptr>(&options))
@@ -240,5 +238,25 @@ action kv(const call& c) {
     return get(c, parsed);
   }
 }
+
+constexpr auto kv_rows = std::to_array<route>({
+    {"/v1/kv/",
+     kv,
+     preset::strict.with(body_class::value, path_name::new_key, trait::shared,
+                         trait::checks_body_size),
+     {{"GET", "Read a key, or the keys with a prefix",
+       "array:KeyValue,array:string,array:Change,Delta,text",
+       "recurse,raw,keys,separator,search,limit,at,history,delta,literal,+read",
+       "", "404,410"},
+      {"PUT", "Write a key", "boolean",
+       "flags,cas,acquire,release,ttl,renew,literal,dc", "bytes"},
+      {"DELETE", "Delete a key, or the keys with a prefix", "boolean",
+       "recurse,cas,literal,dc"}},
+     "key"},
+});
+
+} // namespace
+
+const route_rows kv_routes = kv_rows;
 
 } // namespace praetor::http::routes

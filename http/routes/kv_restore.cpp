@@ -15,8 +15,6 @@ result<modify_index> index_at(const call& c, const char* name) {
                                    ": must be the index of a change");
 }
 
-} // namespace
-
 action kv_restore(const call& c) {
   auto options = parse_options(c.from, c.node);
   if (auto* refused = std::get_if<rendered_ptr>(&options))
@@ -45,5 +43,18 @@ action kv_restore(const call& c) {
     return *other;
   return out;
 }
+
+constexpr auto kv_restore_rows = std::to_array<route>({
+    {"/v1/kv-restore/",
+     kv_restore,
+     preset::strict.with(body_class::value, path_name::key),
+     {{"PUT", "Restore a key or a prefix to an earlier index", "object",
+       "at,recurse,cas,keep-locked,dry-run,literal,dc", "", "409,410,413"}},
+     "key"},
+});
+
+} // namespace
+
+const route_rows kv_restore_routes = kv_restore_rows;
 
 } // namespace praetor::http::routes

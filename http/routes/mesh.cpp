@@ -12,10 +12,9 @@
 #include <algorithm>
 
 namespace praetor::http::routes {
+namespace {
 
 using model::query_kind;
-
-namespace {
 
 constexpr auto connect_off =
     "Connect must be enabled in order to use this endpoint";
@@ -80,8 +79,6 @@ result<agent::authorize> parse_identity(const std::string& uri) {
                                    parts[4] == "id");
   return refused(is_other ? "Service" : "Connect");
 }
-
-} // namespace
 
 // -- certificates ------------------------------------------------------------
 
@@ -167,8 +164,6 @@ action connect_topology(const call& c) {
   return with_default_intention(c, std::move(asked));
 }
 
-namespace {
-
 // Proxies follow a chain with GET, so they send their overrides as parameters.
 result<chain_overrides> chain_overrides_of(const request& from) {
   if (from.verb == method::post)
@@ -184,8 +179,6 @@ result<chain_overrides> chain_overrides_of(const request& from) {
   }
   return overrides;
 }
-
-} // namespace
 
 action discovery_chain(const call& c) {
   auto options = parse_options(c.from, c.node);
@@ -214,5 +207,63 @@ action discovery_chain(const call& c) {
   }
   return asked;
 }
+
+constexpr auto mesh_rows = std::to_array<route>({
+    {"/v1/agent/connect/authorize",
+     connect_authorize,
+     preset::standard.with(trait::unlimited),
+     {{"POST", "Authorize a connection by its client certificate", "object", "",
+       "object"}}},
+    {"/v1/agent/connect/ca/leaf/",
+     connect_leaf,
+     preset::strict.with(cache_rule::always, trait::unlimited),
+     {{"GET", "Read a service's leaf certificate", "object", "+read"}},
+     "service"},
+    {"/v1/agent/connect/ca/roots",
+     connect_agent_roots,
+     preset::agent_api.with(cache_rule::always, trait::any_token),
+     {{"GET", "List the CA root certificates", "object", "+read"}}},
+    {"/v1/agent/connect/proxies",
+     connect_agent_proxies,
+     preset::standard.with(trait::unlimited, trait::node_command),
+     {{"GET", "List this agent's proxies and their status", "array"}}},
+    {"/v1/connect/ca/configuration",
+     connect_configuration,
+     preset::global_data.with(body_class::operator_write),
+     {{"GET", "Read the CA configuration", "object"},
+      {"PUT", "Update the CA configuration", "nothing", "", "object"}}},
+    {"/v1/connect/ca/roots",
+     connect_roots,
+     preset::global_data.with(body_class::operator_write, trait::any_token),
+     {{"GET", "List the CA root certificates", "object", "+read"}}},
+    {"/v1/connect/proxies",
+     connect_proxies,
+     preset::standard,
+     {{"GET", "List the proxies of all agents", "array", "dc"}}},
+    {"/v1/connect/topology",
+     connect_topology,
+     preset::standard,
+     {{"GET", "List the upstreams of services and the intentions that apply",
+       "array", "+read"}}},
+    {"/v1/discovery-chain/",
+     discovery_chain,
+     preset::strict.with(path_name::record, cache_rule::subscribed,
+                         trait::read_only),
+     {{"GET", "Read the compiled discovery chain of a service", "object",
+       "+read,override-protocol,override-connect-timeout,override-mesh-"
+       "gateway"},
+      {"POST", "Read the compiled discovery chain of a service, with overrides",
+       "object", "dc", "object"}},
+     "service"},
+    {"/v1/internal/connect/sign-intermediate",
+     connect_sign_intermediate,
+     preset::standard,
+     {{"PUT", "Sign the intermediate CA certificate of a secondary datacenter",
+       "text", "dc", "bytes"}}},
+});
+
+} // namespace
+
+const route_rows mesh_routes = mesh_rows;
 
 } // namespace praetor::http::routes

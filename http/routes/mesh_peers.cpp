@@ -4,6 +4,7 @@
 #include "http/routes/reads.hpp"
 
 namespace praetor::http::routes {
+namespace {
 
 action internal_mesh_peers(const call& c) {
   auto routed =
@@ -20,5 +21,22 @@ action internal_imported_upstreams(const call& c) {
   return read(c, model::query_kind::imported_upstreams,
               {.tells_consistency = false});
 }
+
+constexpr auto mesh_peers_rows = std::to_array<route>({
+    {"/v1/internal/imported-upstreams",
+     internal_imported_upstreams,
+     preset::standard,
+     {{"GET", "List the mesh services of peers", "array", "+read"}}},
+    {"/v1/internal/mesh-peers/",
+     internal_mesh_peers,
+     preset::standard.with(path_name::record),
+     {{"GET", "Read the peers of a service's proxies", "object",
+       "+read,gateway"}},
+     "service"},
+});
+
+} // namespace
+
+const route_rows mesh_peers_routes = mesh_peers_rows;
 
 } // namespace praetor::http::routes

@@ -1,5 +1,3 @@
-#include "http/routes/migration.hpp"
-
 #include "http/records/migration/operator_records.hpp"
 #include "http/routes/routes.hpp"
 
@@ -33,39 +31,44 @@ action migration_handler(const call& c) {
   return route_migration(c, Verb);
 }
 
-constexpr auto migration_table = std::to_array<route>({
+constexpr auto migration_rows = std::to_array<route>({
     {"/v1/internal/migration/sync-catalog",
      migration_handler<migration_verb::sync_catalog>,
+     preset::standard,
      {{"PUT", "Wait until the catalog is mirrored", "nothing", "dc", "",
        "409"}}},
     {"/v1/internal/migration/sync-replica",
      migration_handler<migration_verb::sync_replica>,
+     preset::standard,
      {{"PUT", "Wait until Consul's ACLs and configuration are replicated",
        "nothing", "dc", "", "409"}}},
     {"/v1/operator/migration",
      migration_handler<migration_verb::status>,
+     preset::operator_api,
      {{"GET", "Read the status of the migration from Consul", "object", "dc"}}},
     {"/v1/operator/migration/cutover",
      migration_handler<migration_verb::cutover>,
+     preset::operator_api,
      {{"PUT", "Begin to move the state from Consul to praetor", "object",
        "dc,force", "", "409"}}},
     {"/v1/operator/migration/finish",
      migration_handler<migration_verb::finish>,
+     preset::operator_api,
      {{"PUT", "End the migration", "object", "dc,force", "", "409"}}},
     {"/v1/operator/migration/rollback",
      migration_handler<migration_verb::rollback>,
+     preset::operator_api,
      {{"PUT", "Begin to move the state back to Consul", "object", "dc,force",
        "", "409"}}},
     {"/v1/operator/migration/start",
      migration_handler<migration_verb::start>,
+     preset::operator_api,
      {{"PUT", "Start a migration from a running Consul cluster", "object",
        "dc,force", "object", "409"}}},
 });
 
 } // namespace
 
-std::span<const route> migration_routes() {
-  return migration_table;
-}
+const route_rows migration_routes = migration_rows;
 
 } // namespace praetor::http::routes

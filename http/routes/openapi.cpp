@@ -443,19 +443,34 @@ std::string openapi_document(bool pretty) {
   json.end_object();
   json.key("paths");
   json.begin_object();
-  for (auto& one : all_routes())
-    write_route(json, one);
+  for (const auto* row : all_routes())
+    write_route(json, *row);
   json.end_object();
   write_components(json);
   json.end_object();
   return out;
 }
 
-action routes::openapi(const call& c) {
+namespace routes {
+namespace {
+
+action openapi(const call& c) {
   static const auto plain = openapi_document(false);
   static const auto indented = openapi_document(true);
   bool is_pretty = pretty(c);
   return reply(json_reply(is_pretty ? indented : plain, is_pretty));
 }
 
+constexpr auto openapi_rows = std::to_array<route>({
+    {"/v1/openapi.json",
+     openapi,
+     preset::standard,
+     {{"GET", "Read the API schema", "object"}}},
+});
+
+} // namespace
+
+const route_rows openapi_routes = openapi_rows;
+
+} // namespace routes
 } // namespace praetor::http

@@ -114,8 +114,6 @@ agent::keyring::verb_of keyring_verb(method verb) {
   }
 }
 
-} // namespace
-
 action operator_raft_configuration(const call& c) {
   auto options = leader_options(c);
   if (auto* settled = std::get_if<action>(&options))
@@ -213,5 +211,63 @@ action operator_keyring(const call& c) {
   }
   return agent_action{std::move(out), pretty(c)};
 }
+
+constexpr auto operator_rows = std::to_array<route>({
+    {"/v1/operator/autopilot/configuration",
+     operator_autopilot_configuration,
+     preset::operator_api,
+     {{"GET", "Read the Autopilot configuration", "object",
+       "dc,stale,consistent"},
+      {"PUT", "Update the Autopilot configuration", "boolean", "dc,cas",
+       "object"}}},
+    {"/v1/operator/autopilot/health",
+     operator_autopilot_health,
+     preset::operator_api,
+     {{"GET", "Read the health of the servers", "object", "dc", "", "429"}}},
+    {"/v1/operator/autopilot/state",
+     operator_autopilot_state,
+     preset::operator_api,
+     {{"GET", "Read the Autopilot state of the servers", "object", "dc"}}},
+    {"/v1/operator/keyring",
+     operator_keyring,
+     preset::agent_api.with(body_class::keyring_write),
+     {{"GET", "List the gossip encryption keys", "array",
+       "local-only,relay-factor"},
+      {"POST", "Install a gossip encryption key", "nothing", "relay-factor",
+       "object"},
+      {"PUT", "Change the primary gossip encryption key", "nothing",
+       "relay-factor", "object"},
+      {"DELETE", "Remove a gossip encryption key", "nothing", "relay-factor",
+       "object"}}},
+    {"/v1/operator/raft/configuration",
+     operator_raft_configuration,
+     preset::operator_api,
+     {{"GET", "Read the Raft configuration", "object", "dc,stale"}}},
+    {"/v1/operator/raft/peer",
+     operator_raft_peer,
+     preset::operator_api,
+     {{"DELETE", "Remove a Raft peer", "nothing", "id,address,dc"}}},
+    {"/v1/operator/raft/transfer-leader",
+     operator_raft_transfer,
+     preset::operator_api,
+     {{"POST", "Transfer leadership to another server", "object", "id,dc"}}},
+    {"/v1/operator/servers",
+     operator_servers,
+     preset::operator_api,
+     {{"GET", "Read the metrics of every server", "array", "dc,local-only"}}},
+    {"/v1/operator/usage",
+     operator_usage,
+     preset::operator_api.with(scoping::strict),
+     {{"GET", "Count nodes and service instances", "object", "+read,global"}}},
+    {"/v1/operator/watchers",
+     operator_watchers,
+     preset::operator_api,
+     {{"GET", "List the blocking queries on a key or a service, by server",
+       "array", "dc,key,service,local-only"}}},
+});
+
+} // namespace
+
+const route_rows operator_routes = operator_rows;
 
 } // namespace praetor::http::routes

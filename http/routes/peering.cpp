@@ -1,4 +1,4 @@
-// The routes of cluster peering, in the format of table.cpp.
+// The routes of cluster peering.
 
 #include "http/records/peering_requests.hpp"
 #include "http/routes/reads.hpp"
@@ -53,32 +53,35 @@ action establish_peering(const call& c) {
   return change_peering(c, read_peering_establish_request(c.from.body));
 }
 
-constexpr auto peering_route_table = std::to_array<route>({
+constexpr auto peering_rows = std::to_array<route>({
     {"/v1/imported-services",
      list_imported_services,
+     preset::standard,
      {{"GET", "List the services that are imported from peers", "array",
        "+read"}}},
     {"/v1/peering/",
      named_peering,
+     preset::standard,
      {{"GET", "Read a peering", "object", "+read", "", "404"},
       {"DELETE", "Delete a peering and its imported services", "nothing",
        "dc"}},
      "name"},
     {"/v1/peering/establish",
      establish_peering,
+     preset::standard,
      {{"POST", "Establish a peering", "object", "dc", "object"}}},
     {"/v1/peering/token",
      generate_peering_token,
+     preset::standard,
      {{"POST", "Generate a peering token", "object", "dc", "object"}}},
     {"/v1/peerings",
      list_peerings,
+     preset::standard,
      {{"GET", "List peerings", "array", "+read"}}},
 });
 
 } // namespace
 
-std::span<const route> peering_routes() {
-  return peering_route_table;
-}
+const route_rows peering_routes = peering_rows;
 
 } // namespace praetor::http::routes

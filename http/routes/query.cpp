@@ -7,10 +7,9 @@
 #include <charconv>
 
 namespace praetor::http::routes {
+namespace {
 
 using model::query_kind;
-
-namespace {
 
 constexpr read_rules query_reads = {};
 constexpr std::string_view execute_suffix = "/execute";
@@ -161,8 +160,6 @@ action options_of(const call& c) {
   return reply(std::move(answer));
 }
 
-} // namespace
-
 action queries(const call& c) {
   if (c.from.verb == method::post)
     return create_query(c);
@@ -185,5 +182,33 @@ action query(const call& c) {
     return remove(c);
   return wrong_method(c, "GET,PUT,DELETE");
 }
+
+constexpr auto query_execution_policy =
+    preset::standard.with(path_name::record, cache_rule::polled);
+
+constexpr auto query_rows = std::to_array<route>({
+    {"/v1/query",
+     queries,
+     preset::standard,
+     {{"GET", "List prepared queries", "array:PreparedQuery", "+read"},
+      {"POST", "Create a prepared query", "object", "dc", "object"}}},
+    {"/v1/query/",
+     query,
+     preset::standard.with(path_name::record),
+     {{"GET", "Read a prepared query", "array:PreparedQuery", "+read", "",
+       "404"},
+      {"PUT", "Update a prepared query", "nothing", "dc", "object", "404"},
+      {"DELETE", "Delete a prepared query", "nothing", "dc", "", "404"},
+      {"GET", "Execute a prepared query", "object", "near,limit,connect,+read",
+       "", "404", "/execute", &query_execution_policy},
+      {"GET", "Explain a prepared query, with its template filled in", "object",
+       "near,+read", "", "404", "/explain"}},
+     "query",
+     true},
+});
+
+} // namespace
+
+const route_rows query_routes = query_rows;
 
 } // namespace praetor::http::routes

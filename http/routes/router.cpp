@@ -10,44 +10,9 @@
 #include "http/uri.hpp"
 
 #include <algorithm>
-#include <unordered_map>
 
 namespace praetor::http {
 namespace {
-
-using namespace routes;
-
-// Its path is configured, so it is not in the table.
-constexpr route web_view_route = {"", web_view, {{"GET"}, {"HEAD"}}};
-
-const route* exact(std::string_view path) {
-  static const auto by_pattern = [] {
-    std::unordered_map<std::string_view, const route*> all;
-    for (auto& one : all_routes())
-      all.emplace(one.pattern, &one);
-    return all;
-  }();
-  auto found = by_pattern.find(path);
-  return found == by_pattern.end() ? nullptr : found->second;
-}
-
-const route* find_route(std::string_view path) {
-  if (auto* found = exact(path))
-    return found;
-  for (auto slash = path.rfind('/'); slash != std::string_view::npos;
-       slash = slash > 0 ? path.rfind('/', slash - 1) : std::string_view::npos)
-    if (auto* found = exact(path.substr(0, slash + 1)))
-      return found;
-  return nullptr;
-}
-
-// Whether other patterns begin with that of this route of the table.
-bool has_longer(const route& one) {
-  auto table = all_routes();
-  auto* next = &one + 1;
-  return next != table.data() + table.size() &&
-         next->pattern.starts_with(one.pattern);
-}
 
 bool allows(const route& one, std::string_view method) {
   return std::any_of(
@@ -154,24 +119,15 @@ struct token_stamp {
   void operator()(migration_action& x) const { x.token = token; }
 };
 
-// Whether the route is offered as this node is configured.
-bool is_there(const route& one, const node_context& node) {
-  return one.pattern != "/robots.txt" || node.ui;
-}
-
 // A key's value and a transaction have limits of their own, and say so.
 action without_body(const request& from, const route& one) {
   PRAETOR_ASSERT(from.body_too_large);
   auto text = "Request body(" + std::to_string(from.body_length) +
               " bytes) too large, max size: " + std::to_string(from.body_max) +
               " bytes for " + std::string(one.pattern);
-  if (auto setting = body_setting(from.path); !setting.empty())
+  if (auto setting = body_setting(from.policy().body); !setting.empty())
     text.append(". See ").append(setting).append(".");
   return refuse(413, std::move(text));
-}
-
-bool has_own_limit(const route& one) {
-  return one.handle == kv || one.handle == txn;
 }
 
 bool is_blocked(const request& from, const node_context& node) {
@@ -191,7 +147,7 @@ std::string methods_of(const route& one) {
 }
 
 std::string request_metric(const request& from) {
-  auto* found = find_route(from.path);
+  auto* found = from.match.row;
   if (!found)
     return {};
   auto name = "http." + from.method_text + std::string(found->pattern);
@@ -203,9 +159,9 @@ namespace {
 
 std::string route_template(const route& one, const request& from) {
   std::string out(one.pattern);
-  if (!out.ends_with('/') || !out.starts_with("/v1/"))
+  if (one.rest.empty())
     return out;
-  out += "{" + std::string(one.rest.empty() ? "name" : one.rest) + "}";
+  out += "{" + std::string(one.rest) + "}";
   for (auto& each : one.operations)
     if (!each.below.empty() && from.path.ends_with(each.below))
       return out.append(each.below);
@@ -219,7 +175,7 @@ tracing::request_facts facts_of(const request& from,
   tracing::request_facts out;
   // Any word may stand for a method; OpenTelemetry has a name for the odd ones.
   out.method = from.verb == method::other ? "_OTHER" : from.method_text;
-  if (auto* found = find_route(from.path))
+  if (auto* found = from.match.row)
     out.route = route_template(*found, from);
   out.datacenter = datacenter;
   out.may_wait = from.verb == method::get && from.has_query("index");
@@ -246,7 +202,7 @@ std::optional<action> objection(const request& from, const node_context& node,
         error_reply(405, "method " + from.method_text + " not allowed"), one);
   if (from.refused.status != 0)
     return refuse(from.refused.status, from.refused.text);
-  if (from.body_too_large && !has_own_limit(one))
+  if (from.body_too_large && !from.policy().has(trait::checks_body_size))
     return without_body(from, one);
   if (auto refused = refused_scope(from))
     return reply(refused);
@@ -258,7 +214,8 @@ void attach_origin(const request& from, action& routed_action) {
   if (auto* write = std::get_if<write_action>(&routed_action)) {
     if (std::holds_alternative<model::acl_change>(write->command) ||
         std::holds_alternative<model::mesh_command>(write->command) ||
-        from.path.starts_with("/v1/query"))
+        std::holds_alternative<model::query_put>(write->command) ||
+        std::holds_alternative<model::query_remove>(write->command))
       write->origin = std::make_shared<const request>(from);
   } else if (auto* access = std::get_if<acl_action>(&routed_action)) {
     if (std::holds_alternative<acl::login>(access->request))
@@ -291,18 +248,16 @@ routed dispatch(const request& from, const node_context& node,
     return {reply(empty_reply(400))};
   if (!is_clean_path(from.path) && !has_literal_name(from))
     return {redirect(from, clean_path(from.path))};
-  auto* found = find_route(from.path);
-  bool is_final = found && (found->pattern == from.path || !has_longer(*found));
+  auto* found = from.match.row;
   if (node.ui && !found && (from.path + "/").starts_with(node.ui_path)) {
     if (from.path.size() < node.ui_path.size())
       return {redirect(from, node.ui_path)};
-    found = &web_view_route;
+    found = &routes::web_view_route;
   }
-  if (found && !is_there(*found, node))
+  if (!node.ui && from.policy().has(trait::needs_ui))
     found = nullptr;
   // A longer route is meant before a shorter one that takes any name.
-  auto* below = is_final ? nullptr : exact(from.path + "/");
-  if (below && is_there(*below, node))
+  if (from.match.lacks_slash)
     return {redirect(from, from.path + "/")};
   if (!found)
     return {at_root(from, node)};

@@ -5,6 +5,7 @@
 // longest wins, and a path is cleaned by a redirect.
 
 #include "http/action.hpp"
+#include "http/route_policy.hpp"
 
 #include <span>
 
@@ -29,6 +30,7 @@ struct operation {
   /// What follows the name in the path: "/execute". Served by the handler of
   /// the route, as all that is below the pattern.
   std::string_view below;
+  const route_policy* policy = nullptr; // for `below`, if not the route's
 };
 
 /// Methods of a route, and what is below it.
@@ -37,6 +39,7 @@ inline constexpr std::size_t operations_max = 5;
 struct route {
   std::string_view pattern;
   action (*handle)(const call&);
+  route_policy policy;
   /// Up to the first without a method, in the order of the Allow header.
   operation operations[operations_max];
   std::string_view rest = {}; // what stands behind the pattern: "key"
@@ -55,7 +58,7 @@ inline bool is_write(const request& head) {
 }
 
 /// All routes, sorted by pattern.
-std::span<const route> all_routes();
+std::vector<const route*> all_routes();
 
 struct routed {
   action what;

@@ -8,10 +8,9 @@
 #include <algorithm>
 
 namespace praetor::http::routes {
+namespace {
 
 using model::query_kind;
-
-namespace {
 
 constexpr span ttl_max = std::chrono::hours(24);
 
@@ -73,8 +72,6 @@ std::optional<action> bad_session_id(const call& c) {
 }
 
 constexpr read_rules session_reads = {.tells_consistency = false};
-
-} // namespace
 
 action session_create(const call& c) {
   auto given = read_session(c.from.body);
@@ -142,5 +139,40 @@ action session_node(const call& c) {
   rules.missing = "Missing node name";
   return read(c, query_kind::session_node, rules);
 }
+
+constexpr auto session_rows = std::to_array<route>({
+    {"/v1/session/create",
+     session_create,
+     preset::strict,
+     {{"PUT", "Create a session", "object", "dc", "object"}}},
+    {"/v1/session/destroy/",
+     session_destroy,
+     preset::strict,
+     {{"PUT", "Destroy a session", "boolean", "dc"}},
+     "id"},
+    {"/v1/session/info/",
+     session_info,
+     preset::strict,
+     {{"GET", "Read a session", "array:Session", "+read"}},
+     "id"},
+    {"/v1/session/list",
+     session_list,
+     preset::strict,
+     {{"GET", "List sessions", "array:Session", "+read"}}},
+    {"/v1/session/node/",
+     session_node,
+     preset::strict.with(path_name::record),
+     {{"GET", "List the sessions of a node", "array:Session", "+read"}},
+     "node"},
+    {"/v1/session/renew/",
+     session_renew,
+     preset::strict.with(trait::renewal),
+     {{"PUT", "Renew a session", "array:Session", "dc", "", "404"}},
+     "id"},
+});
+
+} // namespace
+
+const route_rows session_routes = session_rows;
 
 } // namespace praetor::http::routes

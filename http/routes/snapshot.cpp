@@ -29,8 +29,6 @@ action parse_snapshot_request(const call& c) {
   return snapshot_action{use, parsed.read, {}, parsed.pretty, false, *step};
 }
 
-} // namespace
-
 action snapshot(const call& c) {
   // Ignoring these would replace the whole state.
   if (c.from.verb == method::put &&
@@ -68,5 +66,29 @@ action snapshot_backups(const call& c) {
   return snapshot_action{
       snapshot_use::tell_backups, parsed.read, {}, parsed.pretty};
 }
+
+constexpr auto snapshot_rows = std::to_array<route>({
+    {"/v1/snapshot",
+     snapshot,
+     preset::restore.with(trait::download),
+     {{"GET", "Save a snapshot", "gzip", "dc,stale,format"},
+      {"PUT", "Restore a snapshot", "nothing", "dc", "bytes"}}},
+    {"/v1/snapshot/backups",
+     snapshot_backups,
+     preset::global_data.with(trait::snapshot),
+     {{"GET", "Read the status of scheduled backups", "object", "dc"}}},
+    {"/v1/snapshot/part",
+     snapshot_part,
+     preset::restore,
+     {{"PUT", "Restore parts of a snapshot", "array", "dc,only", "bytes"}}},
+    {"/v1/snapshot/plan",
+     snapshot_part,
+     preset::restore,
+     {{"PUT", "Preview a partial restore", "array", "dc,only", "bytes"}}},
+});
+
+} // namespace
+
+const route_rows snapshot_routes = snapshot_rows;
 
 } // namespace praetor::http::routes

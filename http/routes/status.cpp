@@ -15,8 +15,6 @@ action tell_status(const call& c, agent::status_of what) {
   return agent_action{agent::status{what}, parsed.pretty};
 }
 
-} // namespace
-
 action status_leader(const call& c) {
   return tell_status(c, agent::status_of::leader);
 }
@@ -28,5 +26,24 @@ action status_peers(const call& c) {
 action robots(const call&) {
   return reply(text_reply("User-agent: *\nDisallow: /\n"));
 }
+
+constexpr auto status_rows = std::to_array<route>({
+    {"/robots.txt",
+     robots,
+     preset::unscoped.with(trait::needs_ui),
+     {{"GET", "Read the rules for web crawlers", "text", "", "", "404"}}},
+    {"/v1/status/leader",
+     status_leader,
+     preset::agent_api,
+     {{"GET", "Read the leader's address", "string", "dc"}}},
+    {"/v1/status/peers",
+     status_peers,
+     preset::agent_api,
+     {{"GET", "List the servers' addresses", "array:string", "dc"}}},
+});
+
+} // namespace
+
+const route_rows status_routes = status_rows;
 
 } // namespace praetor::http::routes

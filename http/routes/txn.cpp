@@ -192,8 +192,6 @@ std::optional<action> translate(transaction& given, const node_context& node,
   return std::nullopt;
 }
 
-} // namespace
-
 action txn(const call& c) {
   if (auto refused = too_large(c))
     return *refused;
@@ -234,5 +232,17 @@ action txn(const call& c) {
     return reply(render(query, outcome));
   return query;
 }
+
+constexpr auto txn_rows = std::to_array<route>({
+    {"/v1/txn",
+     txn,
+     preset::standard.with(body_class::transaction, trait::checks_body_size),
+     {{"PUT", "Apply several operations atomically", "object",
+       "dc,stale,consistent", "array", "409"}}},
+});
+
+} // namespace
+
+const route_rows txn_routes = txn_rows;
 
 } // namespace praetor::http::routes

@@ -6,6 +6,7 @@
 #include "http/routes/reads.hpp"
 
 namespace praetor::http::routes {
+namespace {
 
 action internal_intention_upstreams(const call& c) {
   return with_default_intention(
@@ -23,5 +24,21 @@ action internal_service_virtual_ip(const call& c) {
     return *other;
   return mesh_write(c, std::move(request->command), write_reply::virtual_ips);
 }
+
+constexpr auto virtual_ips_rows = std::to_array<route>({
+    {"/v1/internal/intention-upstreams/",
+     internal_intention_upstreams,
+     preset::standard.with(path_name::record),
+     {{"GET", "List the upstreams that intentions allow", "array", "+read"}},
+     "service"},
+    {"/v1/internal/service-virtual-ip",
+     internal_service_virtual_ip,
+     preset::standard,
+     {{"PUT", "Set a service's manual virtual IPs", "object", "dc", "object"}}},
+});
+
+} // namespace
+
+const route_rows virtual_ips_routes = virtual_ips_rows;
 
 } // namespace praetor::http::routes

@@ -71,8 +71,6 @@ bool is_known(const request& from, const asset& file) {
   return tags && tags->find(file.tag) != std::string::npos;
 }
 
-} // namespace
-
 action web_view(const call& c) {
   auto name = std::string_view(c.from.path).substr(c.node.ui_path.size());
   if (!c.node.ui_dir.empty())
@@ -93,5 +91,10 @@ action web_view(const call& c) {
   auto& kept = kept_answers()[file - ui::assets.begin()];
   return reply(kept ? kept : shell(*file, c.node.ui_path));
 }
+
+} // namespace
+
+constexpr route web_view_route = {
+    "", web_view, preset::unscoped, {{"GET"}, {"HEAD"}}};
 
 } // namespace praetor::http::routes

@@ -46,14 +46,16 @@ result<http::agent_action> parse_command(const agent_context& context,
                                          const local_summary& local,
                                          const std::string& target) {
   http::request http_request;
-  http_request.method_text = target.starts_with("/v1/agent/") ? "GET" : "PUT";
-  http_request.verb = http::method_named(http_request.method_text);
   http_request.target = target;
   http::node_context node;
   node.blocked = context.config().http.block_endpoints;
-  auto routed = http::read_target(http_request)
-                    ? http::dispatch(http_request, node, {})
-                    : http::routed();
+  http::routed routed;
+  if (http::read_target(http_request) &&
+      http_request.policy().has(http::trait::node_command)) {
+    http_request.method_text = http_request.match.row->operations[0].method;
+    http_request.verb = http::method_named(http_request.method_text);
+    routed = http::dispatch(http_request, node, {});
+  }
   if (auto* action = std::get_if<http::agent_action>(&routed.what)) {
     if (auto* command = std::get_if<http::agent::order>(&action->request))
       return to_local_action(context, local, *command);

@@ -106,13 +106,13 @@ void finish_download_step(http_session_ptr self,
 void begin_snapshot_stream(http_session_state& state) {
   auto& active = state.active();
   auto& head = *active.request;
-  if (!head.path.starts_with("/v1/snapshot"))
+  if (!head.policy().has(http::trait::snapshot))
     return;
   std::erase_if(head.headers, is_transfer_header);
   bool is_upload = head.verb == http::method::put;
   // Without chunks, only a length lets the client detect a truncated download.
   if (is_upload ? !state.connection->has_more_body()
-                : head.path != "/v1/snapshot" || head.http10)
+                : !head.policy().has(http::trait::download) || head.http10)
     return;
   active.snapshot = std::make_unique<snapshot_stream>();
   set_transfer_step(active, step_kind::more);

@@ -30,6 +30,7 @@ remote_request to_remote(const http_services& services,
   made.node = services.node_context->node_name;
   made.method = asked.method_text;
   made.target = asked.target;
+  made.policy = &asked.policy();
   constexpr std::size_t usual_headers = 4;
   made.headers.reserve(usual_headers);
   for (auto* name : forwarded_headers)
@@ -58,7 +59,7 @@ http::rendered_ptr from_remote(const remote_reply& given,
     return what;
   auto body = given.body;
   // Snapshots travel as a stream, whose errors stand alone.
-  if (!asked.target.starts_with("/v1/snapshot"))
+  if (!asked.policy().has(http::trait::snapshot))
     http::mark_remote(given.status, given.content_type, body);
   what->body = std::make_shared<const std::string>(std::move(body));
   return what;

@@ -9,16 +9,14 @@ namespace {
 // The headers include the ACL token.
 auto without_ticket(const remote_request& request) {
   const auto& [ticket, node, method, target, headers, body, shows_wan_addresses,
-               received_at] = request;
+               received_at, policy] = request;
   return std::tie(target, headers, node, method, body, shows_wan_addresses);
 }
 
 } // namespace
 
 bool can_share_response(const remote_request& request) {
-  return is_read(request) && (request.target.starts_with("/v1/kv/") ||
-                              request.target.starts_with("/v1/health/") ||
-                              request.target.starts_with("/v1/catalog/"));
+  return is_read(request) && policy_of(request).has(http::trait::shared);
 }
 
 void read_batch::add(remote_request request, caf::response_promise client) {

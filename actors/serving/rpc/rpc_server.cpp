@@ -214,7 +214,7 @@ remote_reply sent_elsewhere() {
 // datacenter.
 std::string acl_datacenter_of(const serving_parts& with,
                               const http::request& request) {
-  if (!with.access || !request.path.starts_with("/v1/acl/"))
+  if (!with.access || !request.policy().has(http::trait::acl_records))
     return {};
   std::string datacenter(request.query_value("dc"));
   auto* forwarder = request.find_header(http::datacenter_header);
@@ -304,7 +304,7 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   }
   limit_body(state, request);
   auto& source = state.with->readers->source();
-  int writes = is_read(asked) ? 0 : 1;
+  int writes = request.policy().is_read(asked.method) ? 0 : 1;
   // Counted before the check, so that `node::stop` cannot miss a write.
   source.shutdown.count_remote_writes(writes);
   auto respond = [promise, &source, writes](remote_reply response) mutable {
@@ -315,7 +315,8 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
     respond(sent_elsewhere());
     return promise;
   }
-  auto opened = begin_call(self, {}, std::move(respond), is_renewal(asked));
+  auto opened = begin_call(self, {}, std::move(respond),
+                           request.policy().has(http::trait::renewal));
   if (!opened)
     return promise;
   auto& to = *opened;

@@ -211,10 +211,6 @@ propose(server_client_ptr self, Atom legacy_atom, const proposal& command) {
   return promise;
 }
 
-bool is_repeatable(const remote_request& request) {
-  return is_read(request) || is_renewal(request);
-}
-
 bool is_subscription(const remote_request& request) {
   return std::ranges::count(request.headers,
                             std::string_view(view_protocol::stamp_header),
@@ -245,7 +241,7 @@ bool follows_changes(const remote_request& request) {
     return header.name == "Accept" &&
            header.value.find("text/event-stream") != std::string::npos;
   };
-  return request.target.starts_with("/v1/changes") &&
+  return policy_of(request).has(http::trait::change_feed) &&
          (query_parameter(request, "wait") ||
           std::ranges::any_of(request.headers, accepts_events));
 }
@@ -277,7 +273,7 @@ void send_call(server_client_ptr self, read_batch::group group) {
   };
   bool is_later_step = select_transfer_server(self->state, rpc->request);
   begin(
-      self, is_repeatable(rpc->request),
+      self, policy_of(rpc->request).is_repeatable(rpc->request.method),
       [=](const job_ptr& job) {
         auto& request = rpc->request;
         bool is_quick = !may_take_long(request) && !is_later_step;
@@ -286,7 +282,7 @@ void send_call(server_client_ptr self, read_batch::group group) {
         job->may_time_out =
             is_later_step ? is_read(request)
                           : is_quick && !follows_changes(request) &&
-                                !request.target.starts_with("/v1/snapshot");
+                                !policy_of(request).has(http::trait::snapshot);
         // A view must know at once that it is no longer kept current.
         if (!is_quick && is_subscription(request)) {
           job->until = {};
@@ -322,6 +318,7 @@ caf::typed_response_promise<remote_reply> call(server_client_ptr self,
                                                remote_request request) {
   auto promise = self->make_response_promise<remote_reply>();
   caf::response_promise& client = promise;
+  request.policy = &policy_of(request); // at most one lookup
   if (may_take_long(request) || !can_share_response(request)) {
     send_call(self, {std::move(request), {client}});
     return promise;

@@ -237,7 +237,7 @@ bool select_transfer_server(server_client_state& state,
                                   std::string_view(http::transfer_header),
                                   &http::header::name);
   if (header == request.headers.end() ||
-      !request.target.starts_with("/v1/snapshot"))
+      !policy_of(request).has(http::trait::snapshot))
     return false;
   auto step = http::parse_transfer_step(header->value);
   if (!step || step->id.empty())

@@ -5,58 +5,31 @@
 #include "http/routes/router.hpp"
 #include "http/uri.hpp"
 
-#include <algorithm>
-
 namespace praetor::actors {
 namespace {
-
-// Requests are classified by their paths, because the action of a request for
-// another datacenter does not say what it reads.
-using path_prefixes = std::initializer_list<std::string_view>;
-
-bool path_is_below(const http::request& request, path_prefixes prefixes) {
-  return std::ranges::any_of(prefixes, [&](std::string_view prefix) {
-    return request.path.starts_with(prefix);
-  });
-}
-
-bool has_background_refresh(const http::request& request) {
-  return path_is_below(request, {"/v1/health/service/", "/v1/health/connect/",
-                                 "/v1/health/ingress/", "/v1/catalog/services",
-                                 "/v1/catalog/service/", "/v1/catalog/connect/",
-                                 "/v1/discovery-chain/",
-                                 "/v1/connect/intentions/match"});
-}
-
-bool has_simple_caching(const http::request& request) {
-  return request.path == "/v1/catalog/datacenters" ||
-         (request.path.starts_with("/v1/query/") &&
-          request.path.ends_with("/execute"));
-}
 
 // The response of the change feed depends on the client's index.
 bool can_share_waits(const http::request& request, const http::action& action) {
   if (auto* read = std::get_if<http::read_action>(&action))
     return read->query.kind != model::query_kind::changes;
   return std::holds_alternative<http::forward_action>(action) &&
-         path_is_below(request, {"/v1/health/", "/v1/catalog/", "/v1/kv/"});
+         request.policy().has(http::trait::shared);
 }
 
 std::optional<view_mode> view_mode_of(const http::request& request,
                                       const http::action& action,
                                       const http::read_options& options,
                                       bool is_from_proxy) {
-  bool is_read = request.verb == http::method::get ||
-                 request.path.starts_with("/v1/discovery-chain/");
-  if (!is_read || request.has_query("delta"))
+  const auto& policy = request.policy();
+  if (!policy.is_read(request.method_text) || request.has_query("delta"))
     return std::nullopt;
-  if (has_simple_caching(request))
+  if (policy.cache == http::cache_rule::polled)
     return options.cached || is_from_proxy ? std::optional(view_mode::polled)
                                            : std::nullopt;
-  bool is_always_cached = request.path.starts_with("/v1/agent/connect/ca/") &&
+  bool is_always_cached = policy.cache == http::cache_rule::always &&
                           options.level != http::consistency::consistent;
   if (is_from_proxy || is_always_cached ||
-      (options.cached && has_background_refresh(request)))
+      (options.cached && policy.cache == http::cache_rule::subscribed))
     return view_mode::subscribed;
   if (options.index > 0 && can_share_waits(request, action))
     return view_mode::shared;
@@ -149,9 +122,8 @@ std::optional<http::read_options> view_options(const http::request& request,
 } // namespace
 
 bool verifies_token(const http::request& request) {
-  return !has_simple_caching(request) &&
-         !path_is_below(request,
-                        {"/v1/agent/connect/ca/roots", "/v1/connect/ca/roots"});
+  return request.policy().cache != http::cache_rule::polled &&
+         !request.policy().has(http::trait::any_token);
 }
 
 bool may_use_view(const http::action& action) {

@@ -31,6 +31,11 @@ constexpr std::array consul_kv_verbs = {"set",
 static_assert(consul_kv_verbs.size() ==
               static_cast<std::size_t>(model::kv_verb_last) + 1);
 
+void set_session_path(consul_call& call, const std::string& endpoint) {
+  call.path = "/v1/session/" + endpoint;
+  call.is_about_sessions = true;
+}
+
 status add_consul_txn(consul_call& call, const model::transaction& batch) {
   call.method = "PUT";
   call.path = "/v1/txn";
@@ -147,11 +152,11 @@ result<consul_call> to_consul(const read_action& read) {
   else if (query.kind == query_kind::kv_keys)
     call.query = {{"keys", ""}, {"separator", query.separator}};
   else if (query.kind == query_kind::session_info)
-    call.path = "/v1/session/info/" + query.name;
+    set_session_path(call, "info/" + query.name);
   else if (query.kind == query_kind::session_node)
-    call.path = "/v1/session/node/" + query.name;
+    set_session_path(call, "node/" + query.name);
   else if (query.kind == query_kind::session_list)
-    call.path = "/v1/session/list";
+    set_session_path(call, "list");
   else if (query.kind != query_kind::kv_get)
     return unavailable_before_cutover("key history (?history, ?at)");
   else if (read.raw)
@@ -186,11 +191,11 @@ result<consul_call> to_consul(const write_action& write) {
                  std::get_if<model::session_create>(&command)) {
     if (begins_time(command))
       return unavailable_before_cutover("ExactTTL");
-    call.path = "/v1/session/create";
+    set_session_path(call, "create");
     call.session = create->session;
   } else if (const auto* destroy =
                  std::get_if<model::session_destroy>(&command)) {
-    call.path = "/v1/session/destroy/" + destroy->id;
+    set_session_path(call, "destroy/" + destroy->id);
   } else {
     return unavailable_before_cutover("this write");
   }
@@ -214,7 +219,8 @@ consul_call renewal_to_consul(const agent_action& renewal) {
           .path = "/v1/session/renew/" +
                   std::get<agent::renew_session>(renewal.request).id,
           .options = {.token = renewal.token},
-          .pretty = renewal.pretty};
+          .pretty = renewal.pretty,
+          .is_about_sessions = true};
 }
 
 std::string consul_session_body(const model::session& session,
@@ -272,7 +278,7 @@ rendered_ptr from_consul(const consul_call& call, rendered response) {
     response.headers = {{"X-Content-Type-Options", "nosniff"},
                         {"Content-Security-Policy", "sandbox"}};
   }
-  if (call.path.starts_with("/v1/session/"))
+  if (call.is_about_sessions)
     response.body = std::make_shared<const std::string>(
         with_agent_health_check(*response.body));
   return std::make_shared<const rendered>(std::move(response));

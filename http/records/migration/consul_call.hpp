@@ -24,6 +24,8 @@ struct consul_call {
   /// The session to create. Its body depends on the side that has its node.
   std::optional<model::session> session;
   client_id client{};
+  /// The response may name a session's checks, whose IDs differ in Consul.
+  bool is_about_sessions = false;
 
   /// The encoded path and query. `may_block` adds the index and the wait.
   std::string target(bool may_block) const;
