@@ -71,20 +71,6 @@ void renew_session(const open_request& to, const serving_parts& with,
   });
 }
 
-// Whether only the agents of servers know.
-bool is_of_servers(const http::agent::request& asked) {
-  if (auto* proxies = std::get_if<http::agent::list_proxies>(&asked))
-    return proxies->of_all;
-  return std::holds_alternative<http::agent::datacenter_coordinates>(asked) ||
-         std::holds_alternative<http::agent::order>(asked) ||
-         std::holds_alternative<http::agent::list_watchers>(asked) ||
-         std::holds_alternative<http::agent::server_health>(asked) ||
-         std::holds_alternative<http::agent::leaf_certificate>(asked) ||
-         std::holds_alternative<http::agent::authorize>(asked) ||
-         std::holds_alternative<http::agent::set_authority>(asked) ||
-         std::holds_alternative<http::agent::sign_intermediate>(asked);
-}
-
 // The same request without its wait, or nothing if it does not block.
 std::optional<http::agent_action> without_wait(http::agent_action action) {
   auto& request = action.request;
@@ -129,23 +115,6 @@ void ask_agent(const open_request& to, const serving_parts& with,
                http::agent_action&& asked) {
   call_agent(to, with, std::move(asked),
              [to](const http::rendered_ptr& what) { to.answer(what); });
-}
-
-bool needs_server(const http::agent::request& asked) {
-  return std::holds_alternative<http::agent::renew_session>(asked) ||
-         std::holds_alternative<http::agent::status>(asked) ||
-         is_for_servers(asked) || is_of_servers(asked);
-}
-
-bool acts_by_gossip(const http::agent::request& request) {
-  return std::holds_alternative<http::agent::fire_event>(request) ||
-         std::holds_alternative<http::agent::force_leave>(request);
-}
-
-bool is_for_others(const http::agent::request& asked) {
-  return needs_server(asked) || acts_by_gossip(asked) ||
-         std::holds_alternative<http::agent::order_step>(asked) ||
-         std::holds_alternative<http::agent::keyring>(asked);
 }
 
 void execute(const open_request& to, const serving_parts& with,

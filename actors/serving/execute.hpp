@@ -7,6 +7,7 @@
 
 #include "actors/serving/open_request.hpp"
 #include "actors/serving/serving.hpp"
+#include "http/routes/placement.hpp"
 
 namespace praetor::actors {
 
@@ -35,22 +36,8 @@ void execute(const open_request& to, const serving_parts& with,
 void execute(const open_request& to, const serving_parts& with,
              http::action&& what, std::string& body);
 
-/// Whether a node without a state must have a server carry it out.
-bool needs_server(const http::action& what);
-bool needs_server(const http::agent::request& asked);
-/// Whether an agent could execute it by gossip alone. Servers that enforce ACLs
-/// have client agents forward it instead.
-bool acts_by_gossip(const http::agent::request& request);
-/// Whether a server does it for the clients of other nodes, too.
-bool is_for_others(const http::action& what);
-bool is_for_others(const http::agent::request& asked);
-/// Whether Consul's servers would ask the leader. Only an error shows it.
-bool is_for_leader(const http::action& what);
-/// Whether it is a later step of a snapshot transfer. Only the server of the
-/// first step can execute it.
-bool continues_transfer(const http::action& action);
-/// Whether the leader alone can tell, and another server leads.
-bool is_known_elsewhere(const http::action& what, const shared_state& source);
+/// Whether this server lags, or is a follower and the request needs the leader.
+bool defers_to_leader(http::runs_on node, const shared_state& source);
 
 /// Calls `act` when this node knows what the token allows. One that seems not
 /// to be there may only be new: then the state is made as new as the leader's.

@@ -79,7 +79,7 @@ void with_sources(const open_request& to, const serving_parts& with,
                   http::write_action&& asked,
                   std::function<void(http::write_action&&)> act);
 
-/// Whether only the cluster's servers can carry it out.
+/// Whether a server executes it without its agent actor.
 bool is_for_servers(const http::agent::request& asked);
 /// Carries out one of those.
 void execute_on_servers(const open_request& to, const serving_parts& with,

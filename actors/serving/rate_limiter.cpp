@@ -1,7 +1,6 @@
 #include "actors/serving/rate_limiter.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "actors/serving/execute.hpp"
 #include "http/replies.hpp"
 
 #include <algorithm>
@@ -23,7 +22,8 @@ std::optional<token_bucket> bucket_for_rate(double rate) {
 
 bool is_exempt_from_limits(const http::request& request,
                            const http::routed& routed) {
-  return !needs_server(routed.what) || continues_transfer(routed.what) ||
+  return !routed.placement.needs_server() ||
+         routed.placement.node == http::runs_on::transfer_owner ||
          request.policy().has(http::trait::unlimited);
 }
 

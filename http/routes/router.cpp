@@ -230,6 +230,7 @@ routed handle(const request& from, const node_context& node, const route& one,
   routed out{.what = one.handle({from, node, rest, token}),
              .matched = true,
              .writes = is_write(from)};
+  out.placement = placement_of(out.what);
   select_peer(from, out.what);
   attach_origin(from, out.what);
   if (node.acl)

@@ -6,6 +6,7 @@
 
 #include "http/action.hpp"
 #include "http/route_policy.hpp"
+#include "http/routes/placement.hpp"
 
 #include <span>
 
@@ -66,6 +67,7 @@ struct routed {
   bool matched = false;
   /// The request would change something (allow_write_http_from).
   bool writes = false;
+  request_placement placement = {};
 };
 
 /// `token` matters where access control is on.

@@ -268,27 +268,27 @@ void execute_route(http_session_ptr self, http::routed&& routed) {
     return send_response(self, reply->answer, nullptr, routed.matched);
   if (auto* monitor = std::get_if<http::monitor_action>(&action))
     return stream_log(self, active_handle(self), *monitor);
-  if (serve_from_view(state, active_handle(self), action))
+  if (serve_from_view(state, active_handle(self), routed))
     return;
   if (auto* remote = std::get_if<http::forward_action>(&action))
     return forward_to_datacenter(self, *remote);
   auto& shared = services.readers->source();
-  bool lacks_state = services.has_no_state || shared.is_lagging_follower() ||
-                     is_known_elsewhere(action, shared);
-  if (continues_transfer(action))
+  const auto node = routed.placement.node;
+  bool lacks_state = services.has_no_state || defers_to_leader(node, shared);
+  if (node == http::runs_on::transfer_owner)
     lacks_state = state.active().snapshot->via.has_value();
-  if (lacks_state && needs_server(action))
+  if (lacks_state && routed.placement.needs_server())
     return forward_to_server(self);
   auto* local = std::get_if<http::agent_action>(&action);
   if (local && services.has_no_state && shared.gossip.enforces_agent_tokens()) {
-    if (acts_by_gossip(local->request))
+    if (node == http::runs_on::gossip_member)
       return forward_to_server(self);
     // Anti-entropy needs a registration's token even if this agent has ACLs
     // disabled.
     if (!services.access)
       local->token = http::token_of(*active.request);
   }
-  active.stage = request_stage::executing{is_for_leader(action)};
+  active.stage = request_stage::executing{routed.placement.consults_leader};
   execute(active_handle(self), services, std::move(action),
           active.request->body);
 }

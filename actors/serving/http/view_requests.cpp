@@ -52,7 +52,8 @@ void add_fetch_details(http_session_state& session, const open_request& call,
 } // namespace
 
 bool serve_from_view(http_session_state& session, const open_request& call,
-                     const http::action& action) {
+                     const http::routed& routed) {
+  const auto& action = routed.what;
   auto& services = *session.services;
   auto& active = session.active();
   auto& received = *active.request;
@@ -62,7 +63,7 @@ bool serve_from_view(http_session_state& session, const open_request& call,
   if (!services.views || !(is_from_proxy || may_use_view(action)))
     return false;
   if (!std::holds_alternative<http::forward_action>(action) &&
-      !(services.has_no_state && needs_server(action)))
+      !(services.has_no_state && routed.placement.needs_server()))
     return false;
   auto query = view_query_of(received, action, *services.node_context,
                              token_for(services, received), is_from_proxy);

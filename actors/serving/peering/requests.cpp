@@ -75,14 +75,6 @@ status authorize_peering_read(const serving_parts& with,
 
 } // namespace
 
-bool needs_peering_streams(const http::action& action) {
-  if (const auto* read = std::get_if<http::read_action>(&action))
-    return read->query.kind == model::query_kind::peerings &&
-           read->form == http::read_form::plain &&
-           read->options.level != http::consistency::stale;
-  return std::holds_alternative<http::peering_action>(action);
-}
-
 void execute(const open_request& to, const serving_parts& with,
              http::peering_action&& change) {
   auto token = change.token;

@@ -7,9 +7,6 @@
 
 namespace praetor::actors {
 
-/// Whether only the leader can execute the action.
-bool needs_peering_streams(const http::action& action);
-
 void execute(const open_request& to, const serving_parts& with,
              http::peering_action&& change);
 

@@ -192,14 +192,9 @@ remote_reply refusal(int status, const std::string& why) {
   return out;
 }
 
-// If a server with a full disk forwarded this, `doctor` would see the leader's
-// disk instead.
-bool asks_for_own_report(const http::action& action) {
-  const auto* local = std::get_if<http::agent_action>(&action);
-  const auto* health =
-      local ? std::get_if<http::agent::server_health>(&local->request)
-            : nullptr;
-  return health && health->form == http::agent::health_form::own_report;
+bool must_forward_to_leader(http::runs_on node, const shared_state& source) {
+  return (node == http::runs_on::server || node == http::runs_on::leader) &&
+         defers_to_leader(node, source);
 }
 
 // The failure makes an agent repeat the request at another server. Released
@@ -339,13 +334,11 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
     to.answer(denial);
   else if (auto* where = std::get_if<http::forward_action>(&what))
     forward(self, to, *where, asked);
-  else if (is_known_elsewhere(what, source) ||
-           (source.is_lagging_follower() && needs_server(what) &&
-            !continues_transfer(what) && !asks_for_own_report(what)))
+  else if (must_forward_to_leader(routed.placement.node, source))
     forward_to_leader(self, to, asked);
   else if (!one.acl_datacenter.empty())
     execute_for_secondary(to, *state.with, std::move(what), token);
-  else if (is_for_others(what))
+  else if (routed.placement.node != http::runs_on::local_agent)
     execute_here(self, to, std::move(what), request);
   else
     to.answer(http::error_reply(
