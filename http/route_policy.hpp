@@ -65,6 +65,7 @@ enum class trait : std::uint8_t {
   login,         // responds with the token that the audit log attributes it to
   health_status, // 429 reports a warning, not a rejection
   no_dc_alias,   // `?datacenter` does not mean `?dc`
+  checks_method, // the handler rejects methods and answers OPTIONS itself
   checks_body_size, // the handler rejects an oversized body itself
   node_command,     // a server may have any agent execute it
   needs_ui,         // exists only if the web UI is enabled

@@ -165,14 +165,14 @@ action acl_legacy_list(const call& c) {
   return read_list(c, model::acl_kind::legacy_token);
 }
 
-constexpr auto acl_access_rows = std::to_array<route>({
-    acl_row("/v1/acl/clone/", acl_legacy_clone, preset::acl_api, "PUT",
+constexpr auto acl_access_rows = std::to_array({
+    acl_row("/v1/acl/clone/{name}", acl_legacy_clone, preset::acl_api, "PUT",
             "Clone a legacy token"),
     acl_row("/v1/acl/create", acl_legacy_put, preset::acl_api, "PUT",
             "Create a legacy token"),
-    acl_row("/v1/acl/destroy/", acl_legacy_destroy, preset::acl_api, "PUT",
-            "Delete a legacy token", "boolean"),
-    acl_row("/v1/acl/info/", acl_legacy_info, preset::acl_api, "GET",
+    acl_row("/v1/acl/destroy/{name}", acl_legacy_destroy, preset::acl_api,
+            "PUT", "Delete a legacy token", "boolean"),
+    acl_row("/v1/acl/info/{name}", acl_legacy_info, preset::acl_api, "GET",
             "Read a legacy token", "array"),
     acl_row("/v1/acl/list", acl_legacy_list, preset::acl_api, "GET",
             "List legacy tokens", "array"),
@@ -187,9 +187,9 @@ constexpr auto acl_access_rows = std::to_array<route>({
     acl_row("/v1/acl/rules/translate", acl_translate,
             preset::acl_api.with(body_class::acl_read), "POST",
             "Translate legacy rules to the current syntax", "text"),
-    acl_row("/v1/acl/rules/translate/", acl_translate_token, preset::acl_api,
-            "GET", "Translate a legacy token's rules to the current syntax",
-            "text"),
+    acl_row("/v1/acl/rules/translate/{name}", acl_translate_token,
+            preset::acl_api, "GET",
+            "Translate a legacy token's rules to the current syntax", "text"),
     acl_row("/v1/acl/update", acl_legacy_put, preset::acl_api, "PUT",
             "Update a legacy token"),
     acl_row("/v1/internal/acl/authorize", acl_authorize,

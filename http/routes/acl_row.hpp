@@ -12,7 +12,7 @@ constexpr route acl_row(std::string_view pattern, action (*handle)(const call&),
                         route_policy policy, std::string_view methods,
                         std::string_view summary,
                         std::string_view answer = "object") {
-  route out{pattern, handle, policy, {}, pattern.ends_with('/') ? "name" : ""};
+  route out(pattern, handle, policy, {});
   for (auto& one : out.operations) {
     auto comma = std::min(methods.find(','), methods.size());
     if (methods.empty())

@@ -71,13 +71,13 @@ action acl_template_preview(const call& c) {
   return tell(c, std::move(body));
 }
 
-constexpr auto acl_templates_rows = std::to_array<route>({
+constexpr auto acl_templates_rows = std::to_array({
     acl_row("/v1/acl/templated-policies", acl_templates, preset::acl_api, "GET",
             "List templated policies"),
-    acl_row("/v1/acl/templated-policy/name/", acl_template_named,
+    acl_row("/v1/acl/templated-policy/name/{name}", acl_template_named,
             preset::acl_api.with(body_class::acl_read), "GET",
             "Read a templated policy"),
-    acl_row("/v1/acl/templated-policy/preview/", acl_template_preview,
+    acl_row("/v1/acl/templated-policy/preview/{name}", acl_template_preview,
             preset::acl_api.with(body_class::acl_read), "POST",
             "Preview the rules of a templated policy"),
 });

@@ -175,14 +175,14 @@ action changes(const call& c) {
   return asked;
 }
 
-constexpr auto changes_rows = std::to_array<route>({
-    {"/v1/changes",
-     changes,
-     preset::standard.with(trait::peer, trait::change_feed),
-     {{"GET", "List or stream the change history", "array:Change",
-       "since,before,kind,prefix,service,node,snapshot,last,check-output,+read,"
-       "peer",
-       "", "410"}}},
+constexpr auto changes_rows = std::to_array({
+    route("/v1/changes", changes,
+          preset::standard.with(trait::peer, trait::change_feed),
+          {{"GET", "List or stream the change history", "array:Change",
+            "since,before,kind,prefix,service,node,snapshot,last,check-output,+"
+            "read,"
+            "peer",
+            "", "410"}}),
 });
 
 } // namespace

@@ -110,25 +110,20 @@ action exported_services(const call& c) {
   return read(c, query_kind::exported_services, {.tells_consistency = false});
 }
 
-constexpr auto config_rows = std::to_array<route>({
-    {"/v1/config",
-     config_apply,
-     preset::standard,
-     {{"PUT", "Apply a configuration entry", "boolean", "dc,cas", "object"}}},
-    {"/v1/config/",
-     config_entry,
-     preset::standard.with(path_name::record),
-     {{"GET",
-       "List the configuration entries of a kind, or read one (kind/name)",
-       "array,object", "+read", "", "404"},
-      {"DELETE", "Delete a configuration entry (kind/name)", "object", "dc", "",
-       "404"}},
-     "kind"},
-    {"/v1/exported-services",
-     exported_services,
-     preset::standard,
-     {{"GET", "List the services that are exported to peers", "array",
-       "+read"}}},
+constexpr auto config_rows = std::to_array({
+    route("/v1/config", config_apply, preset::standard,
+          {{"PUT", "Apply a configuration entry", "boolean", "dc,cas",
+            "object"}}),
+    route("/v1/config/{kind}", config_entry,
+          preset::standard.with(path_name::record),
+          {{"GET",
+            "List the configuration entries of a kind, or read one (kind/name)",
+            "array,object", "+read", "", "404"},
+           {"DELETE", "Delete a configuration entry (kind/name)", "object",
+            "dc", "", "404"}}),
+    route("/v1/exported-services", exported_services, preset::standard,
+          {{"GET", "List the services that are exported to peers", "array",
+            "+read"}}),
 });
 
 } // namespace

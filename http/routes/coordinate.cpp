@@ -45,25 +45,20 @@ action coordinate_update(const call& c) {
   return agent_action{agent::update_coordinate{std::move(given->where)}};
 }
 
-constexpr auto coordinate_rows = std::to_array<route>({
-    {"/v1/coordinate/datacenters",
-     coordinate_datacenters,
-     preset::node_data,
-     {{"GET", "List the coordinates of servers by datacenter", "array"}}},
-    {"/v1/coordinate/node/",
-     coordinate_node,
-     preset::node_data.with(path_name::record),
-     {{"GET", "Read the coordinates of a node", "array:Coordinate", "+read", "",
-       "404"}},
-     "node"},
-    {"/v1/coordinate/nodes",
-     coordinate_nodes,
-     preset::node_data,
-     {{"GET", "List the coordinates of nodes", "array:Coordinate", "+read"}}},
-    {"/v1/coordinate/update",
-     coordinate_update,
-     preset::node_data,
-     {{"PUT", "Set the coordinates of a node", "nothing", "dc", "object"}}},
+constexpr auto coordinate_rows = std::to_array({
+    route("/v1/coordinate/datacenters", coordinate_datacenters,
+          preset::node_data,
+          {{"GET", "List the coordinates of servers by datacenter", "array"}}),
+    route("/v1/coordinate/node/{node}", coordinate_node,
+          preset::node_data.with(path_name::record),
+          {{"GET", "Read the coordinates of a node", "array:Coordinate",
+            "+read", "", "404"}}),
+    route("/v1/coordinate/nodes", coordinate_nodes, preset::node_data,
+          {{"GET", "List the coordinates of nodes", "array:Coordinate",
+            "+read"}}),
+    route(
+        "/v1/coordinate/update", coordinate_update, preset::node_data,
+        {{"PUT", "Set the coordinates of a node", "nothing", "dc", "object"}}),
 });
 
 } // namespace

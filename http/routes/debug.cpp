@@ -167,23 +167,18 @@ action debug_symbols(const call& c) {
   return ask(c, std::move(wanted));
 }
 
-constexpr auto debug_rows = std::to_array<route>({
-    {"/debug/pprof/",
-     debug_profile,
-     preset::unscoped,
-     {{"GET", "Read a profile, or list the available profiles",
-       "bytes,text,html", "debug,seconds", "", "401,404,501"}}},
-    {"/debug/pprof/cmdline",
-     debug_command_line,
-     preset::unscoped,
-     {{"GET", "Read the command line of the process", "text", "", "", "401"}}},
-    {"/debug/pprof/symbol",
-     debug_symbols,
-     preset::unscoped,
-     {{"GET", "Look up function names for addresses in the query string",
-       "text", "", "", "401"},
-      {"POST", "Look up function names for addresses in the request body",
-       "text", "", "text", "401"}}},
+constexpr auto debug_rows = std::to_array({
+    route("/debug/pprof/", debug_profile, preset::unscoped,
+          {{"GET", "Read a profile, or list the available profiles",
+            "bytes,text,html", "debug,seconds", "", "401,404,501"}}),
+    route("/debug/pprof/cmdline", debug_command_line, preset::unscoped,
+          {{"GET", "Read the command line of the process", "text", "", "",
+            "401"}}),
+    route("/debug/pprof/symbol", debug_symbols, preset::unscoped,
+          {{"GET", "Look up function names for addresses in the query string",
+            "text", "", "", "401"},
+           {"POST", "Look up function names for addresses in the request body",
+            "text", "", "text", "401"}}),
 });
 
 } // namespace

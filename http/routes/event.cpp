@@ -39,17 +39,13 @@ action event_list(const call& c) {
   return agent_action{std::move(asked), pretty(c)};
 }
 
-constexpr auto event_rows = std::to_array<route>({
-    {"/v1/event/fire/",
-     event_fire,
-     preset::global_data.with(body_class::event),
-     {{"PUT", "Fire an event", "object", "node,service,tag,dc", "bytes"}},
-     "name"},
-    {"/v1/event/list",
-     event_list,
-     preset::global_data,
-     {{"GET", "List the latest events", "array", "name,index,wait", "",
-       "429"}}},
+constexpr auto event_rows = std::to_array({
+    route("/v1/event/fire/{name}", event_fire,
+          preset::global_data.with(body_class::event),
+          {{"PUT", "Fire an event", "object", "node,service,tag,dc", "bytes"}}),
+    route("/v1/event/list", event_list, preset::global_data,
+          {{"GET", "List the latest events", "array", "name,index,wait", "",
+            "429"}}),
 });
 
 } // namespace

@@ -239,20 +239,19 @@ action kv(const call& c) {
   }
 }
 
-constexpr auto kv_rows = std::to_array<route>({
-    {"/v1/kv/",
-     kv,
-     preset::strict.with(body_class::value, path_name::new_key, trait::shared,
-                         trait::checks_body_size),
-     {{"GET", "Read a key, or the keys with a prefix",
-       "array:KeyValue,array:string,array:Change,Delta,text",
-       "recurse,raw,keys,separator,search,limit,at,history,delta,literal,+read",
-       "", "404,410"},
-      {"PUT", "Write a key", "boolean",
-       "flags,cas,acquire,release,ttl,renew,literal,dc", "bytes"},
-      {"DELETE", "Delete a key, or the keys with a prefix", "boolean",
-       "recurse,cas,literal,dc"}},
-     "key"},
+constexpr auto kv_rows = std::to_array({
+    route("/v1/kv/{key}", kv,
+          preset::strict.with(body_class::value, path_name::new_key,
+                              trait::shared, trait::checks_body_size),
+          {{"GET", "Read a key, or the keys with a prefix",
+            "array:KeyValue,array:string,array:Change,Delta,text",
+            "recurse,raw,keys,separator,search,limit,at,history,delta,literal,+"
+            "read",
+            "", "404,410"},
+           {"PUT", "Write a key", "boolean",
+            "flags,cas,acquire,release,ttl,renew,literal,dc", "bytes"},
+           {"DELETE", "Delete a key, or the keys with a prefix", "boolean",
+            "recurse,cas,literal,dc"}}),
 });
 
 } // namespace

@@ -44,13 +44,12 @@ action kv_restore(const call& c) {
   return out;
 }
 
-constexpr auto kv_restore_rows = std::to_array<route>({
-    {"/v1/kv-restore/",
-     kv_restore,
-     preset::strict.with(body_class::value, path_name::key),
-     {{"PUT", "Restore a key or a prefix to an earlier index", "object",
-       "at,recurse,cas,keep-locked,dry-run,literal,dc", "", "409,410,413"}},
-     "key"},
+constexpr auto kv_restore_rows = std::to_array({
+    route(
+        "/v1/kv-restore/{key}", kv_restore,
+        preset::strict.with(body_class::value, path_name::key),
+        {{"PUT", "Restore a key or a prefix to an earlier index", "object",
+          "at,recurse,cas,keep-locked,dry-run,literal,dc", "", "409,410,413"}}),
 });
 
 } // namespace

@@ -22,17 +22,14 @@ action internal_imported_upstreams(const call& c) {
               {.tells_consistency = false});
 }
 
-constexpr auto mesh_peers_rows = std::to_array<route>({
-    {"/v1/internal/imported-upstreams",
-     internal_imported_upstreams,
-     preset::standard,
-     {{"GET", "List the mesh services of peers", "array", "+read"}}},
-    {"/v1/internal/mesh-peers/",
-     internal_mesh_peers,
-     preset::standard.with(path_name::record),
-     {{"GET", "Read the peers of a service's proxies", "object",
-       "+read,gateway"}},
-     "service"},
+constexpr auto mesh_peers_rows = std::to_array({
+    route("/v1/internal/imported-upstreams", internal_imported_upstreams,
+          preset::standard,
+          {{"GET", "List the mesh services of peers", "array", "+read"}}),
+    route("/v1/internal/mesh-peers/{service}", internal_mesh_peers,
+          preset::standard.with(path_name::record),
+          {{"GET", "Read the peers of a service's proxies", "object",
+            "+read,gateway"}}),
 });
 
 } // namespace

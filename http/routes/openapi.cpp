@@ -461,11 +461,9 @@ action openapi(const call& c) {
   return reply(json_reply(is_pretty ? indented : plain, is_pretty));
 }
 
-constexpr auto openapi_rows = std::to_array<route>({
-    {"/v1/openapi.json",
-     openapi,
-     preset::standard,
-     {{"GET", "Read the API schema", "object"}}},
+constexpr auto openapi_rows = std::to_array({
+    route("/v1/openapi.json", openapi, preset::standard,
+          {{"GET", "Read the API schema", "object"}}),
 });
 
 } // namespace

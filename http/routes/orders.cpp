@@ -82,28 +82,23 @@ action internal_order(const call& c) {
   return agent_action{std::move(step)};
 }
 
-constexpr auto orders_rows = std::to_array<route>({
-    {"/v1/internal/order/",
-     internal_order,
-     preset::standard,
-     {{"PUT", "Fetch a node operation or report its result (used by agents)",
-       "text", "status", "bytes", "404"}},
-     "id"},
-    {"/v1/operator/node/deregister",
-     order_deregister,
-     preset::operator_api.with(trait::node_command),
-     {{"PUT", "Deregister any node or instance", "nothing",
-       "dc,node,service-id", "", "404,409"}}},
-    {"/v1/operator/node/maintenance",
-     order_maintenance,
-     preset::operator_api.with(trait::node_command),
-     {{"PUT", "Set the maintenance mode of any node or instance", "nothing",
-       "dc,node,service-id,enable,reason", "", "404,409"}}},
-    {"/v1/operator/node/weights",
-     order_weights,
-     preset::operator_api.with(trait::node_command),
-     {{"PUT", "Set the weights of any instance", "object,nothing",
-       "dc,node,service-id,if-passing,if-warning", "", "404,409"}}},
+constexpr auto orders_rows = std::to_array({
+    route(
+        "/v1/internal/order/{id}", internal_order, preset::standard,
+        {{"PUT", "Fetch a node operation or report its result (used by agents)",
+          "text", "status", "bytes", "404"}}),
+    route("/v1/operator/node/deregister", order_deregister,
+          preset::operator_api.with(trait::node_command),
+          {{"PUT", "Deregister any node or instance", "nothing",
+            "dc,node,service-id", "", "404,409"}}),
+    route("/v1/operator/node/maintenance", order_maintenance,
+          preset::operator_api.with(trait::node_command),
+          {{"PUT", "Set the maintenance mode of any node or instance",
+            "nothing", "dc,node,service-id,enable,reason", "", "404,409"}}),
+    route("/v1/operator/node/weights", order_weights,
+          preset::operator_api.with(trait::node_command),
+          {{"PUT", "Set the weights of any instance", "object,nothing",
+            "dc,node,service-id,if-passing,if-warning", "", "404,409"}}),
 });
 
 } // namespace

@@ -53,31 +53,20 @@ action establish_peering(const call& c) {
   return change_peering(c, read_peering_establish_request(c.from.body));
 }
 
-constexpr auto peering_rows = std::to_array<route>({
-    {"/v1/imported-services",
-     list_imported_services,
-     preset::standard,
-     {{"GET", "List the services that are imported from peers", "array",
-       "+read"}}},
-    {"/v1/peering/",
-     named_peering,
-     preset::standard,
-     {{"GET", "Read a peering", "object", "+read", "", "404"},
-      {"DELETE", "Delete a peering and its imported services", "nothing",
-       "dc"}},
-     "name"},
-    {"/v1/peering/establish",
-     establish_peering,
-     preset::standard,
-     {{"POST", "Establish a peering", "object", "dc", "object"}}},
-    {"/v1/peering/token",
-     generate_peering_token,
-     preset::standard,
-     {{"POST", "Generate a peering token", "object", "dc", "object"}}},
-    {"/v1/peerings",
-     list_peerings,
-     preset::standard,
-     {{"GET", "List peerings", "array", "+read"}}},
+constexpr auto peering_rows = std::to_array({
+    route("/v1/imported-services", list_imported_services, preset::standard,
+          {{"GET", "List the services that are imported from peers", "array",
+            "+read"}}),
+    route("/v1/peering/{name}", named_peering, preset::standard,
+          {{"GET", "Read a peering", "object", "+read", "", "404"},
+           {"DELETE", "Delete a peering and its imported services", "nothing",
+            "dc"}}),
+    route("/v1/peering/establish", establish_peering, preset::standard,
+          {{"POST", "Establish a peering", "object", "dc", "object"}}),
+    route("/v1/peering/token", generate_peering_token, preset::standard,
+          {{"POST", "Generate a peering token", "object", "dc", "object"}}),
+    route("/v1/peerings", list_peerings, preset::standard,
+          {{"GET", "List peerings", "array", "+read"}}),
 });
 
 } // namespace

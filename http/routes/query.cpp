@@ -183,28 +183,25 @@ action query(const call& c) {
   return wrong_method(c, "GET,PUT,DELETE");
 }
 
+constexpr auto named_query_policy =
+    preset::standard.with(path_name::record, trait::checks_method);
 constexpr auto query_execution_policy =
-    preset::standard.with(path_name::record, cache_rule::polled);
+    named_query_policy.with(cache_rule::polled);
 
-constexpr auto query_rows = std::to_array<route>({
-    {"/v1/query",
-     queries,
-     preset::standard,
-     {{"GET", "List prepared queries", "array:PreparedQuery", "+read"},
-      {"POST", "Create a prepared query", "object", "dc", "object"}}},
-    {"/v1/query/",
-     query,
-     preset::standard.with(path_name::record),
-     {{"GET", "Read a prepared query", "array:PreparedQuery", "+read", "",
-       "404"},
-      {"PUT", "Update a prepared query", "nothing", "dc", "object", "404"},
-      {"DELETE", "Delete a prepared query", "nothing", "dc", "", "404"},
-      {"GET", "Execute a prepared query", "object", "near,limit,connect,+read",
-       "", "404", "/execute", &query_execution_policy},
-      {"GET", "Explain a prepared query, with its template filled in", "object",
-       "near,+read", "", "404", "/explain"}},
-     "query",
-     true},
+constexpr auto query_rows = std::to_array({
+    route("/v1/query", queries, preset::standard,
+          {{"GET", "List prepared queries", "array:PreparedQuery", "+read"},
+           {"POST", "Create a prepared query", "object", "dc", "object"}}),
+    route("/v1/query/{query}", query, named_query_policy,
+          {{"GET", "Read a prepared query", "array:PreparedQuery", "+read", "",
+            "404"},
+           {"PUT", "Update a prepared query", "nothing", "dc", "object", "404"},
+           {"DELETE", "Delete a prepared query", "nothing", "dc", "", "404"},
+           {"GET", "Execute a prepared query", "object",
+            "near,limit,connect,+read", "", "404", "/execute",
+            &query_execution_policy},
+           {"GET", "Explain a prepared query, with its template filled in",
+            "object", "near,+read", "", "404", "/explain"}}),
 });
 
 } // namespace

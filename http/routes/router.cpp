@@ -195,9 +195,9 @@ std::optional<action> objection(const request& from, const node_context& node,
     return refuse(413, ok.failure().text);
   if (from.query_malformed)
     return reply(empty_reply(500));
-  if (!one.knows_its_methods && from.verb == method::options)
+  if (!one.policy.has(trait::checks_method) && from.verb == method::options)
     return with_allow(empty_reply(200), one);
-  if (!one.knows_its_methods && !allows(one, from.method_text))
+  if (!one.policy.has(trait::checks_method) && !allows(one, from.method_text))
     return with_allow(
         error_reply(405, "method " + from.method_text + " not allowed"), one);
   if (from.refused.status != 0)

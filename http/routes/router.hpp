@@ -8,6 +8,7 @@
 #include "http/route_policy.hpp"
 #include "http/routes/placement.hpp"
 
+#include <algorithm>
 #include <span>
 
 namespace praetor::http {
@@ -38,15 +39,22 @@ struct operation {
 inline constexpr std::size_t operations_max = 5;
 
 struct route {
+  /// `path` may end in a placeholder: "/v1/kv/{key}".
+  constexpr route(std::string_view path, action (*handler)(const call&),
+                  route_policy rules, std::initializer_list<operation> methods)
+      : pattern(path.substr(0, path.find('{'))), handle(handler),
+        policy(rules) {
+    if (path != pattern)
+      rest = path.substr(pattern.size() + 1, path.size() - pattern.size() - 2);
+    std::copy(methods.begin(), methods.end(), operations);
+  }
+
   std::string_view pattern;
   action (*handle)(const call&);
   route_policy policy;
   /// Up to the first without a method, in the order of the Allow header.
-  operation operations[operations_max];
+  operation operations[operations_max] = {};
   std::string_view rest = {}; // what stands behind the pattern: "key"
-  /// Which of them depends on the rest of the path: the handler refuses those
-  /// that do not, and answers OPTIONS.
-  bool knows_its_methods = false;
 };
 
 /// "GET,PUT": what may be asked at the pattern itself.

@@ -67,24 +67,18 @@ action snapshot_backups(const call& c) {
       snapshot_use::tell_backups, parsed.read, {}, parsed.pretty};
 }
 
-constexpr auto snapshot_rows = std::to_array<route>({
-    {"/v1/snapshot",
-     snapshot,
-     preset::restore.with(trait::download),
-     {{"GET", "Save a snapshot", "gzip", "dc,stale,format"},
-      {"PUT", "Restore a snapshot", "nothing", "dc", "bytes"}}},
-    {"/v1/snapshot/backups",
-     snapshot_backups,
-     preset::global_data.with(trait::snapshot),
-     {{"GET", "Read the status of scheduled backups", "object", "dc"}}},
-    {"/v1/snapshot/part",
-     snapshot_part,
-     preset::restore,
-     {{"PUT", "Restore parts of a snapshot", "array", "dc,only", "bytes"}}},
-    {"/v1/snapshot/plan",
-     snapshot_part,
-     preset::restore,
-     {{"PUT", "Preview a partial restore", "array", "dc,only", "bytes"}}},
+constexpr auto snapshot_rows = std::to_array({
+    route("/v1/snapshot", snapshot, preset::restore.with(trait::download),
+          {{"GET", "Save a snapshot", "gzip", "dc,stale,format"},
+           {"PUT", "Restore a snapshot", "nothing", "dc", "bytes"}}),
+    route("/v1/snapshot/backups", snapshot_backups,
+          preset::global_data.with(trait::snapshot),
+          {{"GET", "Read the status of scheduled backups", "object", "dc"}}),
+    route(
+        "/v1/snapshot/part", snapshot_part, preset::restore,
+        {{"PUT", "Restore parts of a snapshot", "array", "dc,only", "bytes"}}),
+    route("/v1/snapshot/plan", snapshot_part, preset::restore,
+          {{"PUT", "Preview a partial restore", "array", "dc,only", "bytes"}}),
 });
 
 } // namespace

@@ -36,7 +36,7 @@ std::vector<indexed_route> make_route_index() {
 }
 
 const route_policy& policy_at(const route& row, std::string_view path) {
-  if (row.knows_its_methods)
+  if (row.policy.has(trait::checks_method))
     for (const auto& operation : row.operations)
       if (operation.policy && path.ends_with(operation.below))
         return *operation.policy;

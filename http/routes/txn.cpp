@@ -233,12 +233,12 @@ action txn(const call& c) {
   return query;
 }
 
-constexpr auto txn_rows = std::to_array<route>({
-    {"/v1/txn",
-     txn,
-     preset::standard.with(body_class::transaction, trait::checks_body_size),
-     {{"PUT", "Apply several operations atomically", "object",
-       "dc,stale,consistent", "array", "409"}}},
+constexpr auto txn_rows = std::to_array({
+    route(
+        "/v1/txn", txn,
+        preset::standard.with(body_class::transaction, trait::checks_body_size),
+        {{"PUT", "Apply several operations atomically", "object",
+          "dc,stale,consistent", "array", "409"}}),
 });
 
 } // namespace

@@ -25,16 +25,16 @@ action internal_service_virtual_ip(const call& c) {
   return mesh_write(c, std::move(request->command), write_reply::virtual_ips);
 }
 
-constexpr auto virtual_ips_rows = std::to_array<route>({
-    {"/v1/internal/intention-upstreams/",
-     internal_intention_upstreams,
-     preset::standard.with(path_name::record),
-     {{"GET", "List the upstreams that intentions allow", "array", "+read"}},
-     "service"},
-    {"/v1/internal/service-virtual-ip",
-     internal_service_virtual_ip,
-     preset::standard,
-     {{"PUT", "Set a service's manual virtual IPs", "object", "dc", "object"}}},
+constexpr auto virtual_ips_rows = std::to_array({
+    route("/v1/internal/intention-upstreams/{service}",
+          internal_intention_upstreams,
+          preset::standard.with(path_name::record),
+          {{"GET", "List the upstreams that intentions allow", "array",
+            "+read"}}),
+    route("/v1/internal/service-virtual-ip", internal_service_virtual_ip,
+          preset::standard,
+          {{"PUT", "Set a service's manual virtual IPs", "object", "dc",
+            "object"}}),
 });
 
 } // namespace
