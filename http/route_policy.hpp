@@ -61,13 +61,16 @@ enum class trait : std::uint8_t {
   change_feed,   // may block without `?index`
   snapshot,      // may take several RPCs, with no timeout or error prefix
   download,      // responds with a snapshot in chunks
-  acl_records,   // the primary datacenter executes it for secondary ones
+  acl_records,   // a forwarded request has its datacenter's permissions
   login,         // responds with the token that the audit log attributes it to
   health_status, // 429 reports a warning, not a rejection
   no_dc_alias,   // `?datacenter` does not mean `?dc`
-  checks_method, // the handler rejects methods and answers OPTIONS itself
+  no_authmethod_ns, // rejects even `?authmethod-ns=default`
+  checks_method,    // the handler rejects methods and answers OPTIONS itself
   checks_body_size, // the handler rejects an oversized body itself
   node_command,     // a server may have any agent execute it
+  in_primary,       // is forwarded to the primary datacenter
+  needs_acls,       // responds with 401 if ACLs are disabled
   needs_ui,         // exists only if the web UI is enabled
 };
 

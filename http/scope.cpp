@@ -20,7 +20,8 @@ bool ignores_partition(const request& from) {
 std::string_view scope_parameter_fault(const request& from,
                                        std::string_view name,
                                        std::string_view value) {
-  if (name == "ns" && from.policy().scope == scoping::strict)
+  if ((name == "ns" && from.policy().scope == scoping::strict) ||
+      (name == "authmethod-ns" && from.policy().has(trait::no_authmethod_ns)))
     return no_namespaces;
   if (name == "ns" || name == "authmethod-ns")
     return is_default_scope(value) || ignores_namespace(from) ? ""

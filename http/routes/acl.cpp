@@ -135,8 +135,6 @@ action clone_token(const call& c, std::string_view source) {
 }
 
 action acl_bootstrap(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   auto secret = read_bootstrap_secret(c.from.body);
   if (!secret)
     return bad_request("Request decoding failed: " + secret.failure().text);
@@ -162,9 +160,6 @@ action acl_bootstrap(const call& c) {
 // -- tokens ------------------------------------------------------------------
 
 action acl_tokens(const call& c) {
-  if (!c.from.query_value("authmethod-ns").empty())
-    return bad_request("Invalid query parameter: \"authmethod-ns\" - "
-                       "Namespaces are a Consul Enterprise feature");
   return read_linked(c, acl_kind::token,
                      {{"policy", acl_selector::policy},
                       {"role", acl_selector::role},
@@ -174,8 +169,6 @@ action acl_tokens(const call& c) {
 
 action acl_token(const call& c) {
   constexpr std::string_view clone_suffix = "/clone";
-  if (auto early = settled(c))
-    return *early;
   if (c.from.verb == method::get)
     return expanded(c,
                     read_one(c, acl_kind::token, c.rest, "Missing token ID"));
@@ -189,8 +182,6 @@ action acl_token(const call& c) {
 
 // Whoever has a token may read it.
 action acl_own_token(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   auto asked = read_one(c, acl_kind::token_of_secret, "self", "");
   if (auto* out = std::get_if<read_action>(&asked))
     out->query.name = c.token;
@@ -205,8 +196,6 @@ action acl_policies(const call& c) {
 }
 
 action acl_policy(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   if (c.from.verb == method::get)
     return read_one(c, acl_kind::policy, c.rest, "Missing policy ID");
   if (c.from.verb == method::delete_)
@@ -226,8 +215,6 @@ action acl_policy(const call& c) {
 }
 
 action acl_policy_named(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   // Consul's Go client escapes the name twice.
   constexpr std::string_view escaped_slash = "%2f";
   auto name = model::fold(c.rest);
@@ -241,8 +228,6 @@ action acl_roles(const call& c) {
 }
 
 action acl_role(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   if (c.from.verb == method::get)
     return read_one(c, acl_kind::role, c.rest, "Missing role ID");
   if (c.from.verb == method::delete_)
@@ -263,8 +248,6 @@ action acl_role(const call& c) {
 }
 
 action acl_role_named(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   return read_one(c, acl_kind::role_of_name, c.rest, "Missing role Name");
 }
 
@@ -276,8 +259,6 @@ action acl_binding_rules(const call& c) {
 }
 
 action acl_binding_rule(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   if (c.from.verb == method::get)
     return read_one(c, acl_kind::binding_rule, c.rest,
                     "Missing binding rule ID");
@@ -301,8 +282,6 @@ action acl_auth_methods(const call& c) {
 }
 
 action acl_auth_method(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   if (c.from.verb == method::get)
     return read_one(c, acl_kind::auth_method, c.rest,
                     "Missing auth method name");
@@ -361,7 +340,8 @@ constexpr auto acl_rows = std::to_array({
             "GET,PUT,DELETE", "Read, update or delete a token"),
     acl_row("/v1/acl/token/self", acl_own_token, preset::acl_api, "GET",
             "Read the token of the request"),
-    acl_row("/v1/acl/tokens", acl_tokens, preset::acl_api, "GET", "List tokens",
+    acl_row("/v1/acl/tokens", acl_tokens,
+            preset::acl_api.with(trait::no_authmethod_ns), "GET", "List tokens",
             "array"),
 });
 

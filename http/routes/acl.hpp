@@ -10,18 +10,7 @@ namespace praetor::http::routes {
 inline constexpr read_rules acl_reads = {.tells_consistency = false,
                                          .is_of_primary = true};
 
-// Set where there is no access control, or another datacenter keeps it.
-inline std::optional<action> settled(const call& c) {
-  if (!c.node.acl)
-    return refuse(401, "ACL support disabled");
-  if (auto other = other_datacenter(c.node.primary_datacenter, c.node))
-    return *other;
-  return std::nullopt;
-}
-
 inline action read_list(const call& c, model::acl_kind kind) {
-  if (auto early = settled(c))
-    return *early;
   auto asked = read(c, model::query_kind::acl_list, acl_reads);
   if (auto* out = std::get_if<read_action>(&asked))
     out->query.acl = kind;

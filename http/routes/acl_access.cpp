@@ -12,8 +12,6 @@ namespace praetor::http::routes {
 namespace {
 
 action acl_login(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   auto given = read_login(c.from.body);
   if (!given)
     return bad_request("Failed to decode request body: " +
@@ -43,8 +41,6 @@ action acl_login(const call& c) {
 }
 
 action acl_logout(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   if (c.token.empty())
     return refuse(401, "Supplied token does not exist");
   return make_write(c, model::acl_remove{model::acl_remove::kind::login_token,
@@ -55,8 +51,6 @@ action acl_logout(const call& c) {
 
 // Other datacenters ask ours each time, unless they are told to keep a copy.
 action acl_replication(const call& c) {
-  if (!c.node.acl)
-    return refuse(401, "ACL support disabled");
   if (auto other = other_datacenter(c.from, c.node))
     return *other;
   if (!c.node.copies_acl)
@@ -65,14 +59,10 @@ action acl_replication(const call& c) {
 }
 
 action acl_translate(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   return acl_action{acl::translate{c.from.body}, {}, pretty(c)};
 }
 
 action acl_translate_token(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   auto asked = read_one(c, model::acl_kind::token, c.rest, "Missing token ID");
   if (auto* out = std::get_if<read_action>(&asked))
     out->form = read_form::rules;
@@ -80,8 +70,6 @@ action acl_translate_token(const call& c) {
 }
 
 action acl_authorize(const call& c) {
-  if (!c.node.acl)
-    return refuse(401, "ACL support disabled");
   auto given = read_authorizations(c.from.body);
   if (!given)
     return bad_request("Failed to decode request body: " +
@@ -98,8 +86,8 @@ action acl_authorize(const call& c) {
 
 action acl_own_rules(const call& c) {
   if (!c.node.copies_acl)
-    if (auto early = settled(c))
-      return *early;
+    if (auto other = other_datacenter(c.node.primary_datacenter, c.node))
+      return *other;
   std::string datacenter(c.from.query_value("datacenter"));
   return acl_action{
       acl::own_rules{datacenter.empty() ? c.node.datacenter : datacenter},
@@ -127,8 +115,6 @@ action put_legacy(const call& c, model::acl_token token, std::string source) {
 }
 
 action acl_legacy_put(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   auto given = read_legacy_token(c.from.body);
   if (!given)
     return decode_failed(given.failure());
@@ -138,24 +124,18 @@ action acl_legacy_put(const call& c) {
 }
 
 action acl_legacy_clone(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   if (c.rest.empty())
     return refuse(400, "Missing ACL");
   return put_legacy(c, {}, std::string(c.rest));
 }
 
 action acl_legacy_destroy(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   if (c.rest.empty())
     return refuse(400, "Missing ACL");
   return remove(c, model::acl_remove::kind::legacy_token, "");
 }
 
 action acl_legacy_info(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   if (c.rest.empty())
     return refuse(400, "Missing ACL");
   return read_one(c, model::acl_kind::legacy_token, c.rest, "");
@@ -182,8 +162,8 @@ constexpr auto acl_access_rows = std::to_array({
     acl_row("/v1/acl/logout", acl_logout,
             preset::acl_api.with(body_class::credentials), "POST",
             "Log out and revoke the login token", "boolean"),
-    acl_row("/v1/acl/replication", acl_replication, preset::acl_api, "GET",
-            "Read the ACL replication status"),
+    acl_row("/v1/acl/replication", acl_replication, preset::local_acl_api,
+            "GET", "Read the ACL replication status"),
     acl_row("/v1/acl/rules/translate", acl_translate,
             preset::acl_api.with(body_class::acl_read), "POST",
             "Translate legacy rules to the current syntax", "text"),
@@ -193,11 +173,13 @@ constexpr auto acl_access_rows = std::to_array({
     acl_row("/v1/acl/update", acl_legacy_put, preset::acl_api, "PUT",
             "Update a legacy token"),
     acl_row("/v1/internal/acl/authorize", acl_authorize,
-            preset::standard.with(trait::no_dc_alias), "POST",
-            "Check whether the token has specific permissions", "array"),
+            preset::standard.with(trait::no_dc_alias, trait::needs_acls),
+            "POST", "Check whether the token has specific permissions",
+            "array"),
     acl_row("/v1/internal/acl/rules", acl_own_rules,
-            preset::standard.with(trait::unlimited, trait::no_dc_alias), "GET",
-            "Read the merged ACL rules of the token", "text"),
+            preset::standard.with(trait::unlimited, trait::no_dc_alias,
+                                  trait::needs_acls),
+            "GET", "Read the merged ACL rules of the token", "text"),
 });
 
 } // namespace

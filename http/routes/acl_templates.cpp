@@ -26,8 +26,6 @@ std::variant<const policy_template*, action> template_of(const call& c) {
 }
 
 action acl_templates(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   std::string body;
   json_writer json(body, pretty(c));
   json.begin_object();
@@ -40,8 +38,6 @@ action acl_templates(const call& c) {
 }
 
 action acl_template_named(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   auto found = template_of(c);
   if (auto* refused = std::get_if<action>(&found))
     return *refused;
@@ -52,8 +48,6 @@ action acl_template_named(const call& c) {
 }
 
 action acl_template_preview(const call& c) {
-  if (auto early = settled(c))
-    return *early;
   auto found = template_of(c);
   if (auto* refused = std::get_if<action>(&found))
     return *refused;

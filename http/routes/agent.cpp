@@ -317,8 +317,6 @@ action agent_token(const call& c) {
       {"acl_replication_token", kind::replication},
       {"config_file_service_registration", kind::files},
       {"dns", kind::dns}};
-  if (!c.node.acl)
-    return refuse(401, "ACL support disabled");
   auto tell_writers = [&](int status, std::string text) {
     return ask(c, agent::told{error_reply(status, std::move(text)),
                               agent::told::to::writers});
@@ -413,8 +411,8 @@ constexpr auto agent_rows = std::to_array({
         "/v1/agent/services", agent_services, preset::registration,
         {{"GET", "List this agent's services", "map:AgentService", "filter"}}),
     acl_row("/v1/agent/token/{name}", agent_token,
-            preset::agent_api.with(body_class::agent_write), "PUT",
-            "Set one of this agent's ACL tokens", "nothing"),
+            preset::agent_api.with(body_class::agent_write, trait::needs_acls),
+            "PUT", "Set one of this agent's ACL tokens", "nothing"),
     route("/v1/agent/version", agent_version, preset::agent_api,
           {{"GET", "Read the version of this agent", "object"}}),
 });

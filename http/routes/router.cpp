@@ -223,11 +223,20 @@ void attach_origin(const request& from, action& routed_action) {
   }
 }
 
+action call_handler(const route& row, const call& c) {
+  if (row.policy.has(trait::needs_acls) && !c.node.acl)
+    return refuse(401, "ACL support disabled");
+  if (row.policy.has(trait::in_primary))
+    if (auto other = other_datacenter(c.node.primary_datacenter, c.node))
+      return *other;
+  return row.handle(c);
+}
+
 // Actions are large: this one is made where the caller keeps it.
 routed handle(const request& from, const node_context& node, const route& one,
               const std::string& token) {
   auto rest = std::string_view(from.path).substr(one.pattern.size());
-  routed out{.what = one.handle({from, node, rest, token}),
+  routed out{.what = call_handler(one, {from, node, rest, token}),
              .matched = true,
              .writes = is_write(from)};
   out.placement = placement_of(out.what);

@@ -37,8 +37,9 @@ inline constexpr auto agent_api = global_data.with(trait::unlimited);
 inline constexpr auto registration =
     strict.with(path_name::record, trait::unlimited);
 inline constexpr auto operator_api = agent_api.with(body_class::operator_write);
-inline constexpr auto acl_api =
-    standard.with(body_class::acl_write, trait::acl_records);
+inline constexpr auto local_acl_api =
+    standard.with(body_class::acl_write, trait::acl_records, trait::needs_acls);
+inline constexpr auto acl_api = local_acl_api.with(trait::in_primary);
 inline constexpr auto restore =
     global_data.with(body_class::archive, trait::snapshot);
 
