@@ -178,10 +178,9 @@ begin_forwarding(leader_client_ptr self, Atom kind, const Question& what,
 
 caf::typed_response_promise<remote_reply> forward(leader_client_ptr self,
                                                   const remote_request& asked) {
-  bool is_repeatable =
-      asked.method == "GET" || policy_of(asked).has(http::trait::renewal);
-  return begin_forwarding<remote_reply>(self, at::call::value, asked,
-                                        is_repeatable);
+  return begin_forwarding<remote_reply>(
+      self, at::call::value, asked,
+      policy_of(asked).is_repeatable(asked.method));
 }
 
 caf::typed_response_promise<remote_packet>

@@ -80,7 +80,7 @@ http::rendered_ptr apply_rate_limit(const serving_parts& with,
       is_exempt_from_limits(request, routed))
     return nullptr;
   const bool is_write =
-      routed.writes &&
+      !request.policy().is_read(request.method_text) &&
       !std::holds_alternative<http::transaction_read>(routed.what);
   return apply_rate_limit(with,
                           is_write ? rate_class::write : rate_class::read);

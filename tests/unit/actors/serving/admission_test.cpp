@@ -1,5 +1,6 @@
 #include "actors/serving/admission.hpp"
 
+#include "actors/serving/rate_limiter.hpp"
 #include "http/uri.hpp"
 #include "tests/unit/actors/serving/http/session_world.hpp"
 
@@ -51,6 +52,32 @@ TEST_CASE_FIXTURE(session_fixture, "late forwarded requests are rejected, "
   CHECK_FALSE(is_rejected("GET", "/v1/operator/raft/configuration"));
   CHECK_FALSE(is_rejected(
       "PUT", "/v1/session/renew/0a0a0a0a-1111-2222-3333-444444444444"));
+}
+
+TEST_CASE_FIXTURE(session_fixture,
+                  "a POST for a discovery chain counts against read_rate") {
+  server_rate_limiter limiter;
+  services.rate_limiter = &limiter;
+  server_rate_settings rates;
+  rates.mode = "enforcing";
+  auto is_rejected = [&](const char* target) {
+    limiter.configure(rates);
+    http::request request;
+    request.method_text = "POST";
+    request.verb = http::method::post;
+    request.target = target;
+    request.body = R"({"OverrideProtocol":"http"})";
+    REQUIRE(http::read_target(request));
+    auto node = *services.node_context;
+    node.connect = true;
+    return apply_rate_limit(services, request, http::dispatch(request, node)) !=
+           nullptr;
+  };
+  rates.write_rate = 0;
+  CHECK_FALSE(is_rejected("/v1/discovery-chain/web"));
+  std::swap(rates.read_rate, rates.write_rate);
+  CHECK(is_rejected("/v1/discovery-chain/web"));
+  services.rate_limiter = nullptr;
 }
 
 } // namespace
