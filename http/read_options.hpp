@@ -38,4 +38,20 @@ struct read_options {
   bool is_cache_hit = false;
 };
 
+/// What `?cached` is told: whether the answer was kept from before.
+enum class cache_use : std::uint8_t { none, miss, hit };
+
+/// What every answer of a read tells about its source.
+struct read_source {
+  modify_index index = 0;
+  bool leader_known = true;
+  std::uint64_t last_contact_ms = 0;
+  consistency level = consistency::leader;
+  bool tells_consistency = false;
+  cache_use cache = cache_use::none;
+  // These two describe this agent's cache, and are not sent between nodes.
+  span age{};
+  bool is_cache_only = false; // the response has no X-Consul-Index and the like
+};
+
 } // namespace praetor::http

@@ -2,7 +2,8 @@
 
 // The few shapes that answers have: an error text, a JSON body, nothing.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
+#include "protocol/base/result.hpp"
 
 namespace praetor::http {
 
@@ -16,13 +17,6 @@ rendered_ptr empty_reply(int status);
 rendered_ptr json_reply(std::string body, bool pretty, int status = 200);
 
 rendered_ptr text_reply(std::string body, int status = 200);
-
-inline action reply(rendered_ptr answer) {
-  return reply_action{std::move(answer)};
-}
-inline action refuse(int status, std::string text) {
-  return reply_action{error_reply(status, std::move(text))};
-}
 
 /// Puts the prefix before an error's text by which clients know that another
 /// server has told it; leaves ACL denials and all other answers alone.

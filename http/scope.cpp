@@ -1,5 +1,6 @@
 #include "http/scope.hpp"
 
+#include "http/action.hpp"
 #include "http/replies.hpp"
 #include "http/route_policy.hpp"
 

@@ -5,9 +5,11 @@
 // namespace and partition, and no service is imported from a peer. The router
 // checks every request, so that none for another scope acts on the default one.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
 
 namespace praetor::http {
+
+struct action;
 
 inline constexpr std::string_view no_namespaces =
     "Namespaces are a Consul Enterprise feature";

@@ -3,7 +3,7 @@
 // What clients may ask of an agent and of the servers' own business. Each
 // request is named here, so that a new one has to be thought of.
 
-#include "http/action.hpp"
+#include "http/agent_action.hpp"
 #include "protocol/model/acl/authorizer.hpp"
 #include "protocol/model/local_state.hpp"
 

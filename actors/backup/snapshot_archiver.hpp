@@ -4,6 +4,7 @@
 #include "actors/messages/interfaces.hpp"
 #include "actors/messages/shared_state.hpp"
 #include "actors/writes/submit.hpp"
+#include "http/node_context.hpp"
 #include "storage/disk/memory_disk.hpp"
 
 #include <caf/stateful_actor.hpp>

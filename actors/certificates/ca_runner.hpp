@@ -1,7 +1,10 @@
 #pragma once
 
 #include "actors/runtime/blocking_worker.hpp"
-#include "http/ca/providers.hpp"
+
+namespace praetor::http::ca {
+class providers;
+}
 
 namespace praetor::actors {
 
@@ -10,9 +13,7 @@ namespace praetor::actors {
 class ca_runner {
 public:
   /// `local_config_json` is the server's own `connect.ca_config`.
-  explicit ca_runner(std::string local_config_json = {})
-      : providers_(std::make_shared<http::ca::providers>(
-            http::client::system_io(), std::move(local_config_json))) {}
+  explicit ca_runner(std::string local_config_json = {});
 
   /// `operation` must not touch the actor's state. `done` runs in the actor.
   template <class T>

@@ -1,6 +1,7 @@
 #include "actors/certificates/signer.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "http/ca/providers.hpp"
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/intermediate.hpp"
 #include "http/pki/mesh_certificates.hpp"

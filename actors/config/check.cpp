@@ -20,6 +20,7 @@
 #include "protocol/base/ip_network.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/health/check.hpp"
+#include "protocol/model/command.hpp"
 #include "protocol/model/metadata.hpp"
 
 #include <array>

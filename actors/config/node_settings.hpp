@@ -5,8 +5,8 @@
 #include "actors/config/config.hpp"
 #include "actors/messages/server_list.hpp"
 #include "dns/answer.hpp"
-#include "http/action.hpp"
 #include "http/connection.hpp"
+#include "http/node_context.hpp"
 
 namespace praetor::actors {
 

@@ -5,12 +5,18 @@
 #include "actors/messages/atoms.hpp"
 #include "actors/messages/proposal.hpp"
 #include "actors/messages/published_state.hpp"
-#include "http/action.hpp"
+#include "http/rendered.hpp"
+#include "http/transfer_step.hpp"
+#include "protocol/model/acl/authorizer.hpp"
 #include "protocol/model/stamp.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/replies_to.hpp>
 #include <caf/typed_actor.hpp>
+
+namespace praetor::http {
+struct key_restore_action;
+}
 
 namespace praetor::actors {
 

@@ -17,11 +17,12 @@
 #include "actors/messages/state_interfaces.hpp"
 #include "actors/messages/watcher_list.hpp"
 #include "dns/answer.hpp"
-#include "http/action.hpp"
+#include "http/rendered.hpp"
 #include "protocol/base/fair/client_id.hpp"
 #include "protocol/model/definition.hpp"
 #include "protocol/model/inspect.hpp"
 #include "protocol/model/local_codec.hpp"
+#include "protocol/model/user_event.hpp"
 #include "protocol/raft/output.hpp"
 #include "storage/disk/disk.hpp"
 
@@ -33,6 +34,14 @@
 namespace praetor::actors::io {
 class byte_stream;
 }
+
+namespace praetor::http {
+struct agent_action;
+struct read_action;
+namespace agent {
+struct profile;
+}
+} // namespace praetor::http
 
 namespace praetor::actors {
 

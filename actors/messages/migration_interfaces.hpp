@@ -4,7 +4,8 @@
 // Consul. All messages are local.
 
 #include "actors/messages/atoms.hpp"
-#include "http/action.hpp"
+#include "http/migration_action.hpp"
+#include "http/rendered.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/replies_to.hpp>

@@ -3,7 +3,7 @@
 // The handle of the actor that runs cluster peerings. All messages are local.
 
 #include "actors/messages/atoms.hpp"
-#include "http/action.hpp"
+#include "http/peering_action.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/model/records.hpp"
 

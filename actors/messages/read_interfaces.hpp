@@ -5,8 +5,7 @@
 #include "actors/messages/atoms.hpp"
 #include "actors/messages/client_presence.hpp"
 #include "actors/messages/shared_state.hpp"
-#include "http/action.hpp"
-#include "http/records/render.hpp"
+#include "http/rendered.hpp"
 #include "protocol/base/fair/client_id.hpp"
 #include "protocol/model/acl/permitted.hpp"
 

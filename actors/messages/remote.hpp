@@ -6,7 +6,7 @@
 // requests for other datacenters.
 
 #include "dns/answer.hpp"
-#include "http/records/render.hpp"
+#include "http/read_options.hpp"
 #include "http/route_policy.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"

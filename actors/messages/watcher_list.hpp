@@ -2,9 +2,17 @@
 
 // The clients of blocking queries, as operators are shown them.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
+#include "protocol/base/time.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
+
+namespace praetor::http {
+struct read_action;
+namespace agent {
+struct list_watchers;
+}
+} // namespace praetor::http
 
 namespace praetor::actors {
 

@@ -10,6 +10,7 @@
 #include "actors/peering/manager.hpp"
 #include "actors/peering/sockets.hpp"
 #include "actors/server/server.hpp"
+#include "protocol/model/mesh/mesh_authority.hpp"
 
 namespace praetor::actors {
 

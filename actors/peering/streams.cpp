@@ -2,6 +2,7 @@
 
 #include "actors/base/wall_clock.hpp"
 #include "actors/peering/manager.hpp"
+#include "http/pki/certificates.hpp"
 #include "http/records/later_records.hpp"
 #include "storage/state/peering/trust.hpp"
 

@@ -6,6 +6,7 @@
 
 #include "actors/messages/interfaces.hpp"
 #include "actors/profile/stack_sampler.hpp"
+#include "http/agent_action.hpp"
 
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "http/replies.hpp"
+#include "http/routes/router.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -3,11 +3,14 @@
 // Implements `limits.request_limits` on a server. All loops share one limiter.
 
 #include "actors/serving/serving.hpp"
-#include "http/routes/router.hpp"
 #include "protocol/base/token_bucket.hpp"
 
 #include <atomic>
 #include <mutex>
+
+namespace praetor::http {
+struct routed;
+}
 
 namespace praetor::actors {
 

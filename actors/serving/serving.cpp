@@ -2,6 +2,7 @@
 
 #include "http/json/write.hpp"
 #include "http/pattern.hpp"
+#include "http/records/render.hpp"
 #include "http/replies.hpp"
 #include "storage/state/query_run.hpp"
 

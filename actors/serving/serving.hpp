@@ -14,6 +14,8 @@
 #include "actors/metrics/traces.hpp"
 #include "actors/serving/cache/response_cache.hpp"
 #include "actors/serving/prepared_queries.hpp"
+#include "http/agent_action.hpp"
+#include "http/node_context.hpp"
 
 #include <optional>
 

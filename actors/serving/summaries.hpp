@@ -3,7 +3,9 @@
 // Reads whose response counts, searches or pages records. They apply ACLs while
 // they read, because their results cannot be filtered afterwards.
 
-#include "http/action.hpp"
+#include "http/read_action.hpp"
+#include "http/rendered.hpp"
+#include "protocol/model/acl/authorizer.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::actors {

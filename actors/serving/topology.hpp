@@ -3,7 +3,8 @@
 // /v1/connect/topology: the calls between services that proxies and gateways
 // are set up for, and the intention that decides about each.
 
-#include "http/action.hpp"
+#include "http/read_action.hpp"
+#include "http/rendered.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::actors {

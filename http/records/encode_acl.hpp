@@ -2,8 +2,9 @@
 
 // The records of access control in Consul's field names and order.
 
-#include "http/action.hpp"
 #include "http/json/write.hpp"
+#include "http/read_action.hpp"
+#include "http/rendered.hpp"
 
 namespace praetor::http {
 

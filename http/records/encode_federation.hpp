@@ -2,8 +2,9 @@
 
 // Federation states: the mesh gateways of each datacenter.
 
-#include "http/action.hpp"
 #include "http/json/write.hpp"
+#include "http/read_action.hpp"
+#include "http/rendered.hpp"
 #include "protocol/model/mesh/federation_state.hpp"
 
 namespace praetor::http {

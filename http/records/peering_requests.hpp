@@ -2,7 +2,7 @@
 
 // Decodes and validates the bodies of the requests that create peerings.
 
-#include "http/action.hpp"
+#include "http/peering_action.hpp"
 
 namespace praetor::http {
 

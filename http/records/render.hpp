@@ -31,24 +31,8 @@ rendered_ptr query_failure(const query_action& asked, const error& why);
 rendered_ptr render(const transaction_read& asked,
                     const model::outcome& outcome);
 
-/// What `?cached` is told: whether the answer was kept from before.
-enum class cache_use : std::uint8_t { none, miss, hit };
-
 /// Whether Consul's agents keep answers to such queries.
 bool may_be_cached(model::query_kind kind);
-
-/// What every answer of a read tells about its source.
-struct read_source {
-  modify_index index = 0;
-  bool leader_known = true;
-  std::uint64_t last_contact_ms = 0;
-  consistency level = consistency::leader;
-  bool tells_consistency = false;
-  cache_use cache = cache_use::none;
-  // These two describe this agent's cache, and are not sent between nodes.
-  span age{};
-  bool is_cache_only = false; // the response has no X-Consul-Index and the like
-};
 
 /// The response to send: the answer with the headers that all of a route's
 /// answers carry, in the coding that the client accepts.

@@ -3,6 +3,7 @@
 // What access control answers beside its records.
 
 #include "http/action.hpp"
+#include "http/records/acl_replication.hpp"
 #include "protocol/model/acl/acl_binding.hpp"
 #include "protocol/model/request_limits.hpp"
 
@@ -20,19 +21,6 @@ render_authorizations(const model::authorizer& who,
                       const std::vector<acl::authorization>& wanted,
                       bool pretty);
 
-/// How far a secondary datacenter has copied the primary's records. Indexes are
-/// those of the primary, times are nanoseconds since 1970; 0: never.
-struct acl_replication {
-  bool enabled = false;
-  bool running = false;
-  std::string source; // the primary datacenter
-  modify_index policies = 0;
-  modify_index roles = 0;
-  modify_index tokens = 0;
-  wall_ns last_success = 0;
-  wall_ns last_error = 0;
-  std::string last_error_message = {};
-};
 rendered_ptr render_replication(const acl_replication& what, bool pretty);
 
 rendered_ptr render_translation(const std::string& rules);

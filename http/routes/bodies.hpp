@@ -3,8 +3,9 @@
 // How long a request's body may be, and whose long bodies are read at all. Both
 // follow from the head, before the first byte of the body is kept.
 
-#include "http/action.hpp"
+#include "http/node_context.hpp"
 #include "http/route_policy.hpp"
+#include "protocol/model/acl/authorizer.hpp"
 
 namespace praetor::http {
 

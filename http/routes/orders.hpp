@@ -2,7 +2,7 @@
 
 // /v1/operator/node/: orders for the agent of any node.
 
-#include "http/action.hpp"
+#include "http/agent_action.hpp"
 
 namespace praetor::http::routes {
 

@@ -4,7 +4,8 @@
 // browser says for which site it sends a request; other clients say nothing of
 // the kind and are never refused here.
 
-#include "http/action.hpp"
+#include "http/node_context.hpp"
+#include "http/rendered.hpp"
 
 namespace praetor::http {
 

@@ -2,7 +2,7 @@
 
 // The routes of Consul that praetor does not implement.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
 
 #include <string_view>
 

@@ -5,6 +5,7 @@
 
 #include "actors/agent/health_checker.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
+#include "http/agent_action.hpp"
 #include "http/replies.hpp"
 #include "protocol/raft/core.hpp"
 #include "tests/support/actor_world.hpp"

@@ -2,6 +2,7 @@
 
 #include "actors/agent/authorized.hpp"
 #include "actors/agent/context.hpp"
+#include "http/agent_action.hpp"
 
 namespace praetor::actors {
 

@@ -5,6 +5,7 @@
 
 #include "actors/agent/authorized.hpp"
 #include "actors/agent/context.hpp"
+#include "http/agent_action.hpp"
 #include "protocol/model/filter/filter.hpp"
 
 namespace praetor::actors {

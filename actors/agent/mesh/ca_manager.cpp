@@ -4,6 +4,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
+#include "http/ca/providers.hpp"
 #include "storage/state/mesh_reads.hpp"
 #include "storage/state/migration/record.hpp"
 

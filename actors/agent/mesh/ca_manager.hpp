@@ -3,6 +3,8 @@
 #include "actors/agent/context.hpp"
 #include "actors/agent/mesh/retired_roots.hpp"
 #include "actors/certificates/ca_runner.hpp"
+#include "http/agent_action.hpp"
+#include "protocol/model/mesh/mesh_change.hpp"
 
 namespace praetor::actors {
 

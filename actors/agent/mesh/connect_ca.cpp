@@ -4,6 +4,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/config/node_settings.hpp"
 #include "http/ca/config_keys.hpp"
+#include "http/ca/providers.hpp"
 #include "http/records/agent/connect.hpp"
 #include "http/records/permissions.hpp"
 #include "protocol/base/blake2b.hpp"

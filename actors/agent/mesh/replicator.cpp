@@ -4,6 +4,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "http/ca/providers.hpp"
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/intermediate.hpp"
 

@@ -3,6 +3,7 @@
 // The answer to a read at one state, as far as whoever asks may see it.
 
 #include "actors/messages/read_interfaces.hpp"
+#include "http/read_action.hpp"
 
 namespace praetor::actors {
 

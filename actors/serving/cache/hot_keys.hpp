@@ -4,7 +4,7 @@
 // small table of their own: in the response cache, clients that walk over many
 // keys would push out answers that cost a thousand times more to make.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
 
 #include <array>
 

@@ -4,7 +4,8 @@
 // and other spellings of a request have the same key. A key does not include
 // the `read_options`, and is never a prefix of another one.
 
-#include "http/action.hpp"
+#include "http/read_action.hpp"
+#include "http/rendered.hpp"
 
 namespace praetor::actors {
 

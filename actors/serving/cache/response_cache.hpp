@@ -10,6 +10,7 @@
 #include "actors/messages/read_interfaces.hpp"
 #include "actors/serving/cache/hot_keys.hpp"
 #include "actors/serving/cache/unsent_answers.hpp"
+#include "http/read_action.hpp"
 #include "protocol/base/fair/fair_cache.hpp"
 
 #include <caf/scheduled_actor.hpp>

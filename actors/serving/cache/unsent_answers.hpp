@@ -3,7 +3,7 @@
 // Bounds the memory of large answers whose clients do not read them, over all
 // connections of a node. Any thread may use it.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
 #include "protocol/base/fair/fair_quota.hpp"
 
 namespace praetor::actors {

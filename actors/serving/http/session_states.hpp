@@ -4,8 +4,8 @@
 // its activity, which tracks the single request in progress.
 
 #include "actors/serving/http/audit_trail.hpp"
-#include "http/action.hpp"
 #include "http/message.hpp"
+#include "http/rendered.hpp"
 
 #include <cstdint>
 #include <memory>

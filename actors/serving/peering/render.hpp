@@ -3,7 +3,8 @@
 // The JSON of peerings and imported services.
 
 #include "actors/messages/peering_interfaces.hpp"
-#include "http/action.hpp"
+#include "http/read_action.hpp"
+#include "http/rendered.hpp"
 #include "storage/state/store.hpp"
 
 namespace praetor::actors {

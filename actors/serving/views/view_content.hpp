@@ -3,6 +3,7 @@
 // What a view stores, and how it is read from a server's reply.
 
 #include "actors/messages/remote.hpp"
+#include "http/rendered.hpp"
 
 #include <mutex>
 

@@ -3,6 +3,7 @@
 // A request for a view, and which HTTP requests are such requests.
 
 #include "actors/messages/remote.hpp"
+#include "http/action.hpp"
 #include "protocol/base/fair/client_id.hpp"
 
 namespace praetor::actors {

@@ -2,8 +2,9 @@
 
 // Responses of the agent's service mesh endpoints.
 
-#include "http/action.hpp"
 #include "http/pki/mesh_certificates.hpp"
+#include "http/rendered.hpp"
+#include "protocol/model/records.hpp"
 
 namespace praetor::http {
 

@@ -2,8 +2,9 @@
 
 // Responses of /v1/event/fire and /v1/event/list.
 
-#include "http/action.hpp"
 #include "http/records/agent/list_filter.hpp"
+#include "http/rendered.hpp"
+#include "protocol/model/user_event.hpp"
 
 namespace praetor::http {
 

@@ -3,7 +3,8 @@
 // The response of GET /v1/agent/host. Its field names are those of gopsutil,
 // the library that Consul uses.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
+#include "protocol/base/wall_time.hpp"
 
 #include <map>
 

@@ -3,7 +3,7 @@
 // The response of /v1/operator/keyring, which merges the results of the local
 // gossip pools with the responses of other datacenters.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
 
 #include <map>
 

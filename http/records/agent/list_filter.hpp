@@ -1,6 +1,8 @@
 #pragma once
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
+#include "protocol/model/acl/acl.hpp"
+#include "protocol/model/acl/authorizer.hpp"
 
 namespace praetor::http {
 

@@ -2,8 +2,8 @@
 
 // Responses about the members of the gossip pools.
 
-#include "http/action.hpp"
 #include "http/json/write.hpp"
+#include "http/rendered.hpp"
 #include "protocol/model/filter/filter.hpp"
 
 #include <map>

@@ -3,10 +3,12 @@
 // GET /v1/agent/metrics in Consul's JSON format and in Prometheus's text
 // format, and the actor profile of /debug/pprof/goroutine.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
 #include "protocol/base/metric_labels.hpp"
 #include "protocol/base/recent_values.hpp"
 #include "protocol/base/tally.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/wall_time.hpp"
 
 namespace praetor::http {
 

@@ -3,7 +3,8 @@
 // Responses of /v1/operator/servers and /v1/operator/watchers, which one server
 // collects from all servers.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
+#include "protocol/base/time.hpp"
 
 namespace praetor::http {
 

@@ -2,8 +2,8 @@
 
 // The response of GET /v1/agent/self.
 
-#include "http/action.hpp"
 #include "http/records/agent/debug_settings.hpp"
+#include "http/rendered.hpp"
 #include "protocol/model/filter/filter.hpp"
 
 #include <optional>

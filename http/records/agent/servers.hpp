@@ -3,7 +3,7 @@
 // Responses of the operator API about the Raft configuration, Autopilot and
 // backups.
 
-#include "http/action.hpp"
+#include "http/agent_action.hpp"
 
 #include <chrono>
 #include <optional>

@@ -2,7 +2,7 @@
 
 // Responses of the agent API about locally registered services and checks.
 
-#include "http/action.hpp"
+#include "http/agent_action.hpp"
 #include "http/records/agent/list_filter.hpp"
 #include "protocol/model/local_state.hpp"
 

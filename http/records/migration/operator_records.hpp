@@ -3,7 +3,7 @@
 // The JSON of /v1/operator/migration, and the checks of Consul's servers that
 // precede a migration.
 
-#include "http/action.hpp"
+#include "http/rendered.hpp"
 #include "protocol/model/migration/migration.hpp"
 #include "protocol/model/migration/progress.hpp"
 
