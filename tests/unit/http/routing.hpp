@@ -36,18 +36,18 @@ inline request make_request(const std::string& verb, const std::string& target,
   made.verb = method_of(verb);
   made.method_text = verb;
   made.target = target;
-  auto parts = split_target(target);
-  REQUIRE(parts);
-  auto path = percent_decode(parts->path);
-  REQUIRE(path);
-  made.path = *path;
-  made.raw_path = parts->path;
-  made.raw_query = parts->query;
-  made.query_malformed = !parse_query(parts->query, made.query);
+  REQUIRE(read_target(made));
   made.headers = std::move(headers);
   made.body_length = body.size();
   made.body = std::move(body);
   return made;
+}
+
+inline std::vector<route> all_rows() {
+  std::vector<route> rows;
+  for (const auto* row : all_routes())
+    rows.push_back(*row);
+  return rows;
 }
 
 /// What is answered at once, if only to those who may read the agent; of

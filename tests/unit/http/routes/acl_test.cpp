@@ -42,7 +42,7 @@ TEST_CASE("no route answers by itself where access control is on") {
   guarded_site at;
   at.node.debug = [] { return true; };
   at.node.ui = true;
-  for (auto& route : all_routes())
+  for (auto& route : all_rows())
     for (auto& each : route.operations) {
       if (each.method.empty() || open_to_all.contains(route.pattern))
         continue;

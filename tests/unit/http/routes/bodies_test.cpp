@@ -25,18 +25,22 @@ bool may(const result<model::rights>& who, const std::string& target,
       make_request("PUT", target, "", std::move(headers)), who, node));
 }
 
+body_class class_of(std::string_view path) {
+  return find_route(path).policy->body;
+}
+
 TEST_CASE("each limit of a body follows its setting") {
   const body_settings set{1'000'000, 2'000'000};
-  CHECK(body_bytes_max("/v1/kv/a", set) == 1'000'000);
-  CHECK(body_setting("/v1/kv/a") == "limits.kv_max_value_size");
-  CHECK(body_bytes_max("/v1/txn", set) == 2'000'000);
-  CHECK(body_bytes_max("/v1/snapshot", set) == streamed_body);
-  CHECK(body_setting("/v1/snapshot").empty());
-  CHECK(body_bytes_max("/v1/session/create", set) > 2'000'000);
-  CHECK(body_bytes_max("/v1/acl/login", {}) < 100'000);
-  CHECK(body_bytes_max("/v1/acl/token", {}) > 512 * 1024);
+  CHECK(body_bytes_max(class_of("/v1/kv/a"), set) == 1'000'000);
+  CHECK(body_setting(class_of("/v1/kv/a")) == "limits.kv_max_value_size");
+  CHECK(body_bytes_max(class_of("/v1/txn"), set) == 2'000'000);
+  CHECK(body_bytes_max(class_of("/v1/snapshot"), set) == streamed_body);
+  CHECK(body_setting(class_of("/v1/snapshot")).empty());
+  CHECK(body_bytes_max(class_of("/v1/session/create"), set) > 2'000'000);
+  CHECK(body_bytes_max(class_of("/v1/acl/login"), {}) < 100'000);
+  CHECK(body_bytes_max(class_of("/v1/acl/token"), {}) > 512 * 1024);
   for (auto* path : {"*", "/v1/snapshots", "/v1/snapshot/x"})
-    CHECK(body_bytes_max(path, {}) == (512 + 64) * 1024);
+    CHECK(body_bytes_max(class_of(path), {}) == (512 + 64) * 1024);
 }
 
 TEST_CASE("a path that names what is written needs the right to write it") {

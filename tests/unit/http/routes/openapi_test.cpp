@@ -69,7 +69,7 @@ TEST_CASE("every operation of every route is described") {
   auto document = parse_json(openapi_document(false));
   REQUIRE(document);
   auto& paths = document->at("paths").as_object();
-  for (auto& one : all_routes())
+  for (auto& one : all_rows())
     for (auto& each : one.operations) {
       if (each.method.empty())
         continue;

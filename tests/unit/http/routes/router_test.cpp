@@ -34,7 +34,7 @@ std::vector<std::string> each_method_of(const route& one) {
 }
 
 TEST_CASE("the table is sorted by pattern and has each but once") {
-  auto table = all_routes();
+  auto table = all_rows();
   REQUIRE(table.size() > 100);
   for (std::size_t i = 1; i < table.size(); ++i) {
     CAPTURE(table[i].pattern);
@@ -70,7 +70,7 @@ TEST_CASE(
 }
 
 TEST_CASE("every route has a handler and methods that are known") {
-  for (auto& one : all_routes()) {
+  for (auto& one : all_rows()) {
     CAPTURE(one.pattern);
     CHECK(one.pattern.starts_with("/"));
     bool handled = one.handle != nullptr;
@@ -86,14 +86,14 @@ TEST_CASE("every route answers each of its methods, and says so") {
   site at;
   at.node.ui = true;
   at.node.debug = [] { return true; };
-  for (auto& one : all_routes()) {
+  for (auto& one : all_rows()) {
     CAPTURE(one.pattern);
     for (auto& verb : each_method_of(one)) {
       auto routed = at.ask(verb, example_of(one), "{}");
       CHECK(routed.matched);
       CHECK(routed.writes == (verb != "GET" && verb != "HEAD"));
     }
-    if (one.knows_its_methods)
+    if (one.policy.has(trait::checks_method))
       continue; // its own test says what it allows
     auto allow = "OPTIONS," + methods_of(one);
     auto options = answer_of(at.ask("OPTIONS", example_of(one)));
@@ -256,7 +256,7 @@ TEST_CASE("a body that is too long is refused with both numbers, whoever takes "
           "it") {
   site at;
   at.node.acl = true;
-  for (auto& one : all_routes())
+  for (auto& one : all_rows())
     for (auto& each : one.operations) {
       if (each.body.empty() || !each.below.empty())
         continue;
