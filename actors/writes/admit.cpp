@@ -46,7 +46,7 @@ write_checks checks_for_origin(command_origin origin) {
             .permissive_tls = true,
             .fence = true};
   case command_origin::bootstrap:
-    return {.permissive_tls = true, .serial = true};
+    return {.jwt_providers = true, .permissive_tls = true, .serial = true};
   // The agent has checked the limits of its registrations.
   case command_origin::agent:
     return {.locks = true};

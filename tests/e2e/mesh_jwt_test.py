@@ -2,7 +2,10 @@
 """Intentions that require a JSON Web Token."""
 
 import base64
+import hashlib
+import io
 import ssl
+import tarfile
 
 from cluster import certificates
 from guarded_mesh import GuardedMesh, builtin, call, responder
@@ -124,13 +127,50 @@ def verifies(binary, home):
         check_remote_keys(mesh, certificates(binary, home)["server"])
 
 
+@test("bootstrap intentions need their provider, anywhere in the list")
+def bootstrap_references(binary, home):
+    keys = base64.b64encode(Issuer(home, "idp").key_set()).decode()
+    entry = {"Kind": "service-intentions", "Sources": ALLOW_WEB}
+    node = Node(binary, config={"config_entries": {"bootstrap": [
+        {**entry, "Name": "api", "JWT": any_of("missing")},
+        {**entry, "Name": "db", "JWT": any_of("idp")},
+        {"Kind": "jwt-provider", "Name": "idp",
+         "JSONWebKeySet": {"Local": {"JWKS": keys}}}]}}).start()
+    path = "/v1/config/service-intentions/"
+    until("the entry", lambda: node.http("GET", path + "db").status == 200)
+    equal(node.http("GET", path + "api").status, 404)
+    node.until_log("Provider does not exist. Provider Name: missing")
+
+
+def require_missing_provider(node):
+    """Edits a snapshot, because writes cannot name a missing provider."""
+    add_provider(node, "old")
+    define(node, "service-intentions", "db", JWT=any_of("old"),
+           Sources=[{"Name": "*", "Action": "allow"}])
+    until("the CA", lambda: node.get("/v1/connect/ca/roots")["Roots"])
+    saved = io.BytesIO(node.http("GET", "/v1/snapshot").ok().body)
+    with tarfile.open(fileobj=saved) as tar:
+        files = {name: tar.extractfile(name).read()
+                 for name in ("meta.json", "state.bin")}
+    files["state.bin"] = files["state.bin"].replace(
+        b'[{"Name":"old"', b'[{"Name":"idp"')
+    files["SHA256SUMS"] = "".join(
+        f"{hashlib.sha256(content).hexdigest()}  {name}\n"
+        for name, content in files.items()).encode()
+    edited = io.BytesIO()
+    with tarfile.open(fileobj=edited, mode="w:gz") as tar:
+        for name, content in files.items():
+            member = tarfile.TarInfo(name)
+            member.size = len(content)
+            tar.addfile(member, io.BytesIO(content))
+    node.put("/v1/snapshot", edited.getvalue())
+
+
 @test("a JWT requirement fails closed although the default allows",
       extended=True)
 def fails_closed(binary):
-    # Bootstrap entries are not checked for references.
-    node = Node(binary, config={"config_entries": {"bootstrap": [
-        {"Kind": "service-intentions", "Name": "db", "JWT": any_of("idp"),
-         "Sources": [{"Name": "*", "Action": "allow"}]}]}}).start()
+    node = Node(binary).start()
+    require_missing_provider(node)
     define(node, "service-defaults", "db", Protocol="http")
     register(node, "db", 8080, 21000)
     with Service(node, "db", 8080), Sidecar(node, "db", 0):

@@ -9,6 +9,8 @@
 #include "storage/state/mesh_reads.hpp"
 #include "storage/state/virtual_ips/assignment.hpp"
 
+#include <algorithm>
+
 namespace praetor::actors {
 namespace {
 
@@ -49,25 +51,31 @@ void bootstrap_config_entries(caf::scheduled_actor* self,
                               const agent_context& context) {
   auto snapshot = context.published->state.newest();
   auto config = context.current_config();
+  std::vector<bootstrap_entry> entries;
+  for (auto& json : config->config_entries)
+    if (auto entry =
+            plan_bootstrap_entry(json, storage::mesh_of(*snapshot),
+                                 std::chrono::milliseconds(context.wall_ms())))
+      entries.push_back(*std::move(entry));
+  // The list may name a provider after the intentions that refer to it.
+  auto is_provider = [](const bootstrap_entry& entry) {
+    return entry.has_kind(model::entry_kind::jwt_provider);
+  };
+  std::ranges::stable_partition(entries, is_provider);
   // An entry may rely on an earlier one, which is not in the state yet.
   auto planned = *snapshot;
   auto mesh = std::make_shared<storage::mesh_table>(storage::mesh_of(planned));
   planned.mesh = mesh;
-  for (auto& json : config->config_entries) {
-    auto entry =
-        plan_bootstrap_entry(json, storage::mesh_of(*snapshot),
-                             std::chrono::milliseconds(context.wall_ms()));
-    if (!entry)
-      continue;
-    model::command command =
-        model::mesh_command{encode_change(entry->creation)};
+  for (const auto& entry : entries) {
+    model::command command = model::mesh_command{encode_change(entry.creation)};
     auto write = admit(command, {command_origin::bootstrap, planned,
                                  context.published->gossip.features()});
     model::change_set changes;
-    if (write && entry->has_kind(model::entry_kind::mesh))
-      (void)mesh->apply(newest_index(planned) + 1, entry->creation, changes);
+    if (write &&
+        (is_provider(entry) || entry.has_kind(model::entry_kind::mesh)))
+      (void)mesh->apply(newest_index(planned) + 1, entry.creation, changes);
     submit(self, context.cluster, std::move(write),
-           [name = entry->key](const model::outcome& outcome) {
+           [name = entry.key](const model::outcome& outcome) {
              if (outcome.failure.code != errc::ok)
                log::error(
                    "agent.server: Failed to apply configuration entry {}: {}",
