@@ -13,6 +13,7 @@
 #include "actors/transport/link.hpp"
 #include "actors/transport/link_codec.hpp"
 #include "protocol/agent/core.hpp"
+#include "tests/support/proposals.hpp"
 
 #include <caf/actor_system_config.hpp>
 
@@ -147,7 +148,7 @@ private:
 
   void propose(std::size_t i, const model::command& command) {
     ask(i, cluster_client_name, at::propose::value,
-        proposal{std::make_shared<const std::string>(model::encode(command))});
+        tests::received_proposal(model::encode(command)));
   }
 
   void call(std::size_t i, const char* method, std::string target,

@@ -3,6 +3,7 @@
 
 #include "actors/leader/time_limits.hpp"
 #include "actors/sim/world.hpp"
+#include "tests/support/proposals.hpp"
 
 #include <caf/send.hpp>
 #include <doctest/doctest.h>
@@ -62,7 +63,8 @@ void create_session(world& cluster, span exact_ttl) {
   command.ttl = exact_ttl;
   REQUIRE(cluster.leader());
   caf::anon_send(cluster.at(cluster.leader().value_or(0)).handles().sessions,
-                 actors::at::propose::value, actors::to_proposal(command));
+                 actors::at::propose::value,
+                 tests::received_proposal(model::encode(command)));
   cluster.after_event();
   REQUIRE(cluster.run_until([&] { return has_session(cluster); }, 1s));
 }

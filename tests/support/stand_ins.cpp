@@ -1,4 +1,5 @@
 #include "tests/support/stand_ins.hpp"
+#include "tests/support/proposals.hpp"
 
 namespace praetor::tests {
 
@@ -224,7 +225,7 @@ std::unique_ptr<raft::core> make_sole_core() {
 }
 
 proposal encoded(const model::command& command) {
-  return {std::make_shared<const std::string>(model::encode(command))};
+  return received_proposal(model::encode(command));
 }
 
 model::kv_operation set_operation(std::string key, std::string value) {

@@ -15,6 +15,7 @@ struct keeper_fixture {
   keeper_fixture() {
     auto parts = std::make_shared<coordinate_batcher_parts>();
     parts->cluster = raft.gate();
+    parts->readers = raft.readers;
     parts->time = &world.time;
     keeper = world.spawn(coordinate_batcher, std::move(parts));
   }

@@ -217,8 +217,8 @@ TEST_CASE("a proposal without bytes arrives as one of no bytes") {
   caf::message back;
   caf::binary_deserializer source{system, there};
   REQUIRE(!source(back));
-  REQUIRE(back.get_as<proposal>(0).data);
-  CHECK(back.get_as<proposal>(0).data->empty());
+  REQUIRE(back.get_as<proposal>(0).data.shared());
+  CHECK(back.get_as<proposal>(0).data.shared()->empty());
 }
 
 } // namespace type_table_test

@@ -54,5 +54,21 @@ TEST_CASE_FIXTURE(gate_fixture,
   CHECK(raft.commands.size() == 1);
 }
 
+TEST_CASE_FIXTURE(gate_fixture,
+                  "an agent learns whether its write was accepted") {
+  auto outcome_of = [&](const model::command& command) {
+    auto reply = world.ask<model::outcome>(gate, at::propose::value,
+                                           tests::encoded(command));
+    REQUIRE(reply->value);
+    return *reply->value;
+  };
+  CHECK(outcome_of(tests::register_node("web1")).accepted);
+  auto session = tests::uuid_of('1');
+  auto rejected = outcome_of(
+      tests::lock_operation("_rexec/" + session + "/web1/ack", session));
+  CHECK_FALSE(rejected.accepted);
+  CHECK(rejected.failure.code == errc::unavailable);
+}
+
 } // namespace carrier_test
 } // namespace praetor::actors

@@ -5,6 +5,7 @@
 #include "actors/raft/state_applier.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/snapshot_file.hpp"
+#include "tests/support/proposals.hpp"
 #include "tests/support/scratch.hpp"
 
 #include <caf/actor_system.hpp>
@@ -102,8 +103,8 @@ public:
   }
 
   void propose(const model::command& what) {
-    auto data = std::make_shared<const std::string>(encode(what));
-    self_->send(raft_, at::propose::value, proposal{std::move(data)});
+    self_->send(raft_, at::propose::value,
+                tests::received_proposal(encode(what)));
   }
 
   void settle() { actors_.run(); }

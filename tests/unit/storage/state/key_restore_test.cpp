@@ -215,9 +215,7 @@ std::optional<model::outcome> attempt(site& at, storage::key_restorer& plan,
   if (auto* known = std::get_if<model::outcome>(&step))
     return *known;
   meanwhile();
-  auto command = model::decode_logged(std::get<std::string>(step));
-  REQUIRE(command);
-  return plan.answer_to(at.run(command->what));
+  return plan.answer_to(at.run(std::get<model::command>(step)));
 }
 
 TEST_CASE_FIXTURE(site, "a restore passes at the second attempt while others "

@@ -2,6 +2,7 @@
 
 #include "actors/messages/interfaces.hpp"
 #include "protocol/base/prng.hpp"
+#include "tests/support/proposals.hpp"
 #include "tests/support/wire_config.hpp"
 
 #include <caf/actor_system.hpp>
@@ -91,7 +92,7 @@ TEST_CASE_FIXTURE(codec_fixture, "a forwarded request, and its response, "
   full.failures = {{3, text()}, {4, text()}};
   full.released = {{text(), span{-5}}, {text(), span{1} * (1ll << 40)}};
   full.ended_sessions = {text(), "", text()};
-  proposal command{std::make_shared<std::string>(text())};
+  auto command = tests::received_proposal(text());
   read_index_reply grant{fail(errc::no_leader, text()), {chance.next()}};
   remote_request request{chance.next(),      text(), "GET", text(),
                          {{text(), text()}}, text(), true};
