@@ -6,6 +6,7 @@
 
 #include "actors/messages/disk_status.hpp"
 #include "actors/messages/gossip_status.hpp"
+#include "actors/messages/job_board.hpp"
 #include "actors/messages/published_state.hpp"
 #include "actors/messages/raft_status.hpp"
 #include "actors/messages/shutdown_status.hpp"
@@ -23,6 +24,7 @@ struct shared_state {
   disk_status disk;
   gossip_status gossip;
   shutdown_status shutdown;
+  mutable job_board jobs;
   /// A gauge that the `blocking_queries` actors of all loops update.
   mutable std::atomic<std::uint64_t> blocked_queries{0};
   /// Counted since the start by the threads that read history files. Null

@@ -117,6 +117,17 @@ void judge_apply_lag(const agent_facts& server, findings& out) {
          "persists, give the server more CPU or reduce the write rate."});
 }
 
+void judge_jobs(const agent_facts& agent, findings& out) {
+  constexpr std::uint64_t failing_seconds_max = 30; // outlasts an election
+  for (const auto& [job, seconds] : agent.job_failing_seconds)
+    if (seconds >= failing_seconds_max)
+      out.push_back({severity::warning, "jobs",
+                     "The background job " + job + " on " + agent.name +
+                         " has been failing for " + counted(seconds, "second") +
+                         ".",
+                     "Check that agent's log for the cause."});
+}
+
 void judge_disk(const agent_facts& one, findings& out) {
   if (one.save_ms >= slow_save_ms)
     out.push_back(
@@ -170,6 +181,7 @@ void judge_agent(const agent_facts& one, findings& out) {
   }
   judge_disk(one, out);
   judge_apply_lag(one, out);
+  judge_jobs(one, out);
   judge_usage("descriptors", "Open files on " + one.name, one.descriptors,
               "Raise LimitNOFILE, or look for clients that leave connections "
               "open.",

@@ -41,6 +41,7 @@ struct agent_facts {
   bool has_unreadable_log = false;
   bool is_snapshot_failing = false;
   std::uint64_t apply_lag_seconds = 0;
+  std::map<std::string, std::uint64_t> job_failing_seconds; // by job name
   /// How often each member failed within the last hour, as this server saw it.
   std::map<std::string, std::uint64_t> failures;
   std::set<std::string> lost_servers; // removed after they failed

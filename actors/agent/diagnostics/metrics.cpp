@@ -97,6 +97,19 @@ void add_server_gauges(const agent_context& context, gauge_list& gauges) {
   }
 }
 
+// Of several jobs with the same name, the longest failure counts.
+void add_job_gauges(const agent_context& context, gauge_list& gauges) {
+  std::map<std::string, span> failing;
+  auto now = context.time->now();
+  for (const auto& job : context.published->jobs.records())
+    failing[job.name] =
+        std::max(failing[job.name], now - job.failing_since.value_or(now));
+  for (const auto& [name, duration] : failing)
+    gauges.push_back({"agent.job.failing_seconds",
+                      gauge_units<std::chrono::seconds>(duration),
+                      {{"name", name}}});
+}
+
 // Adds the metrics prefix to the names and drops what the filter blocks.
 template <class Metric>
 std::vector<Metric> prefix_and_filter(const agent_context& context,
@@ -143,6 +156,7 @@ gauge_list collect_gauges(const agent_context& context,
   add_member_gauges(lan, gauges);
   add_server_gauges(context, gauges);
   add_runtime_gauges(context, gauges);
+  add_job_gauges(context, gauges);
   if (auto expiry = context.certificate_expiry(); expiry > 0)
     gauges.push_back({"agent.tls.cert.expiry",
                       seconds_until(expiry, context.unix_seconds())});

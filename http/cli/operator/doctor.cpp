@@ -85,12 +85,12 @@ public:
   std::uint64_t of(const std::string& name) const {
     return find(name).value_or(0);
   }
-  std::map<std::string, std::uint64_t>
-  by_member(const std::string& name) const {
+  std::map<std::string, std::uint64_t> by_label(const std::string& name,
+                                                const char* label) const {
     std::map<std::string, std::uint64_t> found;
     for (const auto& one : all_)
       if (text_of(one, "Name").ends_with("." + name))
-        found[text_of(member_of(one, "Labels"), "member")] =
+        found[text_of(member_of(one, "Labels"), label)] =
             number_of(one, "Value");
     return found;
   }
@@ -124,7 +124,8 @@ void add_metrics(const json::value& metrics, agent_facts& to) {
   if (auto left = all.find("agent.tls.cert.expiry"))
     to.certificate_seconds = static_cast<std::int64_t>(*left);
   to.blocked_records = all.of("acl.blocked_records");
-  to.failures = all.by_member("serf.member.failures");
+  to.failures = all.by_label("serf.member.failures", "member");
+  to.job_failing_seconds = all.by_label("agent.job.failing_seconds", "name");
   for (const auto& labels : all.labels_of("serf.member.lost"))
     to.lost_servers.insert(text_of(labels, "member"));
   for (const auto& labels : all.labels_of("serf.member.name_conflict"))
