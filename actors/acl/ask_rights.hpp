@@ -5,7 +5,7 @@
 // same way that clients' requests take.
 
 #include "actors/acl/access.hpp"
-#include "actors/messages/remote_interfaces.hpp"
+#include "actors/runtime/api_client.hpp"
 
 namespace praetor::actors {
 
@@ -16,11 +16,9 @@ struct rights_source {
   datacenters_actor datacenters; // the way to the primary datacenter
 };
 
-/// Puts a question to a server that keeps access control. The reply has the
-/// failure if none could be asked.
+/// Sends a request to a server that stores the ACLs.
 void ask_keeper(caf::scheduled_actor* self, const rights_source& with,
-                remote_request question,
-                std::function<void(const remote_reply&)> then);
+                api_request call, const api_callback& done);
 
 /// Calls `then` once `access_control::rights_of` the token is known here: at
 /// once, if it is.

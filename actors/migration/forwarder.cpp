@@ -1,6 +1,7 @@
 #include "actors/migration/forwarder.hpp"
 
 #include "actors/base/random.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/migration/consul_call.hpp"
 #include "http/replies.hpp"
@@ -257,14 +258,13 @@ void consul_forwarder::sync(bool of_catalog,
                    http::migration_action{of_catalog ? verb::sync_catalog
                                                      : verb::sync_replica})
         .then(resume, resume);
-  remote_request remote{.ticket = ++last_id_,
-                        .method = "PUT",
-                        .target = of_catalog
-                                      ? "/v1/internal/migration/sync-catalog"
-                                      : "/v1/internal/migration/sync-replica",
-                        .headers = {{"X-Consul-Token", record->consul.token}}};
-  request(self_, context_.cluster, at::call::value, std::move(remote))
-      .then(resume, resume);
+  call_api(self_, {context_.cluster},
+           {.method = "PUT",
+            .target = of_catalog ? "/v1/internal/migration/sync-catalog"
+                                 : "/v1/internal/migration/sync-replica",
+            .token = record->consul.token,
+            .ticket = ++last_id_},
+           resume);
 }
 
 void consul_forwarder::finish_after(call_id id, span delay,

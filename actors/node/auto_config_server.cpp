@@ -102,21 +102,15 @@ void create_token_in_primary(const intro_call& call,
   body["NodeIdentities"].emplace_array().emplace_back(
       boost::json::object{{"NodeName", call.request.node},
                           {"Datacenter", state.config.datacenter}});
-  remote_request write;
-  write.node = state.config.node_name;
-  write.method = "PUT";
-  write.target = "/v1/acl/token";
-  write.headers = {{.name = "X-Consul-Token",
-                    .value = replication_secret(*state.tokens->now())},
-                   {.name = std::string(http::datacenter_header),
-                    .value = state.config.datacenter}};
-  write.body = boost::json::serialize(body);
-  ask_keeper(call.self, state.rights, std::move(write),
-             [done](const remote_reply& reply) {
-               const bool is_rejected =
-                   reply.failure.code == errc::ok && reply.status != 200;
-               done(is_rejected ? fail(errc::unavailable, reply.body)
-                                : reply.failure);
+  ask_keeper(call.self, state.rights,
+             {.method = "PUT",
+              .target = "/v1/acl/token",
+              .token = replication_secret(*state.tokens->now()),
+              .body = boost::json::serialize(body),
+              .headers = {{http::datacenter_header, state.config.datacenter}}},
+             [done](const http::api_response& response) {
+               done(response.is_ok() ? error{errc::ok, {}}
+                                     : fail(errc::unavailable, response.body));
              });
 }
 

@@ -1,6 +1,6 @@
 #include "actors/serving/global_usage.hpp"
 
-#include "actors/runtime/caf/ask.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/replies.hpp"
@@ -9,7 +9,7 @@ namespace praetor::actors {
 namespace {
 
 struct usage_survey {
-  remote_request question;
+  api_request question;
   std::vector<std::string> pending_datacenters;
   boost::json::object usage;
   http::read_source source;
@@ -38,19 +38,16 @@ void survey_next_datacenter(const open_request& call, const serving_parts& with,
   }
   auto datacenter = std::move(survey->pending_datacenters.back());
   survey->pending_datacenters.pop_back();
-  auto on_reply = [=, &with](const remote_reply& reply) {
-    bool is_reached = reply.failure.code == errc::ok;
-    if (is_reached && survey->add(datacenter, reply.body))
+  auto on_reply = [=, &with](const http::api_response& reply) {
+    if (reply.is_ok() && survey->add(datacenter, reply.body))
       survey_next_datacenter(call, with, survey);
     else
-      call.answer(http::error_reply(
-          reply.status == 403 ? 403 : 500,
-          "failed to read the usage: datacenter " + datacenter + ": " +
-              (is_reached ? reply.body : reply.failure.text)));
+      call.answer(http::error_reply(reply.status == 403 ? 403 : 500,
+                                    "failed to read the usage: datacenter " +
+                                        datacenter + ": " + reply.body));
   };
-  request(call.actor(), with.datacenters, at::call::value, datacenter,
-          survey->question)
-      .then(if_awaited<remote_reply>(call, on_reply), answer_failure(call));
+  call_api(call.actor(), {.router = with.datacenters, .datacenter = datacenter},
+           survey->question, if_awaited<http::api_response>(call, on_reply));
 }
 
 } // namespace
@@ -61,11 +58,10 @@ void respond_with_global_usage(const open_request& call,
                                const http::rendered& local) {
   auto survey = std::make_shared<usage_survey>();
   survey->question.node = with.node_context->node_name;
-  survey->question.method = "GET";
   survey->question.target = "/v1/operator/usage";
   if (query.options.level == http::consistency::stale)
     survey->question.target += "?stale";
-  survey->question.headers = {{"X-Consul-Token", query.options.token}};
+  survey->question.token = query.options.token;
   survey->source = source_of(with, query.options, local);
   survey->pretty = query.pretty;
   survey->add(query.datacenter, *local.body);

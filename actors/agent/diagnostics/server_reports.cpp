@@ -1,6 +1,6 @@
 #include "actors/agent/diagnostics/server_reports.hpp"
 
-#include "actors/messages/remote_interfaces.hpp"
+#include "actors/runtime/api_client.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -38,27 +38,19 @@ void collect_server_reports(caf::scheduled_actor* self,
   for (std::size_t slot = 0; slot < addresses.size(); ++slot) {
     collection->reports[slot].address = addresses[slot];
     collection->reports[slot].requested_unix_ms = context->wall_ms();
-    remote_request call;
-    call.ticket = rng.next() | 1;
-    call.node = context->config().node_name;
-    call.method = "GET";
-    call.target = query.target;
-    if (!query.token.empty())
-      call.headers.push_back({"X-Consul-Token", query.token});
     // For this server's own address, the carrier returns the local actor.
     auto server = caf::actor_cast<rpc_server_actor>(context->carrier->reach(
         addresses[slot], rpc_server_name, io::priority::control));
-    request(self, server, at::call::value, std::move(call))
-        .then(
-            [collection, slot](const remote_reply& reply) {
-              if (reply.failure.code == errc::ok)
-                collection->record(slot, reply.status, reply.body);
-              else
-                collection->record(slot, 0, reply.failure.text);
-            },
-            [collection, slot](caf::error&) {
-              collection->record(slot, 0, "failed to connect to the server");
-            });
+    call_api(self,
+             {.receiver = server,
+              .unreachable_text = "failed to connect to the server"},
+             {.target = query.target,
+              .token = query.token,
+              .node = context->config().node_name,
+              .ticket = rng.next() | 1},
+             [collection, slot](const http::api_response& response) {
+               collection->record(slot, response.status, response.body);
+             });
   }
 }
 

@@ -3,6 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/base/sender.hpp"
 #include "actors/probes/process.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/admit.hpp"
 #include "http/uri.hpp"
@@ -187,26 +188,21 @@ void look(remote_exec_ptr self) {
   }
   if (std::exchange(state.is_asking, true))
     return;
-  remote_request asked;
-  asked.node = state.node;
-  asked.method = "GET";
-  asked.target = "/v1/kv/" + http::encode_path(key) + "?raw&stale";
-  asked.headers = {{"X-Consul-Token", state.token}};
-  auto pending = state.own_server
-                     ? request(self, state.own_server, at::call::value, asked)
-                     : request(self, state.cluster, at::call::value, asked);
-  pending.then(
-      [=](const remote_reply& given) {
-        self->state.is_asking = false;
-        if (given.status == 200)
-          begin(self, given.body);
-        else if (given.failure.code == errc::ok && given.status == 404)
-          missing();
-        else
-          give_up(self, given.failure.code == errc::ok ? given.body
-                                                       : given.failure.text);
-      },
-      [=](caf::error& why) { give_up(self, self->system().render(why)); });
+  call_api(self,
+           state.own_server ? api_endpoint{state.own_server}
+                            : api_endpoint{state.cluster},
+           {.target = "/v1/kv/" + http::encode_path(key) + "?raw&stale",
+            .token = state.token,
+            .node = state.node},
+           [=](const http::api_response& response) {
+             self->state.is_asking = false;
+             if (response.is_ok())
+               begin(self, response.body);
+             else if (response.status == 404)
+               missing();
+             else
+               give_up(self, response.body);
+           });
 }
 
 void tick(remote_exec_ptr self) {

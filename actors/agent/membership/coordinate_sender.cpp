@@ -1,6 +1,7 @@
 #include "actors/agent/membership/coordinate_sender.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/encode_coordinate.hpp"
 
@@ -23,25 +24,18 @@ span coordinate_interval_for(std::size_t pool_size) {
 // A client agent has no batcher, so it uses the public API of a server.
 void send_coordinate_to_server(coordinate_sender_ptr self) {
   auto& context = *self->state.context;
-  remote_request update;
-  update.node = context.node_name();
-  update.method = "PUT";
-  update.target = "/v1/coordinate/update";
-  update.headers = {{"X-Consul-Token", context.agent_token()}};
+  api_request update{.method = "PUT",
+                     .target = "/v1/coordinate/update",
+                     .token = context.agent_token(),
+                     .node = context.node_name()};
   http::json_writer json(update.body);
   write(json, self->state.latest);
-  auto warn = [](const std::string& reason) {
-    log::warn("agent: Coordinate update error: error=\"{}\"", reason);
-  };
-  request(self, context.cluster, at::call::value, std::move(update))
-      .then(
-          [=](const remote_reply& reply) {
-            if (reply.failure.code != errc::ok)
-              warn(reply.failure.text);
-            else if (reply.status != 200)
-              warn(reply.body);
-          },
-          [=](caf::error& failure) { warn(self->system().render(failure)); });
+  call_api(self, {context.cluster}, std::move(update),
+           [](const http::api_response& response) {
+             if (!response.is_ok())
+               log::warn("agent: Coordinate update error: error=\"{}\"",
+                         response.body);
+           });
 }
 
 void send_coordinate(coordinate_sender_ptr self) {

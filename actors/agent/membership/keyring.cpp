@@ -1,5 +1,6 @@
 #include "actors/agent/membership/keyring.hpp"
 
+#include "actors/runtime/api_client.hpp"
 #include "http/records/agent/keyring.hpp"
 #include "http/routes/keyring.hpp"
 
@@ -47,21 +48,20 @@ keyring_command keyring_command_for(keyring_verb verb) {
   return {gossip::key_verb::remove, "DELETE"};
 }
 
-remote_request
+api_request
 forwarded_keyring_request(const agent_context& context,
                           const authorized<http::agent::keyring>& call,
                           prng& rng) {
-  remote_request forwarded;
-  forwarded.ticket = rng.next() | 1;
-  forwarded.node = context.config().node_name;
-  forwarded.method = keyring_command_for(call.request.verb).http_method;
-  forwarded.target = "/v1/operator/keyring";
+  api_request forwarded{.method =
+                            keyring_command_for(call.request.verb).http_method,
+                        .target = "/v1/operator/keyring",
+                        .token = call.token,
+                        .node = context.config().node_name,
+                        .ticket = rng.next() | 1};
   if (call.pretty)
     forwarded.target += "?pretty";
   // Limits the operation to the LAN pool of the receiving datacenter.
   forwarded.headers.push_back({http::own_agents_header, "1"});
-  if (!call.token.empty())
-    forwarded.headers.push_back({"X-Consul-Token", call.token});
   if (call.request.verb != keyring_verb::list)
     forwarded.body = http::encode_keyring_request(call.request.key);
   return forwarded;
@@ -69,25 +69,21 @@ forwarded_keyring_request(const agent_context& context,
 
 void run_in_datacenter(caf::scheduled_actor* self,
                        const datacenters_actor& router,
-                       const std::string& datacenter, remote_request forwarded,
+                       const std::string& datacenter, api_request forwarded,
                        const keyring_operation_ptr& operation) {
   auto slot = operation->results.remote_datacenters.size();
   operation->results.remote_datacenters.emplace_back();
   ++operation->pending;
-  request(self, router, at::call::value, datacenter, std::move(forwarded))
-      .then(
-          [operation, slot](const remote_reply& reply) {
-            if (reply.failure.code == errc::ok)
-              operation->results.remote_datacenters[slot] = {reply.status,
-                                                             reply.body};
-            else
-              operation->forwarding_error = reply.failure.text;
-            operation->count_result();
-          },
-          [self, operation](caf::error& failure) {
-            operation->forwarding_error = self->system().render(failure);
-            operation->count_result();
-          });
+  call_api(self, {.router = router, .datacenter = datacenter},
+           std::move(forwarded),
+           [operation, slot](const http::api_response& response) {
+             if (response.status == 0)
+               operation->forwarding_error = response.body;
+             else
+               operation->results.remote_datacenters[slot] = {response.status,
+                                                              response.body};
+             operation->count_result();
+           });
 }
 
 void run_in_pool(caf::scheduled_actor* self, const agent_context& context,

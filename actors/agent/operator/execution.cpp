@@ -2,6 +2,7 @@
 
 #include "actors/agent/operator/commands.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "http/routes/orders.hpp"
 #include "http/routes/router.hpp"
 #include "http/uri.hpp"
@@ -76,34 +77,34 @@ struct command_execution {
   std::string path; // of the command at the server
 
   void call_server(const std::string& query, std::string body,
-                   const std::function<void(const remote_reply&)>& done) const {
-    remote_request step;
-    step.node = context->node_name();
-    step.method = "PUT";
-    step.target = path + query;
-    step.body = std::move(body);
-    step.headers = {{"X-Consul-Token", context->agent_token()}};
+                   const api_callback& done) const {
     auto server = caf::actor_cast<rpc_server_actor>(context->carrier->reach(
         server_address, rpc_server_name, io::priority::bulk));
-    request(self, server, at::call::value, std::move(step))
-        .then(done, [done](caf::error&) { done({}); });
+    call_api(self, {server},
+             {.method = "PUT",
+              .target = path + query,
+              .token = context->agent_token(),
+              .node = context->node_name(),
+              .body = std::move(body)},
+             done);
   }
 
   void report(
       int status, std::string body,
       const std::function<void()>& done = [] {}) const {
     call_server("?status=" + std::to_string(status), std::move(body),
-                [done](const remote_reply&) { done(); });
+                [done](const http::api_response&) { done(); });
   }
 
-  void execute(const remote_reply& command, const local_summary& local) const {
+  void execute(const http::api_response& command,
+               const local_summary& local) const {
     auto action = parse_command(*context, local, command.body);
     if (!action)
       return report(action.failure().code == errc::denied ? 403 : 409,
                     action.failure().text);
-    action->by = {header_of(command, accessor_header),
-                  header_of(command, command_origin_header),
-                  header_of(command, client_header)};
+    action->by = {command.header_value(accessor_header),
+                  command.header_value(command_origin_header),
+                  command.header_value(client_header)};
     if (!std::holds_alternative<http::agent::list_proxies>(action->request))
       log::info("agent: executing a remote operator command: request={} "
                 "from={} at={}",
@@ -128,7 +129,7 @@ struct command_execution {
   }
 
   void fetch() const {
-    call_server({}, {}, [*this](const remote_reply& command) {
+    call_server({}, {}, [*this](const http::api_response& command) {
       if (command.status == 200)
         with_summary([*this, command](const local_summary& local) {
           execute(command, local);

@@ -100,15 +100,11 @@ void ask_holder(http_session_ptr self, const std::string& token,
                 on_holder then) {
   auto& services = *self->state.services;
   auto* access = services.access;
-  remote_request question;
-  question.node = access->rules().node;
-  question.method = "GET";
-  question.target = "/v1/acl/token/self";
-  question.headers = {{"X-Consul-Token", token}};
   auto number = self->state.request_id;
-  auto learn = [=, &services](const remote_reply& given) {
-    bool is_told = given.failure.code == errc::ok && given.status == 200;
-    auto who = is_told ? http::read_holder(given.body) : http::token_holder();
+  auto learn = [=, &services](const http::api_response& response) {
+    bool is_told = response.is_ok();
+    auto who =
+        is_told ? http::read_holder(response.body) : http::token_holder();
     auto& known = services.audit->holders;
     if (known.size() >= known_tokens_max)
       known.clear();
@@ -120,7 +116,7 @@ void ask_holder(http_session_ptr self, const std::string& token,
     self->state.request_responder->go_on();
   };
   ask_keeper(self, {access, services.cluster, services.datacenters},
-             std::move(question), std::move(learn));
+             {.target = "/v1/acl/token/self", .token = token}, learn);
 }
 
 void find_holder(http_session_ptr self, const std::string& token,
