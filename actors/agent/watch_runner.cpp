@@ -4,21 +4,16 @@
 #include "actors/base/sender.hpp"
 #include "http/client/client.hpp"
 #include "http/json/format.hpp"
-#include "http/json/read.hpp"
 #include "http/record_path.hpp"
 #include "http/records/agent/debug_settings.hpp"
 
-#include <boost/json.hpp>
 namespace praetor::actors {
-
-namespace json = boost::json;
-
 namespace {
 
-// A local service has no Raft index. Its content hash takes the index's place.
-bool blocks_on_hash(const http::watch_query& watch) {
-  return watch.type == "agent_service";
-}
+constexpr watch_timing configured_watch_timing{.poll_interval = watch_retry,
+                                               .retry = watch_retry,
+                                               .retry_max = watch_retry_max,
+                                               .is_quadratic = true};
 
 std::string target_of(const watch_runner_state& state) {
   auto& watch = state.parts->watch;
@@ -28,9 +23,6 @@ std::string target_of(const watch_runner_state& state) {
     query.emplace_back("dc", watch.datacenter);
   if (watch.stale)
     query.emplace_back("stale", "");
-  if (!state.index.empty())
-    query.emplace_back(blocks_on_hash(watch.what) ? "hash" : "index",
-                       state.index);
   auto target = http::encode_record_path(question.path);
   char mark = '?';
   for (auto& [name, value] : query) {
@@ -38,90 +30,52 @@ std::string target_of(const watch_runner_state& state) {
               http::client::escape_query(value);
     mark = '&';
   }
-  return target;
+  return state.query->blocks() ? state.query->target(target) : target;
 }
 
-// Whatever pause there was is over.
+void on_watch_response(watch_runner_ptr self,
+                       const http::api_response& response);
+
 void ask(watch_runner_ptr self) {
   auto& state = self->state;
-  state.parts->time->cancel(state.timer);
-  ++state.number;
-  state.api.get(target_of(state), state.parts->watch.token);
+  state.api.call(
+      self, state.parts->open_session,
+      {.target = target_of(state), .token = state.parts->watch.token},
+      std::bind_front(on_watch_response, self));
 }
 
 void ask_after(watch_runner_ptr self, span pause) {
-  auto& state = self->state;
-  state.timer =
-      state.parts->time->remind(self, pause, at::tick::value, ++state.number);
+  if (pause == span{})
+    return ask(self);
+  self->state.timer =
+      self->state.parts->time->remind(self, pause, at::tick::value);
 }
 
-// The next question is for the data as it is: what failed may have been the
-// index.
-void on_watch_failure(watch_runner_ptr self, const std::string& why) {
+void on_watch_response(watch_runner_ptr self,
+                       const http::api_response& response) {
   auto& state = self->state;
-  auto count = static_cast<span::rep>(++state.failures);
-  auto pause = count > 6 ? watch_retry_max : watch_retry * (count * count);
-  pause = std::min<span>(pause, watch_retry_max);
-  state.index.clear();
-  log::error("agent.watch: Watch errored: type={} error=\"{}\" retry={}s",
-             state.parts->watch.what.type, why,
-             std::chrono::duration_cast<std::chrono::seconds>(pause).count());
-  ask_after(self, pause);
-}
-
-void run_handler(watch_runner_ptr self) {
-  auto& state = self->state;
+  auto data = http::read_watch_data(state.parts->watch.what, response);
+  if (!data)
+    return ask_after(self, state.query->on_failure(data.failure()));
+  auto hash = response.content_hash();
+  auto pause = state.query->on_success(response.index, hash);
+  auto text = http::compact(*data);
+  // The index moves for other data too; only a change is worth a run.
+  if (state.data == text)
+    return ask_after(self, pause);
+  state.data = std::move(text);
   state.handler = state.parts->start_handler(
-      state.parts->watch, {state.index, *state.data},
+      state.parts->watch,
+      {hash.empty() ? std::to_string(response.index) : hash, *state.data},
       [send = sender_to(self)](health::probe_result found) {
         send(at::report::value, std::move(found.status),
              std::move(found.output));
       });
 }
 
-void on_answer(watch_runner_ptr self, const own_api::answer& got) {
-  auto& state = self->state;
-  auto& what = state.parts->watch.what;
-  bool is_absent = got.status == 404 && http::asks_for_keys(what);
-  if (got.status != 200 && !is_absent)
-    return on_watch_failure(
-        self, "Unexpected response code: " + std::to_string(got.status) + " (" +
-                  got.body + ")");
-  json::value data;
-  if (!is_absent) {
-    // http::parse_json has a size limit that a large key prefix may exceed.
-    json::error_code error;
-    json::parse_options options;
-    options.max_depth = http::json_depth_max;
-    auto parsed = json::parse(got.body, error, {}, options);
-    if (error)
-      return on_watch_failure(self, "invalid JSON: " + error.message());
-    data = http::data_of(what, parsed);
-  }
-  state.failures = 0;
-  state.index = blocks_on_hash(what) ? got.hash : got.index;
-  auto text = http::compact(data);
-  // The index moves for other data too; only a change is worth a run.
-  // An answer without an index would come at once again.
-  bool waits = !state.index.empty() && state.index != "0";
-  if (state.data && *state.data == text)
-    return waits ? ask(self) : ask_after(self, watch_retry);
-  state.data = std::move(text);
-  run_handler(self);
-}
-
-void on_bytes(watch_runner_ptr self, const received_bytes& given) {
-  auto& api = self->state.api;
-  if (!api.is_open())
-    return;
-  if (api.arrived() + given.bytes->size() > watch_answer_bytes_max) {
-    api.drop();
-    return on_watch_failure(self, "the response exceeds the limit of " +
-                                      std::to_string(watch_answer_bytes_max) +
-                                      " bytes");
-  }
-  if (auto got = api.take(given))
-    on_answer(self, *got);
+void log_watch_failure(const std::string& type, const job_status& job) {
+  log::error("agent.watch: Watch errored: type={} error=\"{}\" retry={}s", type,
+             job.last_error.text, job.retry_delay / std::chrono::seconds(1));
 }
 
 // The result of an HTTP request has the form "METHOD URL: OUTCOME".
@@ -146,19 +100,10 @@ void on_handled(watch_runner_ptr self, const std::string& status,
   ask(self);
 }
 
-void on_session_end(watch_runner_ptr self) {
-  auto& api = self->state.api;
-  if (!api.is_open())
-    return; // it was we who dropped it
-  api.forget();
-  on_watch_failure(self, "EOF");
-}
-
 void stop(watch_runner_ptr self) {
   auto& state = self->state;
   state.parts->time->cancel(state.timer);
   state.handler.cancel();
-  state.api.drop();
   self->quit();
 }
 
@@ -166,22 +111,18 @@ void stop(watch_runner_ptr self) {
 
 watch_runner_actor::behavior_type
 watch_runner(watch_runner_ptr self, std::shared_ptr<watch_runner_parts> parts) {
+  auto& type = parts->watch.what.type;
+  self->state.query.emplace(
+      "watch-" + type, configured_watch_timing,
+      parts->jobs->reporter(*parts->time,
+                            std::bind_front(log_watch_failure, type)));
   self->state.parts = std::move(parts);
-  self->state.api = own_api(self->state.parts->open_session,
-                            caf::actor_cast<caf::weak_actor_ptr>(self), 0);
-  self->send(self, at::tick::value, self->state.number);
+  self->send(self, at::tick::value);
   return {
-      [=](at::received, std::uint64_t, const received_bytes& given) {
-        on_bytes(self, given);
-      },
-      [=](at::closed, std::uint64_t) { on_session_end(self); },
       [=](at::report, const std::string& status, const std::string& output) {
         on_handled(self, status, output);
       },
-      [=](at::tick, std::uint64_t number) {
-        if (number == self->state.number)
-          ask(self);
-      },
+      [=](at::tick) { ask(self); },
       [=](at::stop) { stop(self); },
   };
 }

@@ -1,8 +1,7 @@
 #pragma once
 
 // One watch of the configuration: asks our own API and runs a handler for each
-// change of what it says. It is a client like any other, but for the socket:
-// its session's stream ends here.
+// change of what it says.
 
 #include "actors/base/clock.hpp"
 #include "actors/config/watch_definition.hpp"
@@ -25,14 +24,10 @@ inline constexpr span watch_retry_max = std::chrono::minutes(3);
 inline constexpr std::size_t watch_answer_bytes_max = 64 << 20;
 
 using watch_runner_actor = caf::typed_actor<
-    /// Part of an answer. Local.
-    caf::reacts_to<at::received, std::uint64_t, received_bytes>,
-    /// Our session has ended.
-    caf::reacts_to<at::closed, std::uint64_t>,
     /// The handler has ended: status, output.
     caf::reacts_to<at::report, std::string, std::string>,
-    /// Ask now, unless the number is an old one.
-    caf::reacts_to<at::tick, std::uint64_t>, caf::reacts_to<at::stop>>;
+    /// Timer: send the next query.
+    caf::reacts_to<at::tick>, caf::reacts_to<at::stop>>;
 
 /// What a handler is told.
 struct watch_result {
@@ -43,7 +38,8 @@ struct watch_result {
 struct watch_runner_parts {
   watch_definition watch;
   clock* time = nullptr;
-  std::function<http_session_actor()> open_session;
+  job_board* jobs = nullptr;
+  own_api::opener open_session;
   std::function<praetor::io::probe(const watch_definition&, const watch_result&,
                                    praetor::io::probe_callback)>
       start_handler;
@@ -54,12 +50,10 @@ struct watch_runner_state {
   static inline const char* name = "watch_runner";
 
   std::shared_ptr<watch_runner_parts> parts;
-  own_api api;
-  std::string index; // of the last answer; empty: as it is now
+  own_api api{watch_answer_bytes_max};
+  std::optional<query_watch> query;
   std::optional<std::string> data;
   praetor::io::probe handler;
-  std::uint64_t failures = 0; // in a row
-  std::uint64_t number = 0;   // of the newest pause
   timer_id timer;
 };
 

@@ -73,6 +73,7 @@ watch_runner_actor watch_service::spawn(const watch_definition& watch) {
   auto made = std::make_shared<watch_runner_parts>();
   made->watch = watch;
   made->time = on_;
+  made->jobs = &services_->readers->source().jobs;
   made->open_session = [this] {
     return io::spawn_on(*system_, on_, http_session, services_);
   };

@@ -403,6 +403,8 @@ struct stream_handover {
 
 using http_session_actor = caf::typed_actor<
     caf::reacts_to<at::adopt, stream_handover>,
+    /// A request of `own_api`, to an idle session that has no socket. Local.
+    caf::replies_to<at::call, remote_request>::with<remote_reply>,
     /// Bytes from the client.
     caf::reacts_to<at::received, received_bytes>,
     /// Everything written has been sent; more may be written.

@@ -7,55 +7,66 @@ namespace {
 
 using feed = proxy_feeds_state::feed;
 
-feed* feed_of(proxy_feeds_ptr self, std::uint64_t number) {
-  auto found = self->state.by_number.find(number);
-  return found == self->state.by_number.end() ? nullptr : found->second;
+// Feeds are not on the job board, because any client can make one fail.
+feed make_feed(proxy_feeds_ptr self, const std::string& token,
+               const std::string& question) {
+  auto log_failure = [self](const job_status& job) {
+    // A denial is logged once, though the token may be given the right later.
+    if (job.failures > 0 &&
+        (job.last_error.code != errc::denied || job.is_new_error) &&
+        self->state.warnings.take(self->state.parts->time->now()))
+      log::warn("agent.envoy: failed to query data for proxy configuration, "
+                "will retry: path={} error=\"{}\"",
+                job.name, job.last_error.text);
+  };
+  return {token, {question, log_failure}, self->state.next_number++};
 }
 
-void ask_api(feed* one) {
-  if (one && !std::exchange(one->is_asking, true))
-    one->api.get(one->follows.target(), one->token, true);
+void query_feed(proxy_feeds_ptr self, feed& source,
+                void (*done)(proxy_feeds_ptr, feed&,
+                             const http::api_response&)) {
+  self->state.parts->time->cancel(source.timer);
+  api_request query{.target = source.follows.target(), .token = source.token};
+  // The agent's views serve the query, even while no server is reachable.
+  query.headers = {
+      {"Cache-Control", "must-revalidate, stale-if-error=2147483647"}};
+  source.api.call(self, self->state.parts->open_api, std::move(query),
+                  std::bind_front(done, self, std::ref(source)));
 }
 
-void hang_up(proxy_feeds_ptr self, feed& one) {
-  self->state.parts->time->cancel(one.timer);
-  self->state.by_number.erase(one.number);
-  one.api.drop();
-  one.is_asking = false;
-}
-
-// Under a new number, so that nothing of the old connection is taken for it.
-void reconnect(proxy_feeds_ptr self, feed& one) {
-  auto& state = self->state;
-  hang_up(self, one);
-  one.number = state.next_number++;
-  state.by_number[one.number] = &one;
-  one.api = own_api(state.parts->open_api,
-                    caf::actor_cast<caf::weak_actor_ptr>(self), one.number);
+void end_check(proxy_feeds_ptr self, feed& check,
+               const http::api_response& response) {
+  auto question = check.follows.question();
+  auto verdict = std::make_shared<const http::xds::answer>(
+      response.status, response.is_ok() ? std::string() : response.body);
+  for (auto& [who, call] : check.readers)
+    self->send(who, at::report::value,
+               feed_news{call, question, verdict, true});
+  self->state.checks.erase({check.token, question});
 }
 
 void begin_check(proxy_feeds_ptr self, const feed_wishes& wishes) {
   auto [found, is_new] = self->state.checks.try_emplace(
       {wishes.token, wishes.checked},
-      feed{wishes.token, http::xds::follower(wishes.checked)});
-  auto& check = found->second;
-  check.readers.insert({wishes.who, wishes.call});
-  if (!is_new)
-    return;
-  check.is_check = true;
-  reconnect(self, check);
-  ask_api(&check);
+      make_feed(self, wishes.token, wishes.checked));
+  found->second.readers.insert({wishes.who, wishes.call});
+  if (is_new)
+    query_feed(self, found->second, end_check);
 }
 
-void end_check(proxy_feeds_ptr self, feed& check, const own_api::answer& got) {
-  auto question = check.follows.question();
-  auto verdict = std::make_shared<const http::xds::answer>(
-      got.status, got.status == 200 ? std::string() : got.body);
-  for (auto& [who, call] : check.readers)
-    self->send(who, at::report::value,
-               feed_news{call, question, verdict, true});
-  hang_up(self, check);
-  self->state.checks.erase({check.token, question});
+void on_feed_response(proxy_feeds_ptr self, feed& source,
+                      const http::api_response& response) {
+  auto next = source.follows.take(response);
+  if (auto& newest = source.follows.newest()) {
+    for (auto& [who, call] : next.news ? source.readers : source.newcomers)
+      self->send(who, at::report::value,
+                 feed_news{call, source.follows.question(), newest});
+    source.newcomers.clear();
+  }
+  if (next.pause == span{})
+    return query_feed(self, source, on_feed_response);
+  source.timer = self->state.parts->time->remind(
+      self, next.pause, at::tick::value, source.number);
 }
 
 void on_wishes(proxy_feeds_ptr self, const feed_wishes& given) {
@@ -64,19 +75,18 @@ void on_wishes(proxy_feeds_ptr self, const feed_wishes& given) {
   auto& feeds = self->state.feeds;
   proxy_feeds_state::reader who{given.who, given.call};
   for (auto& question : given.begun) {
-    auto& one =
-        feeds
-            .try_emplace({given.token, question},
-                         feed{given.token, http::xds::follower(question)})
-            .first->second;
+    auto& one = feeds
+                    .try_emplace({given.token, question},
+                                 make_feed(self, given.token, question))
+                    .first->second;
+    self->state.by_number[one.number] = &one;
     one.readers.insert(who);
     one.newcomers.insert(who);
-    if (one.is_asking && !one.follows.waits())
+    if (one.api.is_pending() && !one.follows.waits())
       continue;
     // The token may have lost its rights since the last answer.
     one.follows.begin_anew();
-    reconnect(self, one);
-    ask_api(&one);
+    query_feed(self, one, on_feed_response);
   }
   for (auto& question : given.ended) {
     auto found = feeds.find({given.token, question});
@@ -84,50 +94,11 @@ void on_wishes(proxy_feeds_ptr self, const feed_wishes& given) {
     found->second.readers.erase(who);
     found->second.newcomers.erase(who);
     if (found->second.readers.empty()) {
-      hang_up(self, found->second);
+      self->state.parts->time->cancel(found->second.timer);
+      self->state.by_number.erase(found->second.number);
       feeds.erase(found);
     }
   }
-}
-
-void on_answer(proxy_feeds_ptr self, feed& one, const own_api::answer& got) {
-  if (one.is_check)
-    return end_check(self, one, got);
-  one.is_asking = false;
-  auto& question = one.follows.question();
-  auto next = one.follows.take(got.status, got.index, got.hash, got.body,
-                               got.denies_by_default);
-  // A denial is logged once, though the token may be given the right later.
-  if (next.has_failed && (got.status != 403 || next.news) &&
-      self->state.warnings.take(self->state.parts->time->now()))
-    log::warn("agent.envoy: failed to query data for proxy configuration, will "
-              "retry: path={} error=\"{}\"",
-              question, got.body);
-  if (auto& newest = one.follows.newest()) {
-    for (auto& [who, call] : next.news ? one.readers : one.newcomers)
-      self->send(who, at::report::value, feed_news{call, question, newest});
-    one.newcomers.clear();
-  }
-  if (next.pause == span{})
-    return ask_api(&one);
-  one.timer = self->state.parts->time->remind(self, next.pause, at::tick::value,
-                                              one.number);
-}
-
-void on_lost(proxy_feeds_ptr self, feed* one, const char* why) {
-  if (!one)
-    return;
-  reconnect(self, *one);
-  on_answer(self, *one, {.body = why});
-}
-
-void on_part(proxy_feeds_ptr self, feed* one, const received_bytes& given) {
-  if (!one)
-    return;
-  if (one->api.arrived() + given.bytes->size() > proxy_answer_bytes_max)
-    on_lost(self, one, "the response is too large");
-  else if (auto got = one->api.take(given))
-    on_answer(self, *one, *got);
 }
 
 } // namespace
@@ -138,13 +109,12 @@ proxy_feeds(proxy_feeds_ptr self,
   self->state.parts = std::move(parts);
   return {
       [=](at::watch, const feed_wishes& given) { on_wishes(self, given); },
-      [=](at::received, std::uint64_t number, const received_bytes& given) {
-        on_part(self, feed_of(self, number), given);
+      [=](at::tick, std::uint64_t number) {
+        auto found = self->state.by_number.find(number);
+        if (found != self->state.by_number.end() &&
+            !found->second->api.is_pending())
+          query_feed(self, *found->second, on_feed_response);
       },
-      [=](at::closed, std::uint64_t number) {
-        on_lost(self, feed_of(self, number), "EOF");
-      },
-      [=](at::tick, std::uint64_t number) { ask_api(feed_of(self, number)); },
   };
 }
 

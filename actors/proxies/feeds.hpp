@@ -38,13 +38,10 @@ struct feed_wishes {
   std::string checked = {};
 };
 
-using proxy_feeds_actor = caf::typed_actor<
-    caf::reacts_to<at::watch, feed_wishes>,
-    /// Part of an answer of our API, to the question of that number.
-    caf::reacts_to<at::received, std::uint64_t, received_bytes>,
-    caf::reacts_to<at::closed, std::uint64_t>,
-    /// Ask the question of that number again.
-    caf::reacts_to<at::tick, std::uint64_t>>;
+using proxy_feeds_actor =
+    caf::typed_actor<caf::reacts_to<at::watch, feed_wishes>,
+                     /// Ask the question of that number again.
+                     caf::reacts_to<at::tick, std::uint64_t>>;
 
 struct proxy_feeds_parts {
   clock* time = nullptr;
@@ -59,13 +56,11 @@ struct proxy_feeds_state {
   struct feed {
     std::string token;
     http::xds::follower follows;
-    std::uint64_t number = 0; // of its connection to the API
-    own_api api = {};
-    bool is_asking = false;
+    std::uint64_t number = 0; // for its timer
+    own_api api{proxy_answer_bytes_max};
     timer_id timer = {};
     std::set<reader> readers = {};
     std::set<reader> newcomers = {}; // of these, who has no answer yet
-    bool is_check = false;
   };
 
   std::shared_ptr<const proxy_feeds_parts> parts;

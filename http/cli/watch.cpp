@@ -4,6 +4,7 @@
 #include "http/cli/child.hpp"
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
+#include "protocol/base/query_watch.hpp"
 #include "protocol/model/records.hpp"
 
 #include <boost/json.hpp>
@@ -17,8 +18,7 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
-// The pause after a failed request.
-constexpr std::chrono::seconds retry_pause(5);
+constexpr watch_timing cli_watch_timing{.retry = std::chrono::seconds(5)};
 
 struct watch_options : watch_query {
   std::string passing;
@@ -78,43 +78,24 @@ std::string fault_of(const watch_options& w) {
   return others.empty() ? "" : "Invalid parameters: " + others;
 }
 
-client::request request_for(const client::client& api, const watch_options& w) {
+/// Blocks until the data is newer than `index`, unless that is 0.
+api_response query_watched(const client::client& api, const watch_options& w,
+                           modify_index index) {
   auto question = question_of(w);
   auto asked = api.read(std::move(question.path));
   for (auto& one : question.query)
     asked.query.push_back(std::move(one));
-  return asked;
+  asked.stop = &stop_requested();
+  if (index != 0)
+    asked.query.emplace_back("index", std::to_string(index));
+  return client::to_api_response(api.call(asked));
 }
 
-struct seen {
-  json::value data;
-  std::string index;
-};
-
-/// Waits until the data is newer than `after`; "" does not wait.
-result<seen> ask(client::client& api, const watch_options& w,
-                 const std::string& after) {
-  auto what = request_for(api, w);
-  what.stop = &stop_requested();
-  if (!after.empty() && after != "0")
-    what.query.emplace_back("index", after);
-  auto got = api.call(what);
-  if (!got)
-    return got.failure();
-  bool absent = asks_for_keys(w) && got->status == 404;
-  if (got->status != 200 && !absent)
-    return client::unexpected(*got);
-  auto parsed =
-      absent ? result<json::value>(json::value()) : parse_json(got->body);
-  if (!parsed)
-    return parsed.failure();
-  return seen{data_of(w, *parsed), got->headers["x-consul-index"]};
-}
-
-int run_child(call& c, const child_options& how, const seen& now) {
+int run_child(call& c, const child_options& how, const json::value& data,
+              modify_index index) {
   auto options = how;
-  options.input = compact(now.data) + "\n";
-  options.environment = {{"CONSUL_INDEX", now.index}};
+  options.input = compact(data) + "\n";
+  options.environment = {{"CONSUL_INDEX", std::to_string(index)}};
   auto started = child::start(options);
   if (!started)
     return c.refuse("Error starting handler: " + started.failure().text);
@@ -126,24 +107,23 @@ int run_child(call& c, const child_options& how, const seen& now) {
 
 int follow(call& c, client::client& api, const watch_options& w,
            const child_options& how) {
-  std::string index;
+  query_watch watch("watch", cli_watch_timing, [&](const job_status& job) {
+    if (job.failures > 0)
+      c.refuse(job.name + ": " + job.last_error.text);
+  });
   std::optional<json::value> last;
   while (!stop_requested()) {
-    auto now = ask(api, w, index);
+    auto response = query_watched(api, w, watch.index());
     if (stop_requested())
       return 0;
-    if (!now) {
-      c.refuse("watch: " + now.failure().text);
-      std::this_thread::sleep_for(retry_pause);
-      index.clear();
-      continue;
-    }
-    index = now->index;
+    auto data = read_watch_data(w, response);
+    std::this_thread::sleep_for(data ? watch.on_success(response.index)
+                                     : watch.on_failure(data.failure()));
     // Changes of other data move the index, too; they start no command.
-    if (last && *last == now->data)
+    if (!data || (last && *last == *data))
       continue;
-    last = now->data;
-    if (auto code = run_child(c, how, *now); code != 0)
+    last = *data;
+    if (auto code = run_child(c, how, *data, response.index); code != 0)
       return code;
   }
   return 0;
@@ -178,10 +158,10 @@ int watch(call& c) {
   if (auto there = api->call_ok(self); !there)
     return c.refuse("Error querying Consul agent: " + there.failure().text);
   if (c.arguments().empty()) {
-    auto now = ask(*api, w, "");
+    auto now = read_watch_data(w, query_watched(*api, w, 0));
     if (!now)
       return c.refuse("Error querying Consul agent: " + now.failure().text);
-    return c.say(indented(now->data, "    "));
+    return c.say(indented(*now, "    "));
   }
   how.words = c.arguments();
   return follow(c, *api, w, how);

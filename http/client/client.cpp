@@ -1,6 +1,7 @@
 #include "http/client/client.hpp"
 
 #include "http/client/curl.hpp"
+#include "http/options.hpp"
 #include "http/record_path.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/health/wording.hpp"
@@ -268,6 +269,18 @@ error unexpected(const response& got) {
   return fail(errc::conflict,
               "Unexpected response code: " + std::to_string(got.status) + " (" +
                   got.body + ")");
+}
+
+api_response to_api_response(result<response> received) {
+  if (!received)
+    return {.body = received.failure().text};
+  api_response converted{static_cast<int>(received->status),
+                         std::move(received->body)};
+  for (const auto& [name, value] : received->headers)
+    converted.headers.push_back({name, value});
+  if (auto index = parse_uint(received->headers["x-consul-index"]))
+    converted.index = *index;
+  return converted;
 }
 
 std::string client::url(const request& what) const {

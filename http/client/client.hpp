@@ -3,6 +3,7 @@
 // A small blocking client of the HTTP API. One call is one request; nothing
 // is retried. A failed call reads like `Get "URL": dial tcp ...`.
 
+#include "http/api_response.hpp"
 #include "http/client/settings.hpp"
 #include "protocol/base/result.hpp"
 
@@ -73,6 +74,8 @@ private:
 
 /// "Unexpected response code: N (BODY)".
 error unexpected(const response& got);
+
+api_response to_api_response(result<response> received);
 
 /// Escaping as Go's net/url does it.
 std::string escape_path(std::string_view path);

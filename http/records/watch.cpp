@@ -1,6 +1,7 @@
 #include "http/records/watch.hpp"
 
 #include "http/json/members.hpp"
+#include "http/json/read.hpp"
 
 #include <boost/json.hpp>
 
@@ -86,6 +87,19 @@ watch_question unfiltered_question(const watch_query& w) {
   return asked;
 }
 
+json::value data_of(const watch_query& w, const json::value& answer) {
+  if (w.type == "key") {
+    auto found = items_of(answer);
+    return found.empty() ? json::value() : entry_shaped(found.front());
+  }
+  if (w.type != "keyprefix")
+    return with_definitions(w, answer);
+  json::array out;
+  for (auto& v : items_of(answer))
+    out.push_back(entry_shaped(v));
+  return out.empty() ? json::value() : json::value(out);
+}
+
 } // namespace
 
 std::string problem_of(const watch_query& w) {
@@ -117,21 +131,25 @@ bool supports_filter(const watch_query& watch) {
          watch.type == "service" || watch.type == "checks";
 }
 
-bool asks_for_keys(const watch_query& w) {
-  return w.type == "key" || w.type == "keyprefix";
-}
-
-json::value data_of(const watch_query& w, const json::value& answer) {
-  if (w.type == "key") {
-    auto found = items_of(answer);
-    return found.empty() ? json::value() : entry_shaped(found.front());
-  }
-  if (w.type != "keyprefix")
-    return with_definitions(w, answer);
-  json::array out;
-  for (auto& v : items_of(answer))
-    out.push_back(entry_shaped(v));
-  return out.empty() ? json::value() : json::value(out);
+result<json::value> read_watch_data(const watch_query& watch,
+                                    const api_response& response) {
+  if (response.status == 0)
+    return response.failure();
+  if (response.status == 404 &&
+      (watch.type == "key" || watch.type == "keyprefix"))
+    return json::value();
+  if (!response.is_ok())
+    return fail(errc::unavailable,
+                "Unexpected response code: " + std::to_string(response.status) +
+                    " (" + response.body + ")");
+  // parse_json has a size limit that a large key prefix may exceed.
+  json::error_code problem;
+  json::parse_options options;
+  options.max_depth = json_depth_max;
+  auto parsed = json::parse(response.body, problem, {}, options);
+  if (problem)
+    return fail(errc::corrupt, "invalid JSON: " + problem.message());
+  return data_of(watch, parsed);
 }
 
 } // namespace praetor::http

@@ -3,6 +3,8 @@
 // What a watch looks at, and how its data has always been shown: the command
 // `watch` and the watches of a configuration ask and tell the same.
 
+#include "http/api_response.hpp"
+
 #include <boost/json/value.hpp>
 
 #include <string>
@@ -39,11 +41,8 @@ watch_question question_of(const watch_query& wanted);
 /// Whether watches of this type accept a filter expression.
 bool supports_filter(const watch_query& watch);
 
-/// Whether the answer is about keys, whose absence is data.
-bool asks_for_keys(const watch_query& wanted);
-
-/// What handlers are given of an answer.
-boost::json::value data_of(const watch_query& wanted,
-                           const boost::json::value& answer);
+/// The data that handlers receive. A missing key is null, not a failure.
+result<boost::json::value> read_watch_data(const watch_query& watch,
+                                           const api_response& response);
 
 } // namespace praetor::http

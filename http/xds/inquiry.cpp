@@ -1,47 +1,59 @@
 #include "http/xds/inquiry.hpp"
 
+#include "http/intention_policy.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace praetor::http::xds {
 
+follower::follower(std::string question, job_reporter report)
+    : watch_(std::move(question),
+             {.poll_interval = look_interval,
+              .retry = retry_step,
+              .retry_max = retry_max},
+             std::move(report)) {}
+
 std::string follower::target() const {
-  // Some answers have an index only if the question has.
-  return question_ + (question_.find('?') == question_.npos ? "?" : "&") +
-         (seen_.empty() ? "index=0" : seen_);
+  auto target = watch_.target(question());
+  if (waits() && (target.starts_with("/v1/connect/intentions/match") ||
+                  target.starts_with("/v1/internal/intention-upstreams/")))
+    target += newest_->denies_by_default() ? "&seen-default=deny"
+                                           : "&seen-default=allow";
+  return target;
 }
 
-follower::step follower::take(int status, const std::string& index,
-                              const std::string& hash, std::string body,
-                              bool denies_by_default) {
+follower::step follower::take(const api_response& response) {
   step out;
-  seen_.clear();
-  out.has_failed = status != 200 && status != 404;
-  if (out.has_failed) {
-    out.pause = std::min<span>(retry_step * ++failures_, retry_max);
+  int status = response.status;
+  if (status == 200 || status == 404) {
+    bool can_block = !question().starts_with("/v1/query/");
+    out.pause = watch_.on_success(can_block ? response.index : 0,
+                                  response.content_hash());
+  } else {
+    out.pause = watch_.on_failure(response.failure());
     // What was known holds while servers are away, but not once it is refused.
     bool is_final = status == 403 || (status == 400 && !newest_);
-    if (!is_final && (newest_ || failures_ < failures_borne))
+    if (!is_final && (newest_ || watch_.job().failures < failures_borne))
       return out;
     status = is_final ? status : 0;
-  } else {
-    failures_ = 0;
-    if (!hash.empty())
-      seen_ = "hash=" + hash;
-    else if (!index.empty() && index != "0" &&
-             !question_.starts_with("/v1/query/"))
-      seen_ = "index=" + index;
-    else
-      out.pause = look_interval;
-    if (waits() && (question_.starts_with("/v1/connect/intentions/match") ||
-                    question_.starts_with("/v1/internal/intention-upstreams/")))
-      seen_ += denies_by_default ? "&seen-default=deny" : "&seen-default=allow";
   }
-  if (!newest_ || newest_->status() != status || newest_->body() != body ||
-      newest_->denies_by_default() != denies_by_default)
-    out.news = newest_ = std::make_shared<const answer>(status, std::move(body),
-                                                        denies_by_default);
+  bool denies = default_intention_policy(response) == "deny";
+  if (!newest_ || newest_->status() != status ||
+      newest_->body() != response.body ||
+      newest_->denies_by_default() != denies)
+    out.news = newest_ =
+        std::make_shared<const answer>(status, response.body, denies);
   return out;
+}
+
+std::string default_intention_policy(const api_response& intentions) {
+  // Older agents have no policy but that of ACLs.
+  for (const auto* name :
+       {intention_policy_header, "X-Consul-Default-ACL-Policy"})
+    if (auto policy = intentions.header_value(name); !policy.empty())
+      return policy;
+  return "allow";
 }
 
 bool inquiry::learn(const std::string& question, answer_ptr now) {

@@ -5,6 +5,8 @@
 // agent. Whoever plans a configuration just asks; a plan that met questions
 // without an answer is dropped, and made again when they have one.
 
+#include "http/api_response.hpp"
+#include "protocol/base/query_watch.hpp"
 #include "protocol/base/result.hpp"
 #include "protocol/base/time.hpp"
 
@@ -62,28 +64,27 @@ public:
   struct step {
     answer_ptr news; // null: nothing has changed
     span pause{};    // before the next question
-    bool has_failed = false;
   };
 
-  explicit follower(std::string question) : question_(std::move(question)) {}
+  /// The question is also the name of the job.
+  follower(std::string question, job_reporter report);
 
-  const std::string& question() const { return question_; }
+  const std::string& question() const { return watch_.job().name; }
   /// The question, so that it waits for a change.
   std::string target() const;
-  bool waits() const { return !seen_.empty(); }
+  bool waits() const { return watch_.blocks(); }
   /// The next question is answered at once.
-  void begin_anew() { seen_.clear(); }
-  /// Status 0: the API was not reached.
-  step take(int status, const std::string& index, const std::string& hash,
-            std::string body, bool denies_by_default = false);
+  void begin_anew() { watch_.forget_index(); }
+  step take(const api_response& response);
   const answer_ptr& newest() const { return newest_; }
 
 private:
-  std::string question_;
-  std::string seen_;           // "index=5" or "hash=ab"
-  std::uint64_t failures_ = 0; // in a row
+  query_watch watch_;
   answer_ptr newest_;
 };
+
+/// "allow" or "deny", by the headers of a response with intentions.
+std::string default_intention_policy(const api_response& intentions);
 
 class inquiry {
 public:

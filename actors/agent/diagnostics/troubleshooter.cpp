@@ -6,6 +6,7 @@
 #include "http/cli/operator/doctor.hpp"
 
 #include <algorithm>
+#include <list>
 #include <set>
 
 namespace praetor::actors {
@@ -21,19 +22,12 @@ struct doctor_run {
   std::size_t pending = 0;
 };
 
-struct doctor_read {
-  std::shared_ptr<doctor_run> run;
-  std::string path;
-  own_api api;
-};
-
 struct troubleshooter_state {
   troubleshooter_state() = default;
   static inline const char* name = "troubleshooter";
 
   agent_context_ptr context;
-  std::map<std::uint64_t, doctor_read> reads;
-  std::uint64_t last_read = 0;
+  std::list<own_api> reads;
   std::map<std::uint64_t, reply_callback> lookups;
   std::uint64_t last_lookup = 0;
 };
@@ -66,25 +60,18 @@ void continue_doctor(troubleshooter_ptr self,
                                    " pending reads is reached; retry later"));
   run->pending = missing.size();
   for (const auto& path : missing) {
-    auto& read = state.reads[++state.last_read];
-    read.run = run;
-    read.path = path;
-    read.api =
-        own_api(state.context->open_api_session,
-                caf::actor_cast<caf::weak_actor_ptr>(self), state.last_read);
-    read.api.get(path, run->token);
+    auto read = state.reads.emplace(state.reads.end());
+    read->call(
+        self, state.context->open_api_session,
+        {.target = path, .token = run->token},
+        [=](const http::api_response& response) {
+          self->state.reads.erase(read);
+          run->responses[path] = {
+              response.status == 0 ? 500 : response.status, response.body, {}};
+          if (--run->pending == 0)
+            continue_doctor(self, run);
+        });
   }
-}
-
-void finish_doctor_read(troubleshooter_ptr self, std::uint64_t number,
-                        int status, std::string body) {
-  auto entry = self->state.reads.extract(number);
-  if (entry.empty())
-    return;
-  auto& read = entry.mapped();
-  read.run->responses[read.path] = {status, std::move(body), {}};
-  if (--read.run->pending == 0)
-    continue_doctor(self, read.run);
 }
 
 void start_doctor(troubleshooter_ptr self,
@@ -122,17 +109,6 @@ troubleshooter_actor::behavior_type troubleshooter(troubleshooter_ptr self,
           const http::rendered_ptr& response) {
         if (auto lookup = self->state.lookups.extract(number))
           lookup.mapped()(response);
-      },
-      [=](at::received, std::uint64_t number, const received_bytes& bytes) {
-        auto read = self->state.reads.find(number);
-        if (read == self->state.reads.end())
-          return;
-        if (auto response = read->second.api.take(bytes))
-          finish_doctor_read(self, number, response->status,
-                             std::move(response->body));
-      },
-      [=](at::closed, std::uint64_t number) {
-        finish_doctor_read(self, number, 500, "the connection was closed");
       },
   };
 }

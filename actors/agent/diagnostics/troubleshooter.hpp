@@ -12,10 +12,7 @@ namespace praetor::actors {
 using troubleshooter_actor = caf::typed_actor<
     serves<http::agent::doctor>, serves<http::agent::explain_dns>,
     /// The response to the DNS lookup with this number.
-    caf::reacts_to<at::report, std::uint64_t, http::rendered_ptr>,
-    /// From `own_api`.
-    caf::reacts_to<at::received, std::uint64_t, received_bytes>,
-    caf::reacts_to<at::closed, std::uint64_t>>;
+    caf::reacts_to<at::report, std::uint64_t, http::rendered_ptr>>;
 
 troubleshooter_actor spawn_troubleshooter(caf::actor_system& system,
                                           const agent_context_ptr& context);

@@ -14,6 +14,7 @@
 #include "actors/serving/http/body_gate.hpp"
 #include "actors/serving/http/compression.hpp"
 #include "actors/serving/http/event_stream.hpp"
+#include "actors/serving/http/in_process.hpp"
 #include "actors/serving/http/log_follower.hpp"
 #include "actors/serving/http/session_deadline.hpp"
 #include "actors/serving/http/snapshot_stream.hpp"
@@ -81,8 +82,11 @@ void complete_request(http_session_ptr self, const http::rendered_ptr& response,
   if (active.continues_event_stream || is_stream_part(*response))
     return send_events(self, *completed, *response, source);
   state.activity.emplace<awaiting_request>();
-  state.connection->respond(http::finish(
-      *completed, *state.services->node_context, response, source, matched));
+  if (state.stream->is_in_process())
+    respond_in_process(*state.stream, *response, source);
+  else
+    state.connection->respond(http::finish(
+        *completed, *state.services->node_context, response, source, matched));
   state.times.end(*state.services, response->status);
 }
 
@@ -336,22 +340,6 @@ void start_active_request(http_session_ptr self) {
 
 // -- the connection -----------------------------------------------------------
 
-// Shuts down the sending direction, and lingers once the output is written.
-void drain_connection(http_session_ptr self) {
-  auto& state = self->state;
-  if (!is_closing(state.phase)) {
-    state.advance_phase(connection_event::last_response_queued);
-    state.stream->finish();
-    set_write_deadline(self);
-  }
-  if (state.phase == connection_phase::lingering ||
-      state.stream->queued_bytes() > 0)
-    return;
-  // After the client's EOF no more input can arrive, so a short wait suffices.
-  set_deadline(self, is_half_closed(state.phase) ? linger / 50 : linger);
-  state.advance_phase(connection_event::output_flushed);
-}
-
 // Starts the requests that have arrived, then updates the connection's phase
 // and deadline. Runs after every event that may allow progress.
 void pump(http_session_ptr self) {
@@ -486,6 +474,12 @@ http_session_actor::behavior_type http_session(http_session_ptr self,
   return {
       [=](at::adopt, const stream_handover& stream) { adopt(self, stream); },
       [=](at::received, const received_bytes& input) { on_bytes(self, input); },
+      [=](at::call, const remote_request& call) {
+        auto promise = self->make_response_promise<remote_reply>();
+        if (activate_in_process(self->state, call, promise))
+          start_active_request(self);
+        return promise;
+      },
       [=](at::written) { pump(self); },
       [=](at::closed) { close(self); },
       [=](at::watch, const watch_answer& update) {

@@ -107,6 +107,21 @@ void update_deadline(http_session_ptr self, bool has_backlog) {
     schedule_client_probe(self, 0);
 }
 
+void drain_connection(http_session_ptr self) {
+  auto& state = self->state;
+  if (!is_closing(state.phase)) {
+    state.advance_phase(connection_event::last_response_queued);
+    state.stream->finish();
+    set_write_deadline(self);
+  }
+  if (state.phase == connection_phase::lingering ||
+      state.stream->queued_bytes() > 0)
+    return;
+  // After the client's EOF no more input can arrive, so a short wait suffices.
+  set_deadline(self, is_half_closed(state.phase) ? linger / 50 : linger);
+  state.advance_phase(connection_event::output_flushed);
+}
+
 void probe_client(http_session_ptr self) {
   auto& state = self->state;
   if (!has_cancelable_request(state))

@@ -35,4 +35,7 @@ void probe_client(http_session_ptr self);
 /// handshake or read some output. Returns false if the session must close.
 bool excuse_expired_deadline(http_session_ptr self);
 
+/// Shuts down the sending direction, and lingers once the output is written.
+void drain_connection(http_session_ptr self);
+
 } // namespace praetor::actors

@@ -4,6 +4,7 @@
 #include "http/intention_policy.hpp"
 #include "http/options.hpp"
 #include "http/replies.hpp"
+#include "http/uri.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -63,6 +64,30 @@ http::rendered_ptr from_remote(const remote_reply& given,
     http::mark_remote(given.status, given.content_type, body);
   what->body = std::make_shared<const std::string>(std::move(body));
   return what;
+}
+
+http::request request_of(const remote_request& asked) {
+  http::request request;
+  request.method_text = asked.method;
+  request.verb = http::method_named(asked.method);
+  request.head_only = request.verb == http::method::head;
+  request.target = asked.target;
+  request.headers = asked.headers;
+  request.body = asked.body;
+  request.body_length = asked.body.size();
+  return request;
+}
+
+remote_reply reply_head_of(const http::rendered& what,
+                           const http::read_source* source) {
+  remote_reply out;
+  out.status = what.status;
+  out.content_type = what.content_type;
+  out.headers = what.headers;
+  out.is_read = source != nullptr && !source->is_cache_only;
+  if (source)
+    out.source = *source;
+  return out;
 }
 
 } // namespace praetor::actors

@@ -18,4 +18,10 @@ remote_request to_remote(const http_services& services,
 http::rendered_ptr from_remote(const remote_reply& given,
                                const http::request& asked);
 
+/// The caller completes the result with `http::read_target`.
+http::request request_of(const remote_request& asked);
+/// The reply without its body.
+remote_reply reply_head_of(const http::rendered& what,
+                           const http::read_source* source);
+
 } // namespace praetor::actors

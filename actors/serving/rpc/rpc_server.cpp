@@ -6,6 +6,7 @@
 #include "actors/serving/execution.hpp"
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/rpc/agent_rpc.hpp"
+#include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/options.hpp"
 #include "http/routes/router.hpp"
@@ -15,18 +16,6 @@ namespace praetor::actors {
 namespace {
 
 using reply_promise = caf::typed_response_promise<remote_reply>;
-
-remote_reply packed(const http::rendered& what,
-                    const http::read_source* source) {
-  remote_reply out;
-  out.status = what.status;
-  out.content_type = what.content_type;
-  out.headers = what.headers;
-  out.is_read = source != nullptr && !source->is_cache_only;
-  if (source)
-    out.source = *source;
-  return out;
-}
 
 // A member can send the message of a timer too, which must not leave two.
 void clear_timer(rpc_server_ptr self, std::optional<timer_id>& timer) {
@@ -80,7 +69,7 @@ void finish(rpc_server_ptr self, std::uint64_t number,
             const http::rendered_ptr& what, const http::read_source* source) {
   if (!self->state.views->defer({self->state.answers.get(), number}, what,
                                 source))
-    deliver(self, number, packed(*what, source), what->body);
+    deliver(self, number, reply_head_of(*what, source), what->body);
 }
 
 class rpc_responder final : public responder {
@@ -187,7 +176,7 @@ const http::node_context& context_of(rpc_server_state& state,
 
 remote_reply refusal(int status, const std::string& why) {
   auto what = http::error_reply(status, why);
-  auto out = packed(*what, nullptr);
+  auto out = reply_head_of(*what, nullptr);
   out.body = *what->body;
   return out;
 }
@@ -216,18 +205,6 @@ std::string acl_datacenter_of(const serving_parts& with,
   if (datacenter.empty() && forwarder)
     datacenter = *forwarder;
   return datacenter == with.node_context->datacenter ? "" : datacenter;
-}
-
-http::request request_of(const remote_request& asked) {
-  http::request request;
-  request.method_text = asked.method;
-  request.verb = http::method_named(asked.method);
-  request.head_only = request.verb == http::method::head;
-  request.target = asked.target;
-  request.headers = asked.headers;
-  request.body = asked.body;
-  request.body_length = asked.body.size();
-  return request;
 }
 
 // The agent that has read the body may have higher limits than this server.

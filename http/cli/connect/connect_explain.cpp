@@ -3,6 +3,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/connect/proxy_engine.hpp"
 #include "http/cli/text.hpp"
+#include "http/xds/inquiry.hpp"
 #include "http/xds/jwt/requirement.hpp"
 #include "http/xds/safeguards.hpp"
 
@@ -190,8 +191,10 @@ int connect_explain(call& c) {
   auto refusing = refusing_proxies(c, *api);
   auto [fault, sees_requests] = inspect_proxies(*api, target);
   if (!fault.empty()) {
-    report_decision(c, false, rules, default_intention_policy(*got), refusing,
-                    fault);
+    report_decision(
+        c, false, rules,
+        xds::default_intention_policy(client::to_api_response(*got)), refusing,
+        fault);
     c.say(printable(c.arguments()[0] + " may not call " + target) + ".");
     c.say("Its proxies deny all clients, because a setting cannot be "
           "enforced: " +
@@ -199,7 +202,7 @@ int connect_explain(call& c) {
     warn_of_proxies(c, refusing);
     return 1;
   }
-  auto policy = default_intention_policy(*got);
+  auto policy = xds::default_intention_policy(client::to_api_response(*got));
   return explain_call(c, rules, policy,
                       got->headers["x-consul-default-acl-policy"],
                       sees_requests, refusing);

@@ -53,22 +53,18 @@ public:
 private:
   void follow(const client::client& api, const std::string& question,
               proxy_engine& log) {
-    xds::follower follows(question);
+    xds::follower follows(question, [&](const job_status& job) {
+      if (job.failures > 0 && !stops_)
+        log.warn("failed to query the agent, will retry: " + job.name + ": " +
+                 job.last_error.text);
+    });
     while (!stops_) {
       auto asked = request_for(follows.target());
       asked.stop = &stops_;
-      auto called = api.call(asked);
-      auto got = called ? *called : client::response{0, called.failure().text};
-      auto next = follows.take(static_cast<int>(got.status),
-                               got.headers["x-consul-index"],
-                               got.headers["x-consul-contenthash"], got.body,
-                               default_intention_policy(got) == "deny");
+      auto next = follows.take(client::to_api_response(api.call(asked)));
       std::unique_lock guard(to_.mutex);
       if (stops_)
         break;
-      if (next.has_failed)
-        log.warn("failed to query the agent, will retry: " + question + ": " +
-                 got.body);
       if (next.news)
         to_.news[question] = follows.newest();
       to_.changed.notify_all();
@@ -202,16 +198,6 @@ private:
 };
 
 } // namespace
-
-std::string default_intention_policy(const client::response& intentions) {
-  // Older agents have no policy but that of ACLs.
-  for (auto* name :
-       {"x-praetor-default-intention-policy", "x-consul-default-acl-policy"})
-    if (auto found = intentions.headers.find(name);
-        found != intentions.headers.end())
-      return found->second;
-  return "allow";
-}
 
 status run_proxy(const client::client& api, const proxy_source& from,
                  proxy_engine& engine) {

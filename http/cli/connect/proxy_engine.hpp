@@ -30,7 +30,4 @@ struct proxy_source {
 status run_proxy(const client::client& api, const proxy_source& from,
                  proxy_engine& engine);
 
-/// "allow" or "deny", by the headers of a response with intentions.
-std::string default_intention_policy(const client::response& intentions);
-
 } // namespace praetor::http::cli
