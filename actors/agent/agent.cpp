@@ -386,6 +386,7 @@ agent::settings settings_of(const agent_context& context) {
   chosen.keeps_files = static_cast<bool>(context.store);
   chosen.update_interval = context.config().checks_policy.update_interval;
   chosen.scripts = script_permit_of(context.config());
+  chosen.alias_reporter = context.published->jobs.reporter(*context.time);
   return chosen;
 }
 

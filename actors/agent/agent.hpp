@@ -31,6 +31,7 @@ struct exposed_check {
 struct proxy_defaults {
   bool is_poll_scheduled = false;
   bool is_query_pending = false;
+  std::optional<query_watch> watch; // while there are proxies
   modify_index fetched_index = 0;
   modify_index merged_index = 0; // of the entries that the proxies reflect
   std::optional<model::config_entry_list> fetched_entries;

@@ -3,7 +3,8 @@
 
 #include "actors/agent/agent.hpp"
 
-#include "actors/runtime/caf/ask.hpp"
+#include "actors/runtime/api_client.hpp"
+#include "http/json/members.hpp"
 #include "http/record_path.hpp"
 #include "http/uri.hpp"
 #include "storage/state/acl_access.hpp"
@@ -14,54 +15,46 @@ namespace praetor::actors {
 namespace {
 
 // An alias repeats the output of other checks, so its token must read them.
-agent::sight look_here(const agent_state& state, const agent::look& wanted) {
+result<agent::sight> look_here(const agent_state& state,
+                               const agent::look& wanted) {
   auto newest = state.context->published->state.newest();
   auto* access = state.context->access;
   auto who =
       access ? access->rights_of(wanted.token, *newest) : model::rights();
   if (!who)
-    return {};
+    return who.failure();
   auto visible =
       storage::visible_node(newest->catalog, wanted.node, who->get());
   if (!visible.node)
-    return {true, std::nullopt, 0};
+    return agent::sight();
   agent::seen_node found;
   for (auto& service : visible.services)
     found.services.push_back(service->id);
   for (auto& check : visible.checks)
     found.checks.push_back(*check);
-  return {true, std::move(found), 0};
+  return agent::sight{std::move(found), 0};
 }
 
-agent::sight sight_of(const remote_reply& given) {
-  if (given.failure.code != errc::ok)
-    return {};
-  if (given.status == 404)
-    return {true, std::nullopt, given.source.index};
-  if (given.status != 200)
-    return {};
-  auto found = read_seen_node(given.body);
+result<agent::sight> sight_of(const http::api_response& response) {
+  if (response.status == 404)
+    return agent::sight{std::nullopt, response.index};
+  auto found = response.decode(read_seen_node);
   if (!found)
-    return {};
-  return {true, *std::move(found), given.source.index};
+    return found.failure();
+  return agent::sight{*std::move(found), response.index};
 }
 
 void ask_server(agent_ptr self, const agent::look& wanted) {
-  auto& state = self->state;
-  remote_request asked;
-  asked.ticket = wanted.ticket;
-  asked.node = state.local.node;
-  asked.method = "GET";
-  asked.target = "/v1/internal/ui/node/" + http::encode_name(wanted.node) +
-                 "?index=" + std::to_string(wanted.index);
-  asked.headers = {{"X-Consul-Token", wanted.token}};
-  auto done = [self, ticket = wanted.ticket](agent::sight seen) {
-    self->state.core.on_seen(ticket, std::move(seen));
-    carry_out(self);
-  };
-  request(self, state.context->cluster, at::call::value, std::move(asked))
-      .then([done](const remote_reply& given) { done(sight_of(given)); },
-            [done](caf::error&) { done({}); });
+  call_api(self, {self->state.context->cluster},
+           {.target = "/v1/internal/ui/node/" + http::encode_name(wanted.node) +
+                      "?index=" + std::to_string(wanted.index),
+            .token = wanted.token,
+            .node = self->state.local.node,
+            .ticket = wanted.ticket},
+           [self, ticket = wanted.ticket](const http::api_response& response) {
+             self->state.core.on_seen(ticket, sight_of(response));
+             carry_out(self);
+           });
 }
 
 } // namespace
@@ -88,29 +81,19 @@ result<std::optional<agent::seen_node>> read_seen_node(std::string_view body) {
   if (whole.is_null())
     return std::optional<agent::seen_node>();
   auto text = [](const json::value& of, const char* name) {
-    auto* object = of.if_object();
-    auto* field = object ? object->if_contains(name) : nullptr;
-    auto* found = field ? field->if_string() : nullptr;
-    return found ? std::string(*found) : std::string();
-  };
-  auto each = [&](const char* name, auto&& use) {
-    auto* object = whole.if_object();
-    auto* list = object ? object->if_contains(name) : nullptr;
-    if (auto* all = list ? list->if_array() : nullptr)
-      for (auto& one : *all)
-        use(one);
+    return of.is_object() ? http::text_at(of.get_object(), name) : "";
   };
   agent::seen_node found;
-  each("Services",
-       [&](auto& one) { found.services.push_back(text(one, "ID")); });
-  each("Checks", [&](auto& one) {
+  for (auto& one : http::items_of(http::member_of(whole, "Services")))
+    found.services.push_back(text(one, "ID"));
+  for (auto& one : http::items_of(http::member_of(whole, "Checks"))) {
     auto& made = found.checks.emplace_back();
     made.name = text(one, "Name");
     made.status = text(one, "Status");
     made.output = text(one, "Output");
     made.service_id = text(one, "ServiceID");
     made.type = text(one, "Type");
-  });
+  }
   return std::optional(std::move(found));
 }
 

@@ -3,10 +3,9 @@
 #include "actors/agent/agent.hpp"
 
 #include "actors/agent/mesh/authority.hpp"
-#include "actors/base/log_line.hpp"
-#include "http/json/read.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "http/records/central_config.hpp"
-#include "http/records/decode_mesh.hpp"
+#include "http/records/decode_mesh_lists.hpp"
 #include "protocol/model/mesh/discovery_chain.hpp"
 #include "storage/state/mesh_table.hpp"
 
@@ -66,53 +65,43 @@ void merge_defaults(agent_ptr self, const model::entry_source& entries,
   carry_out(self);
 }
 
-model::config_entry_list parse_config_entries(std::string_view body) {
-  model::config_entry_list entries;
-  auto json = http::parse_json(body);
-  if (!json || !json->is_array())
-    return entries;
-  for (auto& element : json->get_array())
-    if (auto entry = http::read_config_entry(http::canonical_json(element)))
-      entries.push_back(
-          std::make_shared<const model::config_entry>(*std::move(entry)));
-  return entries;
+void schedule_defaults_poll(agent_ptr self, span delay) {
+  if (!std::exchange(self->state.defaults.is_poll_scheduled, true))
+    self->state.context->time->remind(self, delay, at::defaults::value);
 }
 
-// The next registration or anti-entropy run repeats the query.
-void on_entries_query_failure(agent_ptr self, const std::string& reason) {
-  self->state.defaults.is_query_pending = false;
-  log::debug("agent: failed to fetch the configuration entries for proxy "
-             "defaults: {}",
-             reason);
+void on_config_entries(agent_ptr self, const http::api_response& response) {
+  auto& defaults = self->state.defaults;
+  defaults.is_query_pending = false;
+  auto list = response.decode(http::read_config_entry_list);
+  if (!list)
+    return schedule_defaults_poll(self,
+                                  defaults.watch->on_failure(list.failure()));
+  defaults.watch->on_success(response.index);
+  defaults.fetched_index = response.index;
+  auto& entries = defaults.fetched_entries.emplace();
+  for (auto& entry : list->records)
+    entries.push_back(
+        std::make_shared<const model::config_entry>(std::move(entry)));
+  follow_defaults(self);
 }
 
 void query_config_entries(agent_ptr self) {
+  constexpr watch_timing timing{.retry = std::chrono::seconds(5),
+                                .retry_max = std::chrono::minutes(1)};
   auto& state = self->state;
-  if (std::exchange(state.defaults.is_query_pending, true))
-    return;
-  remote_request query;
-  query.ticket = state.rng.next();
-  query.node = state.local.node;
-  query.method = "GET";
-  if (auto token = state.context->agent_token(); !token.empty())
-    query.headers = {{"X-Consul-Token", token}};
-  query.target =
-      "/v1/config/?index=" + std::to_string(state.defaults.fetched_index);
-  request(self, state.context->cluster, at::call::value, std::move(query))
-      .then(
-          [self](const remote_reply& reply) {
-            if (reply.failure.code != errc::ok || reply.status != 200)
-              return on_entries_query_failure(self, reply.failure.text);
-            auto& defaults = self->state.defaults;
-            defaults.is_query_pending = false;
-            defaults.fetched_index = reply.source.index;
-            defaults.fetched_entries = parse_config_entries(reply.body);
-            follow_defaults(self);
-          },
-          [self](caf::error&) {
-            on_entries_query_failure(self,
-                                     "the agent's RPC client has stopped");
-          });
+  auto& context = *state.context;
+  auto& watch = state.defaults.watch;
+  if (!watch)
+    watch.emplace("proxy-defaults", timing,
+                  context.published->jobs.reporter(*context.time));
+  if (!std::exchange(state.defaults.is_query_pending, true))
+    call_api(self, {context.cluster},
+             {.target = watch->target("/v1/config/"),
+              .token = context.agent_token(),
+              .node = state.local.node,
+              .ticket = state.rng.next()},
+             std::bind_front(on_config_entries, self));
 }
 
 } // namespace
@@ -120,17 +109,17 @@ void query_config_entries(agent_ptr self) {
 void follow_defaults(agent_ptr self) {
   auto& state = self->state;
   auto& context = *state.context;
-  if (!needs_defaults(state))
+  if (!needs_defaults(state)) {
+    if (!state.defaults.is_query_pending)
+      state.defaults.watch.reset();
     return;
+  }
   if (context.config().server) {
     auto snapshot = context.published->state.newest();
     auto& mesh = storage::mesh_of(*snapshot);
     merge_defaults(self, mesh,
                    std::max(mesh.entries_changed(), snapshot->restored));
-    if (!std::exchange(state.defaults.is_poll_scheduled, true))
-      context.time->remind(self, next_mesh_poll_delay(context),
-                           at::defaults::value);
-    return;
+    return schedule_defaults_poll(self, next_mesh_poll_delay(context));
   }
   if (auto& entries = state.defaults.fetched_entries)
     merge_defaults(self, fetched_entry_source(*entries),

@@ -7,10 +7,10 @@
 #include "actors/base/log_line.hpp"
 #include "actors/certificates/signer.hpp"
 #include "actors/messages/auto_config_interfaces.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
-#include "http/json/members.hpp"
-#include "http/json/read.hpp"
 #include "http/pki/agent_certificates.hpp"
+#include "http/records/decode_mesh_lists.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -155,38 +155,28 @@ void ask(certificate_keeper_ptr self) {
           });
 }
 
-void on_roots(certificate_keeper_ptr self, const remote_reply& given) {
+void on_roots(certificate_keeper_ptr self, const http::api_response& response) {
   auto& state = self->state;
-  bool is_answer = given.failure.code == errc::ok && given.status == 200;
-  auto value = http::parse_json(is_answer ? given.body : "");
-  if (!value || !value->is_object()) {
-    state.roots_index = 0;
-    state.time->remind(self, roots_retry, at::sync::value);
+  auto active = response.decode(http::read_active_ca_root);
+  auto delay = active ? state.roots->on_success(response.index)
+                      : state.roots->on_failure(active.failure());
+  state.time->remind(self, delay, at::sync::value);
+  if (!active)
     return;
-  }
-  state.newest_root = http::text_at(value->get_object(), "ActiveRootID");
+  state.newest_root = active->root.id;
   if (!state.newest_root.empty() && state.newest_root != state.root)
     ask(self);
-  state.roots_index = given.source.index;
-  // A server that does not wait must not be asked without end.
-  state.time->remind(self, certificate_retry_min, at::sync::value);
 }
 
 // Waits at a server until the mesh has another root.
 void ask_roots(certificate_keeper_ptr self) {
   auto& state = self->state;
-  remote_request asked;
-  asked.ticket = state.chance.next() | 1;
-  asked.node = state.node;
-  asked.method = "GET";
-  asked.target =
-      "/v1/connect/ca/roots?index=" + std::to_string(state.roots_index);
-  asked.headers = {{"X-Consul-Token", agent_secret(*state.tokens->now())}};
-  request(self, state.cluster, at::call::value, std::move(asked))
-      .then([=](const remote_reply& given) { on_roots(self, given); },
-            [=](caf::error&) {
-              self->state.time->remind(self, roots_retry, at::sync::value);
-            });
+  call_api(self, {state.cluster},
+           {.target = state.roots->target("/v1/connect/ca/roots"),
+            .token = agent_secret(*state.tokens->now()),
+            .node = state.node,
+            .ticket = state.chance.next() | 1},
+           std::bind_front(on_roots, self));
 }
 
 } // namespace
@@ -199,6 +189,10 @@ certificate_keeper(certificate_keeper_ptr self,
   PRAETOR_ASSERT(state.cluster && state.carrier && state.time);
   PRAETOR_ASSERT(state.tokens && state.use && state.switch_tls);
   state.chance = prng(state.seed);
+  state.roots.emplace(
+      "ca-roots",
+      watch_timing{.interval = certificate_retry_min, .retry = roots_retry},
+      state.jobs->reporter(*state.time));
   state.is_open = state.has_saved_certificate;
   return {
       [=](at::update, const server_list& now) {

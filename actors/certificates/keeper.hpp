@@ -26,6 +26,7 @@ struct certificate_keeper_parts {
   cluster_client_actor cluster;
   io::carrier* carrier = nullptr;
   clock* time = nullptr;
+  job_board* jobs = nullptr;
   /// Shows the certificate from now on, to servers and to clients of HTTPS.
   std::function<status(signed_identity)> use;
   /// Has the node dial without TLS, or with it again. False: it verifies its
@@ -51,7 +52,7 @@ struct certificate_keeper_state : certificate_keeper_parts {
   std::uint64_t ticket = 0; // of the timer that counts
   std::string root;         // id of the one that has signed
   std::string newest_root;  // id of the one that signs now; empty: unknown
-  modify_index roots_index = 0;
+  std::optional<query_watch> roots;
   prng chance{1};
 };
 

@@ -5,6 +5,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/metrics/recorder.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/json/base64.hpp"
@@ -182,7 +183,7 @@ void pause(acl_copier_ptr self, std::size_t which, span length) {
 void note_failure(acl_copier_ptr self, std::size_t which,
                   const std::string& why) {
   auto& state = self->state;
-  state.copies[which].has_failed = true;
+  state.copies[which].outcome = fail(errc::unavailable, why);
   state.last_error = state.wall();
   state.last_error_message = why;
   log::warn("agent.server.replication.acl: ACL replication error: path={} "
@@ -191,33 +192,29 @@ void note_failure(acl_copier_ptr self, std::size_t which,
 }
 
 void ask_primary(acl_copier_ptr self, std::string target,
-                 std::function<void(const remote_reply&)> done) {
+                 const api_callback& done) {
   auto& state = self->state;
-  remote_request asked;
-  asked.ticket = state.chance.next() | 1;
-  asked.node = state.node;
-  asked.method = "GET";
-  asked.target = std::move(target);
-  asked.headers = {
-      {"X-Consul-Token", replication_secret(*state.tokens->now())}};
-  // Whoever leads no more, or again, begins anew.
-  auto checked = [=, round = state.round](const remote_reply& given) {
-    if (self->state.round == round)
-      done(given);
-  };
-  request(self, state.datacenters, at::call::value, state.primary,
-          std::move(asked))
-      .then(checked, [=](caf::error& why) {
-        remote_reply lost;
-        lost.failure = fail(errc::unavailable, self->system().render(why));
-        checked(lost);
-      });
+  call_api(self, {.router = state.datacenters, .datacenter = state.primary},
+           {.target = std::move(target),
+            .token = replication_secret(*state.tokens->now()),
+            .node = state.node,
+            .ticket = state.chance.next() | 1},
+           [=, round = state.round](const http::api_response& response) {
+             if (self->state.round == round)
+               done(response);
+           });
 }
 
-std::string fault_of(const remote_reply& given) {
-  if (given.failure.code != errc::ok)
-    return given.failure.text;
-  return given.status == 200 ? "" : given.body;
+void begin_replication(acl_copier_ptr self, std::size_t which) {
+  auto& state = self->state;
+  if (which == state.copies.size() || state.copies[which].watch)
+    return;
+  // The reporter does not log, because `note_failure` logs each record.
+  state.copies[which].watch.emplace(
+      std::string("replication-") + kinds[which].metric,
+      watch_timing{.interval = acl_copy_pause, .retry = acl_copy_retry},
+      state.readers->jobs.reporter(*state.time, [](const job_status&) {}));
+  ask_list(self, which);
 }
 
 bool allows_current_acls(const acl_copier_state& state) {
@@ -271,26 +268,25 @@ void propose(acl_copier_ptr self, std::size_t which,
 void finish(acl_copier_ptr self, std::size_t which) {
   auto& state = self->state;
   auto& copy = state.copies[which];
-  metrics_of(state).set_replication(
-      kinds[which].metric,
-      copy.has_failed ? std::nullopt : std::optional(copy.index));
+  metrics_of(state).set_replication(kinds[which].metric,
+                                    copy.outcome ? std::optional(copy.index)
+                                                 : std::nullopt);
   // One record that cannot be copied must not keep others from it, nor leave
   // deleted tokens valid here.
-  if (copy.has_failed)
+  if (!copy.outcome)
     copy.index = 0;
   else
     state.last_success = state.wall();
-  pause(self, which, copy.has_failed ? acl_copy_retry : acl_copy_pause);
-  auto next = which + 1;
-  if (next < state.copies.size() &&
-      !std::exchange(state.copies[next].has_begun, true))
-    ask_list(self, next);
+  pause(self, which,
+        copy.outcome ? copy.watch->on_success(copy.index)
+                     : copy.watch->on_failure(copy.outcome.failure()));
+  begin_replication(self, which + 1);
 }
 
 void on_record(acl_copier_ptr self, std::size_t which,
-               const remote_reply& given) {
+               const http::api_response& given) {
   auto go_on = [=] { fetch_next(self, which); };
-  auto why = fault_of(given);
+  auto why = given.is_ok() ? "" : given.failure().text;
   // It may have gone since the list was made.
   if (given.status == 404 ||
       why.find(model::token_not_found().text) != why.npos)
@@ -319,27 +315,25 @@ void fetch_next(acl_copier_ptr self, std::size_t which) {
     return finish(self, which);
   auto id = std::move(wanted.front());
   wanted.pop_front();
-  ask_primary(self, kinds[which].one + id, [=](const remote_reply& given) {
-    on_record(self, which, given);
-  });
+  ask_primary(self, kinds[which].one + id,
+              std::bind_front(on_record, self, which));
 }
 
 void on_list(acl_copier_ptr self, std::size_t which,
-             const remote_reply& given) {
+             const http::api_response& given) {
   auto& state = self->state;
   auto& copy = state.copies[which];
-  copy.has_failed = false;
-  auto value = http::parse_json(given.status == 200 ? given.body : "");
-  auto why = fault_of(given);
-  if (why.empty() && (!value || !value->is_array()))
-    why = "the response is not a JSON array";
-  if (!why.empty()) {
-    note_failure(self, which, why);
+  copy.outcome = {};
+  auto value = given.decode(http::parse_json);
+  if (!value || !value->is_array()) {
+    note_failure(self, which,
+                 value ? "the response is not a JSON array"
+                       : value.failure().text);
     return finish(self, which);
   }
-  if (given.source.index != 0 && copy.index == given.source.index)
-    return pause(self, which, acl_copy_pause); // nothing is new
-  copy.index = given.source.index;
+  if (copy.watch->blocks() && copy.watch->index() == given.index)
+    return pause(self, which, copy.watch->on_success(given.index));
+  copy.index = given.index;
   auto newest = state.readers->state.newest();
   std::set<std::string> theirs;
   for (auto& each : value->get_array()) {
@@ -366,10 +360,9 @@ void ask_list(acl_copier_ptr self, std::size_t which) {
   copy.wanted.clear();
   if (allows_current_acls(self->state) &&
       std::exchange(copy.waits_for_gate, false))
-    copy.index = 0;
-  ask_primary(self,
-              kinds[which].list + ("?index=" + std::to_string(copy.index)),
-              [=](const remote_reply& given) { on_list(self, which, given); });
+    copy.watch->forget_index();
+  ask_primary(self, copy.watch->target(kinds[which].list),
+              std::bind_front(on_list, self, which));
 }
 
 void lead(acl_copier_ptr self, bool leads) {
@@ -384,8 +377,7 @@ void lead(acl_copier_ptr self, bool leads) {
     return;
   log::info("agent.server.replication.acl: started ACL replication: from={}",
             state.primary);
-  state.copies[policies].has_begun = true;
-  ask_list(self, policies);
+  begin_replication(self, policies);
 }
 
 http::acl_replication describe(const acl_copier_state& state) {

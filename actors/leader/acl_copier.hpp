@@ -41,12 +41,12 @@ struct acl_copier_state : acl_copier_parts {
 
   /// Records of one kind. Each kind links to those before it.
   struct copy {
-    std::uint64_t ticket = 0;       // of the pause under way
-    modify_index index = 0;         // of the list that was copied last
+    std::uint64_t ticket = 0;         // of the pause under way
+    std::optional<query_watch> watch; // once its replication has begun
+    modify_index index = 0; // of the latest list; 0 if its copy is incomplete
     std::deque<std::string> wanted; // ids of records that differ
-    bool has_failed = false;        // some record could not be copied
-    bool has_begun = false;
-    bool waits_for_gate = false; // a record was copied without its templates
+    status outcome;                 // of the copy of that list
+    bool waits_for_gate = false;    // a record was copied without its templates
   };
   std::array<copy, 3> copies;
   bool leads = false;

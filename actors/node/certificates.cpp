@@ -198,6 +198,7 @@ void node::parts::spawn_certificate_keeper() {
   made->use = [this](signed_identity more) {
     return certificates.add(std::move(more), http);
   };
+  made->jobs = &core.readers->jobs;
   made->switch_tls = [this] { return certificates.switch_tls(); };
   made->seed = random_seed();
   if (tls.auto_config.enabled)

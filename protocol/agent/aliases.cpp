@@ -104,8 +104,13 @@ void core::follow_aliases() {
     return is_over;
   });
   for (auto& node : wanted)
-    if (sources_.try_emplace(node).second)
+    if (!sources_.contains(node)) {
+      query_watch watch("alias-check",
+                        {.interval = alias_pause, .retry = alias_pause},
+                        settings_.alias_reporter);
+      sources_.emplace(node, alias_source{std::move(watch)});
       look_at(node);
+    }
   repeat_aliases();
 }
 
@@ -133,9 +138,9 @@ core::status_of_alias(const std::string& id) const {
   if (node.empty())
     return look_here(local_, definition);
   auto source = sources_.find(node);
-  if (source == sources_.end() || !source->second.last.is_known)
+  if (source == sources_.end() || !source->second.last)
     return std::nullopt;
-  return look_there(source->second.last, definition);
+  return look_there(*source->second.last, definition);
 }
 
 void core::check_aliases() const {
@@ -158,21 +163,26 @@ void core::look_at(const std::string& node) {
   // Servers know the question by its ticket, among those of all agents.
   source.ticket = chance_.next();
   out_.looks.push_back(
-      {source.ticket, node, source.last.index, token_for_node(node)});
+      {source.ticket, node, source.watch.index(), token_for_node(node)});
 }
 
-void core::on_seen(std::uint64_t ticket, sight what) {
+void core::on_seen(std::uint64_t ticket, result<sight> what) {
   auto source = std::find_if(sources_.begin(), sources_.end(), [&](auto& each) {
     return each.second.ticket == ticket;
   });
   if (source == sources_.end())
     return;
   source->second.ticket = chance_.next();
-  out_.pauses.push_back({source->second.ticket, alias_pause});
+  auto& watch = source->second.watch;
+  auto delay =
+      what ? watch.on_success(what->index)
+           : watch.on_failure(
+                 named("failed to read node " + source->first, what.failure()));
+  out_.pauses.push_back({source->second.ticket, delay});
   // Whoever cannot be asked says nothing about the node.
-  if (!what.is_known)
+  if (!what)
     return;
-  source->second.last = std::move(what);
+  source->second.last = *std::move(what);
   local_.stale_aliases.insert(local_.aliases_with_node.begin(),
                               local_.aliases_with_node.end());
   repeat_aliases();

@@ -14,6 +14,7 @@
 #include "protocol/agent/output.hpp"
 #include "protocol/agent/repairs.hpp"
 #include "protocol/base/prng.hpp"
+#include "protocol/base/query_watch.hpp"
 #include "protocol/health/check.hpp"
 #include "protocol/model/local_state.hpp"
 
@@ -46,6 +47,8 @@ struct settings {
   /// How long the catalogue may show an old output if the status is the same.
   span update_interval{};
   model::script_permit scripts;
+  /// Is copied for each other node that an alias check watches.
+  job_reporter alias_reporter = [](const job_status&) {};
 };
 
 /// The agent's own tokens; they may change at any time.
@@ -72,7 +75,6 @@ struct seen_node {
 
 /// The answer to a `look`.
 struct sight {
-  bool is_known = false; // false: nobody could be asked
   std::optional<seen_node> found;
   modify_index index = 0;
 };
@@ -128,7 +130,7 @@ public:
   void on_renewal(const std::string& id, std::uint64_t wall_ms);
   void save_expiries(waiter whose = 0);
 
-  void on_seen(std::uint64_t ticket, sight what);
+  void on_seen(std::uint64_t ticket, result<sight> what);
   /// False if no pause has that ticket.
   bool on_pause_end(std::uint64_t ticket);
 
@@ -184,8 +186,9 @@ private:
     std::map<std::string, std::uint64_t> checks;
   };
   struct alias_source {
+    query_watch watch;
     std::uint64_t ticket = 0; // of the question or pause under way
-    sight last;
+    std::optional<sight> last = {};
   };
 
   // core.cpp

@@ -42,7 +42,6 @@ status accept_versions(mirror_state& state, repeated_read& list,
   for (const auto& [name, version] : changed)
     queue_node(state, name);
   list.versions = *std::move(versions);
-  list.index = response.index;
   return {};
 }
 
@@ -86,7 +85,7 @@ status accept_checks(mirror_state& state, const consul_response& response) {
 }
 
 status accept_services(mirror_state& state, const consul_response& response) {
-  if (std::exchange(state.service_list.index, response.index) != response.index)
+  if (state.service_list.watch.index() != response.index)
     state.scan.is_needed = true;
   return {};
 }
@@ -120,33 +119,37 @@ status accept_sessions(mirror_state& state, const consul_response& response) {
   return {};
 }
 
-// Returns the function that ends the read and schedules the next.
-on_status begin_read(mirror_ptr self, repeated_read& read, span pause) {
+// Returns false if the read is not due.
+bool begin_read(mirror_ptr self, repeated_read& read) {
+  if (self->state.loop->now() < read.due)
+    return false;
   read.due = instant::max();
-  return [self, &read, pause](const status& ok) {
-    read.has_succeeded = ok.has_value();
-    read.error = ok ? "" : ok.failure().text;
-    read.due = self->state.loop->now() + (ok ? pause : retry_interval);
-    if (!ok) {
-      read.index = 0;
-      ++self->state.progress->from_consul.error_count;
-    }
+  return true;
+}
+
+on_status end_read(mirror_ptr self, repeated_read& read, modify_index index) {
+  return [self, &read, index](const status& ok) {
+    read.due =
+        self->state.loop->now() + (ok ? read.watch.on_success(index)
+                                      : read.watch.on_failure(ok.failure()));
     start_due_syncs(self);
   };
 }
 
 void watch_list(mirror_ptr self, repeated_read& list, const std::string& path,
                 response_reader reader) {
-  if (self->state.loop->now() >= list.due)
-    read_consul(self, path + "?wait=5s&index=" + std::to_string(list.index),
-                read_with(self, reader, path, begin_read(self, list, {})));
+  if (begin_read(self, list))
+    read_consul(self, list.watch.target(path + "?wait=5s"),
+                [=, &list](const consul_response& response) {
+                  auto done = end_read(self, list, response.index);
+                  read_with(self, reader, path, done)(response);
+                });
 }
 
 void check_contact(mirror_ptr self) {
-  auto& state = self->state;
-  if (state.loop->now() < state.contact.due)
+  if (!begin_read(self, self->state.contact))
     return;
-  auto done = begin_read(self, state.contact, retry_interval / 2);
+  auto done = end_read(self, self->state.contact, 0);
   verify_access(self, [=](const status& ok) {
     if (!ok)
       return done(ok);
@@ -176,6 +179,14 @@ void continue_scan(mirror_ptr self) {
 }
 
 } // namespace
+
+repeated_read::repeated_read(const bridge_context& bridge, const char* name,
+                             span interval)
+    : watch(name, {.interval = interval, .retry = retry_interval},
+            [&bridge](const job_status& job) {
+              if (job.failures > 0)
+                ++bridge.progress->from_consul.error_count;
+            }) {}
 
 void call_consul(mirror_ptr self, consul_request call,
                  const on_response& done) {
@@ -218,15 +229,17 @@ void watch_consul(mirror_ptr self) {
 }
 
 bool is_connected(const mirror_state& state) {
-  return state.contact.has_succeeded && state.node_list.has_succeeded &&
-         state.check_list.has_succeeded && state.service_list.has_succeeded;
+  return state.contact.watch.job().has_succeeded &&
+         state.node_list.watch.job().has_succeeded &&
+         state.check_list.watch.job().has_succeeded &&
+         state.service_list.watch.job().has_succeeded;
 }
 
 std::string connection_error(const mirror_state& state) {
   for (const auto* read : {&state.contact, &state.node_list, &state.check_list,
                            &state.service_list})
-    if (!read->error.empty())
-      return read->error;
+    if (read->watch.job().failures > 0)
+      return read->watch.job().last_error.text;
   return {};
 }
 

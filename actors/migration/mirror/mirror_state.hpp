@@ -6,6 +6,7 @@
 
 #include "actors/migration/bridge.hpp"
 #include "http/records/migration/consul_catalog.hpp"
+#include "protocol/base/query_watch.hpp"
 
 namespace praetor::actors::mirror {
 
@@ -31,10 +32,12 @@ struct tracked_node {
 
 /// A request to Consul that is repeated for as long as the mirror runs.
 struct repeated_read {
+  /// Failures reach `migrate status` and `doctor` through `bridge.progress`.
+  repeated_read(const bridge_context& bridge, const char* name,
+                span interval = {});
+
+  query_watch watch;
   instant due{}; // `instant::max()` while in flight
-  bool has_succeeded = false;
-  std::string error;
-  modify_index index = 0;
   http::node_versions versions;
 };
 
@@ -66,7 +69,10 @@ struct mirror_state : bridge_context {
   std::optional<instant> cleanup_end;
   instant waiters_deadline{};
 
-  repeated_read contact, node_list, check_list, service_list;
+  repeated_read contact{*this, "migration-contact", retry_interval / 2};
+  repeated_read node_list{*this, "migration-nodes"};
+  repeated_read check_list{*this, "migration-checks"};
+  repeated_read service_list{*this, "migration-services"};
   service_scan scan;
   instant contact_at{};
   bool has_marked_stale = false;
