@@ -1,8 +1,6 @@
 #include "actors/agent/mesh/replication_plan.hpp"
 
-#include "http/json/members.hpp"
-#include "http/json/read.hpp"
-#include "http/records/decode_mesh.hpp"
+#include "http/records/decode_mesh_lists.hpp"
 
 #include <algorithm>
 #include <set>
@@ -28,12 +26,10 @@ int dependency_rank(const model::config_entry& entry) {
   }
 }
 
-mesh_changes diff_config_entries(const storage::mesh_table& local,
-                                 const boost::json::array& primary) {
-  std::vector<model::config_entry> primary_entries;
-  for (auto& json : primary)
-    if (auto entry = http::read_config_entry(http::canonical_json(json)))
-      primary_entries.push_back(*std::move(entry));
+mesh_changes
+diff_with_primary(const storage::mesh_table& local,
+                  http::decoded_list<model::config_entry> primary) {
+  auto& primary_entries = primary.records;
   std::stable_sort(
       primary_entries.begin(), primary_entries.end(),
       [](auto& a, auto& b) { return dependency_rank(a) < dependency_rank(b); });
@@ -59,18 +55,15 @@ mesh_changes diff_config_entries(const storage::mesh_table& local,
   return changes;
 }
 
-mesh_changes diff_intentions(const storage::mesh_table& local,
-                             const boost::json::array& primary) {
+mesh_changes diff_with_primary(const storage::mesh_table& local,
+                               http::decoded_list<model::intention> primary) {
   mesh_changes updates;
   std::set<std::string> primary_ids;
-  for (auto& json : primary) {
-    auto intention = http::read_stored_intention(http::canonical_json(json));
-    if (!intention)
-      continue;
-    primary_ids.insert(intention->id);
-    auto replica = local.intention(intention->id);
-    if (!replica || replica->updated_at != intention->updated_at)
-      updates.push_back(model::intention_put{*std::move(intention), false});
+  for (auto& intention : primary.records) {
+    primary_ids.insert(intention.id);
+    auto replica = local.intention(intention.id);
+    if (!replica || replica->updated_at != intention.updated_at)
+      updates.push_back(model::intention_put{std::move(intention), false});
   }
   // Deletions go first: a new intention may reuse a source and destination.
   mesh_changes changes;
@@ -82,33 +75,15 @@ mesh_changes diff_intentions(const storage::mesh_table& local,
 }
 
 // Replicates the active root certificate. Its private key stays in the primary.
-mesh_changes diff_roots(const storage::mesh_table& local,
-                        const boost::json::object& primary) {
-  auto* roots = primary.if_contains("Roots");
-  auto active_id = http::text_at(primary, "ActiveRootID");
+mesh_changes diff_with_primary(const storage::mesh_table& local,
+                               http::active_ca_root primary) {
   auto& ca = local.authority();
-  bool is_current = ca && ca->active() && ca->active()->id == active_id;
-  if (!roots || !roots->is_array() || active_id.empty() || is_current)
+  bool is_current = ca && ca->active() && ca->active()->id == primary.root.id;
+  if (primary.root.certificate.empty() || is_current)
     return {};
   model::authority_set command;
-  for (auto& element : roots->get_array()) {
-    auto* json = element.if_object();
-    if (!json || http::text_at(*json, "ID") != active_id)
-      continue;
-    auto& root = command.root.emplace_back();
-    root.id = active_id;
-    root.name = http::text_at(*json, "Name");
-    root.signing_key_id = http::text_at(*json, "SigningKeyID");
-    root.not_before = http::text_at(*json, "NotBefore");
-    root.not_after = http::text_at(*json, "NotAfter");
-    root.certificate = http::text_at(*json, "RootCert");
-    root.key_type = http::text_at(*json, "PrivateKeyType");
-    if (auto* bits = json->if_contains("PrivateKeyBits"))
-      root.key_bits = static_cast<int>(http::whole_number(*bits));
-    if (auto* serial = json->if_contains("SerialNumber"))
-      root.serial = static_cast<std::uint64_t>(http::whole_number(*serial));
-    command.cluster_id = http::text_at(*json, "ExternalTrustDomain");
-  }
+  command.root.push_back(std::move(primary.root));
+  command.cluster_id = std::move(primary.cluster_id);
   command.provider = ca ? ca->provider : "consul";
   command.config_json = ca ? ca->config_json : std::string();
   command.index = ca ? ca->modified : 0;
@@ -117,20 +92,20 @@ mesh_changes diff_roots(const storage::mesh_table& local,
 
 } // namespace
 
-mesh_changes plan_replication(replicated_data data,
-                              const storage::mesh_table& local,
-                              const std::string& primary_json) {
-  auto primary = http::parse_json(primary_json);
-  if (!primary)
-    return {};
+result<mesh_changes> plan_replication(replicated_data data,
+                                      const storage::mesh_table& local,
+                                      const http::api_response& primary) {
+  auto plan_with = [&](auto decoder) -> result<mesh_changes> {
+    auto decoded = primary.decode(decoder);
+    if (!decoded)
+      return decoded.failure();
+    return diff_with_primary(local, *std::move(decoded));
+  };
   if (data == replicated_data::roots)
-    return primary->is_object() ? diff_roots(local, primary->get_object())
-                                : mesh_changes{};
-  if (!primary->is_array())
-    return {};
+    return plan_with(http::read_active_ca_root);
   return data == replicated_data::config_entries
-             ? diff_config_entries(local, primary->get_array())
-             : diff_intentions(local, primary->get_array());
+             ? plan_with(http::read_config_entry_list)
+             : plan_with(http::read_intention_list);
 }
 
 } // namespace praetor::actors

@@ -3,7 +3,7 @@
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/metrics/recorder.hpp"
-#include "actors/runtime/caf/ask.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "http/ca/providers.hpp"
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/intermediate.hpp"
@@ -11,7 +11,7 @@
 namespace praetor::actors {
 namespace {
 
-// The delay before the next query after a change or a failure, or as follower.
+// The delay before the next query or the next check for leadership.
 constexpr span replication_delay = std::chrono::seconds(2);
 // Determines how soon a new root certificate gets an intermediate.
 constexpr span intermediate_check_interval = std::chrono::seconds(2);
@@ -20,21 +20,17 @@ constexpr span intermediate_retry_delay = std::chrono::seconds(10);
 // the intermediate certificate in an endless loop.
 constexpr std::int64_t intermediate_renewal_seconds_min = 3600;
 
-pending_reply<remote_reply> call_primary(mesh_replicator_ptr self,
-                                         const char* method, std::string target,
-                                         std::string body = {}) {
+void call_primary(mesh_replicator_ptr self, api_request call,
+                  const api_callback& done) {
   auto& context = *self->state.context;
-  remote_request call;
   call.ticket = self->state.rng.next();
   call.node = context.node_name();
-  call.method = method;
-  call.target = std::move(target);
-  call.body = std::move(body);
   if (context.tokens)
-    call.headers = {
-        {"X-Consul-Token", replication_secret(*context.tokens->now())}};
-  return request(self, context.datacenters, at::call::value,
-                 context.config().primary_datacenter, std::move(call));
+    call.token = replication_secret(*context.tokens->now());
+  call_api(self,
+           {.router = context.datacenters,
+            .datacenter = context.config().primary_datacenter},
+           std::move(call), done);
 }
 
 bool is_raft_leader(const agent_context& context) {
@@ -43,21 +39,26 @@ bool is_raft_leader(const agent_context& context) {
 
 // -- replication --------------------------------------------------------------
 
-std::string api_path_of(replicated_data data) {
+struct replication_source {
+  const char* job;
+  const char* path;
+};
+
+replication_source replication_source_of(replicated_data data) {
   switch (data) {
   case replicated_data::config_entries:
-    return "/v1/config/";
+    return {"replication.config-entries", "/v1/config/"};
   case replicated_data::intentions:
-    return "/v1/connect/intentions";
+    return {"replication.intentions", "/v1/connect/intentions"};
   case replicated_data::roots:
     break;
   }
-  return "/v1/connect/ca/roots";
+  return {"replication.ca-roots", "/v1/connect/ca/roots"};
 }
 
-void schedule_replication(mesh_replicator_ptr self, replicated_data data) {
-  self->state.context->time->remind(self, replication_delay, at::sync::value,
-                                    data);
+void schedule_replication(mesh_replicator_ptr self, replicated_data data,
+                          span delay = replication_delay) {
+  self->state.context->time->remind(self, delay, at::sync::value, data);
 }
 
 // A failed round has no index.
@@ -74,15 +75,14 @@ void measure_replication(const agent_context& context, replicated_data data,
 
 void restart_replication(mesh_replicator_ptr self, replicated_data data) {
   measure_replication(*self->state.context, data, std::nullopt);
-  self->state.primary_indexes[data] = 0;
+  self->state.watches.erase(data);
   schedule_replication(self, data);
 }
 
 void apply_primary_data(mesh_replicator_ptr self, replicated_data data,
-                        const std::string& json) {
+                        const std::vector<model::mesh_change>& changes) {
   auto& context = *self->state.context;
-  auto snapshot = context.published->state.newest();
-  for (auto& change : plan_replication(data, storage::mesh_of(*snapshot), json))
+  for (auto& change : changes)
     propose_mesh_change(
         self, context, change,
         [self, data](auto& outcome) {
@@ -97,6 +97,27 @@ void apply_primary_data(mesh_replicator_ptr self, replicated_data data,
         command_origin::replication);
 }
 
+void on_primary_data(mesh_replicator_ptr self, replicated_data data,
+                     const http::api_response& response) {
+  auto& context = *self->state.context;
+  // A federation without a service mesh has no roots, which is not a failure.
+  if (data == replicated_data::roots && !response.is_ok() &&
+      !context.config().connect.enabled)
+    return restart_replication(self, data);
+  // Unchanged data is compared too: a change that was rejected earlier may
+  // succeed now that its dependencies have arrived.
+  auto snapshot = context.published->state.newest();
+  auto plan = plan_replication(data, storage::mesh_of(*snapshot), response);
+  measure_replication(context, data,
+                      plan ? std::optional(response.index) : std::nullopt);
+  if (plan)
+    apply_primary_data(self, data, *plan);
+  auto& watch = self->state.watches.at(data);
+  schedule_replication(self, data,
+                       plan ? watch.on_success(response.index)
+                            : watch.on_failure(plan.failure()));
+}
+
 void replicate(mesh_replicator_ptr self, replicated_data data) {
   auto& context = *self->state.context;
   // A root that arrived first would initialize the built-in provider.
@@ -105,24 +126,14 @@ void replicate(mesh_replicator_ptr self, replicated_data data) {
       context.config().connect.ca_provider == http::ca::vault_provider;
   if (!is_raft_leader(context) || awaits_vault)
     return restart_replication(self, data);
-  auto index = self->state.primary_indexes[data];
-  call_primary(self, "GET",
-               api_path_of(data) + "?index=" + std::to_string(index))
-      .then(
-          [=](const remote_reply& reply) {
-            if (reply.failure.code != errc::ok || reply.status != 200)
-              return restart_replication(self, data);
-            // Unchanged data is compared too: a change that was rejected
-            // earlier may succeed now that its dependencies have arrived.
-            apply_primary_data(self, data, reply.body);
-            measure_replication(*self->state.context, data, reply.source.index);
-            self->state.primary_indexes[data] = reply.source.index;
-            if (reply.source.index != index)
-              schedule_replication(self, data);
-            else
-              replicate(self, data);
-          },
-          [=](caf::error&) { schedule_replication(self, data); });
+  constexpr watch_timing timing{.interval = replication_delay,
+                                .retry = replication_delay};
+  auto source = replication_source_of(data);
+  auto [watch, is_new] = self->state.watches.try_emplace(
+      data, source.job, timing,
+      context.published->jobs.reporter(*context.time));
+  call_primary(self, {.target = watch->second.target(source.path), .token = {}},
+               std::bind_front(on_primary_data, self, data));
 }
 
 // -- the intermediate certificate ---------------------------------------------
@@ -191,22 +202,21 @@ void send_signing_request(mesh_replicator_ptr self,
                           const result<http::signing_request>& csr) {
   if (!csr)
     return on_signing_failure(self, csr.failure().text);
-  call_primary(self, "PUT", "/v1/internal/connect/sign-intermediate",
-               csr->request)
-      .then(
-          [self, ca, key = csr->key](const remote_reply& reply) {
-            if (reply.failure.code != errc::ok)
-              on_signing_failure(self, reply.failure.text);
-            else if (reply.status != 200)
-              on_signing_failure(self, "status " +
-                                           std::to_string(reply.status) + ": " +
-                                           reply.body);
-            else
-              accept_intermediate(self, ca, reply.body, key);
-          },
-          [self](caf::error& failure) {
-            on_signing_failure(self, self->system().render(failure));
-          });
+  call_primary(self,
+               {.method = "PUT",
+                .target = "/v1/internal/connect/sign-intermediate",
+                .token = {},
+                .body = csr->request},
+               [self, ca, key = csr->key](const http::api_response& response) {
+                 if (response.is_ok())
+                   accept_intermediate(self, ca, response.body, key);
+                 else if (response.status == 0)
+                   on_signing_failure(self, response.body);
+                 else
+                   on_signing_failure(
+                       self, "status " + std::to_string(response.status) +
+                                 ": " + response.body);
+               });
 }
 
 void renew_intermediate(mesh_replicator_ptr self) {

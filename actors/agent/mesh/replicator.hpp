@@ -25,11 +25,9 @@ struct mesh_replicator_state {
   agent_context_ptr context;
   ca_runner provider;
   prng rng{1};
-  /// The index of the primary's last response; 0 makes the next query return
-  /// at once.
-  std::map<replicated_data, modify_index> primary_indexes;
-  std::int64_t intermediate_signed_at = 0; // Unix time in seconds
-  std::string last_signing_error;          // logged only when it changes
+  std::map<replicated_data, query_watch> watches; // only on the leader
+  std::int64_t intermediate_signed_at = 0;        // Unix time in seconds
+  std::string last_signing_error;                 // logged only when it changes
 };
 
 using mesh_replicator_ptr =

@@ -73,6 +73,7 @@ struct datacenter_pair {
   lone_server primary{world, "dc1", {}};
   int signatures = 0;
   bool is_permitted = true;
+  bool has_token = true;
   std::vector<caf::typed_response_promise<remote_reply>> waiting;
   lone_server secondary{world, "dc2", way_to_primary()};
 
@@ -88,6 +89,14 @@ struct datacenter_pair {
                 return promise;
               }};
         });
+  }
+
+  /// Empty unless the secondary's job of that name is failing.
+  std::string job_error(const std::string& name) const {
+    for (const auto& job : secondary.raft.readers->jobs.records())
+      if (job.name == name && job.failing_since)
+        return job.last_error;
+    return {};
   }
 
   void answer(caf::event_based_actor* self,
@@ -108,6 +117,10 @@ struct datacenter_pair {
       told.body.clear();
       http::json_writer json(told.body);
       http::write_roots(json, primary.authority());
+    }
+    if (!has_token) {
+      told.status = 403;
+      told.body = "ACL not found";
     }
     promise.deliver(told);
   }
@@ -184,6 +197,18 @@ TEST_CASE_FIXTURE(datacenter_pair, "only the primary signs for others") {
   CHECK(refused->status == 500);
   CHECK(*refused->body ==
         "the certificate signing request has no valid signature");
+}
+
+TEST_CASE_FIXTURE(
+    datacenter_pair,
+    "mesh replication reports a deleted token until it is replaced") {
+  has_token = false;
+  world.pass(5s);
+  CHECK(job_error("replication.intentions") == "ACL not found");
+  CHECK(job_error("replication.config-entries") == "ACL not found");
+  has_token = true;
+  world.pass(5s);
+  CHECK(job_error("replication.intentions").empty());
 }
 
 } // namespace intermediate_test
