@@ -10,6 +10,13 @@ namespace {
 
 using mesh_changes = std::vector<model::mesh_change>;
 
+status first_decode_error(const std::map<std::string, error>& undecoded) {
+  if (undecoded.empty())
+    return {};
+  const auto& [key, cause] = *undecoded.begin();
+  return named("failed to decode " + key, cause);
+}
+
 // An entry is valid only if the entries of lower rank that it relies on exist.
 // So entries are written in ascending and deleted in descending order of rank.
 int dependency_rank(const model::config_entry& entry) {
@@ -26,7 +33,7 @@ int dependency_rank(const model::config_entry& entry) {
   }
 }
 
-mesh_changes
+replication_plan
 diff_with_primary(const storage::mesh_table& local,
                   http::decoded_list<model::config_entry> primary) {
   auto& primary_entries = primary.records;
@@ -34,9 +41,12 @@ diff_with_primary(const storage::mesh_table& local,
       primary_entries.begin(), primary_entries.end(),
       [](auto& a, auto& b) { return dependency_rank(a) < dependency_rank(b); });
   auto exists_in_primary = [&](const model::config_entry& entry) {
-    return std::ranges::any_of(primary_entries, [&](auto& other) {
-      return kind_of(other) == kind_of(entry) && other.name == entry.name;
-    });
+    auto key = std::string(name_of(kind_of(entry))) + "/" + entry.name;
+    return primary.undecoded.contains(key) ||
+           std::ranges::any_of(primary_entries, [&](auto& other) {
+             return kind_of(other) == kind_of(entry) &&
+                    other.name == entry.name;
+           });
   };
   auto local_entries = local.entries();
   std::stable_sort(local_entries.begin(), local_entries.end(),
@@ -52,11 +62,12 @@ diff_with_primary(const storage::mesh_table& local,
     if (!replica || replica->body != entry.body || replica->meta != entry.meta)
       changes.push_back(model::config_put{std::move(entry), false, 0});
   }
-  return changes;
+  return {std::move(changes), first_decode_error(primary.undecoded)};
 }
 
-mesh_changes diff_with_primary(const storage::mesh_table& local,
-                               http::decoded_list<model::intention> primary) {
+replication_plan
+diff_with_primary(const storage::mesh_table& local,
+                  http::decoded_list<model::intention> primary) {
   mesh_changes updates;
   std::set<std::string> primary_ids;
   for (auto& intention : primary.records) {
@@ -68,15 +79,16 @@ mesh_changes diff_with_primary(const storage::mesh_table& local,
   // Deletions go first: a new intention may reuse a source and destination.
   mesh_changes changes;
   for (auto& intention : local.intentions())
-    if (!primary_ids.contains(intention->id))
+    if (!primary_ids.contains(intention->id) &&
+        !primary.undecoded.contains(intention->id))
       changes.push_back(model::intention_remove{intention->id});
   changes.insert(changes.end(), updates.begin(), updates.end());
-  return changes;
+  return {std::move(changes), first_decode_error(primary.undecoded)};
 }
 
 // Replicates the active root certificate. Its private key stays in the primary.
-mesh_changes diff_with_primary(const storage::mesh_table& local,
-                               http::active_ca_root primary) {
+replication_plan diff_with_primary(const storage::mesh_table& local,
+                                   http::active_ca_root primary) {
   auto& ca = local.authority();
   bool is_current = ca && ca->active() && ca->active()->id == primary.root.id;
   if (primary.root.certificate.empty() || is_current)
@@ -87,18 +99,18 @@ mesh_changes diff_with_primary(const storage::mesh_table& local,
   command.provider = ca ? ca->provider : "consul";
   command.config_json = ca ? ca->config_json : std::string();
   command.index = ca ? ca->modified : 0;
-  return {std::move(command)};
+  return {mesh_changes{std::move(command)}};
 }
 
 } // namespace
 
-result<mesh_changes> plan_replication(replicated_data data,
-                                      const storage::mesh_table& local,
-                                      const http::api_response& primary) {
-  auto plan_with = [&](auto decoder) -> result<mesh_changes> {
+replication_plan plan_replication(replicated_data data,
+                                  const storage::mesh_table& local,
+                                  const http::api_response& primary) {
+  auto plan_with = [&](auto decoder) -> replication_plan {
     auto decoded = primary.decode(decoder);
     if (!decoded)
-      return decoded.failure();
+      return {{}, decoded.failure()};
     return diff_with_primary(local, *std::move(decoded));
   };
   if (data == replicated_data::roots)

@@ -9,10 +9,17 @@ namespace praetor::actors {
 /// The mesh data that a secondary datacenter replicates from the primary.
 enum class replicated_data : std::uint8_t { config_entries, intentions, roots };
 
+struct replication_plan {
+  std::vector<model::mesh_change> changes;
+  /// A record that cannot be decoded is a failure. Its replica stays as it is,
+  /// and the other records are still replicated.
+  status outcome = {};
+};
+
 /// Computes the changes that make `local` equal to the primary datacenter's
 /// data, in the order in which they must be applied.
-result<std::vector<model::mesh_change>>
-plan_replication(replicated_data data, const storage::mesh_table& local,
-                 const http::api_response& primary);
+replication_plan plan_replication(replicated_data data,
+                                  const storage::mesh_table& local,
+                                  const http::api_response& primary);
 
 } // namespace praetor::actors

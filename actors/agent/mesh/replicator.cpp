@@ -47,13 +47,13 @@ struct replication_source {
 replication_source replication_source_of(replicated_data data) {
   switch (data) {
   case replicated_data::config_entries:
-    return {"replication.config-entries", "/v1/config/"};
+    return {"replication-config-entries", "/v1/config/"};
   case replicated_data::intentions:
-    return {"replication.intentions", "/v1/connect/intentions"};
+    return {"replication-intentions", "/v1/connect/intentions"};
   case replicated_data::roots:
     break;
   }
-  return {"replication.ca-roots", "/v1/connect/ca/roots"};
+  return {"replication-ca-roots", "/v1/connect/ca/roots"};
 }
 
 void schedule_replication(mesh_replicator_ptr self, replicated_data data,
@@ -109,13 +109,13 @@ void on_primary_data(mesh_replicator_ptr self, replicated_data data,
   auto snapshot = context.published->state.newest();
   auto plan = plan_replication(data, storage::mesh_of(*snapshot), response);
   measure_replication(context, data,
-                      plan ? std::optional(response.index) : std::nullopt);
-  if (plan)
-    apply_primary_data(self, data, *plan);
+                      plan.outcome ? std::optional(response.index)
+                                   : std::nullopt);
+  apply_primary_data(self, data, plan.changes);
   auto& watch = self->state.watches.at(data);
   schedule_replication(self, data,
-                       plan ? watch.on_success(response.index)
-                            : watch.on_failure(plan.failure()));
+                       plan.outcome ? watch.on_success(response.index)
+                                    : watch.on_failure(plan.outcome.failure()));
 }
 
 void replicate(mesh_replicator_ptr self, replicated_data data) {

@@ -74,6 +74,8 @@ struct datacenter_pair {
   int signatures = 0;
   bool is_permitted = true;
   bool has_token = true;
+  std::string entries = "[]";
+  std::string intentions = "[]";
   std::vector<caf::typed_response_promise<remote_reply>> waiting;
   lone_server secondary{world, "dc2", way_to_primary()};
 
@@ -112,7 +114,7 @@ struct datacenter_pair {
     }
     if (!asked.target.ends_with("index=0"))
       return waiting.push_back(promise); // nothing changes
-    told.body = "[]";
+    told.body = asked.target.starts_with("/v1/config/") ? entries : intentions;
     if (asked.target.starts_with("/v1/connect/ca/roots")) {
       told.body.clear();
       http::json_writer json(told.body);
@@ -204,11 +206,42 @@ TEST_CASE_FIXTURE(
     "mesh replication reports a deleted token until it is replaced") {
   has_token = false;
   world.pass(5s);
-  CHECK(job_error("replication.intentions") == "ACL not found");
-  CHECK(job_error("replication.config-entries") == "ACL not found");
+  CHECK(job_error("replication-intentions") == "ACL not found");
+  CHECK(job_error("replication-config-entries") == "ACL not found");
   has_token = true;
   world.pass(5s);
-  CHECK(job_error("replication.intentions").empty());
+  CHECK(job_error("replication-intentions").empty());
+}
+
+TEST_CASE_FIXTURE(
+    datacenter_pair,
+    "mesh replication does not delete a record that it cannot decode") {
+  const std::string intention = R"([{"SourceName":"a","DestinationName":"b",
+    "ID":"11111111-1111-1111-1111-111111111111","Action":)";
+  intentions = intention + R"("deny"}])";
+  entries = R"([{"Kind":"mesh"},{"Kind":"service-defaults","Name":"a"},
+    {"Kind":"service-defaults","Name":"deleted"}])";
+  auto replica = [&]() -> const storage::mesh_table& {
+    return storage::mesh_of(secondary.raft.state());
+  };
+  world.pass(5s);
+  REQUIRE(replica().entries().size() == 3);
+  REQUIRE(replica().intentions().size() == 1);
+
+  intentions = intention + "{}}]";
+  entries = R"([{"Kind":"mesh","Future":1},
+    {"Kind":"service-defaults","Name":"a","Future":1},
+    {"Kind":"service-defaults","Name":"added"}])";
+  for (auto& blocked : std::exchange(waiting, {}))
+    blocked.deliver(remote_reply());
+  world.pass(5s);
+  CHECK(replica().intentions().size() == 1);
+  CHECK(replica().find(model::entry_kind::mesh, "mesh"));
+  CHECK(replica().find(model::entry_kind::service_defaults, "a"));
+  CHECK(replica().find(model::entry_kind::service_defaults, "added"));
+  CHECK_FALSE(replica().find(model::entry_kind::service_defaults, "deleted"));
+  CHECK(job_error("replication-config-entries")
+            .starts_with("failed to decode mesh/mesh: "));
 }
 
 } // namespace intermediate_test
