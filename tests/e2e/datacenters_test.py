@@ -4,6 +4,7 @@
 import base64
 import threading
 
+from advisories import ROOT, acl_settings, start_with_acls
 from node import Node, check, contains, equal, main, run, test, until
 
 KEYS = [base64.b64encode(bytes(range(n, n + 32))).decode() for n in (0, 32)]
@@ -260,6 +261,23 @@ def _(binary, home):
     equal(status(client, made[False]), 404, "the same at a client agent")
     equal(status(west, made[True]), 403, "a local token")
     equal(status(asks, made[False]), 403, "a datacenter without a copy")
+
+
+@test("a secondary reports that its replication token is deleted")
+def _(binary, home):
+    root = start_with_acls(binary, "-server", "-bootstrap", "-node=east",
+                           data_dir=home / "east", primary_datacenter="dc1")
+    token = root.put("/v1/acl/token", {}).json()
+    root.http("DELETE", f"/v1/acl/token/{token['AccessorID']}").ok()
+    acl = acl_settings() | {
+        "tokens": {"agent": ROOT, "replication": token["SecretID"]}}
+    west = server(binary, home, "west", "-datacenter=dc2",
+                  f"-retry-join-wan={root.node.address}",
+                  config={"primary_datacenter": "dc1", "acl": acl}).start()
+    west.until_log('job=replication-intentions error="ACL not found')
+    until("the job's gauge", lambda: any(
+        gauge["Labels"] == {"name": "replication-intentions"} and gauge["Value"]
+        for gauge in root.at(west).get("/v1/agent/metrics")["Gauges"]))
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 // Any bytes as a change of what the mesh is told to do: what is read is the
 // same after another way through bytes, and a state takes it.
 
+#include "http/records/decode_mesh_lists.hpp"
 #include "http/records/peering_requests.hpp"
 #include "http/records/virtual_ips.hpp"
 #include "protocol/base/assert.hpp"
@@ -24,6 +25,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   if (auto states = model::decode_federation(bytes))
     PRAETOR_ASSERT(model::decode_federation(encode_federation(*states)));
   (void)storage::federation_table().restore(bytes, UINT64_MAX);
+  (void)http::read_config_entry_list(bytes);
+  (void)http::read_intention_list(bytes);
+  (void)http::read_active_ca_root(bytes);
   auto change = model::decode_change(bytes);
   if (!change)
     return 0;

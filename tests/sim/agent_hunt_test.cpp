@@ -346,11 +346,11 @@ private:
     apply(command);
   }
 
-  agent::sight look() {
+  result<agent::sight> look() {
     agent::seen_node found;
     for (auto& one : catalog_.checks_of_node(other_node))
       found.checks.push_back(*one);
-    return {true, found, index_};
+    return agent::sight{found, index_};
   }
 
   /// Somebody else changes what is the agent's.
@@ -406,7 +406,9 @@ private:
       return;
     auto ticket = looks_.front();
     looks_.pop_front();
-    core_.on_seen(ticket, may_fail && is_bad_luck() ? agent::sight{} : look());
+    core_.on_seen(ticket, may_fail && is_bad_luck()
+                              ? fail(errc::unavailable, "no servers")
+                              : look());
   }
 
   // -- time ------------------------------------------------------------------

@@ -86,6 +86,7 @@ struct signing_fixture {
               }};
         });
     parts->carrier = &carrier;
+    parts->jobs = &raft.readers->jobs;
     parts->time = &world.time;
     parts->use = [this](signed_identity more) {
       used.push_back(std::move(more));

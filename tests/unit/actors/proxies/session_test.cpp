@@ -1,6 +1,6 @@
 #include "actors/proxies/session.hpp"
 
-#include "tests/support/actor_world.hpp"
+#include "tests/support/fake_api.hpp"
 #include "tests/support/fake_stream.hpp"
 #include "tests/support/grpc_client.hpp"
 
@@ -22,29 +22,11 @@ struct proxy_trial {
   tests::grpc_client client;
   std::shared_ptr<tests::client_side> side =
       std::make_shared<tests::client_side>();
-  std::vector<std::string> asked; // requests
-  /// Where the answers go, by path.
-  std::map<std::string, std::shared_ptr<std::unique_ptr<io::byte_stream>>> by;
-  int dropped = 0;
+  tests::fake_api api{world};
+  std::vector<remote_request>& asked = api.requests;
   std::shared_ptr<proxy_session_parts> parts =
       std::make_shared<proxy_session_parts>();
   proxy_session_actor session;
-
-  http_session_actor open_api() {
-    auto stream = std::make_shared<std::unique_ptr<io::byte_stream>>();
-    return world.stand_in<http_session_actor>([this, stream](auto*) {
-      return caf::message_handler{
-          [stream](at::adopt, const stream_handover& given) {
-            *stream = std::move(*given.stream);
-          },
-          [this, stream](at::received, const received_bytes& given) {
-            auto& text = *given.bytes;
-            asked.push_back(text);
-            by[text.substr(4, text.find_first_of("? ", 4) - 4)] = stream;
-          },
-          [this](at::closed) { ++dropped; }};
-    });
-  }
 
   proxy_trial() {
     parts->time = &world.time;
@@ -52,7 +34,7 @@ struct proxy_trial {
     parts->feeds =
         world.spawn(proxy_feeds,
                     std::make_shared<const proxy_feeds_parts>(proxy_feeds_parts{
-                        &world.time, [this] { return open_api(); }}));
+                        &world.time, [this] { return api.open(); }}));
     session = world.spawn(proxy_session,
                           std::shared_ptr<const proxy_session_parts>(parts));
     auto stream = std::make_shared<std::unique_ptr<io::byte_stream>>(
@@ -84,15 +66,8 @@ struct proxy_trial {
     talk();
   }
   void answer(const std::string& target, const std::string& body,
-              const std::string& status = "200 OK",
-              const std::string& index = "5") {
-    REQUIRE(by.count(target));
-    std::vector<http::connection::piece> pieces(1);
-    pieces[0].head = "HTTP/1.1 " + status + "\r\nX-Consul-Index: " + index +
-                     "\r\nContent-Length: " + std::to_string(body.size()) +
-                     "\r\n\r\n" + body;
-    (*by[target])->write(std::move(pieces));
-    world.settle();
+              int status = 200) {
+    api.respond(target, status, body, 5);
   }
   void answer_all() {
     answer("/v1/agent/service/web-proxy", R"({"Kind":"connect-proxy",
@@ -103,9 +78,9 @@ struct proxy_trial {
     answer("/v1/agent/connect/ca/leaf/web",
            R"({"CertPEM":"c","PrivateKeyPEM":"k"})");
     answer("/v1/connect/intentions/match", R"({"web":[]})");
-    answer("/v1/config/proxy-defaults/global", "", "404 Not Found");
-    answer("/v1/config/service-defaults/web", "", "404 Not Found");
-    answer("/v1/config/mesh/mesh", "", "404 Not Found");
+    answer("/v1/config/proxy-defaults/global", "", 404);
+    answer("/v1/config/service-defaults/web", "", 404);
+    answer("/v1/config/mesh/mesh", "", 404);
     answer("/v1/internal/mesh-peers/web", "{}");
   }
 };
@@ -114,17 +89,19 @@ TEST_CASE_FIXTURE(proxy_trial, "a proxy is configured once our API has "
                                "answered, with the proxy's token") {
   begin();
   REQUIRE(asked.size() == 2);
-  CHECK(asked[0] ==
-        "GET /v1/agent/service/web-proxy?as-registered&index=0 HTTP/1.1\r\n"
-        "Host: 127.0.0.1\r\nX-Consul-Token: secret\r\n"
-        "Cache-Control: must-revalidate, stale-if-error=2147483647\r\n\r\n");
+  CHECK(asked[0].target == "/v1/agent/service/web-proxy?as-registered&index=0");
+  CHECK(asked[0].headers ==
+        std::vector<http::header>{
+            {"Cache-Control", "must-revalidate, stale-if-error=2147483647"},
+            {"Host", "127.0.0.1"},
+            {"X-Consul-Token", "secret"}});
   CHECK(hear().empty());
   answer_all();
   auto told = hear();
   REQUIRE(told.size() == 1);
   CHECK(told[0].find("local_app") != std::string::npos);
   // It waits for what is newer.
-  CHECK(asked.back().find("?index=5 ") != std::string::npos);
+  CHECK(asked.back().target.ends_with("?index=5"));
   CHECK(!parts->board->by_id().at("web-proxy").is_up_to_date);
 }
 
@@ -143,7 +120,7 @@ TEST_CASE_FIXTURE(proxy_trial, "a proxy that comes later is not told what its "
   answer_all();
   REQUIRE(hear().size() == 1);
   begin();
-  answer("/v1/agent/service/web-proxy", "ACL not found", "403 Forbidden");
+  answer("/v1/agent/service/web-proxy", "ACL not found", 403);
   CHECK(hear().empty());
   CHECK(client.told["grpc-status"] == "16");
   CHECK(parts->board->by_id().empty());
@@ -154,17 +131,16 @@ TEST_CASE_FIXTURE(proxy_trial, "a token that may not speak for the service "
   begin();
   answer("/v1/agent/service/web-proxy", R"({"Kind":"connect-proxy",
     "Proxy":{"DestinationServiceName":"web"}})");
-  answer("/v1/agent/connect/ca/leaf/web", "Permission denied", "403 Forbidden");
+  answer("/v1/agent/connect/ca/leaf/web", "Permission denied", 403);
   CHECK(hear().empty());
   CHECK(client.told["grpc-status"] == "7");
   CHECK(client.told["grpc-message"] == "Permission denied");
-  CHECK(dropped == 3); // nobody asks any more
+  CHECK(api.closed == 3); // nobody asks any more
 }
 
 TEST_CASE_FIXTURE(proxy_trial, "an unknown proxy is told so") {
   begin();
-  answer("/v1/agent/service/web-proxy", "unknown service ID: web-proxy",
-         "404 Not Found");
+  answer("/v1/agent/service/web-proxy", "unknown service ID: web-proxy", 404);
   hear();
   CHECK(client.told["grpc-status"] == "5");
 }
@@ -172,12 +148,11 @@ TEST_CASE_FIXTURE(proxy_trial, "an unknown proxy is told so") {
 TEST_CASE_FIXTURE(proxy_trial, "after a failure the question is repeated") {
   begin();
   auto before = asked.size();
-  answer("/v1/agent/connect/ca/roots", "No cluster leader",
-         "500 Internal Server Error");
+  answer("/v1/agent/connect/ca/roots", "No cluster leader", 500);
   CHECK(asked.size() == before);
   world.pass(xds::retry_step);
   CHECK(asked.size() == before + 1);
-  CHECK(asked.back().starts_with("GET /v1/agent/connect/ca/roots?index=0 "));
+  CHECK(asked.back().target == "/v1/agent/connect/ca/roots?index=0");
 }
 
 TEST_CASE_FIXTURE(proxy_trial, "who says nothing is not kept") {
@@ -211,7 +186,7 @@ TEST_CASE_FIXTURE(proxy_trial, "a program that names services is led to their "
     "a":{"Resolver":{"Target":"t"}}},"Targets":{"t":{"Name":"to-web",
     "Service":"web","Datacenter":"dc1"}}}})");
   CHECK(hear().empty());
-  answer("/v1/config/service-resolver/web", "", "404 Not Found");
+  answer("/v1/config/service-resolver/web", "", 404);
   answer("/v1/health/service/web", R"([{"Service":{"Address":"10.0.0.1",
     "Port":80}}])");
   auto told = hear();
@@ -230,7 +205,7 @@ TEST_CASE_FIXTURE(proxy_trial, "when a proxy is gone, its questions end") {
   begin();
   caf::anon_send(session, at::closed::value);
   world.settle();
-  CHECK(dropped == 2);
+  CHECK(api.closed == 2);
 }
 
 } // namespace proxy_session_test

@@ -10,7 +10,7 @@ using namespace praetor::http;
 std::string data(const char* type, const char* answer) {
   watch_query wanted;
   wanted.type = type;
-  return boost::json::serialize(data_of(wanted, boost::json::parse(answer)));
+  return boost::json::serialize(*read_watch_data(wanted, {200, answer}));
 }
 
 // Scripts look into it without asking what is there.

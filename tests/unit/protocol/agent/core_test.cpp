@@ -354,7 +354,7 @@ struct alias_fixture : core_fixture {
   static sight seen(const char* status) {
     seen_node found;
     found.checks.emplace_back().status = status;
-    return {true, found, 3};
+    return {found, 3};
   }
   void follow_other() {
     model::check_definition like;
@@ -406,7 +406,7 @@ TEST_CASE_FIXTURE(alias_fixture, "another node is looked at again after a "
   out = own.take_output();
   REQUIRE(out.looks.size() == 1);
   CHECK(out.looks[0].index == 3);
-  own.on_seen(out.looks[0].ticket, {}); // nobody could be asked
+  own.on_seen(out.looks[0].ticket, fail(errc::unavailable, "no servers"));
   CHECK(status() == "warning");
   auto pause = own.take_output().pauses[0];
   CHECK(own.remove_check("like"));
@@ -455,7 +455,7 @@ TEST_CASE_FIXTURE(alias_fixture, "an alias of another node's service closes no "
   REQUIRE(out.looks.size() == 1);
   seen_node found;
   found.services = {"api"};
-  own.on_seen(out.looks[0].ticket, {true, found, 3});
+  own.on_seen(out.looks[0].ticket, sight{found, 3});
   CHECK(status("of web") == "passing");
   CHECK(status("of api") == "passing");
 }

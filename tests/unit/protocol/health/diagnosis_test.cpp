@@ -121,6 +121,13 @@ TEST_CASE("damaged history files are a warning") {
               "its change history may be incomplete."});
 }
 
+TEST_CASE("a background job that fails for 30 seconds is a warning") {
+  auto facts = healthy_cluster();
+  facts.agents[1].job_failing_seconds = {{"brief", 29}, {"ca-roots", 30}};
+  CHECK(found_in(facts) == lines{"warning jobs: The background job ca-roots on "
+                                 "b has been failing for 30 seconds."});
+}
+
 TEST_CASE("a failing Raft snapshot is a warning") {
   auto facts = healthy_cluster();
   facts.agents[1].is_snapshot_failing = true;
