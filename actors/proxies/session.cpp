@@ -206,8 +206,8 @@ void on_checked(proxy_session_ptr self, std::int32_t call, proxy_stream& stream,
 void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
   one.sources.clear();
   xds::mesh all(one.known, self->state.parts->agent);
-  all.agent.envoy_version = one.envoy_version;
-  all.agent.has_acls = self->state.parts->checks_tokens;
+  all.site.envoy_version = one.envoy_version;
+  all.site.has_acls = self->state.parts->checks_tokens;
   auto made = one.is_proxy
                   ? configure_proxy(all, one.client)
                   : configure_client(all, one.told.names(xds::kind::listener));

@@ -51,7 +51,7 @@ struct stranger_costs {
 struct proxy_session_parts {
   clock* time = nullptr;
   proxy_feeds_actor feeds; // of the same loop
-  http::xds::agent_facts agent;
+  http::xds::proxy_site agent;
   std::shared_ptr<proxy_board> board = std::make_shared<proxy_board>();
   bool checks_tokens = false; // ACLs are enabled
   metrics_recorder metrics;

@@ -11,15 +11,11 @@
 namespace praetor::actors {
 namespace {
 
-// Measures an intention as a proxy's agent does, from the JSON of the API.
+// Measures an intention as a proxy's agent does.
 std::size_t rbac_bytes_of(const model::intention& intention) {
   if (intention.permissions_json.empty() && intention.token_json.empty())
     return 0;
-  std::string text;
-  http::json_writer json(text);
-  write(json, intention);
-  auto rules = http::xds::read_permissions(R"({"":[)" + text + "]}", true);
-  return rules ? http::xds::request_rule_bytes(*rules) : text.size();
+  return http::xds::request_rule_bytes({http::xds::permission_of(intention)});
 }
 
 std::string service_warning(const model::service& instance) {

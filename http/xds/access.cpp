@@ -107,7 +107,7 @@ std::vector<message> exceptions(const permission& from, bool usual,
 }
 
 // Matches a request that has one of the tokens, or any if there are none.
-message bearer_of(const std::vector<accepted_jwt>& tokens) {
+message bearer_of(const accepted_jwts& tokens) {
   std::vector<message> alternatives;
   for (auto& token : tokens)
     alternatives.push_back(all_of(jwt::conditions_of(token)));
@@ -136,14 +136,14 @@ message allowed_with_tokens(const permission& intention, bool default_allows) {
 }
 
 // Each claim repeats the name of its provider.
-std::size_t token_rule_bytes(const std::vector<accepted_jwt>& tokens) {
+std::size_t token_rule_bytes(const accepted_jwts& tokens) {
   constexpr std::size_t condition_bytes = 80;
   constexpr std::size_t segment_bytes = 4;
   std::size_t bytes = 0;
   for (auto& token : tokens) {
     bytes +=
-        (condition_bytes + token.provider.size()) * (1 + token.claims.size());
-    for (auto& [path, value] : token.claims) {
+        (condition_bytes + token.name.size()) * (1 + token.verify_claims.size());
+    for (auto& [path, value] : token.verify_claims) {
       bytes += value.size();
       for (auto& segment : path)
         bytes += segment_bytes + segment.size();

@@ -45,21 +45,20 @@ message callout_cluster(const std::string& name, const callout_address& address,
              load_assignment(name, {&endpoints}));
 }
 
-message callout_retries(const strict_json& policy, const char* back_off_key) {
-  auto back_off = policy[back_off_key];
-  auto max_ms = back_off["MaxInterval"].milliseconds();
-  auto base_ms = back_off["BaseInterval"].milliseconds(
+message callout_retries(const strict_json& count, const strict_json& base_interval, const strict_json& max_interval) {
+  auto max_ms = max_interval.milliseconds();
+  auto base_ms = base_interval.milliseconds(
       max_ms > 0 && max_ms < 1000 ? max_ms : 1000);
   auto intervals =
       message().duration_ms(envoy::backoff_strategy::base_interval, base_ms);
   if (max_ms >= base_ms)
     intervals.duration_ms(envoy::backoff_strategy::max_interval, max_ms);
   else if (max_ms > 0)
-    back_off["MaxInterval"].reject("must not be less than BaseInterval");
+    max_interval.reject("must not be less than BaseInterval");
   return message()
       .embed(envoy::core_retry_policy::retry_back_off, intervals)
       .wrapper(envoy::core_retry_policy::num_retries,
-               policy["NumRetries"].number());
+               count.number());
 }
 
 } // namespace praetor::http::xds

@@ -24,8 +24,7 @@ protobuf::message callout_cluster(const std::string& name,
                                   unsigned discovery_type,
                                   std::uint64_t connect_ms);
 
-/// A config.core.v3.RetryPolicy from NumRetries and the member `back_off_key`.
-protobuf::message callout_retries(const strict_json& policy,
-                                  const char* back_off_key);
+/// A config.core.v3.RetryPolicy.
+protobuf::message callout_retries(const strict_json& count, const strict_json& base_interval, const strict_json& max_interval);
 
 } // namespace praetor::http::xds

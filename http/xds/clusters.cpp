@@ -5,6 +5,8 @@
 #include "http/xds/peering/peering.hpp"
 #include "http/xds/plan.hpp"
 #include "protocol/base/ip_address.hpp"
+#include "http/xds/chain_details.hpp"
+#include "http/json/members.hpp"
 
 #include <algorithm>
 
@@ -64,30 +66,16 @@ void add_limits(message& to, const settings& how) {
              message().embed(envoy::circuit_breakers::thresholds, limits));
 }
 
-message ring_sizes(const settings& ring) {
-  constexpr std::uint64_t default_min = 1024;
-  auto min = ring.number("MinimumRingSize").value_or(default_min);
-  auto max = std::min(ring.number("MaximumRingSize").value_or(ring_size_max),
-                      ring_size_max);
-  return message()
-      .wrapper(envoy::ring_hash_lb_config::minimum_ring_size,
-               std::min(min, max))
-      .wrapper(envoy::ring_hash_lb_config::maximum_ring_size, max);
-}
-
-void add_balancer(plan& to, message& cluster, const settings& how) {
-  auto policy = how.text("Policy", "round_robin");
+void add_balancer(plan& to, message& cluster, const model::load_balancer_config& balancer) {
+  auto policy = or_else(balancer.policy, "round_robin");
   message more;
   if (policy == "least_request") {
-    wrap_if_set(more, envoy::least_request_lb_config::choice_count,
-                how.part("LeastRequestConfig"), "ChoiceCount",
-                choice_count_min);
+    if (auto count = or_empty(balancer.least_request).choice_count)
+      more.wrapper(envoy::least_request_lb_config::choice_count, std::clamp<std::uint64_t>(count, choice_count_min, UINT32_MAX));
     cluster.varint(envoy::cluster::lb_policy, envoy::lb_policy::least_request)
         .embed(envoy::cluster::least_request_lb_config, more);
   } else if (policy == "ring_hash") {
-    cluster.varint(envoy::cluster::lb_policy, envoy::lb_policy::ring_hash)
-        .embed(envoy::cluster::ring_hash_lb_config,
-               ring_sizes(how.part("RingHashConfig")));
+    cluster.merge(ring_hash_fields(or_empty(balancer.ring_hash)));
   } else if (policy == "random" || policy == "maglev") {
     cluster.varint(envoy::cluster::lb_policy, policy == "random"
                                                   ? envoy::lb_policy::random
@@ -109,7 +97,7 @@ void add_given_cluster(plan& to, const cluster& wanted, escape_hatch given) {
   given.given.get_object().erase("transport_socket");
   given.given.get_object().erase("transportSocket");
   auto made = from_json("Cluster", given.given);
-  for (auto& name : {wanted.name, text_of(given.given, "name")}) {
+  for (auto& name : {wanted.name, text_at(given.given.get_object(), "name")}) {
     if (name.empty())
       continue;
     to.add(kind::cluster, name,
@@ -141,7 +129,7 @@ void add_cluster(plan& to, const cluster& wanted) {
   made.string(envoy::cluster::name, wanted.name);
   if (std::ranges::any_of(wanted.places, has_host_name)) {
     // Envoy resolves only names that stand in the cluster itself.
-    auto type = to.own.text("envoy_dns_discovery_type");
+    auto type = to.own.config.text("envoy_dns_discovery_type");
     bool is_one = wanted.places.size() == 1 && wanted.places[0]->size() == 1;
     made.varint(envoy::cluster::type, is_one && is_same_key(type, "logical_dns")
                                           ? envoy::discovery_type::logical_dns
@@ -153,7 +141,7 @@ void add_cluster(plan& to, const cluster& wanted) {
     made.varint(envoy::cluster::type, envoy::discovery_type::eds)
         .embed(envoy::cluster::eds_cluster_config,
                message().embed(envoy::eds_cluster_config::eds_config,
-                               same_stream(to.own)));
+                               same_stream(to.own.config)));
     to.add(kind::endpoints, wanted.name, places);
   }
   auto limit =
@@ -170,7 +158,8 @@ void add_cluster(plan& to, const cluster& wanted) {
     made.embed(envoy::cluster::transport_socket, *wanted.tls);
   made.merge(wanted.extra_fields);
   add_limits(made, wanted.how);
-  add_balancer(to, made, wanted.balancer);
+  if (wanted.balancer)
+ add_balancer(to, made, *wanted.balancer);
   choose_protocol(made, wanted.protocol);
   to.add(kind::cluster, wanted.name, made);
 }
@@ -181,7 +170,7 @@ void add_local_cluster(plan& to, const std::string& name,
   auto where = message().embed(
       envoy::lb_endpoint::endpoint,
       message().embed(envoy::endpoint::address, address_of(address, port)));
-  auto limit = to.own.number("local_connect_timeout_ms").value_or(0);
+  auto limit = to.own.config.number("local_connect_timeout_ms").value_or(0);
   message made;
   made.string(envoy::cluster::name, name)
       .duration_ms(envoy::cluster::connect_timeout,
@@ -197,7 +186,7 @@ void add_local_cluster(plan& to, const std::string& name,
     made.varint(envoy::cluster::type, envoy::discovery_type::strict_dns)
         .varint(envoy::cluster::dns_lookup_family,
                 envoy::dns_lookup_family::v4_preferred);
-  if (auto most = to.own.number("max_inbound_connections").value_or(0))
+  if (auto most = to.own.config.number("max_inbound_connections").value_or(0))
     made.embed(envoy::cluster::circuit_breakers,
                message().embed(envoy::circuit_breakers::thresholds,
                                message().wrapper(
@@ -207,10 +196,7 @@ void add_local_cluster(plan& to, const std::string& name,
 }
 
 void add_clusters(plan& to, const upstream& of, const std::string& protocol) {
-  for (auto& [key, node] : of.chain->nodes) {
-    auto* end = std::get_if<resolver>(&node);
-    if (!end)
-      continue;
+  for (auto* end : of.chain->resolvers()) {
     auto ways = to.mesh.ways_of(of, *end, to.own);
     if (ways.empty())
       return;
@@ -225,29 +211,28 @@ void add_clusters(plan& to, const upstream& of, const std::string& protocol) {
       to.complain("the server name (SNI) of " + of.name + " is not valid");
       continue;
     }
-    auto& first = of.chain->destinations.at(end->target);
-    cluster made{first.name, {}, protocol, end->connect_timeout_ms, of.how};
+    auto& first = of.chain->targets.at(end->target);
+    cluster made{first.name, {}, protocol, to_milliseconds(end->connect_timeout), of.options.config};
     made.balancer =
-        settings{&to.mesh.entry("service-resolver", first.service)}.part(
-            "LoadBalancer");
+        &or_empty(resolver_of(to.mesh, first).load_balancer);
     std::vector<std::string> uris;
     for (auto& one : ways) {
       made.places.push_back(&one.places);
       uris.insert(uris.end(), one.uris.begin(), one.uris.end());
     }
-    auto& peer = ways.front().peer;
+    auto* peer = ways.front().peer;
     made.tls = mutual_tls_client(to.safeguards.outgoing, ways.front().sni, uris,
                                  peer ? add_peer_roots(to, *peer) : own_roots);
-    if (auto given = to.hatch(of.how, "envoy_cluster_json", "Cluster")) {
+    if (auto given = to.hatch(of.options.config, "envoy_cluster_json", "Cluster")) {
       add_given_cluster(to, made, *std::move(given));
       continue;
     }
     add_cluster(to, made);
     if (!of.found && end->failover.empty() &&
-        first.datacenter == to.mesh.agent.datacenter &&
+        first.datacenter == to.mesh.site.datacenter &&
         are_plain_endpoints(ways.front().places))
       to.out.sources[made.name] = {to.mesh.mark_endpoints_only(first),
-                                   first.only_passing};
+                                   first.how.only_passing};
   }
 }
 

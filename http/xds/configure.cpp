@@ -3,6 +3,7 @@
 #include "http/xds/extensions/apply.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/plan.hpp"
+#include "http/json/read.hpp"
 
 #include <utility>
 
@@ -44,13 +45,15 @@ std::optional<escape_hatch> plan::hatch(const settings& in, const char* key,
 }
 
 result<configuration> configure_proxy(mesh& all, const std::string& id) {
-  auto waits =
-      fail(errc::unavailable, "the proxy's configuration is not available yet");
-  auto& given = all.registration(id);
+  if (auto* proxy = all.registration(id))
+    return configure_proxy(all, *proxy);
+  all.trust(); // starts the query early
+  return not_available_yet();
+}
+
+result<configuration> configure_proxy(mesh& all, const proxy_registration& proxy) {
   auto* trust = all.trust();
-  if (given.is_null())
-    return waits;
-  auto kind = text_of(given, "Kind");
+  auto& kind = proxy.instance.kind;
   auto* planner = kind == "connect-proxy"         ? plan_sidecar
                   : kind == "api-gateway"         ? plan_api_gateway
                   : kind == "ingress-gateway"     ? plan_ingress_gateway
@@ -58,22 +61,18 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
                   : kind == "mesh-gateway"        ? plan_mesh_gateway
                                                   : nullptr;
   if (!planner)
-    return bad_input("the service " + id + " is " +
+    return bad_input("the service " + proxy.instance.id + " is " +
                      (kind.empty() ? "not a proxy" : "of kind " + kind) +
                      "; only sidecar proxies and "
                      "gateways are supported");
-  auto& proxy = member_of(given, "Proxy");
-  auto service = planner == plan_sidecar
-                     ? text_of(proxy, "DestinationServiceName")
-                     : text_of(given, "Service");
+  auto& service = planner == plan_sidecar ? proxy.instance.proxy->destination_name : proxy.instance.name;
   // Only a token that may write the service gets its certificate, and so any
   // configuration.
   auto* own = all.identity_of(service, mesh::need::vital);
   if (!own || !trust)
-    return waits;
-  plan made{all, given, service,
-            all.settings_of(service, {&member_of(proxy, "Config"), &proxy})};
-  made.safeguards = all.safeguards_of(made.own);
+    return not_available_yet();
+  plan made{all, proxy, service, effective_settings(proxy.own, all.service_settings(service), all.global_settings())};
+  made.safeguards = read_safeguards(all.mesh_entry(), made.own);
   made.out.proof = identity_question(service);
   add_roots(made, *trust);
   add_certificate(made, own_certificate, *own);
@@ -82,7 +81,7 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
   extensions::apply_all(made);
   made.complain(all.budget.fault());
   made.complain(all.ignored_setting);
-  if (!made.own.value("EnvoyExtensions").is_null()) // they may edit endpoints
+  if (!made.own.extensions.empty()) // they may edit endpoints
     made.out.sources.clear();
   return std::move(made.out);
 }

@@ -33,8 +33,10 @@ struct configuration {
   endpoint_sources sources = {};
 };
 
-/// For a sidecar or a gateway, by the id of its registration.
+/// For a sidecar or a gateway, which need not be registered with an agent.
 /// `errc::unavailable`: something vital is not known yet.
+result<configuration> configure_proxy(mesh& all, const proxy_registration& proxy);
+/// For the proxy that has this ID at the local agent.
 result<configuration> configure_proxy(mesh& all, const std::string& id);
 
 /// For a gRPC client without a proxy, which calls services by names such as

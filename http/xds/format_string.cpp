@@ -161,11 +161,11 @@ std::string format_string_fault(std::string_view format) {
   return {};
 }
 
-std::string log_format_fault(const settings& access_logs) {
-  auto fault = format_string_fault(access_logs.text("TextFormat"));
+std::string log_format_fault(const model::access_logs_config& access_logs) {
+  auto fault = format_string_fault(access_logs.text_format);
   if (!fault.empty())
     return "AccessLogs.TextFormat: " + fault;
-  if (auto text = access_logs.text("JSONFormat"); !text.empty())
+  if (auto& text = access_logs.json_format; !text.empty())
     if (auto format = parse_json(text))
       fault = json_format_fault(*format);
   return fault.empty() ? "" : "AccessLogs.JSONFormat: " + fault;

@@ -3,7 +3,7 @@
 // Envoy's substitution formats, in which access logs and the values of added
 // headers are written, and its rules for changes to headers.
 
-#include "http/xds/settings.hpp"
+#include "protocol/model/mesh/entries/proxy.hpp"
 
 #include <string>
 #include <string_view>
@@ -28,7 +28,7 @@ std::string caller_state_fault(std::string_view format);
 std::string format_string_fault(std::string_view format);
 
 /// Checks TextFormat and JSONFormat of AccessLogs. The fault names the field.
-std::string log_format_fault(const settings& access_logs);
+std::string log_format_fault(const model::access_logs_config& access_logs);
 
 /// Why Envoy would not or must not change this header; empty if it may.
 std::string header_change_fault(std::string_view name,

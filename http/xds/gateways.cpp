@@ -3,8 +3,6 @@
 // datacenters by the name in their TLS, which it cannot read any further.
 // Ingress and API gateways are in gateway/.
 
-#include "http/record_path.hpp"
-#include "http/uri.hpp"
 #include "http/xds/envoy/gateway.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/route.hpp"
@@ -33,47 +31,31 @@ void listen_by_names(plan& to, message chains) {
                  chains);
 }
 
-std::span<const boost::json::value> links_of(plan& to) {
-  return elements_of(
-      to.mesh.json("/v1/catalog/gateway-services/" + encode_name(to.service)));
-}
-
-std::string service_of(const boost::json::value& link) {
-  return text_of(member_of(link, "Service"), "Name");
-}
-
-// What a gateway's entry says of one service, or of all.
-settings listed_service(const boost::json::value& list,
-                        const std::string& name) {
+// The element for one service, or else for all; null if there is neither.
+template <class Named>
+const Named* listed_service(const std::vector<Named>& list, const std::string& name) {
   for (auto& wanted : {name, std::string("*")})
-    for (auto& one : elements_of(list))
-      if (text_of(one, "Name") == wanted)
-        return {&one};
-  return {};
+    if (auto found = std::ranges::find(list, wanted, &Named::name); found != list.end())
+      return &*found;
+  return nullptr;
 }
 
 // A service in our datacenter, and each of its subsets.
-std::vector<destination> destinations_of(plan& to, const std::string& service,
-                                         const settings& resolver) {
-  auto& here = to.mesh.agent.datacenter;
+std::vector<model::chain_target> destinations_of(plan& to, const std::string& service,
+                                         const model::service_resolver& resolver) {
+  auto& here = to.mesh.site.datacenter;
   auto name = to.mesh.sni_of(here, service);
-  std::vector<destination> out = {{name, name, service, here}};
-  if (auto* subsets = resolver.value("Subsets").if_object())
-    for (auto& [key, how] : *subsets) {
-      if (!is_server_name(name)) // no client can select it
-        break;
-      auto part = std::string(key) + "." + name;
-      out.push_back({part, part, service, here, text_of(how, "Filter"),
-                     truth_of(how, "OnlyPassing")});
-      out.back().subset = key;
-    }
+  std::vector<model::chain_target> out = {{.service = service, .datacenter = here, .name = name}};
+  if (is_server_name(name)) // or else no client can select a subset
+    for (auto& [key, how] : resolver.subsets)
+      out.push_back({.service = service, .subset = key, .datacenter = here, .how = how, .name = key + "." + name});
   return out;
 }
 
 // The endpoints of a linked service by cluster name, which is also the SNI.
 std::map<std::string, instances> terminated_clusters(plan& to,
                                                      const std::string& service,
-                                                     const settings& resolver) {
+                                                     const model::service_resolver& resolver) {
   std::map<std::string, instances> clusters;
   for (auto& subset : destinations_of(to, service, resolver))
     if (to.mesh.budget.has_room(service))
@@ -81,7 +63,7 @@ std::map<std::string, instances> terminated_clusters(plan& to,
           service,
           cluster_bytes(clusters[subset.name] = to.mesh.instances_of(subset)));
   for (auto& [name, address, port] : external_addresses(
-           to.mesh, service, to.mesh.entry("service-defaults", service)))
+           to.mesh, service, to.mesh.entry<model::service_defaults>(service).destination))
     clusters[name] = {{address, port}};
   return clusters;
 }
@@ -118,9 +100,9 @@ bool claim_server_name(plan& to, const std::string& name,
 }
 
 // The filter chains for one service outside the mesh.
-message terminate(plan& to, const boost::json::value& link,
+message terminate(plan& to, const model::gateway_link& link,
                   std::set<std::string>& server_names) {
-  auto service = service_of(link);
+  auto& service = link.service;
   auto* own = to.mesh.identity_of(service, mesh::need::optional);
   auto* permissions = to.mesh.permissions_of(service, mesh::need::optional);
   if (!own || !permissions) {
@@ -130,28 +112,22 @@ message terminate(plan& to, const boost::json::value& link,
   auto certificate = "leaf:" + service;
   add_certificate(to, certificate, *own);
   // The gateway's own limit overrides proxy-defaults, but not the service's.
-  constexpr const char* size_key = "max_request_headers_kb";
-  const boost::json::value header_limit =
-      boost::json::object{{size_key, to.own.value(size_key)}};
-  auto how = to.mesh.settings_of(
-      service,
-      settings{&to.mesh.entry("service-defaults", service)}.number(size_key)
-          ? settings()
-          : settings{&header_limit});
-  auto safeguards = to.mesh.safeguards_of(how);
-  forbid_extensions(safeguards, {&to.mesh.entry("service-defaults", service)});
-  if (auto ok = check_linked_service({&link}); !ok)
+  auto header_limit = settings::owning(boost::json::object{{headers_kb_key, to.own.config.value(headers_kb_key)}});
+  auto& defaults = to.mesh.service_settings(service);
+  auto how = effective_settings(defaults, {header_limit}, to.mesh.global_settings());
+  auto safeguards = read_safeguards(to.mesh.mesh_entry(), how);
+  forbid_extensions(safeguards, defaults.extensions);
+  if (auto ok = check_linked_service({.ca_file = link.ca_file, .sni = link.sni}); !ok)
     safeguards.inbound_fault = ok.failure().text;
   permissions =
       &enforceable(to, service, *permissions, safeguards.inbound_fault);
-  settings resolver{&to.mesh.entry("service-resolver", service)};
-  auto listed = listed_service(
-      member_of(to.mesh.entry("terminating-gateway", to.service), "Services"),
-      service);
+  auto& resolver = to.mesh.entry<model::service_resolver>(service);
+  auto& gateway = to.mesh.entry<model::terminating_gateway>(to.service);
+  auto* listed = listed_service(or_empty(gateway.services), service);
   auto action = message().wrapper(envoy::route_action::auto_host_rewrite,
-                                  !listed.flag("DisableAutoHostRewrite"));
-  add_hash_policies(action, resolver.part("LoadBalancer"));
-  if (auto time = resolver.milliseconds("RequestTimeout"))
+                                  !listed || !listed->disable_auto_host_rewrite);
+  add_hash_policies(action, or_empty(resolver.load_balancer).hash_policies);
+  if (auto time = to_milliseconds(resolver.request_timeout))
     action.duration_ms(envoy::route_action::timeout, time);
   message chains;
   auto targets = destinations_of(to, service, resolver);
@@ -159,24 +135,24 @@ message terminate(plan& to, const boost::json::value& link,
     if (!to.mesh.budget.has_room(service) ||
         !claim_server_name(to, name, server_names))
       continue;
-    if (to.mesh.agent.has_acls && text_of(link, "CAFile").empty())
+    if (to.mesh.site.has_acls && link.ca_file.empty())
       drop_admin_endpoints(to, service, endpoints);
     auto before = to.added_bytes + chains.bytes().size();
     auto made = gateway_cluster(to, name, endpoints, resolver);
-    made.protocol = how.text("protocol");
+    made.protocol = how.protocol();
     made.extra_fields = remote_keepalive(to);
-    if (auto timeout = how.number("local_connect_timeout_ms").value_or(0);
-        timeout != 0 && resolver.milliseconds("ConnectTimeout") == 0)
+    if (auto timeout = how.config.number("local_connect_timeout_ms").value_or(0);
+        timeout != 0 && to_milliseconds(resolver.connect_timeout) == 0)
       made.connect_ms = timeout;
-    if (!text_of(link, "CAFile").empty() &&
-        is_server_name(text_of(link, "SNI")))
-      made.tls = outside_tls_client({&link});
+    if (!link.ca_file.empty() &&
+        is_server_name(link.sni))
+      made.tls = outside_tls_client(link);
     add_cluster(to, made);
     guarded_service guarded{
         name,        name,
         certificate, *permissions,
         how,         safeguards.requests,
-        action,      upstream_stat_prefix(service, to.mesh.agent.datacenter)};
+        action,      upstream_stat_prefix(service, to.mesh.site.datacenter)};
     chains.merge(for_server_name(name, guard_service(to, guarded)));
     for (auto& target : targets)
       if (target.name == name)
@@ -221,7 +197,7 @@ bool closes(plan& to, const std::string& fault) {
 }
 
 bool lacks_extension(plan& to) {
-  auto ok = check_extensions(to.own);
+  auto ok = check_extensions(to.own.extensions);
   return !ok && closes(to, ok.failure().text);
 }
 
@@ -237,7 +213,7 @@ void plan_terminating_gateway(plan& to) {
   to.listener_guard = to.service; // a listener without services has one, too
   message chains;
   std::set<std::string> server_names;
-  for (auto& one : links_of(to))
+  for (auto& one : to.mesh.links_of(to.service))
     chains.merge(terminate(to, one, server_names));
   listen_by_names(to, chains);
 }
@@ -245,12 +221,12 @@ void plan_terminating_gateway(plan& to) {
 void plan_mesh_gateway(plan& to) {
   if (lacks_extension(to))
     return;
-  auto& here = to.mesh.agent.datacenter;
-  auto& resolvers = to.mesh.json("/v1/config/service-resolver");
-  if (auto* all = to.mesh.json("/v1/catalog/services").if_object())
-    for (auto& each : *all) {
-      std::string service(each.key());
-      auto resolver = listed_service(resolvers, service);
+  auto& here = to.mesh.site.datacenter;
+  const model::service_resolver no_resolver;
+  auto& resolvers = to.mesh.entries(model::entry_kind::service_resolver);
+  for (auto& service : to.mesh.read("/v1/catalog/services", read_names)) {
+    auto* entry = listed_service(resolvers, service);
+    auto& resolver = entry ? std::get<model::service_resolver>(entry->body) : no_resolver;
       for (auto& one : destinations_of(to, service, resolver))
         if (!to.mesh.budget.has_room(service))
           break;

@@ -13,29 +13,9 @@ using protobuf::message;
 
 namespace {
 
-// From gRFC A42.
-constexpr std::uint64_t grpc_ring_size_default = 1024;
-constexpr std::uint64_t grpc_ring_size_max = 8'388'608;
-
 // Round robin and ring hash are the policies that every gRPC library has.
-message grpc_balancing(const settings& balancer) {
-  auto policy = balancer.text("Policy");
-  if (policy != "ring_hash" && policy != "maglev")
-    return {};
-  auto ring_size = [&](const char* key, std::uint64_t fallback) {
-    auto size = balancer.part("RingHashConfig").number(key).value_or(0);
-    return std::min(size > 0 ? size : fallback, grpc_ring_size_max);
-  };
-  auto maximum = ring_size("MaximumRingSize", grpc_ring_size_max);
-  auto minimum = ring_size("MinimumRingSize", grpc_ring_size_default);
-  return message()
-      .varint(envoy::cluster::lb_policy, envoy::lb_policy::ring_hash)
-      .embed(
-          envoy::cluster::ring_hash_lb_config,
-          message()
-              .wrapper(envoy::ring_hash_lb_config::minimum_ring_size,
-                       std::min(minimum, maximum))
-              .wrapper(envoy::ring_hash_lb_config::maximum_ring_size, maximum));
+message grpc_balancing(const model::load_balancer_config& balancer) {
+  return balancer.is_hash_based() ? ring_hash_fields(or_empty(balancer.ring_hash)) : message();
 }
 
 struct grpc_target {
@@ -100,7 +80,7 @@ struct grpc_cluster_writer {
 
 std::string add_grpc_cluster(resource_set& resources, const std::string& name,
                              const std::vector<const instances*>& targets,
-                             const settings& balancer) {
+                             const model::load_balancer_config& balancer) {
   grpc_cluster_writer writer{resources, grpc_balancing(balancer)};
   auto usable = usable_grpc_targets(targets);
   std::vector<const instances*> priorities;

@@ -12,6 +12,6 @@ namespace praetor::http::xds {
 /// `LoadBalancer`. Returns the name that routes have to use.
 std::string add_grpc_cluster(resource_set& resources, const std::string& name,
                              const std::vector<const instances*>& targets,
-                             const settings& balancer);
+                             const model::load_balancer_config& balancer);
 
 } // namespace praetor::http::xds

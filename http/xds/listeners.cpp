@@ -13,6 +13,7 @@
 #include "http/xds/routes.hpp"
 #include "http/xds/stats.hpp"
 #include "protocol/model/expansion_limits.hpp"
+#include "http/json/read.hpp"
 
 namespace praetor::http::xds {
 
@@ -44,16 +45,12 @@ constexpr const char* usual_log_line = R"json({
 
 // A registration needs only service:write, so with ACLs it decides neither
 // which file Envoy writes nor what it writes there.
-settings access_log_settings(plan& to) {
-  auto merged = to.own.part("AccessLogs");
-  if (!to.mesh.agent.has_acls || merged.text("Type") != "file")
+const model::access_logs_config& access_log_settings(plan& to) {
+  auto& merged = to.own.access_logs;
+  if (!to.mesh.site.has_acls || merged.type != "file")
     return merged;
-  auto central = to.mesh.settings_of(to.service).part("AccessLogs");
-  auto formats = [](const settings& logs) {
-    return logs.text("TextFormat") + logs.text("JSONFormat");
-  };
-  if (merged.text("Path") == central.text("Path") &&
-      formats(merged) == formats(central))
+  auto& central = to.mesh.global_settings().access_logs;
+  if (merged.path == central.path && merged.text_format == central.text_format && merged.json_format == central.json_format)
     return merged;
   to.complain("Proxy.AccessLogs is ignored: with ACLs, only proxy-defaults can "
               "set the path and the format of a log file");
@@ -62,19 +59,19 @@ settings access_log_settings(plan& to) {
 
 // config.accesslog.v3.AccessLog; nothing if the proxy keeps none.
 std::optional<message> access_log(plan& to) {
-  auto how = access_log_settings(to);
-  if (!how.flag("Enabled"))
+  auto& how = access_log_settings(to);
+  if (!how.enabled)
     return {};
   if (auto fault = log_format_fault(how); !fault.empty()) {
     to.complain(fault);
     return {};
   }
   message format;
-  if (auto text = how.text("TextFormat"); !text.empty()) {
+  if (auto& text = how.text_format; !text.empty()) {
     format.embed(envoy::substitution_format_string::text_format_source,
                  message().string(envoy::data_source::inline_string,
                                   text.ends_with('\n') ? text : text + "\n"));
-  } else if (auto line = parse_json(how.text("JSONFormat", usual_log_line));
+  } else if (auto line = parse_json(or_else(how.json_format, usual_log_line));
              line && line->is_object()) {
     format.embed(envoy::substitution_format_string::json_format,
                  struct_of(line->get_object()));
@@ -82,16 +79,16 @@ std::optional<message> access_log(plan& to) {
     to.complain("AccessLogs.JSONFormat: must be a JSON object");
     return {};
   }
-  to.mesh.budget.spend(format.bytes().size() + how.text("Path").size());
-  auto type = how.text("Type");
-  if (type == "file" && how.text("Path").empty()) {
+  to.mesh.budget.spend(format.bytes().size() + how.path.size());
+  auto& type = how.type;
+  if (type == "file" && how.path.empty()) {
     to.complain("AccessLogs.Path: is required when Type is \"file\"");
     return {};
   }
   if (type == "file")
     return filter("access_log", "access_loggers.file.v3.FileAccessLog",
                   message()
-                      .string(envoy::file_access_log::path, how.text("Path"))
+                      .string(envoy::file_access_log::path, how.path)
                       .embed(envoy::file_access_log::log_format, format));
   static_assert(envoy::stderr_access_log::log_format ==
                 envoy::stdout_access_log::log_format);
@@ -105,15 +102,15 @@ std::optional<message> access_log(plan& to) {
 // down.
 message request_chain(plan& to, const std::string& name, const message& hosts,
                       message manager, std::string_view guard = {},
-                      const settings& service = {}) {
+                      std::optional<std::uint64_t> headers_kb = {}) {
   auto routes = message().string(envoy::route_configuration::name, name);
-  if (truth_of(to.mesh.entry("mesh", "mesh"), "ValidateClusters"))
+  if (to.mesh.mesh_entry().validate_clusters)
     routes.wrapper(envoy::route_configuration::validate_clusters, 1);
   to.add(kind::route, name, routes.merge(hosts), guard);
   manager
       .embed(envoy::http_connection_manager::rds,
              message()
-                 .embed(envoy::rds::config_source, same_stream(to.own))
+                 .embed(envoy::rds::config_source, same_stream(to.own.config))
                  .string(envoy::rds::route_config_name, name))
       .embed(envoy::http_connection_manager::http_filters,
              filter("envoy.filters.http.router",
@@ -123,14 +120,13 @@ message request_chain(plan& to, const std::string& name, const message& hosts,
           message().string(envoy::upgrade_config::upgrade_type, "websocket"));
   if (auto log = access_log(to))
     manager.embed(envoy::http_connection_manager::access_log, *log);
-  constexpr const char* size_key = "max_request_headers_kb";
-  if (auto size = service.number(size_key).value_or(
-          to.own.number(size_key).value_or(0)))
+  if (auto size = headers_kb.value_or(
+          to.own.config.number(headers_kb_key).value_or(0)))
     manager.wrapper(envoy::http_connection_manager::max_request_headers_kb,
                     std::min(size, request_headers_kb_max));
-  if (auto given = to.hatch(to.own, "envoy_listener_tracing_json", "Tracing"))
+  if (auto given = to.hatch(to.own.config, "envoy_listener_tracing_json", "Tracing"))
     manager.embed(envoy::http_connection_manager::tracing, given->made);
-  else if (!to.own.text("envoy_tracing_json").empty())
+  else if (!to.own.config.text("envoy_tracing_json").empty())
     // With 0 % sampling, Envoy continues only the traces that clients started.
     manager.embed(envoy::http_connection_manager::tracing,
                   message().embed(envoy::tracing::random_sampling, message()));
@@ -184,9 +180,9 @@ message normalization_of(const request_rules& rules, bool merges,
 message guard_requests(plan& to, const guarded_service& wanted) {
   auto action = message(wanted.action)
                     .string(envoy::route_action::cluster, wanted.cluster);
-  add_timeout(action, wanted.how.text("protocol"),
-              wanted.how.number("local_request_timeout_ms"));
-  if (auto idle = wanted.how.number("local_idle_timeout_ms"))
+  add_timeout(action, wanted.how.protocol(),
+              wanted.how.config.number("local_request_timeout_ms"));
+  if (auto idle = wanted.how.config.number("local_idle_timeout_ms"))
     action.duration_ms(envoy::route_action::idle_timeout, *idle);
   auto rules = message().embed(
       envoy::rbac_per_route::rbac,
@@ -209,7 +205,7 @@ message guard_requests(plan& to, const guarded_service& wanted) {
                    .embed(envoy::route::direct_response,
                           message().varint(
                               envoy::direct_response_action::status, 403)));
-  auto limits = read_instance_limits(wanted.how, action);
+  auto limits = read_instance_limits(wanted.how.rate_limits, action);
   if (!limits) {
     to.complain(limits.failure().text);
     limits = instance_limits();
@@ -225,7 +221,7 @@ message guard_requests(plan& to, const guarded_service& wanted) {
   message manager;
   manager
       .string(envoy::http_connection_manager::stat_prefix, wanted.stat_prefix)
-      .merge(grpc_filters(wanted.how.text("protocol")))
+      .merge(grpc_filters(wanted.how.protocol()))
       .merge(jwt::add_verification(to, wanted.permissions))
       // Nobody is permitted anything but by the routes.
       .embed(envoy::http_connection_manager::http_filters,
@@ -234,7 +230,7 @@ message guard_requests(plan& to, const guarded_service& wanted) {
       .merge(limits->manager)
       .merge(normalization);
   return request_chain(to, wanted.name, virtual_host(wanted.name, {"*"}, host),
-                       manager, rules.bytes(), wanted.how);
+                       manager, rules.bytes(), wanted.how.config.number(headers_kb_key));
 }
 
 } // namespace
@@ -249,7 +245,7 @@ message rules_of(plan& to, const std::vector<permission>& permissions,
   return access_rules(
       {is_peer ? clients.peer_domain : to.mesh.trust()->trust_domain,
        budget.is_exceeded() ? &deny_everybody : &permissions,
-       to.mesh.agent.allows_by_default, sees_requests,
+       to.mesh.site.allows_by_default, sees_requests,
        is_peer && sees_requests});
 }
 
@@ -293,7 +289,7 @@ void add_listener(plan& to, const std::string& name, const std::string& address,
       .varint(envoy::listener::traffic_direction, static_cast<unsigned>(where));
   // Connections that no filter chain takes.
   if (auto log = access_log(to);
-      log && !to.own.part("AccessLogs").flag("DisableListenerLogs"))
+      log && !to.own.access_logs.disable_listener_logs)
     made.embed(envoy::listener::access_log,
                log->embed(envoy::access_log::filter,
                           message().embed(
@@ -326,14 +322,14 @@ message forward_requests(plan& to, const std::string& name,
 
 message forward_external_requests(plan& to, const std::string& name,
                                   const message& hosts,
-                                  const settings& listener) {
+                                  std::optional<std::uint64_t> headers_kb) {
   auto rules = to.safeguards.requests;
   rules.removes_client_certificate = true; // external clients have none
   return request_chain(
       to, name, hosts,
       normalization_of(rules, rules.merges_slashes.value_or(false))
           .string(envoy::http_connection_manager::stat_prefix, name),
-      {}, listener);
+      {}, headers_kb);
 }
 
 message guard_connections(plan& to, const std::vector<permission>& permissions,
@@ -354,11 +350,11 @@ message guard_connections(plan& to, const std::vector<permission>& permissions,
 }
 
 message guard_service(plan& to, const guarded_service& wanted) {
-  if (!has_requests(wanted.how.text("protocol")) &&
-      has_instance_limits(wanted.how))
+  if (!has_requests(wanted.how.protocol()) &&
+      has_instance_limits(wanted.how.rate_limits))
     to.complain("RateLimits: requires an HTTP protocol");
   message chain;
-  if (auto most = wanted.how.number("max_inbound_connections").value_or(0))
+  if (auto most = wanted.how.config.number("max_inbound_connections").value_or(0))
     chain.embed(
         envoy::filter_chain::filters,
         filter("envoy.filters.network.connection_limit",
@@ -366,7 +362,7 @@ message guard_service(plan& to, const guarded_service& wanted) {
                message()
                    .string(envoy::connection_limit::stat_prefix, wanted.name)
                    .wrapper(envoy::connection_limit::max_connections, most)));
-  if (has_requests(wanted.how.text("protocol")))
+  if (has_requests(wanted.how.protocol()))
     chain.merge(guard_requests(to, wanted));
   else
     chain.merge(guard_connections(to, wanted.permissions, wanted.clients))

@@ -2,7 +2,6 @@
 
 #include "http/record_path.hpp"
 #include "http/uri.hpp"
-#include "http/xds/read_json.hpp"
 #include "protocol/base/ip_address.hpp"
 #include "protocol/model/mesh/entries/common.hpp"
 #include "protocol/model/mesh/intention_names.hpp"
@@ -14,13 +13,13 @@
 namespace praetor::http::xds {
 namespace {
 
-// The ways in which one answer is read; instances have the numbers below.
-constexpr int as_json = 4;
-constexpr int as_record = 5;
+std::string entries_question(model::entry_kind kind) {
+  return "/v1/config/" + std::string(name_of(kind));
+}
 
-std::string health_question(const char* path, const destination& of) {
+std::string health_question(const char* path, const model::chain_target& of) {
   return path + encode_name(of.service) + "?dc=" + encode_query(of.datacenter) +
-         (of.filter.empty() ? "" : "&filter=" + encode_query(of.filter));
+         (of.how.filter.empty() ? "" : "&filter=" + encode_query(of.how.filter));
 }
 
 std::string intentions_question(const std::string& service) {
@@ -56,6 +55,10 @@ std::size_t cluster_bytes(const instances& endpoints) {
   return bytes;
 }
 
+error not_available_yet() {
+  return fail(errc::unavailable, "the proxy's configuration is not available yet");
+}
+
 bool way::is_up() const {
   return std::ranges::any_of(places, &instance::is_healthy);
 }
@@ -64,36 +67,49 @@ bool way::has_gateway() const {
   return std::ranges::any_of(places, &instance::is_gateway);
 }
 
-const boost::json::value& mesh::json(const std::string& question, need how) {
-  static const boost::json::value none;
-  auto* found =
-      known_.ask(question, how).as<boost::json::value>(as_json, [](auto& body) {
-        return parse_json(body);
-      });
-  return found ? *found : none;
-}
-
-const boost::json::value& mesh::registration(const std::string& proxy) {
+const proxy_registration* mesh::registration(const std::string& proxy) {
   // Merged defaults would outrank more specific settings in config entries.
-  return json("/v1/agent/service/" + encode_name(proxy) + "?as-registered",
-              need::vital);
+  auto question = "/v1/agent/service/" + encode_name(proxy) + "?as-registered";
+  return known_.ask(question, need::vital).as<proxy_registration>(as_record, read_registration);
 }
 
-const boost::json::value& mesh::entry(const char* kind, const std::string& name,
-                                      need how) {
-  return json(std::string("/v1/config/") + kind + "/" + encode_name(name), how);
+const std::vector<entry_response>& mesh::entries_in(const answer& response, model::entry_kind kind) {
+  return or_blank(response.as<std::vector<entry_response>>(as_record, [&](auto& body) { return read_entries(kind, body); }));
 }
 
-settings mesh::settings_of(const std::string& service, settings first) {
-  auto& all = entry("proxy-defaults", "global", need::certain);
-  first.add(entry("service-defaults", service, need::certain));
-  first.add(member_of(all, "Config"));
-  first.add(all);
-  return first;
+const std::vector<entry_response>& mesh::entries(model::entry_kind kind, need how) {
+  return entries_in(known_.ask(entries_question(kind), how), kind);
 }
 
-safeguards mesh::safeguards_of(const settings& proxy) {
-  return read_safeguards(entry("mesh", "mesh", need::certain), proxy);
+const entry_response* mesh::find(model::entry_kind kind, const std::string& name, need how) {
+  if (name.empty()) // the API would list all entries
+    return nullptr;
+  auto question = entries_question(kind) + "/" + encode_name(name);
+  auto& found = entries_in(known_.ask(question, how), kind);
+  return found.empty() ? nullptr : found.data();
+}
+
+template <class Defaults>
+const proxy_settings& mesh::defaults(const std::string& name) {
+  auto question = entries_question(model::kind_of_body<Defaults>()) + "/" + encode_name(name);
+  const answer& response = known_.ask(question, need::certain);
+  return or_blank(response.as<proxy_settings>(as_settings, [&](auto&) { return settings_in(entry<Defaults>(name)); }));
+}
+
+const proxy_settings& mesh::service_settings(const std::string& service) {
+  return defaults<model::service_defaults>(service);
+}
+
+const proxy_settings& mesh::global_settings() {
+  return defaults<model::proxy_defaults>(model::global_defaults);
+}
+
+const model::mesh_config& mesh::mesh_entry() {
+  return entry<model::mesh_config>(model::mesh_settings, need::certain);
+}
+
+const model::gateway_link_list& mesh::links_of(const std::string& gateway) {
+  return read("/v1/catalog/gateway-services/" + encode_name(gateway), read_links);
 }
 
 const authority* mesh::trust() {
@@ -110,7 +126,7 @@ const std::vector<permission>* mesh::permissions_of(const std::string& service,
                                                     need how) {
   auto& matches = known_.ask(intentions_question(service), how);
   if (matches.denies_by_default())
-    agent.allows_by_default = false;
+    site.allows_by_default = false;
   return matches.as<std::vector<permission>>(
       as_record, [](auto& body) { return read_permissions(body); });
 }
@@ -124,7 +140,7 @@ mesh::permissions_with_peers(const std::string& service) {
 
 const chain* mesh::chain_of(const std::string& service,
                             const std::string& datacenter,
-                            const settings& overrides) {
+                            const upstream_options& overrides) {
   auto question = chain_question(service);
   char separator = '?';
   auto add = [&](const std::string& name, const std::string& value) {
@@ -133,50 +149,49 @@ const chain* mesh::chain_of(const std::string& service,
           std::exchange(separator, '&') + name + "=" + encode_query(value);
   };
   add("compile-dc", datacenter);
-  if (auto protocol = model::fold(overrides.text("protocol"));
+  if (auto protocol = model::fold(overrides.config.text("protocol"));
       protocol == "tcp" || has_requests(protocol))
     add("override-protocol", protocol);
-  if (auto timeout = overrides.number("connect_timeout_ms").value_or(0))
+  if (auto timeout = overrides.config.number("connect_timeout_ms").value_or(0))
     add("override-connect-timeout", std::to_string(timeout) + "ms");
-  if (auto mode = overrides.part("MeshGateway").text("Mode");
+  if (auto mode = overrides.gateway_mode;
       model::is_gateway_mode(mode))
     add("override-mesh-gateway", mode);
   return known_.ask(question).as<chain>(as_record, read_chain);
 }
 
 const instances& mesh::places(const std::string& question,
-                              const destination& of) {
-  static const instances none;
-  bool from_afar = of.datacenter != agent.datacenter;
+                              const model::chain_target& of) {
+  bool from_afar = of.datacenter != site.datacenter;
   auto* found = known_.ask(question).as<instances>(
-      (of.only_passing ? 1 : 0) + (from_afar ? 2 : 0), [&](auto& body) {
-        return read_instances(body, of.only_passing, from_afar);
+      (of.how.only_passing ? 1 : 0) + (from_afar ? 2 : 0), [&](auto& body) {
+        return read_instances(body, of.how.only_passing, from_afar);
       });
-  return found ? *found : none;
+  return or_blank(found);
 }
 
 // Servers of earlier releases end the chain of a service that is redirected to
 // a peer at the local service of that name, which must not get the traffic.
-const instances& mesh::health(const char* path, const destination& where) {
+const instances& mesh::health(const char* path, const model::chain_target& where) {
   static const instances none;
   auto& redirect =
-      member_of(entry("service-resolver", where.service), "Redirect");
-  if (where.peer.empty() && text_of(redirect, "Peer").empty())
+      entry<model::service_resolver>(where.service).redirect;
+  if (where.peer.empty() && or_empty(redirect).peer.empty())
     return places(health_question(path, where), where);
   return none;
 }
 
-const instances& mesh::proxies_of(const destination& where) {
+const instances& mesh::proxies_of(const model::chain_target& where) {
   return health("/v1/health/connect/", where);
 }
 
-std::string mesh::mark_endpoints_only(const destination& where) {
+std::string mesh::mark_endpoints_only(const model::chain_target& where) {
   auto query = health_question("/v1/health/connect/", where);
   known_.mark_endpoints_only(query);
   return query;
 }
 
-const instances& mesh::instances_of(const destination& where) {
+const instances& mesh::instances_of(const model::chain_target& where) {
   return health("/v1/health/service/", where);
 }
 
@@ -203,26 +218,20 @@ std::string mesh::uri_of(const std::string& datacenter,
          datacenter + "/svc/" + encode_path(service);
 }
 
-upstream mesh::upstream_of(const boost::json::value& given,
-                           const settings& own) {
-  auto service = text_of(given, "DestinationName");
-  auto datacenter = text_of(given, "Datacenter");
-  auto peer = text_of(given, "DestinationPeer");
-  upstream out;
+upstream mesh::upstream_of(const model::upstream& definition,
+                           const proxy_settings& own) {
+  auto& service = definition.destination_name;
+  auto& datacenter = definition.datacenter;
+  auto& peer = definition.destination_peer;
+  upstream out{.options = effective_settings(definition, own), .peer = peer};
   out.name = service + (datacenter.empty() ? "" : "?dc=" + datacenter);
-  out.how = {&member_of(given, "Config"), &given};
-  auto& central = own.value("UpstreamConfig");
-  for (auto& one : elements_of(member_of(central, "Overrides")))
-    if (text_of(one, "Name") == service && text_of(one, "Peer") == peer)
-      out.how.add(one);
-  out.how.add(member_of(central, "Defaults"));
   if (!peer.empty()) {
     out.name = service + "?peer=" + peer;
     out.chain = chain_to_peer(service, peer);
     return out;
   }
-  if (text_of(given, "DestinationType") != "prepared_query") {
-    out.chain = chain_of(service, datacenter, out.how);
+  if (definition.destination_type != "prepared_query") {
+    out.chain = chain_of(service, datacenter, out.options);
     return out;
   }
   out.name = "prepared_query:" + out.name;
@@ -231,19 +240,19 @@ upstream mesh::upstream_of(const boost::json::value& given,
   out.chain = known_.ask(question).as<chain>(
       as_record, [&](auto& body) { return read_query(service, body); });
   if (out.chain)
-    out.found = &places(question, out.chain->destinations.begin()->second);
+    out.found = &places(question, out.chain->targets.begin()->second);
   return out;
 }
 
-std::vector<way> mesh::ways_of(const upstream& from, const resolver& to,
-                               const settings& own) {
+std::vector<way> mesh::ways_of(const upstream& from, const model::chain_resolver& to,
+                               const proxy_settings& own) {
   auto ids = to.failover;
   ids.insert(ids.begin(), to.target);
   std::vector<way> out;
   for (auto& id : ids) {
     if (!budget.has_room(from.name))
       break;
-    auto& where = from.chain->destinations.at(id);
+    auto& where = from.chain->targets.at(id);
     auto& one = out.emplace_back();
     if (where.peer.empty()) {
       one.sni =
@@ -254,39 +263,22 @@ std::vector<way> mesh::ways_of(const upstream& from, const resolver& to,
       one = way_to_peer(where);
     }
     budget.spend(from.name, cluster_bytes(one.places));
-    if (where.peer.empty() ? where.datacenter == agent.datacenter : !one.peer)
+    if (where.peer.empty() ? where.datacenter == site.datacenter : !one.peer)
       continue;
     auto mode =
-        from.how.part("MeshGateway")
-            .text("Mode",
-                  own.part("MeshGateway").text("Mode", where.gateway_mode));
+        or_else(from.options.gateway_mode, or_else(own.gateway_mode, where.mesh_gateway_mode));
     if (!model::is_gateway_mode(mode))
       ignored_setting = "MeshGateway.Mode: must be none, local or remote";
     if (mode != "local" && (mode != "remote" || one.peer))
       continue;
     auto& gateways =
-        gateways_of(mode == "local" ? agent.datacenter : where.datacenter);
+        gateways_of(mode == "local" ? site.datacenter : where.datacenter);
     // A gateway is of no use while nothing is up behind it.
     bool is_up = one.is_up();
     one.places = gateways;
     for (auto& each : one.places)
       each.is_healthy = each.is_healthy && is_up;
   }
-  return out;
-}
-
-std::vector<std::pair<const resolver*, double>>
-shares_of(const chain& in, const chain_node& from) {
-  if (auto* end = std::get_if<resolver>(&from))
-    return {{end, 1.}};
-  std::vector<std::pair<const resolver*, double>> out;
-  if (auto* routes = std::get_if<std::vector<route>>(&from))
-    return routes->empty() ? out
-                           : shares_of(in, in.nodes.at(routes->back().next));
-  for (auto& one : std::get<std::vector<share>>(from))
-    for (auto [end, part] : shares_of(in, in.nodes.at(one.next)))
-      out.emplace_back(end,
-                       part * static_cast<double>(one.hundredths) / 10'000);
   return out;
 }
 

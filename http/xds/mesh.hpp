@@ -6,7 +6,7 @@
 
 #include "http/xds/budget.hpp"
 #include "http/xds/inquiry.hpp"
-#include "http/xds/proxy.hpp"
+#include "http/xds/responses.hpp"
 #include "http/xds/safeguards.hpp"
 
 #include <forward_list>
@@ -18,21 +18,16 @@ inline constexpr std::uint64_t usual_connect_ms = 5000;
 /// Where a service listens unless its registration says otherwise.
 inline constexpr const char* local_host = "127.0.0.1";
 
-struct agent_facts {
+/// Where a proxy runs. A server can describe this for a proxy without an agent.
+struct proxy_site {
   std::string datacenter;
-  std::string address;
+  std::string address; // of the node, which may call exposed checks
   bool allows_by_default = true; // where no intention matches
   // For the version constraints of extensions; empty if unknown.
   std::string envoy_version = {};
   std::string domain = "consul."; // in the TLS names of servers
   bool has_acls = false;
 };
-
-using instances = std::vector<instance>;
-
-/// Reads an entry of a health query. `from_afar` selects its WAN address.
-instance read_instance(const boost::json::value& entry, bool only_passing,
-                       bool from_afar);
 
 /// Whether the instances affect nothing but the endpoints of their cluster.
 bool are_plain_endpoints(const instances& endpoints);
@@ -43,9 +38,10 @@ std::size_t cluster_bytes(const instances& endpoints);
 /// A service that a proxy calls.
 struct upstream {
   std::string name; // of its listener and its routes
-  settings how;
+  upstream_options options;
   const xds::chain* chain = nullptr; // null: not known
   const instances* found = nullptr;  // by a prepared query
+  std::string peer = {}; // its DestinationPeer
 };
 
 /// One destination of a resolver, as the proxy reaches it.
@@ -53,7 +49,7 @@ struct way {
   std::string sni;
   std::vector<std::string> uris; // the other end has to prove one of them
   instances places;
-  std::optional<peer_authority> peer; // replaces the local CA
+  const model::mesh_peer* peer = nullptr; // replaces the local CA
   bool is_up() const;
   bool has_gateway() const;
 };
@@ -63,70 +59,80 @@ std::string identity_question(const std::string& service);
 /// The question for its discovery chain, which needs `service:read`.
 std::string chain_question(const std::string& service);
 
-/// The question for the mesh services that peers export to this cluster.
-inline constexpr const char* imported_upstreams_question =
-    "/v1/internal/imported-upstreams";
-
-/// Finds a peer with a CA in a result of `mesh::peers_of`.
-std::optional<peer_authority> trusted_peer(const boost::json::value& peers,
-                                           const std::string& name);
+/// Null unless there is such a peer with a CA.
+const model::mesh_peer* trusted_peer(const model::mesh_peers& peers, const std::string& name);
 /// Whether an address from a peer is an IP address or a host name, and so not
 /// the path of a local socket.
 bool is_network_host(const std::string& address);
+
+/// The failure of a plan that lacks a vital response.
+error not_available_yet();
 
 class mesh {
 public:
   using need = inquiry::need;
 
-  mesh(inquiry& known, agent_facts here)
-      : agent(std::move(here)), known_(known) {}
+  mesh(inquiry& known, proxy_site here)
+      : site(std::move(here)), known_(known) {}
 
-  /// JSON's null until there is an answer.
-  const boost::json::value& json(const std::string& question,
-                                 need how = need::optional);
-  const boost::json::value& registration(const std::string& proxy);
-  const boost::json::value& entry(const char* kind, const std::string& name,
-                                  need how = need::optional);
-  /// `first` counts most, then the defaults of the service, then those of all.
-  settings settings_of(const std::string& service, settings first = {});
-  /// What the `mesh` entry and these settings demand of a proxy.
-  safeguards safeguards_of(const settings& proxy);
+  /// The decoded response; empty until there is one.
+  template <class T>
+  const T& read(const std::string& question, result<T> (*decode)(std::string_view), need how = need::optional) {
+    return or_blank(known_.ask(question, how).as<T>(as_record, decode));
+  }
+  /// A proxy of the local agent; null until there is a response.
+  const proxy_registration* registration(const std::string& proxy);
+
+  const std::vector<entry_response>& entries(model::entry_kind kind, need how = need::optional);
+  /// Null if it does not exist, or is not known yet.
+  const entry_response* find(model::entry_kind kind, const std::string& name, need how = need::optional);
+  /// Empty where `find` is null.
+  template <class Body>
+  const Body& entry(const std::string& name, need how = need::optional) {
+    const auto* found = find(model::kind_of_body<Body>(), name, how);
+    return or_blank(found ? &std::get<Body>(found->body) : nullptr);
+  }
+  const model::mesh_config& mesh_entry();
+  const proxy_settings& service_settings(const std::string& service);
+  const proxy_settings& global_settings();
+  const model::gateway_link_list& links_of(const std::string& gateway);
+  /// The mesh services that peers export to this cluster.
+  const model::intention_upstream_list& imported_upstreams();
 
   // Null until there is an answer.
   const authority* trust();
   const identity* identity_of(const std::string& service, need how);
-  /// Also makes `agent` deny by default if the servers do.
+  /// Also makes `site` deny by default if the servers do.
   const std::vector<permission>* permissions_of(const std::string& service,
                                                 need how);
   /// Includes the intentions whose source is in a peer.
   const std::vector<permission>*
   permissions_with_peers(const std::string& service);
-  /// `overrides` are the settings of an upstream.
   const chain* chain_of(const std::string& service,
                         const std::string& datacenter = {},
-                        const settings& overrides = {});
+                        const upstream_options& overrides = {});
 
   /// The proxies of a destination, or its instances themselves.
-  const instances& proxies_of(const destination& where);
-  const instances& instances_of(const destination& where);
+  const instances& proxies_of(const model::chain_target& where);
+  const instances& instances_of(const model::chain_target& where);
   const instances& gateways_of(const std::string& datacenter);
   /// Notes that one call of `proxies_of` has returned plain endpoints, and that
   /// any others would have led to the same plan. Returns the query.
-  std::string mark_endpoints_only(const destination& where);
+  std::string mark_endpoints_only(const model::chain_target& where);
 
-  /// `given` is an element of `Upstreams`; `own` are the proxy's settings.
-  upstream upstream_of(const boost::json::value& given, const settings& own);
+  /// `own` are the proxy's settings.
+  upstream upstream_of(const model::upstream& definition, const proxy_settings& own);
   /// The first destination, then those that it fails over to, as far as the
   /// budget allows.
-  std::vector<way> ways_of(const upstream& from, const resolver& to,
-                           const settings& own);
+  std::vector<way> ways_of(const upstream& from, const model::chain_resolver& to,
+                           const proxy_settings& own);
 
   /// The peers and, unless `service` is empty, their entrances to it.
-  const boost::json::value& peers_of(const std::string& service,
+  const model::mesh_peers& peers_of(const std::string& service,
                                      bool is_gateway = false);
   /// Leads to the peer's mesh gateways. Without a usable export, it has no
   /// endpoints and no `peer`.
-  way way_to_peer(const destination& where);
+  way way_to_peer(const model::chain_target& where);
 
   /// The name in TLS of a datacenter, and of a service there.
   std::string sni_of(const std::string& datacenter);
@@ -134,24 +140,31 @@ public:
   /// The SPIFFE ID in a service's certificate.
   std::string uri_of(const std::string& datacenter, const std::string& service);
 
-  agent_facts agent;
+  proxy_site site;
   /// A stored setting that had to be ignored, and why; empty if there is none.
   std::string ignored_setting;
   proxy_budget budget;
 
 private:
-  const instances& health(const char* path, const destination& where);
-  const instances& places(const std::string& question, const destination& of);
+  // The keys for `answer::as`. Instances have the numbers below.
+  static constexpr int as_record = 4;
+  static constexpr int as_settings = 5;
+
+  template <class T>
+  static const T& or_blank(const T* value) {
+    static const T blank{};
+    return value ? *value : blank;
+  }
+  template <class Defaults>
+  const proxy_settings& defaults(const std::string& name);
+  static const std::vector<entry_response>& entries_in(const answer& response, model::entry_kind kind);
+  const instances& health(const char* path, const model::chain_target& where);
+  const instances& places(const std::string& question, const model::chain_target& of);
   const chain* chain_to_peer(const std::string& service,
                              const std::string& peer);
 
   inquiry& known_;
   std::forward_list<chain> peer_chains_;
 };
-
-/// The parts of the traffic that end at each resolver. Shares of shares
-/// multiply; of routes, the last one counts, which takes every request.
-std::vector<std::pair<const resolver*, double>>
-shares_of(const chain& in, const chain_node& from);
 
 } // namespace praetor::http::xds

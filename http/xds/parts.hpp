@@ -51,6 +51,9 @@ protobuf::message
 load_assignment(const std::string& cluster,
                 const std::vector<const std::vector<instance>*>& all);
 
+/// The fields of a Cluster that balances by a ring of this size.
+protobuf::message ring_hash_fields(const model::ring_hash_config& ring);
+
 /// The text as a regular expression that matches nothing else.
 std::string regex_escaped(std::string_view text);
 

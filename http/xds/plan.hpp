@@ -5,7 +5,6 @@
 
 #include "http/xds/configure.hpp"
 #include "http/xds/parts.hpp"
-#include "http/xds/read_json.hpp"
 
 namespace praetor::http::xds {
 
@@ -17,9 +16,9 @@ struct escape_hatch {
 
 struct plan {
   xds::mesh& mesh;
-  const boost::json::value& registration;
+  const proxy_registration& registration;
   std::string service; // for which the proxy stands; of a gateway, its own name
-  settings own;
+  proxy_settings own; // effective
   xds::safeguards safeguards = {};
   configuration out = {};
   /// The bytes that decide who may use the listeners that are added next.
@@ -82,7 +81,7 @@ mutual_tls_client(const tls_rules& rules, const std::string& sni,
                   const std::string& roots = own_roots,
                   const std::string& certificate = own_certificate);
 /// To a service outside the mesh, by the files that its link names.
-protobuf::message outside_tls_client(const settings& link);
+protobuf::message outside_tls_client(const model::gateway_link& link);
 
 // -- clusters.cpp -------------------------------------------------------------
 
@@ -92,7 +91,7 @@ struct cluster {
   std::string protocol = {};
   std::uint64_t connect_ms = 0; // unless `how` names a time
   settings how = {};            // limits, passive checks
-  settings balancer = {};
+  const model::load_balancer_config* balancer = nullptr;
   std::optional<protobuf::message> tls = {};
   protobuf::message extra_fields = {};
 };
@@ -107,6 +106,8 @@ void add_local_cluster(plan& to, const std::string& name,
 void add_clusters(plan& to, const upstream& of, const std::string& protocol);
 
 // -- listeners.cpp ------------------------------------------------------------
+
+inline constexpr const char* headers_kb_key = "max_request_headers_kb";
 
 enum class direction { inbound = 1, outbound = 2 };
 
@@ -125,10 +126,10 @@ protobuf::message forward_requests(plan& to, const std::string& name,
                                    const std::string& statistics,
                                    std::string_view protocol = {});
 /// For an API gateway, whose routes decide what is exposed: requests are
-/// normalized first. `listener` may limit the size of their headers.
+/// normalized first. `headers_kb` may limit the size of their headers.
 protobuf::message forward_external_requests(plan& to, const std::string& name,
                                             const protobuf::message& hosts,
-                                            const settings& listener);
+                                            std::optional<std::uint64_t> headers_kb);
 /// Lets in whom intentions allow every connection, and leads nowhere yet.
 protobuf::message guard_connections(plan& to,
                                     const std::vector<permission>& permissions,
@@ -145,7 +146,7 @@ struct guarded_service {
   std::string cluster;
   std::string certificate;
   const std::vector<permission>& permissions;
-  const settings& how;
+  const proxy_settings& how;
   const request_rules& requests;
   protobuf::message action = {}; // more of the route's
   std::string stat_prefix = name;

@@ -1,29 +1,18 @@
 #pragma once
 
-// What proxies need of the API's answers: certificates, intentions, discovery
-// chains and instances.
+// The forms in which proxies use certificates, intentions, discovery chains and
+// instances. Each is derived from the model once per response.
 
 #include "protocol/base/ascii.hpp"
-#include "protocol/base/result.hpp"
-
-#include <cstdint>
-#include <map>
-#include <string>
-#include <string_view>
-#include <variant>
-#include <vector>
+#include "protocol/model/mesh/discovery_chain.hpp"
+#include "protocol/model/mesh/intention.hpp"
 
 namespace praetor::http::xds {
 
+using model::or_empty;
+
 /// Whom the mesh trusts.
 struct authority {
-  std::string trust_domain;
-  std::string certificates; // PEM
-};
-
-/// The CA of a cluster peer.
-struct peer_authority {
-  std::string name; // of the peering
   std::string trust_domain;
   std::string certificates; // PEM
 };
@@ -62,16 +51,12 @@ struct request_pattern {
   std::vector<std::string> methods; // one of these
 };
 
-/// A valid JWT of the provider that has these claims, each a path and a value.
-struct accepted_jwt {
-  std::string provider;
-  std::vector<std::pair<std::vector<std::string>, std::string>> claims;
-};
+using accepted_jwts = std::vector<model::jwt_provider_reference>;
 
 struct request_rule {
   request_pattern what;
   bool is_allowed = false;
-  std::vector<accepted_jwt> tokens = {}; // if any, a request needs one of them
+  accepted_jwts tokens = {}; // if any, a request needs one of them
 };
 
 /// An intention for the proxy's service; in a list, the first that matches a
@@ -82,7 +67,7 @@ struct permission {
   /// If there are some, the first that matches a request decides, and where
   /// none does, the default for the mesh.
   std::vector<request_rule> rules;
-  std::vector<accepted_jwt> tokens = {}; // if any, a request needs one of them
+  accepted_jwts tokens = {}; // if any, a request needs one of them
   bool requires_jwt = false;             // it or one of its rules has `tokens`
   std::string peer = {};                 // of the source
 
@@ -107,55 +92,33 @@ struct instance {
   friend auto operator<=>(const instance&, const instance&) = default;
 };
 
-/// A set of instances to which connections go.
-struct destination {
-  std::string name; // of the cluster
-  std::string sni;
-  std::string service;
-  std::string datacenter;
-  std::string filter; // that instances must match
-  bool only_passing = false;
-  std::string gateway_mode = {}; // of the way to another datacenter
-  std::string subset = {};
-  std::string peer = {};
+using instances = std::vector<instance>;
+
+/// The name of each target is that of its cluster. All references between the
+/// nodes and targets are valid.
+struct chain : model::compiled_chain {
+  /// By position. Earlier releases stored routes that Envoy rejects.
+  std::set<std::size_t> invalid_routes;
+
+  /// Null if the node is a router or a splitter.
+  const model::chain_resolver* resolver_at(const std::string& key) const;
+  std::vector<const model::chain_resolver*> resolvers() const;
+  /// The parts of a node's traffic that end at each resolver. Of a router's
+  /// routes, the last one counts, which takes every request.
+  std::vector<std::pair<const model::chain_resolver*, double>>
+  shares_of(const std::string& key) const;
 };
 
-/// A destination, and those that are used if all before them are down.
-struct resolver {
-  std::uint64_t connect_timeout_ms = 0;
-  std::string target; // the id of a destination
-  std::vector<std::string> failover;
-};
+/// A TCP chain with a single target.
+chain direct_chain(model::chain_target target);
 
-struct share {
-  std::uint64_t hundredths = 0; // of a percent
-  std::string next;             // the name of a node
-};
+permission permission_of(const model::intention& intention);
+request_pattern pattern_of(const model::service_route& route);
 
-/// Requests that match go on to another node.
-struct route {
-  request_pattern match;
-  std::string next;
-  std::string prefix_rewrite;
-  std::uint64_t timeout_ms = 0; // 0: Envoy's default
-  std::uint64_t retries = 0;
-  bool retries_connecting = false;
-  std::vector<std::uint64_t> retried_codes;
-  bool is_valid = true; // earlier releases stored routes that Envoy rejects
-};
-
-using chain_node =
-    std::variant<resolver, std::vector<share>, std::vector<route>>;
-
-/// Where connections and requests to an upstream go.
-struct chain {
-  std::string service;
-  std::string datacenter; // empty for a prepared query
-  std::string protocol;   // "tcp", "http", "http2" or "grpc"
-  std::string start;      // the name of a node
-  std::map<std::string, chain_node> nodes;
-  std::map<std::string, destination> destinations; // by id
-};
+std::string or_else(const std::string& text, std::string_view fallback);
+// Stored values may be out of range, so these clamp them.
+int to_port(int number);
+std::uint64_t to_milliseconds(span time);
 
 inline bool is_http2(std::string_view protocol) {
   return equals_ignoring_case(protocol, "http2") ||
@@ -165,19 +128,5 @@ inline bool is_http2(std::string_view protocol) {
 inline bool has_requests(std::string_view protocol) {
   return equals_ignoring_case(protocol, "http") || is_http2(protocol);
 }
-
-// Each reads what the agent's HTTP API answers.
-
-result<authority> read_authority(std::string_view body);
-result<identity> read_identity(std::string_view body);
-result<std::vector<permission>> read_permissions(std::string_view body,
-                                                 bool with_peers = false);
-result<chain> read_chain(std::string_view body);
-/// The result of a prepared query: a chain to its one destination.
-result<chain> read_query(const std::string& name, std::string_view body);
-/// The instances in a list, in the result of a query, or of mesh gateways.
-/// `from_afar`: by the addresses for other datacenters, if there are such.
-result<std::vector<instance>> read_instances(std::string_view body,
-                                             bool only_passing, bool from_afar);
 
 } // namespace praetor::http::xds

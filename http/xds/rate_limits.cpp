@@ -25,11 +25,12 @@ message idle_limiter() {
 }
 
 // The limiter's configuration for a route or a virtual host, as an Any.
-message active_limiter(const strict_json& limit) {
-  auto rate = limit["RequestsPerSecond"].number();
-  auto burst = limit["RequestsMaxBurst"].number();
+template <class Limit>
+message active_limiter(const Limit& limit, const strict_json& at) {
+  auto rate = at.field("RequestsPerSecond", limit.requests_per_second).number();
+  auto burst = at.field("RequestsMaxBurst", limit.requests_max_burst).number();
   if (rate == 0)
-    limit["RequestsPerSecond"].reject("must be greater than 0");
+    at.field("RequestsPerSecond").reject("must be greater than 0");
   auto bucket =
       message()
           .varint(envoy::token_bucket::max_tokens, burst > 0 ? burst : rate)
@@ -45,12 +46,12 @@ message active_limiter(const strict_json& limit) {
   return protobuf::pack_any(type_name(limiter_type), config.bytes());
 }
 
-message limited_paths(const strict_json& limit) {
-  auto exact = limit["PathExact"];
-  auto prefix = limit["PathPrefix"];
-  auto expression = limit["PathRegex"];
+message limited_paths(const model::route_rate_limit& limit, const strict_json& at) {
+  auto exact = at.field("PathExact", limit.path_exact);
+  auto prefix = at.field("PathPrefix", limit.path_prefix);
+  auto expression = at.field("PathRegex", limit.path_regex);
   if (exact.is_set() + prefix.is_set() + expression.is_set() != 1)
-    limit.reject(
+    at.reject(
         "exactly one of PathExact, PathPrefix or PathRegex must be set");
   if (expression.is_set())
     return message().embed(envoy::route_match::safe_regex,
@@ -65,31 +66,28 @@ message limited_paths(const strict_json& limit) {
 
 } // namespace
 
-result<instance_limits> read_instance_limits(const settings& service,
+result<instance_limits> read_instance_limits(const std::optional<model::service_rate_limits>& service,
                                              const message& action) {
   instance_limits limits;
-  auto& field = service.value("RateLimits");
-  if (field.is_null())
+  if (!service)
     return limits;
-  auto level = strict_json(field, "RateLimits")["InstanceLevel"];
-  auto routes = level["Routes"].list();
-  if (routes.size() > limited_routes_max) {
-    level["Routes"].reject("must have at most " +
-                           std::to_string(limited_routes_max) + " items");
-    routes.clear();
-  }
-  for (auto& limit : routes)
+  const std::string path = "RateLimits.InstanceLevel";
+  auto at = strict_json().field(path);
+  auto& level = service->instance_level;
+  auto& routes = or_empty(level.routes);
+  if (routes.size() > limited_routes_max)
+    return bad_input(path + ".Routes: must have at most " + std::to_string(limited_routes_max) + " items");
+  for (std::size_t i = 0; i < routes.size(); ++i)
     limits.host.embed(envoy::virtual_host::routes,
                       message()
-                          .embed(envoy::route::match, limited_paths(limit))
+                          .embed(envoy::route::match, limited_paths(routes[i], at.item("Routes", i)))
                           .embed(envoy::route::route, action)
                           .map_entry(envoy::route::typed_per_filter_config,
-                                     limiter_name, active_limiter(limit)));
-  if (level["RequestsPerSecond"].number() > 0 ||
-      level["RequestsMaxBurst"].number() > 0)
+                                     limiter_name, active_limiter(routes[i], at.item("Routes", i))));
+  if (level.requests_per_second != 0 || level.requests_max_burst != 0)
     limits.host.map_entry(envoy::virtual_host::typed_per_filter_config,
-                          limiter_name, active_limiter(level));
-  if (auto ok = level.outcome(); !ok)
+                          limiter_name, active_limiter(level, at));
+  if (auto ok = at.outcome(); !ok)
     return ok.failure();
   if (!limits.host.bytes().empty())
     limits.manager.embed(envoy::http_connection_manager::http_filters,
@@ -97,7 +95,7 @@ result<instance_limits> read_instance_limits(const settings& service,
   return limits;
 }
 
-bool has_instance_limits(const settings& service) {
+bool has_instance_limits(const std::optional<model::service_rate_limits>& service) {
   auto limits = read_instance_limits(service, {});
   return !limits || !limits->host.bytes().empty();
 }

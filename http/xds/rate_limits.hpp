@@ -3,7 +3,7 @@
 // RateLimits.InstanceLevel of `service-defaults`: token buckets for the HTTP
 // requests that one proxy passes to its service.
 
-#include "http/xds/settings.hpp"
+#include "protocol/model/mesh/entries/proxy.hpp"
 #include "protocol/base/protobuf.hpp"
 #include "protocol/base/result.hpp"
 
@@ -16,8 +16,8 @@ struct instance_limits {
 };
 
 /// `action` is the RouteAction that leads to the service.
-result<instance_limits> read_instance_limits(const settings& service,
+result<instance_limits> read_instance_limits(const std::optional<model::service_rate_limits>& service,
                                              const protobuf::message& action);
-bool has_instance_limits(const settings& service);
+bool has_instance_limits(const std::optional<model::service_rate_limits>& service);
 
 } // namespace praetor::http::xds

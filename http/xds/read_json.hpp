@@ -5,7 +5,6 @@
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 
-#include <chrono>
 #include <span>
 
 namespace praetor::http::xds {
@@ -34,16 +33,6 @@ inline std::uint64_t number_of(const boost::json::value& from,
 inline bool truth_of(const boost::json::value& from, std::string_view name) {
   auto& found = member_of(from, name);
   return found.is_bool() && found.get_bool();
-}
-
-/// Of a duration, such as "5s".
-inline std::uint64_t milliseconds_of(const boost::json::value& from,
-                                     std::string_view name) {
-  span out{};
-  if (!read_duration(member_of(from, name), out) || out < span{})
-    return 0;
-  return static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(out).count());
 }
 
 } // namespace praetor::http::xds

@@ -4,9 +4,9 @@
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/parts.hpp"
-#include "http/xds/read_json.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/model/expansion_limits.hpp"
+#include "http/xds/chain_details.hpp"
 
 namespace praetor::http::xds {
 
@@ -37,10 +37,9 @@ constexpr header_fields of_share = {
     envoy::cluster_weight::response_headers_to_remove,
 };
 
-// Where several places change one header in the same way, the first decides.
 // Changes that Envoy would reject, or that reveal secrets, are skipped.
 // `report` is set for routers and splitters, and receives the reason.
-void change_headers(message& to, const settings& how, int add, int remove,
+void change_headers(message& to, const modifier_list& modifiers, int add, int remove,
                     std::string* report) {
   std::size_t added = 0;
   auto is_usable = [&](std::string_view name, std::string_view value) {
@@ -56,14 +55,11 @@ void change_headers(message& to, const settings& how, int add, int remove,
   constexpr auto append = envoy::header_append_action::append_if_exists_or_add;
   constexpr auto overwrite =
       envoy::header_append_action::overwrite_if_exists_or_add;
-  for (auto [key, mode] :
-       {std::pair("Add", append), std::pair("Set", overwrite)}) {
+  for (auto [member, mode] :
+       {std::pair(&model::header_modifiers::add, append), std::pair(&model::header_modifiers::set, overwrite)}) {
     std::map<std::string_view, std::string_view> headers;
-    for (auto* changes : how.values(key))
-      if (changes->is_object())
-        for (auto& header : changes->get_object())
-          if (auto* value = header.value().if_string())
-            headers.emplace(header.key(), *value);
+    for (auto* changes : modifiers)
+ headers.insert((changes->*member).begin(), (changes->*member).end());
     for (auto [name, value] : headers)
       if (is_usable(name, value))
         to.embed(add,
@@ -74,89 +70,46 @@ void change_headers(message& to, const settings& how, int add, int remove,
                                 .string(envoy::header_value::value, value))
                      .varint(envoy::header_value_option::append_action, mode));
   }
-  for (auto* names : how.values("Remove"))
-    for (auto& name : elements_of(*names))
-      if (name.is_string() && header_change_fault(name.get_string()).empty())
-        to.string(remove, name.get_string());
+  for (auto* changes : modifiers)
+    for (auto& name : changes->remove)
+      if (header_change_fault(name).empty())
+        to.string(remove, name);
 }
 
-void change_headers(message& to, const settings& how, header_fields in,
+void change_headers(message& to, const header_changes& how, header_fields in,
                     std::string* report = nullptr) {
-  change_headers(to, how.part("RequestHeaders"), in.request_add,
+  change_headers(to, how.request, in.request_add,
                  in.request_remove, report);
-  change_headers(to, how.part("ResponseHeaders"), in.response_add,
+  change_headers(to, how.response, in.response_add,
                  in.response_remove, report);
 }
 
-// The splits that lead to one share of the traffic, the outermost first.
-using split_path = std::vector<const boost::json::value*>;
-
-// A chain flattens nested splitters and lacks their header changes, so this
-// follows the entries in the same order. They arrive separately from the chain,
-// and may disagree with it or form a cycle for a moment; hence the limits.
-void collect_splits(mesh& all, const std::string& service, split_path path,
-                    std::size_t count_max, std::vector<split_path>& paths) {
-  constexpr std::size_t depth_max = 64;
-  auto splits =
-      elements_of(member_of(all.entry("service-splitter", service), "Splits"));
-  if (splits.empty() || path.size() == depth_max)
-    return paths.push_back(std::move(path));
-  path.emplace_back();
-  for (auto& split : splits) {
-    if (paths.size() > count_max)
-      return;
-    path.back() = &split;
-    auto target = settings{&split}.text("Service", service);
-    if (target == service || !text_of(split, "ServiceSubset").empty())
-      paths.push_back(path);
-    else
-      collect_splits(all, target, path, count_max, paths);
-  }
-}
-
 // The split that a request or a response passes last decides.
-void change_split_headers(message& to, const split_path& path,
-                          std::string* report) {
-  settings request;
-  settings response;
-  for (std::size_t i = 0; i < path.size(); ++i) {
-    request.add(member_of(*path[path.size() - 1 - i], "RequestHeaders"));
-    response.add(member_of(*path[i], "ResponseHeaders"));
+header_changes changes_along(const split_path& path) {
+  header_changes changes;
+  for (auto* split : path) {
+    changes.request.insert(changes.request.begin(), &or_empty(split->request_headers));
+    changes.response.push_back(&or_empty(split->response_headers));
   }
-  change_headers(to, request, of_share.request_add, of_share.request_remove,
-                 report);
-  change_headers(to, response, of_share.response_add, of_share.response_remove,
-                 report);
+  return changes;
 }
 
 // A negative duration disables the timeout, for which Envoy uses 0.
-std::optional<std::uint64_t> route_timeout(const settings& from,
-                                           const char* key) {
-  span time{};
-  if (!read_duration(from.value(key), time) || time == span{})
+std::optional<std::uint64_t> route_timeout(span time) {
+  if (time == span{})
     return {};
-  return time < span{} ? 0 : std::max<std::uint64_t>(from.milliseconds(key), 1);
-}
-
-// A chain lacks the later fields of its entries. They are found by position.
-settings element_at(const boost::json::value& list, std::size_t at) {
-  auto all = elements_of(list);
-  return at < all.size() ? settings{&all[at]} : settings();
+  return time < span{} ? 0 : std::max<std::uint64_t>(to_milliseconds(time), 1);
 }
 
 // The action of a route: one cluster, or several by their weights.
 message action_to(mesh& all, const chain& in, const std::string& node) {
   auto name_of = [&](auto* end) {
-    return in.destinations.at(end->target).name;
+    return in.targets.at(end->target).name;
   };
-  auto& from = in.nodes.at(node);
-  if (auto* end = std::get_if<resolver>(&from))
+  if (auto* end = in.resolver_at(node))
     return message().string(envoy::route_action::cluster, name_of(end));
-  auto service = node.substr(node.find(':') + 1);
-  service.resize(std::min(service.size(), service.rfind(".default")));
-  auto shares = shares_of(in, from);
-  std::vector<split_path> paths;
-  collect_splits(all, service, {}, shares.size(), paths);
+  auto shares = in.shares_of(node);
+  auto paths = splits_of(all, node, shares.size());
   message clusters;
   for (std::size_t i = 0; i < shares.size(); ++i) {
     auto [end, part] = shares[i];
@@ -164,8 +117,7 @@ message action_to(mesh& all, const chain& in, const std::string& node) {
                    .string(envoy::cluster_weight::name, name_of(end))
                    .wrapper(envoy::cluster_weight::weight,
                             static_cast<std::uint64_t>(part * 10'000 + 0.5));
-    if (paths.size() == shares.size())
-      change_split_headers(one, paths[i], &all.ignored_setting);
+    change_headers(one, changes_along(paths[i]), of_share, &all.ignored_setting);
     clusters.embed(envoy::weighted_cluster::clusters, one);
     if (clusters.bytes().size() > model::limit_on::proxy_service_bytes.max)
       break; // `chain_routes` drops the route
@@ -202,49 +154,60 @@ message match_of(const request_pattern& what) {
   return out;
 }
 
-message retries_of(const route& from, const settings& later) {
-  std::string when = from.retries_connecting ? "connect-failure" : "";
-  if (!from.retried_codes.empty())
-    when += (when.empty() ? "" : ",") + std::string("retriable-status-codes");
-  for (auto& one : elements_of(later.value("RetryOn")))
-    if (one.is_string())
-      when += (when.empty() ? "" : ",") + std::string(one.get_string());
-  message out;
-  out.string(envoy::retry_policy::retry_on, when);
-  if (from.retries > 0)
-    out.wrapper(envoy::retry_policy::num_retries, from.retries);
-  for (auto code : from.retried_codes)
-    out.varint(envoy::retry_policy::retriable_status_codes, code);
-  return out;
-}
-
-message route_to(mesh& all, const chain& in, const route& from,
-                 std::string_view protocol, const settings& entry) {
-  auto later = entry.part("Destination");
-  settings resolvers;
-  for (auto [end, part] : shares_of(in, in.nodes.at(from.next)))
-    resolvers.add(
-        all.entry("service-resolver", in.destinations.at(end->target).service));
-  auto action =
-      action_to(all, in, from.next)
-          .string(envoy::route_action::prefix_rewrite, from.prefix_rewrite);
-  auto time = from.timeout_ms > 0 ? from.timeout_ms
-                                  : route_timeout(later, "RequestTimeout");
-  add_timeout(action, protocol,
-              time ? time : route_timeout(resolvers, "RequestTimeout"));
-  if (auto idle = route_timeout(later, "IdleTimeout"))
+// `entry` has the fields that the chain of an older server lacks.
+encoded_route route_to(mesh& all, const chain& in, const model::chain_route& step,
+                 std::string_view protocol, const model::service_route& entry) {
+  auto& target = or_empty(step.definition.destination);
+  auto& details = or_empty(entry.destination);
+  auto timeout = route_timeout(target.request_timeout);
+  // Of the resolvers behind a splitter, the first with a setting decides.
+  const std::vector<model::hash_policy>* policies = nullptr;
+  for (auto [end, part] : in.shares_of(step.next)) {
+    auto& resolver = resolver_of(all, in.targets.at(end->target));
+    if (!timeout)
+      timeout = route_timeout(resolver.request_timeout);
+    if (!policies || policies->empty())
+      policies = &or_empty(resolver.load_balancer).hash_policies;
+  }
+  auto action = action_to(all, in, step.next).string(envoy::route_action::prefix_rewrite, target.prefix_rewrite);
+  add_timeout(action, protocol, timeout);
+  if (auto idle = route_timeout(details.idle_timeout))
     action.duration_ms(envoy::route_action::idle_timeout, *idle);
-  if (auto retries = retries_of(from, later); !retries.bytes().empty())
+  auto codes = target.retry_on_status_codes;
+  std::erase(codes, 0U);
+  auto retries = retry_policy_of({target.retries, details.retry_on, codes, target.retry_on_connect_failure});
+  if (!retries.bytes().empty())
     action.embed(envoy::route_action::retry_policy, retries);
-  add_hash_policies(action, resolvers.part("LoadBalancer"));
-  auto out = message()
-                 .embed(envoy::route::match, request_match(from.match))
-                 .embed(envoy::route::route, action);
-  change_headers(out, later, of_route, &all.ignored_setting);
-  return out;
+  if (policies)
+    add_hash_policies(action, *policies);
+  encoded_route route{pattern_of(step.definition), !target.prefix_rewrite.empty(), {}};
+  route.match.path.ignores_case = or_empty(or_empty(entry.match).http).case_insensitive;
+  route.fields.embed(envoy::route::match, request_match(route.match)).embed(envoy::route::route, action);
+  change_headers(route.fields, {{&or_empty(details.request_headers)}, {&or_empty(details.response_headers)}}, of_route, &all.ignored_setting);
+  return route;
 }
 
 } // namespace
+
+message retry_policy_of(const model::http_retry_filter& retries) {
+  std::string conditions;
+  auto add = [&](std::string_view condition) {
+    conditions.append(conditions.empty() ? "" : ",").append(condition);
+  };
+  auto& codes = or_empty(retries.retry_on_status_codes);
+  if (retries.retry_on_connect_failure)
+    add("connect-failure");
+  if (!codes.empty())
+    add("retriable-status-codes");
+  for (auto& condition : or_empty(retries.retry_on))
+    add(condition);
+  auto policy = message().string(envoy::retry_policy::retry_on, conditions);
+  if (retries.num_retries > 0)
+    policy.wrapper(envoy::retry_policy::num_retries, retries.num_retries);
+  for (auto code : codes)
+    policy.varint(envoy::retry_policy::retriable_status_codes, code);
+  return policy;
+}
 
 void add_timeout(message& action, std::string_view protocol,
                  std::optional<std::uint64_t> timeout_ms) {
@@ -252,35 +215,34 @@ void add_timeout(message& action, std::string_view protocol,
     action.duration_ms(envoy::route_action::timeout, timeout_ms.value_or(0));
 }
 
-void add_hash_policies(message& action, const settings& balancer) {
+void add_hash_policies(message& action, const std::vector<model::hash_policy>& policies) {
   // Each route to the service has a copy of them.
   constexpr std::size_t policies_bytes_max = 32 << 10;
   const auto size_max = action.bytes().size() + policies_bytes_max;
-  for (auto& given : elements_of(balancer.value("HashPolicies"))) {
-    settings how{&given};
-    auto texts = how.text("FieldValue") + how.part("CookieConfig").text("Path");
+  for (auto& [field, name, cookie_config, source_ip, terminal] : policies) {
+ auto& cookie = or_empty(cookie_config);
+ auto texts = name + cookie.path;
     if (action.bytes().size() + texts.size() > size_max)
       break;
-    auto field = how.text("Field");
-    if (auto name = how.text("FieldValue");
-        !how.flag("SourceIP") && (name.empty() || has_header_delimiter(texts)))
+if (
+        !source_ip && (name.empty() || has_header_delimiter(texts)))
       continue;
     // A header, a cookie and a query parameter are named by the same field.
     static_assert(envoy::cookie_hash::name == envoy::header_hash::header_name);
     static_assert(envoy::query_parameter_hash::name ==
                   envoy::header_hash::header_name);
     auto named = message().string(envoy::header_hash::header_name,
-                                  how.text("FieldValue"));
+                                  name);
     message one;
-    if (how.flag("SourceIP")) {
+    if (source_ip) {
       one.embed(envoy::hash_policy::connection_properties,
                 message().boolean(envoy::connection_hash::source_ip, true));
-    } else if (auto cookie = how.part("CookieConfig"); field == "cookie") {
-      if (auto time = cookie.milliseconds("TTL");
-          time || cookie.flag("Session"))
+    } else if (field == "cookie") {
+      if (auto time = to_milliseconds(cookie.ttl.time);
+          time || cookie.session)
         named.duration_ms(envoy::cookie_hash::ttl, time);
       one.embed(envoy::hash_policy::cookie,
-                named.string(envoy::cookie_hash::path, cookie.text("Path")));
+                named.string(envoy::cookie_hash::path, cookie.path));
     } else {
       one.embed(field == "query_parameter" ? envoy::hash_policy::query_parameter
                                            : envoy::hash_policy::header,
@@ -288,7 +250,7 @@ void add_hash_policies(message& action, const settings& balancer) {
     }
     action.embed(
         envoy::route_action::hash_policy,
-        one.boolean(envoy::hash_policy::terminal, how.flag("Terminal")));
+        one.boolean(envoy::hash_policy::terminal, terminal));
   }
 }
 
@@ -301,31 +263,28 @@ message request_match(request_pattern pattern) {
   return match_of(pattern).wrapper(envoy::route_match::case_sensitive, 0);
 }
 
-void change_route_headers(message& route, const settings& how) {
+void change_route_headers(message& route, const header_changes& how) {
   change_headers(route, how, of_route);
 }
 
-std::vector<std::pair<route, message>> chain_routes(mesh& all, const chain& by,
+std::vector<encoded_route> chain_routes(mesh& all, const chain& by,
                                                     std::string_view protocol) {
-  std::vector<std::pair<route, message>> encoded;
-  auto add = [&](route step, const settings& entry) {
+  std::vector<encoded_route> encoded;
+  auto add = [&](const model::chain_route& step, const model::service_route& entry) {
     if (!all.budget.has_room(by.service))
       return;
-    step.match.path.ignores_case =
-        entry.part("Match").part("HTTP").flag("CaseInsensitive");
-    encoded.emplace_back(step, route_to(all, by, step, protocol, entry));
-    if (!all.budget.spend(by.service, encoded.back().second.bytes().size()))
+encoded.push_back(route_to(all, by, step, protocol, entry));
+    if (!all.budget.spend(by.service, encoded.back().fields.bytes().size()))
       encoded.clear();
   };
-  auto* routes = std::get_if<std::vector<route>>(&by.nodes.at(by.start));
+  auto* routes = std::get_if<model::chain_routes>(&by.nodes.at(by.start).what);
   if (!routes) {
     add({.next = by.start}, {});
     return encoded;
   }
-  auto& given = member_of(all.entry("service-router", by.service), "Routes");
   for (std::size_t i = 0; i < routes->size(); ++i)
-    if ((*routes)[i].is_valid)
-      add((*routes)[i], element_at(given, i));
+    if (!by.invalid_routes.contains(i))
+      add((*routes)[i], route_of(all, by, i));
     else
       all.ignored_setting = "service-router " + by.service + ": Routes[" +
                             std::to_string(i) +
@@ -335,8 +294,8 @@ std::vector<std::pair<route, message>> chain_routes(mesh& all, const chain& by,
 
 message upstream_routes(mesh& all, const chain& by, std::string_view protocol) {
   message host;
-  for (auto& [unused, encoded] : chain_routes(all, by, protocol))
-    host.embed(envoy::virtual_host::routes, encoded);
+  for (auto& route : chain_routes(all, by, protocol))
+    host.embed(envoy::virtual_host::routes, route.fields);
   return host;
 }
 
@@ -349,7 +308,7 @@ message one_route(const request_pattern& what, const message& action) {
 
 message virtual_host(const std::string& name,
                      const std::vector<std::string>& domains, message routes,
-                     const settings& how) {
+                     const header_changes& how) {
   routes.string(envoy::virtual_host::name, name);
   for (auto& one : domains)
     routes.string(envoy::virtual_host::domains, one);

@@ -3,7 +3,7 @@
 #include "http/xds/extensions/extension.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/parts.hpp"
-#include "http/xds/read_json.hpp"
+#include "http/json/read.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -51,16 +51,8 @@ result<unsigned> position_in(name_list names, const std::string& field,
 }
 
 // The first name is the default.
-result<unsigned> read_choice(const settings& from, const char* field,
-                             name_list names) {
-  return position_in(names, field, from.text(field, names.front()));
-}
-
-std::vector<std::string> strings_at(const settings& from, const char* field) {
-  std::vector<std::string> strings;
-  for (auto& item : elements_of(from.value(field)))
-    strings.emplace_back(item.is_string() ? item.get_string().subview() : "");
-  return strings;
+result<unsigned> read_choice(const std::string& value, const char* field, name_list names) {
+  return position_in(names, field, or_else(value, names.front()));
 }
 
 // TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 is ECDHE-RSA-AES128-GCM-SHA256.
@@ -75,13 +67,12 @@ std::string cipher_name(std::string name) {
   return name;
 }
 
-bool is_mandatory(const settings& extension) {
-  return extension.flag("Required") ||
-         extension.text("Name") == "builtin/ext-authz";
+bool is_mandatory(const model::envoy_extension& extension) {
+  return extension.required || extension.name == "builtin/ext-authz";
 }
 
-bool is_outbound(const settings& extension) {
-  auto arguments = extension.part("Arguments");
+bool is_outbound(const model::envoy_extension& extension) {
+  auto arguments = settings::parse(extension.arguments.json);
   return arguments.text("ListenerType", arguments.text("Listener")) ==
          "outbound";
 }
@@ -98,23 +89,23 @@ void take_rules(result<Rules> read, const char* path, Rules& rules,
 
 } // namespace
 
-result<tls_rules> read_tls_rules(const settings& tls) {
-  auto min = read_choice(tls, "TLSMinVersion", version_names);
-  auto max = read_choice(tls, "TLSMaxVersion", version_names);
+result<tls_rules> read_tls_rules(const model::mesh_directional_tls& tls) {
+  auto min = read_choice(tls.min_version, "TLSMinVersion", version_names);
+  auto max = read_choice(tls.max_version, "TLSMaxVersion", version_names);
   if (!min || !max)
     return min ? max.failure() : min.failure();
   if (*max != 0 && *max < *min)
     return bad_input("TLSMaxVersion: must not be less than TLSMinVersion");
   tls_rules rules{
       static_cast<tls_version>(*min), static_cast<tls_version>(*max), {}, {}};
-  for (auto& suite : strings_at(tls, "CipherSuites")) {
+  for (auto& suite : tls.cipher_suites) {
     auto& name = rules.ciphers.emplace_back(cipher_name(suite));
     if (std::ranges::count(envoy_ciphers, name) == 0)
       return bad_input("CipherSuites: no matching Envoy TLS cipher suite found "
                        "for \"" +
                        suite + "\"");
   }
-  rules.curves = strings_at(tls, "ECDHCurves");
+  rules.curves = tls.ecdh_curves;
   for (auto& curve : rules.curves) {
     if (auto known = position_in(curve_names, "ECDHCurves", curve); !known)
       return known.failure();
@@ -124,52 +115,56 @@ result<tls_rules> read_tls_rules(const settings& tls) {
   return rules;
 }
 
-result<request_rules> read_request_rules(const settings& http) {
-  auto incoming = http.part("Incoming");
-  auto wanted = incoming.part("RequestNormalization");
+result<tls_rules> read_tls_rules(const model::gateway_tls& tls) {
+  return read_tls_rules(model::mesh_directional_tls{tls.min_version, tls.max_version, tls.cipher_suites, {}});
+}
+
+result<request_rules> read_request_rules(const model::mesh_config& entry) {
+  auto& http = or_empty(entry.http);
+ auto& normalization = or_empty(http.incoming).normalization;
+ auto& wanted = or_empty(normalization);
   auto slashes =
-      read_choice(wanted, "PathWithEscapedSlashesAction", slash_actions);
+      read_choice(wanted.path_with_escaped_slashes_action, "PathWithEscapedSlashesAction", slash_actions);
   auto underscores =
-      read_choice(wanted, "HeadersWithUnderscoresAction", underscore_actions);
+      read_choice(wanted.headers_with_underscores_action, "HeadersWithUnderscoresAction", underscore_actions);
   if (!slashes || !underscores)
     return bad_input("Incoming.RequestNormalization." +
                      (slashes ? underscores : slashes).failure().text);
   request_rules rules;
-  rules.normalizes_path = !wanted.flag("InsecureDisablePathNormalization");
-  if (!incoming.value("RequestNormalization").is_null())
-    rules.merges_slashes = wanted.flag("MergeSlashes");
+  rules.normalizes_path = !wanted.insecure_disable_path_normalization;
+  if (normalization)
+    rules.merges_slashes = wanted.merge_slashes;
   rules.escaped_slashes = *slashes;
   rules.underscores = *underscores;
-  rules.removes_client_certificate = http.flag("SanitizeXForwardedClientCert");
+  rules.removes_client_certificate = http.sanitize_x_forwarded_client_cert;
   return rules;
 }
 
-status check_extensions(const settings& proxy, bool outbound_only) {
-  for (auto* item : extensions::listed_extensions(proxy))
-    if (is_mandatory({item}) && (!outbound_only || is_outbound({item})))
-      if (auto parsed = extensions::read_extension(*item); !parsed)
-        return named("EnvoyExtensions: \"" + text_of(*item, "Name") + "\"",
+status check_extensions(const std::vector<model::envoy_extension>& listed, bool outbound_only) {
+  for (auto& item : listed)
+    if (is_mandatory(item) && (!outbound_only || is_outbound(item)))
+      if (auto parsed = extensions::read_extension(item); !parsed)
+        return named("EnvoyExtensions: \"" + item.name + "\"",
                      parsed.failure());
   return {};
 }
 
-void forbid_extensions(safeguards& all, const settings& service) {
-  for (auto* item : extensions::listed_extensions(service)) {
-    settings extension{item};
+void forbid_extensions(safeguards& all, const std::vector<model::envoy_extension>& listed) {
+  for (auto& extension : listed) {
     if (!is_mandatory(extension) ||
-        extension.part("Arguments").text("ProxyType") == "api-gateway")
+        settings::parse(extension.arguments.json).text("ProxyType") == "api-gateway")
       continue;
     all.inbound_fault =
-        "EnvoyExtensions: \"" + extension.text("Name") +
+        "EnvoyExtensions: \"" + extension.name +
         "\" needs an Envoy sidecar, and traffic must not bypass it";
     if (is_outbound(extension))
       all.outbound_fault = all.inbound_fault;
   }
 }
 
-status check_public_listener(const settings& proxy) {
+status check_public_listener(const settings& config) {
   constexpr const char* key = "envoy_public_listener_json";
-  auto text = proxy.text(key);
+  auto text = config.text(key);
   if (text.empty())
     return {};
   auto parsed = parse_json(text);
@@ -177,17 +172,16 @@ status check_public_listener(const settings& proxy) {
   return listener ? status() : status(named(key, listener.failure()));
 }
 
-status check_linked_service(const settings& link) {
-  if (!is_server_name(link.text("SNI")))
+status check_linked_service(const model::linked_service& link) {
+  if (!is_server_name(link.sni))
     return bad_input("SNI: must have at most 255 bytes, and no NUL");
-  if (!link.text("SNI").empty() && link.text("CAFile").empty())
+  if (!link.sni.empty() && link.ca_file.empty())
     return bad_input(
         "SNI: requires CAFile, without which the gateway does not use TLS");
   return {};
 }
 
-result<unsigned> read_socket_mode(const settings& upstream) {
-  auto text = upstream.text("LocalBindSocketMode");
+result<unsigned> read_socket_mode(const std::string& text) {
   unsigned mode = 0;
   auto* end = text.data() + text.size();
   if (!text.empty() && (std::from_chars(text.data(), end, mode, 8).ptr != end ||
@@ -196,24 +190,20 @@ result<unsigned> read_socket_mode(const settings& upstream) {
   return mode;
 }
 
-bool names_jwt_provider(const boost::json::value& requirement) {
-  return !elements_of(member_of(requirement, "Providers")).empty();
-}
-
-safeguards read_safeguards(const boost::json::value& mesh_entry,
-                           const settings& proxy) {
+safeguards read_safeguards(const model::mesh_config& entry,
+                           const proxy_settings& proxy) {
   safeguards all;
-  if (auto ok = check_extensions(proxy); !ok)
+  if (auto ok = check_extensions(proxy.extensions); !ok)
     all.inbound_fault = ok.failure().text;
-  if (auto ok = check_extensions(proxy, true); !ok)
+  if (auto ok = check_extensions(proxy.extensions, true); !ok)
     all.outbound_fault = ok.failure().text;
-  settings entry{&mesh_entry};
-  take_rules(read_tls_rules(entry.part("TLS").part("Incoming")),
+  auto& tls = or_empty(entry.tls);
+  take_rules(read_tls_rules(or_empty(tls.incoming)),
              "mesh: TLS.Incoming.", all.incoming, all.inbound_fault);
-  take_rules(read_tls_rules(entry.part("TLS").part("Outgoing")),
+  take_rules(read_tls_rules(or_empty(tls.outgoing)),
              "mesh: TLS.Outgoing.", all.outgoing, all.outbound_fault);
-  if (has_requests(proxy.text("protocol")))
-    take_rules(read_request_rules(entry.part("HTTP")), "mesh: HTTP.",
+  if (has_requests(proxy.protocol()))
+    take_rules(read_request_rules(entry), "mesh: HTTP.",
                all.requests, all.inbound_fault);
   // As a client, Envoy offers no more than TLS 1.2 unless it is told to.
   if (all.outgoing.max == tls_version::automatic &&

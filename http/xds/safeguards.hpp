@@ -5,7 +5,7 @@
 // where a stored value that cannot be enforced closes the listeners that it
 // concerns.
 
-#include "http/xds/settings.hpp"
+#include "http/xds/proxy_settings.hpp"
 #include "protocol/base/result.hpp"
 
 namespace praetor::http::xds {
@@ -43,32 +43,29 @@ struct safeguards {
   std::string outbound_fault;
 };
 
-/// `tls` has TLSMinVersion, TLSMaxVersion, CipherSuites and ECDHCurves. Here
-/// and below, the error begins with the name of the field.
-result<tls_rules> read_tls_rules(const settings& tls);
-/// `http` is the field HTTP of the `mesh` entry.
-result<request_rules> read_request_rules(const settings& http);
+/// Here and below, the error begins with the name of the field.
+result<tls_rules> read_tls_rules(const model::mesh_directional_tls& tls);
+result<tls_rules> read_tls_rules(const model::gateway_tls& tls);
+result<request_rules> read_request_rules(const model::mesh_config& entry);
 
 /// Fails if an extension is invalid or unsupported, and traffic must not bypass
 /// it: it is required, or an external authorizer. With `outbound_only`, only
 /// extensions of outbound listeners count.
-status check_extensions(const settings& proxy, bool outbound_only = false);
+status check_extensions(const std::vector<model::envoy_extension>& listed, bool outbound_only = false);
 /// For a proxy that runs no extensions: sets the faults for valid ones too.
-void forbid_extensions(safeguards& all, const settings& service);
+void forbid_extensions(safeguards& all, const std::vector<model::envoy_extension>& listed);
 /// Fails if the user's public listener, which may have filters that restrict
 /// access, cannot be sent to Envoy.
-status check_public_listener(const settings& proxy);
+status check_public_listener(const settings& config);
 /// Fails if an element of a terminating gateway's Services asks for TLS and
 /// would get none.
-status check_linked_service(const settings& link);
+status check_linked_service(const model::linked_service& link);
 
 /// An upstream's LocalBindSocketMode; 0 if it has none.
-result<unsigned> read_socket_mode(const settings& upstream);
+result<unsigned> read_socket_mode(const std::string& text);
 
-/// Whether the field JWT of an intention or a permission names a provider.
-bool names_jwt_provider(const boost::json::value& requirement);
 
-safeguards read_safeguards(const boost::json::value& mesh_entry,
-                           const settings& proxy);
+safeguards read_safeguards(const model::mesh_config& entry,
+                           const proxy_settings& proxy);
 
 } // namespace praetor::http::xds

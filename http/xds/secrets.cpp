@@ -152,13 +152,13 @@ message mutual_tls_client(const tls_rules& rules, const std::string& sni,
           .string(envoy::upstream_tls_context::sni, sni));
 }
 
-message outside_tls_client(const settings& link) {
-  auto file = [&](auto* key) {
-    return message().string(envoy::data_source::filename, link.text(key));
+message outside_tls_client(const model::gateway_link& link) {
+  auto file = [](const std::string& path) {
+    return message().string(envoy::data_source::filename, path);
   };
-  auto sni = link.text("SNI");
+  auto& sni = link.sni;
   auto trusted = message().embed(
-      envoy::certificate_validation_context::trusted_ca, file("CAFile"));
+      envoy::certificate_validation_context::trusted_ca, file(link.ca_file));
   if (!sni.empty())
     for (auto type : {envoy::san_type::dns, envoy::san_type::uri,
                       envoy::san_type::ip_address})
@@ -167,12 +167,12 @@ message outside_tls_client(const settings& link) {
           subject_named(type, sni));
   auto common =
       message().embed(envoy::common_tls_context::validation_context, trusted);
-  if (!link.text("CertFile").empty())
+  if (!link.cert_file.empty())
     common.embed(
         envoy::common_tls_context::tls_certificates,
         message()
-            .embed(envoy::tls_certificate::certificate_chain, file("CertFile"))
-            .embed(envoy::tls_certificate::private_key, file("KeyFile")));
+            .embed(envoy::tls_certificate::certificate_chain, file(link.cert_file))
+            .embed(envoy::tls_certificate::private_key, file(link.key_file)));
   return tls_socket(
       "UpstreamTlsContext",
       message()

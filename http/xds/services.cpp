@@ -6,6 +6,7 @@
 #include "http/xds/grpc_clusters.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/routes.hpp"
+#include "http/xds/chain_details.hpp"
 
 namespace praetor::http::xds {
 
@@ -49,20 +50,18 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
     if (out.proof.empty())
       out.proof = chain_question(name);
     auto routed = *by;
-    for (auto& [key, node] : by->nodes) {
-      auto* end = std::get_if<resolver>(&node);
-      if (!end || !all.budget.has_room(name))
+    for (auto* end : by->resolvers()) {
+ if (!all.budget.has_room(name))
         continue;
-      auto& first = by->destinations.at(end->target);
+      auto& first = by->targets.at(end->target);
       std::vector<const instances*> places = {&all.instances_of(first)};
       for (auto& id : end->failover)
         if (all.budget.spend(name, cluster_bytes(*places.back())))
-          places.push_back(&all.instances_of(by->destinations.at(id)));
+          places.push_back(&all.instances_of(by->targets.at(id)));
       all.budget.spend(name, cluster_bytes(*places.back()));
-      routed.destinations.at(end->target).name = add_grpc_cluster(
+      routed.targets.at(end->target).name = add_grpc_cluster(
           out.resources, first.name, places,
-          settings{&all.entry("service-resolver", first.service)}.part(
-              "LoadBalancer"));
+          or_empty(resolver_of(all, first).load_balancer));
     }
     add(kind::listener, name,
         listener_for(name, upstream_routes(all, routed, by->protocol)));

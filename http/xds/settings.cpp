@@ -31,30 +31,43 @@ bool is_same_key(std::string_view a, std::string_view b) {
   }
 }
 
+settings::settings(std::initializer_list<const boost::json::value*> places) {
+  for (auto* place : places)
+    places_.emplace_back(layer(), place);
+}
+
+settings settings::owning(boost::json::value json) {
+  settings owner;
+  owner.places_ = {std::make_shared<const boost::json::value>(std::move(json))};
+  return owner;
+}
+
+settings settings::parse(const std::string& json) {
+  if (json.empty())
+    return {};
+  auto parsed = parse_json(json);
+  return parsed ? owning(*std::move(parsed)) : settings();
+}
+
+void settings::inherit(const settings& defaults) {
+  places_.insert(places_.end(), defaults.places_.begin(), defaults.places_.end());
+}
+
 const boost::json::value& settings::value(std::string_view key) const {
   static const boost::json::value none;
-  for (auto* place : places_)
+  for (auto& place : places_)
     if (auto* found = find_key(*place, key))
       return *found;
   return none;
 }
 
-std::vector<const boost::json::value*>
-settings::values(std::string_view key) const {
-  std::vector<const boost::json::value*> all;
-  for (auto* place : places_)
-    if (auto* found = find_key(*place, key))
-      all.push_back(found);
-  return all;
-}
-
 settings settings::part(std::string_view key) const {
   settings out;
-  for (auto* place : places_)
+  for (auto& place : places_)
     if (auto* found = find_key(*place, key)) {
       // Clients that convert HCL make a list of one of each block.
       auto list = elements_of(*found);
-      out.add(list.size() == 1 ? list[0] : *found);
+      out.places_.emplace_back(place, list.size() == 1 ? list.data() : found);
     }
   return out;
 }

@@ -1,34 +1,37 @@
 #pragma once
 
-// Settings of a proxy or an upstream. They stand in several places, such as its
-// registration, `service-defaults` and `proxy-defaults`, each with a spelling
-// of its own; the first place that sets a key decides.
+// Reads free-form JSON, such as the `Config` of a proxy or an upstream. It may
+// have several layers, of which the first that sets a key decides.
 
 #include <boost/json/value.hpp>
 
 #include <optional>
 #include <string>
 #include <vector>
+#include <memory>
 
 namespace praetor::http::xds {
 
 /// "connect_timeout_ms" and "ConnectTimeoutMs" are the same key.
 bool is_same_key(std::string_view a, std::string_view b);
 
-/// Points into JSON that has to outlive it.
 class settings {
 public:
-  settings() = default;
-  settings(std::initializer_list<const boost::json::value*> places)
-      : places_(places) {}
+  using layer = std::shared_ptr<const boost::json::value>;
 
-  /// Adds a place that counts less than those before it.
-  void add(const boost::json::value& place) { places_.push_back(&place); }
+  settings() = default;
+  /// Points into JSON that has to outlive it.
+  settings(std::initializer_list<const boost::json::value*> places);
+  static settings owning(boost::json::value json);
+  /// Invalid or empty text sets nothing.
+  static settings parse(const std::string& json);
+
+  /// Adds layers that count less than the present ones.
+  void inherit(const settings& defaults);
+  const std::vector<layer>& layers() const { return places_; }
 
   /// Null if it is not set, or is an empty text.
   const boost::json::value& value(std::string_view key) const;
-  /// The value in each place that sets the key.
-  std::vector<const boost::json::value*> values(std::string_view key) const;
   /// The settings in the objects of that name.
   settings part(std::string_view key) const;
 
@@ -41,7 +44,7 @@ public:
   std::uint64_t milliseconds(std::string_view key) const;
 
 private:
-  std::vector<const boost::json::value*> places_;
+  std::vector<layer> places_;
 };
 
 } // namespace praetor::http::xds

@@ -26,8 +26,8 @@ constexpr const char* local_cluster = "local_app";
 constexpr const char* public_name = "public_listener";
 
 std::string public_address(const plan& to) {
-  return to.own.text("bind_address",
-                     settings{&to.registration}.text("Address", "0.0.0.0"));
+  return to.own.config.text("bind_address",
+                     or_else(to.registration.instance.address, "0.0.0.0"));
 }
 
 message with_balance(message listener, const settings& how, const char* key) {
@@ -40,22 +40,23 @@ message with_balance(message listener, const settings& how, const char* key) {
 }
 
 void add_inbound(plan& to, const std::vector<permission>& intentions) {
-  auto& own = to.own;
+  auto& own = to.own.config;
+  auto& proxy = *to.registration.instance.proxy;
   auto usable = check_public_listener(own);
   auto& permissions =
       enforceable(to, to.service, intentions,
                   usable ? to.safeguards.inbound_fault : usable.failure().text);
-  auto address = socket_path(own.text("LocalServiceSocketPath"));
+  auto address = socket_path(to.registration.local_socket_path);
   if (address.empty())
-    address = own.text("LocalServiceAddress", local_host);
+    address = or_else(proxy.local_address, local_host);
   if (auto given = to.hatch(own, "envoy_local_cluster_json", "Cluster"))
     to.add(kind::cluster, local_cluster,
            given->made.string(envoy::cluster::name, local_cluster));
   else
-    add_local_cluster(to, local_cluster, address, own.port("LocalServicePort"),
-                      own.text("protocol"));
+    add_local_cluster(to, local_cluster, address, to_port(proxy.local_port),
+                      to.own.protocol());
   guarded_service service{public_name, local_cluster, own_certificate,
-                          permissions, own,           to.safeguards.requests};
+                          permissions, to.own,           to.safeguards.requests};
   service.clients = local_clients(to, to.service);
   auto peer_chains = guard_peers(to, to.service, service);
   if (auto given = to.hatch(own, "envoy_public_listener_json", "Listener")) {
@@ -63,7 +64,7 @@ void add_inbound(plan& to, const std::vector<permission>& intentions) {
       to.fail_closed("envoy_public_listener_json: cannot be combined with "
                      "exported-services",
                      "peers cannot call " + to.service);
-    if (has_instance_limits(own))
+    if (has_instance_limits(to.own.rate_limits))
       to.complain(
           "RateLimits: cannot be combined with envoy_public_listener_json");
     return add_custom_listener(to, *given, service);
@@ -71,7 +72,7 @@ void add_inbound(plan& to, const std::vector<permission>& intentions) {
   auto chain = guard_service(to, service);
   auto port = own.port("bind_port");
   if (port == 0)
-    port = settings{&to.registration}.port("Port");
+    port = to_port(to.registration.instance.port);
   auto fields = message().embed(envoy::listener::filter_chains, chain);
   message permissive;
   if (&permissions != &deny_everybody)
@@ -93,44 +94,29 @@ message range_of(const std::string& address, unsigned bits) {
       .wrapper(envoy::cidr_range::prefix_len, bits);
 }
 
-// The paths of checks, which the agent adds to the registration, do not replace
-// the paths in config entries.
-std::vector<settings> paths_to_expose(const settings& proxy) {
-  std::vector<settings> paths;
-  for (auto* list : proxy.part("Expose").values("Paths")) {
-    bool has_only_checks = true;
-    for (auto& path : elements_of(*list)) {
-      paths.push_back({&path});
-      has_only_checks = has_only_checks && truth_of(path, "ParsedFromCheck");
-    }
-    if (!has_only_checks)
-      break;
-  }
-  return paths;
-}
-
 // Single paths of the service, without TLS. Those of checks are for the agent
 // alone.
 void add_exposed_paths(plan& to) {
   std::map<int, std::pair<message, bool>> by_port;
-  for (auto& one : paths_to_expose(to.own)) {
-    if (one.port("ListenerPort") == 0) {
-      to.complain("Expose.Paths: " + one.text("Path") + " has no ListenerPort");
+  auto& address = to.registration.instance.proxy->local_address;
+  for (auto& exposed : to.own.expose.paths) {
+    if (to_port(exposed.listener_port) == 0) {
+      to.complain("Expose.Paths: " + exposed.path + " has no ListenerPort");
       continue;
     }
-    if (!to.mesh.budget.spend(to.own.text("LocalServiceAddress").size()))
+    if (!to.mesh.budget.spend(address.size()))
       break;
-    auto port = one.port("LocalPathPort");
-    auto protocol = one.text("Protocol", "http");
+    auto port = to_port(exposed.local_path_port);
+    auto protocol = or_else(exposed.protocol, "http");
     auto cluster = "exposed_" + protocol + "_" + std::to_string(port);
     add_local_cluster(to, cluster,
-                      to.own.text("LocalServiceAddress", local_host), port,
+                      or_else(address, local_host), port,
                       protocol);
-    auto& [routes, is_check] = by_port[one.port("ListenerPort")];
+    auto& [routes, is_check] = by_port[to_port(exposed.listener_port)];
     routes.merge(
-        one_route({{text_pattern::form::exact, one.text("Path")}},
+        one_route({{text_pattern::form::exact, exposed.path}},
                   message().string(envoy::route_action::cluster, cluster)));
-    is_check = is_check || one.flag("ParsedFromCheck");
+    is_check = is_check || exposed.parsed_from_check;
   }
   for (auto& [port, one] : by_port) {
     if (!to.mesh.budget.has_room())
@@ -143,7 +129,7 @@ void add_exposed_paths(plan& to) {
                            range_of("127.0.0.0", 8))
                     .embed(envoy::filter_chain_match::source_prefix_ranges,
                            range_of("::1", 128));
-    if (auto& agent = to.mesh.agent.address; !agent.empty() && agent != "::1")
+    if (auto& agent = to.mesh.site.address; !agent.empty() && agent != "::1")
       near.embed(envoy::filter_chain_match::source_prefix_ranges,
                  range_of(agent, agent.find(':') == agent.npos ? 32 : 128));
     if (one.second)
@@ -153,29 +139,32 @@ void add_exposed_paths(plan& to) {
   }
 }
 
-void add_outbound(plan& to, const upstream& one) {
+void add_outbound(plan& to, const model::upstream& definition) {
+  auto one = to.mesh.upstream_of(definition, to.own);
+  if (!one.chain)
+    return;
   if (one.name == "*") // xDS would take the name of its routes as a wildcard
     return to.complain("Upstreams: DestinationName cannot be a wildcard");
   if (!to.mesh.budget.has_room())
     return;
   auto filters = add_upstream(to, one);
-  if (auto given = to.hatch(one.how, "envoy_listener_json", "Listener")) {
+  if (auto given = to.hatch(one.options.config, "envoy_listener_json", "Listener")) {
     auto name = settings{&given->given}.text("name", one.name);
     return to.add(kind::listener, name,
                   given->made.string(envoy::listener::name, name));
   }
-  auto socket = socket_path(one.how.text("LocalBindSocketPath"));
-  auto port = one.how.port("LocalBindPort");
-  auto mode = read_socket_mode(one.how);
+  auto socket = socket_path(definition.local_bind_socket_path);
+  auto port = to_port(definition.local_bind_port);
+  auto mode = read_socket_mode(definition.local_bind_socket_mode);
   if (!mode && port == 0)
     return to.fail_closed(mode.failure().text, one.name + " is disabled");
   if (port != 0 || !socket.empty())
     add_listener(
         to, one.name,
-        port == 0 ? socket : one.how.text("LocalBindAddress", local_host), port,
+        port == 0 ? socket : or_else(definition.local_bind_address, local_host), port,
         direction::outbound,
         with_balance(message().embed(envoy::listener::filter_chains, filters),
-                     one.how, "balance_outbound_connections"),
+                     one.options.config, "balance_outbound_connections"),
         mode ? *mode : 0);
 }
 
@@ -183,19 +172,19 @@ void add_outbound(plan& to, const upstream& one) {
 
 message add_upstream(plan& to, const upstream& target) {
   auto& chain = *target.chain;
-  auto* only = std::get_if<resolver>(&chain.nodes.at(chain.start));
+  auto* only = chain.resolver_at(chain.start);
   // Routers and splitters need requests, whatever the upstream says.
-  auto protocol = target.how.text("protocol", chain.protocol);
+  auto protocol = target.options.config.text("protocol", chain.protocol);
   if (!only && !has_requests(protocol))
     protocol = chain.protocol;
   add_clusters(to, target, protocol);
   auto statistics = target.found
                         ? "upstream." + target.name
                         : upstream_stat_prefix(chain.service, chain.datacenter);
-  if (auto peer = target.how.text("DestinationPeer"); !peer.empty())
-    statistics = "upstream_peered." + chain.service + ".default." + peer;
+  if (!target.peer.empty())
+    statistics = "upstream_peered." + chain.service + ".default." + target.peer;
   return only && !has_requests(protocol)
-             ? forward_connections(to, chain.destinations.at(only->target).name,
+             ? forward_connections(to, chain.targets.at(only->target).name,
                                    statistics)
              : forward_requests(
                    to, target.name,
@@ -211,19 +200,14 @@ void plan_sidecar(plan& to) {
   add_exposed_paths(to);
   if (auto& fault = to.safeguards.outbound_fault; !fault.empty())
     return to.fail_closed(fault, "all upstreams are disabled");
-  if (auto socket = telemetry_socket(to.own, text_of(to.registration, "ID"));
-      !socket.empty()) {
-    auto listed = telemetry_upstream(socket);
-    if (auto collector = to.mesh.upstream_of(listed, to.own); collector.chain)
-      add_outbound(to, collector);
-  }
+  if (auto socket = telemetry_socket(to.own.config, to.registration.instance.id);
+      !socket.empty())
+    add_outbound(to, {.destination_name = "consul-telemetry-collector", .local_bind_socket_path = socket, .config = {R"({"protocol":"grpc"})"}});
   // Declared upstreams come last, so that their settings of a cluster prevail.
   if (is_transparent(to))
     add_outbound_listener(to);
-  auto& proxy = member_of(to.registration, "Proxy");
-  for (auto& given : elements_of(member_of(proxy, "Upstreams")))
-    if (auto one = to.mesh.upstream_of(given, to.own); one.chain)
-      add_outbound(to, one);
+  for (auto& definition : to.registration.upstreams)
+    add_outbound(to, definition);
 }
 
 } // namespace praetor::http::xds

@@ -36,12 +36,4 @@ std::string telemetry_socket(const settings& proxy, const std::string& id) {
              : "";
 }
 
-boost::json::value telemetry_upstream(const std::string& socket) {
-  boost::json::object upstream;
-  upstream["DestinationName"] = "consul-telemetry-collector";
-  upstream["LocalBindSocketPath"] = socket;
-  upstream["Config"].emplace_object()["protocol"] = "grpc";
-  return upstream;
-}
-
 } // namespace praetor::http::xds

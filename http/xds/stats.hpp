@@ -19,7 +19,5 @@ protobuf::message grpc_filters(std::string_view protocol);
 /// The socket at which a sidecar takes its own metrics for the service
 /// consul-telemetry-collector; empty if its configuration asks for none.
 std::string telemetry_socket(const settings& proxy, const std::string& id);
-/// The element of Upstreams for that socket.
-boost::json::value telemetry_upstream(const std::string& socket);
 
 } // namespace praetor::http::xds

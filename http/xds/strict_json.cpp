@@ -20,6 +20,26 @@ std::string member_path(const std::string& path, std::string_view key) {
 strict_json::strict_json(const boost::json::value& root, std::string path)
     : value_(&root), path_(std::move(path)) {}
 
+strict_json::strict_json() : value_(nullptr) {
+  value_ = &findings_->fields.emplace_front();
+}
+
+strict_json strict_json::json_field(std::string_view name, boost::json::value json) const {
+  return child(findings_->fields.emplace_front(std::move(json)), member_path(path_, name));
+}
+
+strict_json strict_json::field(std::string_view name, std::string_view text) const {
+  return json_field(name, boost::json::string(text));
+}
+
+strict_json strict_json::field(std::string_view name, std::int64_t number) const {
+  return json_field(name, number);
+}
+
+strict_json strict_json::item(std::string_view name, std::size_t index) const {
+  return field(std::string(name) + "[" + std::to_string(index) + "]");
+}
+
 strict_json strict_json::child(const boost::json::value& value,
                                std::string path) const {
   auto copy = *this;

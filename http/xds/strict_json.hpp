@@ -13,6 +13,7 @@
 #include <memory>
 #include <set>
 #include <vector>
+#include <forward_list>
 
 namespace praetor::http::xds {
 
@@ -20,6 +21,16 @@ namespace praetor::http::xds {
 class strict_json {
 public:
   explicit strict_json(const boost::json::value& root, std::string path = {});
+
+  /// A root for the fields of a struct, which `field` adds.
+  strict_json();
+  /// Subjects a field of a struct to the same checks. The name appears only in
+  /// errors. Without a value, it is the parent of further fields.
+  strict_json field(std::string_view name, std::string_view text = {}) const;
+  strict_json field(std::string_view name, std::int64_t number) const;
+  strict_json json_field(std::string_view name, boost::json::value json) const;
+  /// The parent of the fields of an element in a list.
+  strict_json item(std::string_view name, std::size_t index) const;
 
   /// A member, which may be unset.
   strict_json operator[](std::string_view key) const;
@@ -60,6 +71,7 @@ private:
     status first_error;
     std::map<std::string, const boost::json::object*> objects; // by path
     std::set<const boost::json::value*> read_members;
+    std::forward_list<boost::json::value> fields;
   };
 
   strict_json child(const boost::json::value& value, std::string path) const;

@@ -1,7 +1,6 @@
 #include "http/xds/tunnels.hpp"
 
 #include "http/uri.hpp"
-#include "http/xds/read_json.hpp"
 
 #include <algorithm>
 
@@ -41,24 +40,25 @@ void add_targets(tunnel_listener& to, way by, double share) {
                           by.sni, by.uris.front()});
 }
 
-tunnel_listener outbound(mesh& all, const upstream& one, const settings& own) {
-  tunnel_listener out{one.name, one.how.text("LocalBindAddress", local_host),
-                      one.how.port("LocalBindPort")};
+tunnel_listener outbound(mesh& all, const model::upstream& definition, const proxy_settings& own) {
+ auto one = all.upstream_of(definition, own);
+  tunnel_listener out{one.name, or_else(definition.local_bind_address, local_host),
+                      to_port(definition.local_bind_port)};
   if (!one.chain)
     return out;
-  out.omits_peer = std::ranges::any_of(one.chain->destinations, [](auto& item) {
+  out.omits_peer = std::ranges::any_of(one.chain->targets, [](auto& item) {
     return !item.second.peer.empty();
   });
   for (auto [end, share] :
-       shares_of(*one.chain, one.chain->nodes.at(one.chain->start))) {
+       one.chain->shares_of(one.chain->start)) {
     auto ways = all.ways_of(one, *end, own);
     // This proxy trusts only the local CA.
-    std::erase_if(ways, [](auto& path) { return path.peer.has_value(); });
+    std::erase_if(ways, [](auto& path) { return path.peer != nullptr; });
     if (auto up = std::ranges::find_if(ways, &way::is_up);
         up != ways.end() && share > 0)
       add_targets(out, *up, share);
-    if (auto time = one.how.number("connect_timeout_ms")
-                        .value_or(end->connect_timeout_ms))
+    if (auto time = one.options.config.number("connect_timeout_ms")
+                        .value_or(to_milliseconds(end->connect_timeout)))
       out.connect_ms = time;
   }
   return out;
@@ -77,48 +77,46 @@ bool tunnel_plan::admits(std::string_view uri) const {
 }
 
 result<tunnel_plan> plan_tunnels(mesh& all,
-                                 const boost::json::value& registration) {
-  auto waits =
-      fail(errc::unavailable, "the proxy's configuration is not available yet");
-  if (registration.is_null())
-    return waits;
-  auto& proxy = member_of(registration, "Proxy");
-  auto service = text_of(proxy, "DestinationServiceName");
+                                 const proxy_registration* registration) {
+  if (!registration)
+    return not_available_yet();
+  auto& sidecar = registration->instance;
+  auto& service = sidecar.proxy->destination_name;
   if (service.empty())
-    return bad_input("the service " + text_of(registration, "ID") +
+    return bad_input("the service " + sidecar.id +
                      " is not a sidecar proxy; gateways require Envoy");
   auto* trust = all.trust();
   auto* identity = all.identity_of(service, mesh::need::vital);
   auto* permissions = all.permissions_of(service, mesh::need::vital);
-  auto own = all.settings_of(service, {&member_of(proxy, "Config"), &proxy});
-  auto safeguards = all.safeguards_of(own);
-  forbid_extensions(safeguards, own);
+  auto own = effective_settings(registration->own, all.service_settings(service), all.global_settings());
+  auto safeguards = read_safeguards(all.mesh_entry(), own);
+  forbid_extensions(safeguards, own.extensions);
   if (!trust || !identity || !permissions)
-    return waits;
+    return not_available_yet();
   // Its token need not allow asking the agent where it is.
   if (auto name = split_uri(identity->uri, *trust))
-    all.agent.datacenter = name->datacenter;
-  tunnel_plan out{*trust, *identity, *permissions, all.agent.allows_by_default};
+    all.site.datacenter = name->datacenter;
+  tunnel_plan out{*trust, *identity, *permissions, all.site.allows_by_default};
   out.safeguards = safeguards;
   if (!safeguards.inbound_fault.empty())
     out.permissions = deny_everybody;
-  if (auto time = own.number("handshake_timeout_ms").value_or(0))
+  if (auto time = own.config.number("handshake_timeout_ms").value_or(0))
     out.handshake_ms = time;
-  settings given{&registration};
+  auto port = own.config.port("bind_port");
   tunnel_listener inbound{
       {},
-      own.text("bind_address", given.text("Address", "0.0.0.0")),
-      own.port("bind_port") != 0 ? own.port("bind_port") : given.port("Port")};
-  if (auto time = own.number("local_connect_timeout_ms").value_or(0))
+      own.config.text("bind_address", or_else(sidecar.address, "0.0.0.0")),
+      port != 0 ? port : to_port(sidecar.port)};
+  if (auto time = own.config.number("local_connect_timeout_ms").value_or(0))
     inbound.connect_ms = time;
-  inbound.targets = {{settings{&proxy}.text("LocalServiceAddress", local_host),
-                      own.port("LocalServicePort")}};
+  inbound.targets = {{or_else(sidecar.proxy->local_address, local_host),
+                      to_port(sidecar.proxy->local_port)}};
   out.listeners.push_back(std::move(inbound));
-  for (auto& one : elements_of(member_of(proxy, "Upstreams")))
-    if (!text_of(one, "DestinationPeer").empty())
+  for (auto& one : registration->upstreams)
+    if (!one.destination_peer.empty())
       out.startup_fault = "DestinationPeer: upstreams in peers require Envoy";
     else if (safeguards.outbound_fault.empty())
-      out.listeners.push_back(outbound(all, all.upstream_of(one, own), own));
+      out.listeners.push_back(outbound(all, one, own));
   std::erase_if(out.listeners, [](auto& one) { return one.port == 0; });
   return out;
 }

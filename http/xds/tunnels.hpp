@@ -42,9 +42,9 @@ struct tunnel_plan {
   bool admits(std::string_view uri) const;
 };
 
-/// `registration` is that of a sidecar. `errc::unavailable`: something vital is
+/// `registration` is that of a sidecar, or null if it is not known yet. `errc::unavailable`: something vital is
 /// not known yet.
 result<tunnel_plan> plan_tunnels(mesh& all,
-                                 const boost::json::value& registration);
+                                 const proxy_registration* registration);
 
 } // namespace praetor::http::xds

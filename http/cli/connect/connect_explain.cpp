@@ -5,6 +5,7 @@
 #include "http/cli/text.hpp"
 #include "http/xds/inquiry.hpp"
 #include "http/xds/jwt/requirement.hpp"
+#include "http/xds/responses.hpp"
 #include "http/xds/safeguards.hpp"
 
 #include <boost/json.hpp>
@@ -37,23 +38,31 @@ struct destination_proxies {
 destination_proxies inspect_proxies(const client::client& api,
                                     const std::string& service) {
   bool see_requests = false;
-  auto mesh = read_if_permitted(api, "/v1/config/mesh/mesh");
-  auto global = read_if_permitted(api, "/v1/config/proxy-defaults/global");
-  auto own = read_if_permitted(api, "/v1/config/service-defaults/" + service);
+  auto entry = [&](const std::string& key) {
+    return json::serialize(read_if_permitted(api, "/v1/config/" + key));
+  };
+  auto mesh = xds::read_entry<model::mesh_config>(entry("mesh/mesh"));
+  auto global =
+      xds::read_entry<model::proxy_defaults>(entry("proxy-defaults/global"));
+  auto own = xds::read_entry<model::service_defaults>(
+      entry("service-defaults/" + service));
   auto proxies =
       items_of(read_if_permitted(api, "/v1/catalog/connect/" + service));
   if (proxies.empty())
     proxies.emplace_back(); // the defaults hold for future proxies
   for (auto& instance : proxies) {
-    auto& proxy = member_of(instance, "ServiceProxy");
-    xds::settings all{&member_of(proxy, "Config"), &proxy, &own,
-                      &member_of(global, "Config"), &global};
-    if (auto ok = xds::check_public_listener(all); !ok)
+    auto proxy = xds::read_registration(json::serialize(
+        json::object{{"Proxy", member_of(instance, "ServiceProxy")}}));
+    if (!proxy)
+      return {proxy.failure().text};
+    auto all = effective_settings(proxy->own, xds::settings_in(own),
+                                  xds::settings_in(global));
+    if (auto ok = xds::check_public_listener(all.config); !ok)
       return {ok.failure().text};
     if (auto fault = xds::read_safeguards(mesh, all).inbound_fault;
         !fault.empty())
       return {fault};
-    see_requests = see_requests || xds::has_requests(all.text("protocol"));
+    see_requests = see_requests || xds::has_requests(all.protocol());
   }
   return {"", see_requests};
 }
@@ -92,9 +101,11 @@ void warn_of_proxies(call& c, const json::array& refusing) {
 // "a JWT of PROVIDER", or empty if the rule needs none.
 std::string required_jwt(const json::value& rule) {
   std::string words;
-  for (auto& token : xds::jwt::read_requirement(member_of(rule, "JWT")))
-    words += (words.empty() ? "a JWT of " : " or ") + token.provider +
-             (token.claims.empty() ? "" : " with matching claims");
+  const model::stored_requirement field{
+      json::serialize(member_of(rule, "JWT"))};
+  for (auto& token : xds::jwt::read_requirement(field.decode()))
+    words += (words.empty() ? "a JWT of " : " or ") + token.name +
+             (token.verify_claims.empty() ? "" : " with matching claims");
   return printable(words);
 }
 

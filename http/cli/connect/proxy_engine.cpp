@@ -1,6 +1,7 @@
 #include "http/cli/connect/proxy_engine.hpp"
 
 #include "http/cli/connect/envoy_bootstrap.hpp"
+#include "http/json/read.hpp"
 #include "http/uri.hpp"
 
 #include <condition_variable>
@@ -158,9 +159,11 @@ private:
 
   status plan() {
     xds::mesh all(known_, agent_);
-    auto made =
-        plan_tunnels(all, from_.id.empty() ? from_.registration
-                                           : all.registration(from_.id));
+    auto of_flags = xds::read_registration(canonical_json(from_.registration));
+    if (!of_flags)
+      return of_flags.failure();
+    auto made = plan_tunnels(
+        all, from_.id.empty() ? &*of_flags : all.registration(from_.id));
     auto round = known_.conclude();
     for (auto& one : round.ended)
       ending_.emplace_back(std::move(asking_.extract(one).mapped()))->stop();
@@ -187,7 +190,7 @@ private:
   const client::client& api_;
   const proxy_source& from_;
   proxy_engine& engine_;
-  xds::agent_facts agent_;
+  xds::proxy_site agent_;
   xds::inquiry known_;
   xds::safeguards reported_;
   std::set<std::string> peer_warnings_;

@@ -3,6 +3,8 @@
 #include "http/cli/child.hpp"
 #include "http/cli/commands.hpp"
 #include "http/cli/connect/redirect_rules.hpp"
+#include "http/json/members.hpp"
+#include "http/json/read.hpp"
 #include "http/xds/transparent/transparent.hpp"
 #include "protocol/health/wording.hpp"
 
@@ -83,17 +85,18 @@ result<boost::json::value> fetch_redirected_proxy(const client::client& api,
   return proxy;
 }
 
-// Null if the entry does not exist.
-result<boost::json::value> fetch_defaults_entry(const client::client& api,
-                                                const std::string& key) {
+// Empty if the entry does not exist.
+template <class Body>
+result<Body> fetch_defaults_entry(const client::client& api,
+                                  const std::string& key) {
   auto response = api.call(api.read("/v1/config/" + key));
   if (!response)
     return response.failure();
   if (response->status == 404)
-    return boost::json::value();
+    return Body();
   if (response->status != 200)
     return bad_input(key + ": " + response->body);
-  return parse_json(response->body);
+  return xds::read_entry<Body>(response->body);
 }
 
 // Combines the registration with the config entries, as xDS does for Envoy.
@@ -101,23 +104,28 @@ status read_proxy_ports(const client::client& api, redirect_flags& flags) {
   auto registration = fetch_redirected_proxy(api, flags);
   if (!registration)
     return registration.failure();
-  const auto& proxy = member_of(*registration, "Proxy");
-  auto service = xds::text_of(proxy, "DestinationServiceName");
+  auto proxy = xds::read_registration(boost::json::serialize(*registration));
+  if (!proxy)
+    return proxy.failure();
+  const auto& service = proxy->instance.proxy->destination_name;
   if (service.empty())
     return bad_input("it is not a proxy service of kind connect-proxy");
-  auto defaults = fetch_defaults_entry(api, "service-defaults/" + service);
-  auto global = fetch_defaults_entry(api, "proxy-defaults/global");
+  auto defaults = fetch_defaults_entry<model::service_defaults>(
+      api, "service-defaults/" + service);
+  auto global =
+      fetch_defaults_entry<model::proxy_defaults>(api, "proxy-defaults/global");
   if (!defaults || !global)
-    return (defaults ? global : defaults).failure();
-  xds::settings config{&member_of(proxy, "Config"), &proxy, &*defaults,
-                       &member_of(*global, "Config"), &*global};
+    return defaults ? global.failure() : defaults.failure();
+  auto settings = effective_settings(proxy->own, xds::settings_in(*defaults),
+                                     xds::settings_in(*global));
+  const auto& config = settings.config;
   auto& options = flags.options;
   options.inbound_port = config.port("bind_port");
   if (options.inbound_port == 0)
-    options.inbound_port = xds::number_of(*registration, "Port");
+    options.inbound_port = std::max(proxy->instance.port, 0);
   if (options.inbound_port == 0)
     return bad_input("it has no port");
-  options.outbound_port = xds::outbound_listener_port(config);
+  options.outbound_port = xds::outbound_listener_port(settings);
   for (const auto* key :
        {"envoy_prometheus_bind_addr", "envoy_stats_bind_addr"}) {
     if (config.text(key).empty())
@@ -128,10 +136,10 @@ status read_proxy_ports(const client::client& api, redirect_flags& flags) {
     options.excluded_inbound_ports.push_back(address->port);
   }
   // The agent lists exposed health checks among these paths.
-  for (const auto& path :
-       xds::elements_of(config.part("Expose").value("Paths")))
-    if (auto port = xds::number_of(path, "ListenerPort"))
-      options.excluded_inbound_ports.push_back(std::to_string(port));
+  for (const auto& path : settings.expose.paths)
+    if (path.listener_port > 0)
+      options.excluded_inbound_ports.push_back(
+          std::to_string(path.listener_port));
   return check_redirect_options(options);
 }
 

@@ -46,12 +46,11 @@ std::string_view without_hash(std::string_view cluster) {
 // The chains by which the proxy may call the service.
 std::vector<const chain*> chains_to(plan& to, const std::string& service) {
   std::vector<const chain*> chains;
-  auto& proxy = member_of(to.registration, "Proxy");
-  for (auto& listed : elements_of(member_of(proxy, "Upstreams")))
-    if (text_of(listed, "DestinationName") == service)
+  for (auto& listed : to.registration.upstreams)
+ if (listed.destination_name == service)
       chains.push_back(to.mesh.upstream_of(listed, to.own).chain);
   // A transparent proxy does not list its upstreams.
-  if (chains.empty() && to.own.text("Mode") == "transparent")
+  if (chains.empty() && to.own.mode == "transparent")
     chains.push_back(to.mesh.chain_of(service));
   std::erase(chains, nullptr);
   return chains;
@@ -64,7 +63,7 @@ std::set<std::string_view> selected_names(plan& to,
   for (auto& service : patch.services) {
     names.insert(service);
     for (auto* compiled : chains_to(to, service))
-      for (auto& [id, target] : compiled->destinations)
+      for (auto& [id, target] : compiled->targets)
         names.insert(without_hash(target.name));
   }
   return names;
@@ -94,11 +93,11 @@ void apply_patch(plan& to, const property_patch& patch, proxy_budget& budget) {
 result<std::string> upstream_cluster(plan& to, const std::string& service) {
   for (auto* compiled : chains_to(to, service))
     for (auto [end, share] :
-         shares_of(*compiled, compiled->nodes.at(compiled->start)))
+         compiled->shares_of(compiled->start))
       for (auto& [name, content] : planned(to, kind::cluster))
         if (share > 0 &&
             without_hash(name) ==
-                without_hash(compiled->destinations.at(end->target).name))
+                without_hash(compiled->targets.at(end->target).name))
           return name;
   return bad_input("Target.Service: \"" + service +
                    "\" is not an upstream of this proxy");
@@ -119,7 +118,7 @@ std::string add_loopback_cluster(plan& to, const call_target& target) {
 }
 
 // Returns the extension with filters that name the cluster of its target.
-result<extension> bind_target(plan& to, const boost::json::value& item,
+result<extension> bind_target(plan& to, const model::envoy_extension& item,
                               const extension& parsed) {
   if (!parsed.target)
     return parsed;
@@ -148,7 +147,7 @@ std::string extend_chain(plan& to, const std::string& encoded,
 
 void extend_listeners(plan& to, const extension& parsed,
                       const result<extension>& bound, proxy_budget& budget) {
-  bool is_gateway = text_of(to.registration, "Kind") != "connect-proxy";
+  bool is_gateway = to.registration.instance.kind != "connect-proxy";
   // If Envoy rejects such a filter, the previous listener must not serve.
   std::string guard;
   if (parsed.is_required)
@@ -173,36 +172,33 @@ void extend_listeners(plan& to, const extension& parsed,
   }
 }
 
-bool is_for_all_proxies(plan& to, const boost::json::value& item) {
-  auto global = listed_extensions({&to.mesh.entry("proxy-defaults", "global")});
-  return std::ranges::count(global, &item) > 0;
-}
-
 } // namespace
 
 void apply_all(plan& to) {
   // Separate from that of the services, which must not displace an authorizer.
   proxy_budget budget;
-  for (auto* item : listed_extensions(to.own)) {
-    auto parsed = read_extension(*item);
+  auto global_count = to.mesh.global_settings().extensions.size();
+ for (std::size_t i = 0; i < to.own.extensions.size(); ++i) {
+ auto& item = to.own.extensions[i];
+    auto parsed = read_extension(item);
     // The safeguards have closed the proxy if traffic must not bypass it.
     if (!parsed) {
-      to.complain(blame(text_of(*item, "Name"), parsed.failure()));
+      to.complain(blame(item.name, parsed.failure()));
       continue;
     }
-    if (!*satisfies(to.mesh.agent.envoy_version, parsed->envoy_constraint) ||
+    if (!*satisfies(to.mesh.site.envoy_version, parsed->envoy_constraint) ||
         parsed->is_for_other_release)
       continue;
-    if (auto own_kind = text_of(to.registration, "Kind");
+    if (auto& own_kind = to.registration.instance.kind;
         own_kind != parsed->proxy_kind) {
-      if (!is_for_all_proxies(to, *item))
+      if (i >= global_count) // proxy-defaults is for all kinds of proxies
         extend_listeners(to, *parsed,
                          bad_input("ProxyType: does not match " + own_kind),
                          budget);
       continue;
     }
     if (parsed->patches.empty())
-      extend_listeners(to, *parsed, bind_target(to, *item, *parsed), budget);
+      extend_listeners(to, *parsed, bind_target(to, item, *parsed), budget);
     for (auto& patch : parsed->patches)
       apply_patch(to, patch, budget);
   }

@@ -6,7 +6,7 @@
 #include "http/xds/extensions/version_constraint.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/parts.hpp"
-#include "http/xds/read_json.hpp"
+#include "http/json/read.hpp"
 #include "protocol/base/api_version.hpp"
 
 namespace praetor::http::xds::extensions {
@@ -35,15 +35,16 @@ std::string read_constraint(const strict_json& field) {
   return constraint;
 }
 
-extension read_item(const strict_json& item, const std::string& cluster) {
+extension read_item(const model::envoy_extension& item, const strict_json& at, const std::string& cluster) {
   extension parsed;
-  auto& name = parsed.name = item["Name"].required().text();
-  parsed.is_required = item["Required"].flag();
-  parsed.envoy_constraint = read_constraint(item["EnvoyVersion"]);
-  auto applies = satisfies(api_version, read_constraint(item["ConsulVersion"]));
+  auto& name = parsed.name = at.field("Name", item.name).required().text();
+  parsed.is_required = item.required;
+  parsed.envoy_constraint = read_constraint(at.field("EnvoyVersion", item.envoy_version));
+  auto applies = satisfies(api_version, read_constraint(at.field("ConsulVersion", item.consul_version)));
   parsed.is_for_other_release = applies && !*applies;
   parsed.cluster = cluster;
-  auto arguments = item["Arguments"];
+  auto json = parse_json(item.arguments.json);
+ auto arguments = at.json_field("Arguments", json ? *std::move(json) : boost::json::value());
   if (name == "builtin/lua")
     read_lua(arguments, parsed);
   else if (name == "builtin/ext-authz")
@@ -55,7 +56,7 @@ extension read_item(const strict_json& item, const std::string& cluster) {
   else if (parsed.is_for_other_release)
     return parsed;
   else
-    item["Name"].reject("praetor does not support \"" + name + "\"");
+    at.field("Name").reject("praetor does not support \"" + name + "\"");
   auto type = arguments["ProxyType"];
   parsed.proxy_kind = name == "builtin/lua"
                           ? type.choice({"connect-proxy", "api-gateway"})
@@ -65,32 +66,22 @@ extension read_item(const strict_json& item, const std::string& cluster) {
 
 } // namespace
 
-std::vector<const boost::json::value*>
-listed_extensions(const settings& proxy) {
-  std::vector<const boost::json::value*> items;
-  auto lists = proxy.values("EnvoyExtensions");
-  for (auto list = lists.rbegin(); list != lists.rend(); ++list)
-    for (auto& item : elements_of(**list))
-      items.push_back(&item);
-  return items;
-}
-
-result<extension> read_extension(const boost::json::value& item,
+result<extension> read_extension(const model::envoy_extension& item,
                                  const std::string& cluster) {
-  strict_json fields(item);
-  auto parsed = read_item(fields, cluster);
+  const strict_json fields;
+  auto parsed = read_item(item, fields, cluster);
   if (auto ok = fields.outcome(); !ok)
     return ok.failure();
   return parsed;
 }
 
-status check_written(const boost::json::value& list) {
-  if (elements_of(list).size() > extensions_max)
+status check_written(const std::vector<model::envoy_extension>& list) {
+  if (list.size() > extensions_max)
     return bad_input("EnvoyExtensions: must have at most " +
                      std::to_string(extensions_max) + " items");
-  strict_json items(list, "EnvoyExtensions");
-  for (auto& item : items.list())
-    read_item(item, {});
+  const strict_json items;
+ for (std::size_t i = 0; i < list.size(); ++i)
+ read_item(list[i], items.item("EnvoyExtensions", i), {});
   items.reject_unknown_keys();
   return items.outcome();
 }

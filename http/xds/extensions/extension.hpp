@@ -6,6 +6,7 @@
 #include "http/xds/callout.hpp"
 #include "http/xds/requests.hpp"
 #include "http/xds/settings.hpp"
+#include "protocol/model/mesh/entries/proxy.hpp"
 
 namespace praetor::http::xds::extensions {
 
@@ -46,16 +47,12 @@ struct extension {
   std::vector<property_patch> patches;
 };
 
-/// The items of `proxy-defaults`, `service-defaults` and the registration, in
-/// that order.
-std::vector<const boost::json::value*> listed_extensions(const settings& proxy);
-
 /// Like Consul, ignores unknown arguments. The error begins with a field's
 /// path. `cluster` is the name by which the filters refer to their target.
-result<extension> read_extension(const boost::json::value& item,
+result<extension> read_extension(const model::envoy_extension& item,
                                  const std::string& cluster = {});
 /// Validates a list that is being written, and rejects unknown arguments too.
-status check_written(const boost::json::value& list);
+status check_written(const std::vector<model::envoy_extension>& list);
 
 /// Returns the encoded resource with the patch applied.
 protobuf::message patched(std::string_view resource,

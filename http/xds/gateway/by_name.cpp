@@ -16,31 +16,29 @@ message for_server_name(const std::string& name, message chain) {
 }
 
 cluster gateway_cluster(plan& to, const std::string& name,
-                        const instances& places, const settings& resolver) {
+                        const instances& places, const model::service_resolver& resolver) {
   cluster wanted{name, {&places}};
-  wanted.connect_ms = resolver.milliseconds("ConnectTimeout");
+  wanted.connect_ms = to_milliseconds(resolver.connect_timeout);
   if (wanted.connect_ms == 0)
-    wanted.connect_ms = to.own.number("connect_timeout_ms").value_or(0);
-  wanted.how = to.own.part("UpstreamConfig").part("Defaults");
-  for (auto* limits : to.own.values("limits"))
-    wanted.how.add(*limits);
-  wanted.balancer = resolver.part("LoadBalancer");
+    wanted.connect_ms = to.own.config.number("connect_timeout_ms").value_or(0);
+  wanted.how = to.own.upstream_defaults;
+ wanted.how.inherit(to.own.config.part("limits"));
+ wanted.balancer = &or_empty(resolver.load_balancer);
   return wanted;
 }
 
 cluster passthrough_gateway_cluster(plan& to, const std::string& name,
                                     const instances& places,
-                                    const settings& resolver) {
+                                    const model::service_resolver& resolver) {
   auto wanted = gateway_cluster(to, name, places, resolver);
-  if (auto policy = wanted.balancer.text("Policy");
-      policy == "ring_hash" || policy == "maglev")
-    wanted.balancer = {};
+  if (wanted.balancer->is_hash_based())
+ wanted.balancer = nullptr;
   return wanted;
 }
 
 message remote_keepalive(const plan& to) {
   const std::string prefix = "envoy_gateway_remote_tcp_";
-  if (!to.own.flag(prefix + "enable_keepalive"))
+  if (!to.own.config.flag(prefix + "enable_keepalive"))
     return {};
   message keepalive;
   for (auto [key, field] :
@@ -48,7 +46,7 @@ message remote_keepalive(const plan& to) {
         std::pair("keepalive_time", envoy::tcp_keepalive::keepalive_time),
         std::pair("keepalive_interval",
                   envoy::tcp_keepalive::keepalive_interval)})
-    if (auto number = to.own.number(prefix + key).value_or(0))
+    if (auto number = to.own.config.number(prefix + key).value_or(0))
       keepalive.wrapper(field, number);
   return message().embed(
       envoy::cluster::upstream_connection_options,

@@ -45,18 +45,17 @@ std::set<std::string> certified_hosts(const std::string& pem) {
 }
 
 // Envoy reloads the files of a secret when they are replaced by a rename.
+template <class Entry>
 void add_certificate_entry(plan& to, const std::string& name,
-                           const boost::json::value& entry, bool is_inline) {
-  auto source = [&](const char* field) {
-    return message().string(is_inline ? envoy::data_source::inline_string
-                                      : envoy::data_source::filename,
-                            text_of(entry, field));
+                           const Entry& entry, int source_field) {
+  auto source = [&](const std::string& text) {
+    return message().string(source_field, text);
   };
   auto pair =
       message()
           .embed(envoy::tls_certificate::certificate_chain,
-                 source("Certificate"))
-          .embed(envoy::tls_certificate::private_key, source("PrivateKey"));
+                 source(entry.certificate))
+          .embed(envoy::tls_certificate::private_key, source(entry.private_key));
   to.add(kind::secret, name,
          message()
              .string(envoy::secret::name, name)
@@ -66,22 +65,23 @@ void add_certificate_entry(plan& to, const std::string& name,
 } // namespace
 
 result<std::vector<certificate_choice>>
-add_listener_certificates(plan& to, const boost::json::value& references) {
+add_listener_certificates(plan& to, const std::vector<model::resource_reference>& references) {
   std::map<std::string, std::string> pems; // by secret; empty for a file
-  for (const auto& reference : elements_of(references)) {
-    const bool is_inline =
-        text_of(reference, "Kind") != "file-system-certificate";
-    const char* kind =
-        is_inline ? "inline-certificate" : "file-system-certificate";
-    auto name = model::fold(text_of(reference, "Name"));
-    auto secret = kind + ("/" + name);
-    const auto& entry = to.mesh.entry(kind, name);
-    if (!entry.is_object())
+  for (const auto& reference : references) {
+    auto kind = reference.kind == "file-system-certificate" ? model::entry_kind::file_system_certificate : model::entry_kind::inline_certificate;
+    auto name = model::fold(reference.name);
+    auto secret = std::string(name_of(kind)) + "/" + name;
+    const auto* entry = to.mesh.find(kind, name);
+    if (entry == nullptr)
       return bad_input("failed to read " + secret +
                        ": it does not exist, or the gateway's ACL token lacks "
                        "mesh:read");
-    add_certificate_entry(to, secret, entry, is_inline);
-    pems[secret] = is_inline ? text_of(entry, "Certificate") : "";
+    const auto* pem = std::get_if<model::inline_certificate>(&entry->body);
+    if (pem != nullptr)
+      add_certificate_entry(to, secret, *pem, envoy::data_source::inline_string);
+    else
+      add_certificate_entry(to, secret, std::get<model::file_system_certificate>(entry->body), envoy::data_source::filename);
+    pems[secret] = pem != nullptr ? pem->certificate : "";
   }
   std::vector<certificate_choice> choices;
   if (pems.size() == 1) {

@@ -8,10 +8,6 @@
 namespace praetor::http::xds {
 namespace {
 
-bool has_federation_meta(const boost::json::value& service) {
-  return text_of(member_of(service, "Meta"), model::wan_federation_meta) == "1";
-}
-
 // Health updates travel over these very connections, so an outdated status must
 // not close the last path.
 void keep_one_path_open(std::map<std::string, instances>& clusters) {
@@ -24,39 +20,26 @@ void keep_one_path_open(std::map<std::string, instances>& clusters) {
 void add_local_servers(mesh& source, federation_targets& targets) {
   auto name_of = [&](const std::string& node) {
     return gossip::server_name_of(
-        {.datacenter = source.agent.datacenter, .node = node},
-        source.agent.domain);
+        {.datacenter = source.site.datacenter, .node = node},
+        source.site.domain);
   };
   targets.local_pattern = name_of("*");
-  for (const auto& entry :
-       elements_of(source.json("/v1/health/service/consul"))) {
-    auto server = read_instance(entry, false, false);
-    targets.local_servers[name_of(text_of(member_of(entry, "Node"), "Node"))]
-        .push_back(server);
-    targets.local_servers[name_of(gossip::any_server)].push_back(server);
+  for (const auto& server : source.read("/v1/health/service/consul", read_servers)) {
+    targets.local_servers[name_of(server.node)].push_back(server.endpoint);
+    targets.local_servers[name_of(gossip::any_server)].push_back(server.endpoint);
   }
   keep_one_path_open(targets.local_servers);
 }
 
 // The local servers answer this query. A forwarded one would need this gateway.
 void add_stored_gateways(mesh& source, federation_targets& targets) {
-  const auto* stored =
-      source.json("/v1/internal/federation-states/mesh-gateways").if_object();
-  if (stored == nullptr)
-    return;
-  for (const auto& [key, entries] : *stored) {
-    const std::string datacenter(key);
-    if (datacenter == source.agent.datacenter)
+  for (const auto& [datacenter, all, exposing] : source.read("/v1/internal/federation-states/mesh-gateways", read_federation)) {
+    if (datacenter == source.site.datacenter)
       continue;
-    auto& all = targets.gateways[datacenter];
+    targets.gateways[datacenter] = all;
     auto suffix = gossip::server_name_of({.datacenter = datacenter, .node = ""},
-                                         source.agent.domain);
-    auto& exposing = targets.remote_servers[suffix.substr(1)];
-    for (const auto& entry : elements_of(entries)) {
-      all.push_back(read_instance(entry, false, true));
-      if (has_federation_meta(member_of(entry, "Service")))
-        exposing.push_back(all.back());
-    }
+                                         source.site.domain);
+    targets.remote_servers[suffix.substr(1)] = exposing;
   }
   keep_one_path_open(targets.remote_servers);
 }
@@ -66,7 +49,8 @@ void add_stored_gateways(mesh& source, federation_targets& targets) {
 federation_targets find_federation_targets(plan& gateway) {
   auto& source = gateway.mesh;
   federation_targets targets;
-  if (has_federation_meta(gateway.registration)) {
+  const auto& meta = or_empty(gateway.registration.instance.meta);
+ if (auto flag = meta.find(model::wan_federation_meta); flag != meta.end() && flag->second == "1") {
     add_local_servers(source, targets);
     add_stored_gateways(source, targets);
     if (targets.local_servers.empty())
@@ -74,14 +58,10 @@ federation_targets find_federation_targets(plan& gateway) {
           "failed to expose the servers: the gateway's ACL token needs "
           "service:read on consul and node:read on the servers");
   }
-  for (const auto& name : elements_of(source.json("/v1/catalog/datacenters"))) {
-    if (!name.is_string())
-      continue;
-    const std::string datacenter(name.get_string());
-    if (datacenter != source.agent.datacenter &&
+  for (const auto& datacenter : source.read("/v1/catalog/datacenters", read_names))
+    if (datacenter != source.site.datacenter &&
         !targets.gateways.contains(datacenter))
       targets.gateways[datacenter] = source.gateways_of(datacenter);
-  }
   return targets;
 }
 

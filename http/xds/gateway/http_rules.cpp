@@ -7,7 +7,6 @@
 #include "http/xds/envoy/gateway.hpp"
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/parts.hpp"
-#include "http/xds/read_json.hpp"
 #include "http/xds/routes.hpp"
 
 #include <algorithm>
@@ -16,7 +15,6 @@ namespace praetor::http::xds {
 namespace http_rules {
 namespace {
 
-using boost::json::value;
 using protobuf::message;
 using form = text_pattern::form;
 
@@ -24,30 +22,29 @@ constexpr double all_requests = 1'000'000;
 
 // -- matches ------------------------------------------------------------------
 
-text_pattern read_text_match(const value& match) {
-  auto text = text_of(match, "Value");
+text_pattern read_text_match(const std::string& type, const std::string& text) {
   for (auto [name, how] :
        {std::pair("exact", form::exact), std::pair("prefix", form::prefix),
         std::pair("suffix", form::suffix), std::pair("regex", form::regex)})
     // Envoy rejects an empty prefix, suffix or regular expression.
-    if (text_of(match, "Match") == name &&
+    if (type == name &&
         (how == form::exact || !text.empty()))
       return {how, text};
   return {};
 }
 
-request_pattern read_match(const value& match) {
+request_pattern read_match(const model::http_route_match& match) {
   request_pattern pattern;
-  pattern.path = read_text_match(member_of(match, "Path"));
+  pattern.path = read_text_match(match.path.match, match.path.value);
   if (pattern.path.how == form::any)
     pattern.path = {form::prefix, "/"};
-  for (const auto& field : elements_of(member_of(match, "Headers")))
-    pattern.headers.push_back({text_of(field, "Name"), read_text_match(field)});
-  for (const auto& field : elements_of(member_of(match, "Query")))
+  for (const auto& [type, name, text] : or_empty(match.headers))
+    pattern.headers.push_back({name, read_text_match(type, text)});
+  for (const auto& [type, name, text] : or_empty(match.query))
     pattern.parameters.push_back(
-        {text_of(field, "Name"), read_text_match(field)});
-  if (auto method = text_of(match, "Method"); !method.empty())
-    pattern.methods = {method};
+        {name, read_text_match(type, text)});
+  if (!match.method.empty())
+    pattern.methods = {match.method};
   return pattern;
 }
 
@@ -92,70 +89,37 @@ request_pattern both(request_pattern primary, const request_pattern& other) {
 // -- filters ------------------------------------------------------------------
 
 // Merges header filters into the form that a service-router has. The service's
-// filters come first in `filters`, and win.
-value merged_headers(const settings& filters) {
-  boost::json::object added, replaced;
-  boost::json::array removed;
-  auto copy = [](const value& from, boost::json::object& into) {
-    if (from.is_object())
-      for (const auto& [name, text] : from.get_object())
-        into[name] = text;
-  };
-  auto lists = filters.values("Headers");
-  std::ranges::reverse(lists);
-  for (const auto* list : lists)
-    for (const auto& filter : elements_of(*list)) {
-      copy(member_of(filter, "Add"), added);
-      copy(member_of(filter, "Set"), replaced);
-      for (const auto& name : elements_of(member_of(filter, "Remove")))
-        removed.push_back(name);
+// filters win.
+template <class Filters>
+model::header_modifiers merged_headers(const Filters& of_rule, const Filters& of_service) {
+  model::header_modifiers merged;
+  for (const auto* filters : {&of_rule, &of_service})
+    for (const auto& [add, remove, set] : or_empty(filters->headers)) {
+      for (const auto& [name, text] : or_empty(add))
+        merged.add[name] = text;
+      for (const auto& [name, text] : or_empty(set))
+        merged.set[name] = text;
+      std::ranges::copy(or_empty(remove), std::back_inserter(merged.remove));
     }
-  return boost::json::object{
-      {"Add", added}, {"Set", replaced}, {"Remove", removed}};
-}
-
-message retry_policy_of(const value& filter) {
-  std::string conditions;
-  auto add = [&](std::string_view condition) {
-    conditions.append(conditions.empty() ? "" : ",").append(condition);
-  };
-  auto codes = elements_of(member_of(filter, "RetryOnStatusCodes"));
-  if (truth_of(filter, "RetryOnConnectFailure"))
-    add("connect-failure");
-  if (!codes.empty())
-    add("retriable-status-codes");
-  for (const auto& condition : elements_of(member_of(filter, "RetryOn")))
-    if (condition.is_string())
-      add(condition.get_string());
-  auto policy = message().string(envoy::retry_policy::retry_on, conditions);
-  if (auto retries = number_of(filter, "NumRetries"))
-    policy.wrapper(envoy::retry_policy::num_retries, retries);
-  for (const auto& code : codes)
-    policy.int64(envoy::retry_policy::retriable_status_codes,
-                 whole_number(code));
-  return policy;
+  return merged;
 }
 
 // The filters override the settings of the service's router and resolver.
-std::string filtered_action(std::string action, const settings& filters) {
+std::string filtered_action(std::string action, const std::string& new_prefix,
+                            const model::http_filters& rule, const model::http_filters& service) {
   auto replace = [&](int field, const std::string& payload) {
     action = with_payloads(action, field, {payload}).bytes();
   };
-  if (auto path = filters.part("URLRewrite").text("Path"); !path.empty())
-    replace(envoy::route_action::prefix_rewrite, path);
-  if (const auto& retries = filters.value("RetryFilter"); retries.is_object())
-    replace(envoy::route_action::retry_policy,
-            retry_policy_of(retries).bytes());
-  const auto& timeouts = filters.value("TimeoutFilter");
-  for (auto [name, field] :
-       {std::pair("RequestTimeout", envoy::route_action::timeout),
-        std::pair("IdleTimeout", envoy::route_action::idle_timeout)})
+  if (!new_prefix.empty())
+    replace(envoy::route_action::prefix_rewrite, new_prefix);
+  if (const auto& retries = (service.retry_filter ? service : rule).retry_filter)
+    replace(envoy::route_action::retry_policy, retry_policy_of(*retries).bytes());
+  const auto& [request, idle] = or_empty((service.timeout_filter ? service : rule).timeout_filter);
+  for (auto [time, field] : {std::pair(request.time, envoy::route_action::timeout),
+        std::pair(idle.time, envoy::route_action::idle_timeout)})
     // A negative duration reads as 0 ms, which turns the timeout off.
-    if (const auto& time = member_of(timeouts, name);
-        time.is_number() && time != 0)
-      action = with_payloads(action, field, {})
-                   .duration_ms(field, milliseconds_of(timeouts, name))
-                   .bytes();
+    if (time != span{})
+      action = with_payloads(action, field, {}).duration_ms(field, to_milliseconds(time)).bytes();
   return action;
 }
 
@@ -163,18 +127,18 @@ std::string filtered_action(std::string action, const settings& filters) {
 
 // The RouteMatch for requests that satisfy the gateway and the service-router.
 message joint_match(const request_pattern& outer, bool outer_rewrites,
-                    const route& inner) {
+                    const encoded_route& inner) {
   const bool is_outer_first =
       outer_rewrites ||
-      (inner.prefix_rewrite.empty() && inner.match.path.how != form::regex);
+      (!inner.rewrites_prefix && inner.match.path.how != form::regex);
   return request_match(is_outer_first ? both(outer, inner.match)
                                       : both(inner.match, outer));
 }
 
 // `share` has further fields of each RouteMatch.
 message routes_to_service(mesh& all, const request_pattern& match,
-                          const settings& owners, const message& share) {
-  auto service = owners.text("Name");
+                          const model::http_route_rule& rule, const model::http_route_service& backend, const message& share) {
+  const auto& service = backend.name;
   const auto* target = service.empty() ? nullptr : all.chain_of(service);
   auto reject_all = [&] { // a less specific rule must not get its requests
     constexpr unsigned unavailable = 503;
@@ -190,21 +154,19 @@ message routes_to_service(mesh& all, const request_pattern& match,
   };
   if (target == nullptr || !all.budget.has_room(service))
     return reject_all();
-  auto filters = owners.part("Filters");
-  const bool rewrites = !filters.part("URLRewrite").text("Path").empty();
-  const value headers = boost::json::object{
-      {"RequestHeaders", merged_headers(filters)},
-      {"ResponseHeaders", merged_headers(owners.part("ResponseFilters"))}};
+  auto new_prefix = or_else(or_empty(backend.filters.url_rewrite).path, or_empty(rule.filters.url_rewrite).path);
+  auto request = merged_headers(rule.filters, backend.filters);
+  auto response = merged_headers(rule.response_filters, backend.response_filters);
   message routes;
-  for (const auto& [inner, encoded] :
+  for (const auto& inner :
        chain_routes(all, *target, target->protocol)) {
     auto action = filtered_action(
-        payload_of(encoded.bytes(), envoy::route::route), filters);
-    auto fields = with_payloads(encoded.bytes(), envoy::route::route, {action});
+        payload_of(inner.fields.bytes(), envoy::route::route), new_prefix, rule.filters, backend.filters);
+    auto fields = with_payloads(inner.fields.bytes(), envoy::route::route, {action});
     fields = with_payloads(
         fields.bytes(), envoy::route::match,
-        {joint_match(match, rewrites, inner).merge(share).bytes()});
-    change_route_headers(fields, {&headers});
+        {joint_match(match, !new_prefix.empty(), inner).merge(share).bytes()});
+    change_route_headers(fields, {{&request}, {&response}});
     if (!all.budget.spend(service, fields.bytes().size()))
       break;
     routes.embed(envoy::virtual_host::routes, fields);
@@ -227,16 +189,16 @@ message fraction_of_requests(std::uint64_t millionths) {
 // each service gets routes that match a fraction of the requests. Envoy draws
 // one random number for all routes of a request: the fractions are cumulative.
 message routes_of_match(mesh& all, const request_pattern& match,
-                        const value& rule) {
-  auto services = elements_of(member_of(rule, "Services"));
-  auto weight_of = [](const value& service) {
-    return std::max(static_cast<double>(number_of(service, "Weight")), 1.);
+                        const model::http_route_rule& rule) {
+  const auto& services = or_empty(rule.services);
+  auto weight_of = [](const auto& service) {
+    return std::max(service.weight, 1);
   };
   double total = 0;
   for (const auto& service : services)
     total += weight_of(service);
   if (services.empty())
-    return routes_to_service(all, match, {}, {});
+    return routes_to_service(all, match, rule, {}, {});
   message routes;
   double sum = 0;
   for (const auto& service : services) {
@@ -244,7 +206,7 @@ message routes_of_match(mesh& all, const request_pattern& match,
       break;
     sum += weight_of(service);
     auto limit = static_cast<std::uint64_t>(sum / total * all_requests);
-    routes.merge(routes_to_service(all, match, {&service, &rule},
+    routes.merge(routes_to_service(all, match, rule, service,
                                    &service == &services.back()
                                        ? message()
                                        : fraction_of_requests(limit)));
@@ -257,12 +219,12 @@ message routes_of_match(mesh& all, const request_pattern& match,
 
 protobuf::message
 routes_of_rules(mesh& all,
-                const std::vector<const boost::json::value*>& rules) {
-  std::vector<std::pair<request_pattern, const boost::json::value*>> matches;
+                const std::vector<const model::http_route_rule*>& rules) {
+  std::vector<std::pair<request_pattern, const model::http_route_rule*>> matches;
   for (const auto* rule : rules) {
-    auto listed = elements_of(member_of(*rule, "Matches"));
+    const auto& listed = or_empty(rule->matches);
     if (listed.empty())
-      matches.emplace_back(http_rules::read_match(nullptr), rule);
+      matches.emplace_back(http_rules::read_match({}), rule);
     for (const auto& match : listed)
       matches.emplace_back(http_rules::read_match(match), rule);
   }

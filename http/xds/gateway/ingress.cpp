@@ -1,8 +1,6 @@
 // An ingress gateway leads external clients to the services that the listeners
 // of its config entry name.
 
-#include "http/record_path.hpp"
-#include "http/uri.hpp"
 #include "http/xds/gateway/public_listener.hpp"
 #include "http/xds/routes.hpp"
 #include "protocol/model/query.hpp"
@@ -15,26 +13,12 @@ namespace {
 
 // The listener's element for a service, or else its wildcard; null if the entry
 // is newer than the list of linked services and has neither.
-boost::json::value ingress_service_of(const boost::json::value& listener,
-                                      const std::string& service) {
-  boost::json::value found;
-  for (const auto& listed : elements_of(member_of(listener, "Services")))
-    if (auto name = text_of(listed, "Name");
-        name == service || (name == "*" && found.is_null()))
-      found = listed;
-  // An unset MaxFailures is shown as 0, which must not hide the default.
-  if (const auto& check = member_of(found, "PassiveHealthCheck");
-      check.is_object() && number_of(check, "MaxFailures") == 0)
-    found.get_object()["PassiveHealthCheck"].get_object().erase("MaxFailures");
+const model::ingress_service* ingress_service_of(const model::ingress_listener& listener, const std::string& service) {
+  const model::ingress_service* found = nullptr;
+  for (const auto& listed : or_empty(listener.services))
+    if (listed.name == service || (listed.name == "*" && found == nullptr))
+      found = &listed;
   return found;
-}
-
-std::set<std::string> ingress_hosts_of(const boost::json::value& service) {
-  std::set<std::string> hosts;
-  for (const auto& host : elements_of(member_of(service, "Hosts")))
-    if (host.is_string())
-      hosts.insert(model::fold(host.get_string()));
-  return hosts;
 }
 
 // Envoy rejects a domain that is in two virtual hosts, so those in `taken` are
@@ -58,49 +42,49 @@ std::vector<std::string> ingress_domains(const std::string& service,
   return domains;
 }
 
-void add_ingress_listener(plan& to, const boost::json::value& gateway,
-                          const boost::json::value& fields,
+void add_ingress_listener(plan& to, const model::ingress_gateway& gateway,
+                          const model::ingress_listener& fields,
                           const std::vector<std::string>& services,
                           std::set<std::string>& with_clusters) {
-  const int port = settings{&fields}.port("Port");
-  if (port == 0 || number_of(fields, "Port") > UINT16_MAX)
+  const int port = fields.port;
+  if (port <= 0 || port > UINT16_MAX)
     return to.complain("Listeners: Port must be in the range 1-65535");
   clear_port_routes(to, port);
   auto tls = read_ingress_listener(gateway, fields);
   if (!tls)
     return close_gateway_port(to, port, tls.failure());
-  auto protocol = settings{&fields}.text("Protocol", "tcp");
+  auto protocol = or_else(fields.protocol, "tcp");
   public_listener listener(protocol, port, tls->rules);
   auto name = listener.name();
   message shared_hosts; // of the services without a certificate of their own
   std::set<std::string> taken;
   for (const auto& service : services) {
-    auto listed = ingress_service_of(fields, service);
-    const upstream target{service,
-                          {&listed, &member_of(gateway, "Defaults")},
-                          to.mesh.chain_of(service)};
-    if (listed.is_null() || target.chain == nullptr ||
-        has_requests(target.chain->protocol) != has_requests(protocol))
+    const auto* listed = ingress_service_of(fields, service);
+ const auto* target = to.mesh.chain_of(service);
+ if (listed == nullptr || target == nullptr ||
+        has_requests(target->protocol) != has_requests(protocol))
       continue;
     if (!to.mesh.budget.has_room(service))
       continue;
     if (with_clusters.insert(service).second)
-      add_clusters(to, target, target.chain->protocol);
+      add_clusters(to, {service, {limits_config(*listed, or_empty(gateway.defaults))}, target}, target->protocol);
     if (!has_requests(protocol)) {
-      listener.serve({"*"}, forward_to_chain(to, *target.chain),
+      listener.serve({"*"}, forward_to_chain(to, *target),
                      default_certificates(*tls));
       continue;
     }
-    auto hosts = ingress_hosts_of(listed);
+    std::set<std::string> hosts;
+ for (const auto& host : or_empty(listed->hosts))
+ hosts.insert(model::fold(host));
     auto domains = ingress_domains(service, hosts, port, taken);
     if (domains.empty())
       continue;
     auto host = virtual_host(service, domains,
-                             upstream_routes(to.mesh, *target.chain, protocol),
-                             target.how);
+                             upstream_routes(to.mesh, *target, protocol),
+                             {{&or_empty(listed->request_headers)}, {&or_empty(listed->response_headers)}});
     if (!to.mesh.budget.spend(host.bytes().size()))
       break;
-    auto certificate = *read_service_sds(listed, *tls);
+    auto certificate = *read_service_sds(listed->tls, *tls);
     auto own_name = listener.name() + "_" + service;
     if (certificate.name.empty())
       shared_hosts.merge(host);
@@ -122,18 +106,16 @@ void add_ingress_listener(plan& to, const boost::json::value& gateway,
 void plan_ingress_gateway(plan& to) {
   if (is_entrance_closed(to))
     return;
-  std::map<std::uint64_t, std::vector<std::string>> services_by_port;
-  for (const auto& link : elements_of(to.mesh.json(
-           "/v1/catalog/gateway-services/" + encode_name(to.service))))
-    services_by_port[number_of(link, "Port")].push_back(
-        text_of(member_of(link, "Service"), "Name"));
-  const auto& gateway = to.mesh.entry("ingress-gateway", to.service);
+  std::map<int, std::vector<std::string>> services_by_port;
+  for (const auto& link : to.mesh.links_of(to.service))
+    services_by_port[link.port].push_back(link.service);
+  const auto& gateway = to.mesh.entry<model::ingress_gateway>(to.service);
   // The last listener of a service decides the settings of its clusters.
-  auto listeners = elements_of(member_of(gateway, "Listeners"));
+  const auto& listeners = or_empty(gateway.listeners);
   std::set<std::string> with_clusters;
   std::for_each(listeners.rbegin(), listeners.rend(), [&](auto& listener) {
     add_ingress_listener(to, gateway, listener,
-                         services_by_port[number_of(listener, "Port")],
+                         services_by_port[listener.port],
                          with_clusters);
   });
 }

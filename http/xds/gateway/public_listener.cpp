@@ -47,24 +47,25 @@ message certificate_fields(const std::vector<secret_source>& certificates) {
 std::map<std::pair<std::string, int>, std::string>
 gateway_bindings(const plan& to) {
   std::map<std::pair<std::string, int>, std::string> bindings;
-  auto add = [&](std::string_view name, const settings& address) {
-    bindings.try_emplace(
-        {address.text("Address", "0.0.0.0"), address.port("Port")}, name);
+  auto add = [&](std::string_view name, const std::string& address, int port) {
+    bindings.try_emplace({or_else(address, "0.0.0.0"), to_port(port)}, name);
   };
-  auto add_all = [&](const boost::json::value& all) {
-    if (all.is_object())
-      for (const auto& address : all.get_object())
-        add(address.key(), settings{&all}.part(address.key()));
-  };
+  const auto& gateway = to.registration.instance;
   bool binds_default = true;
   for (const std::string prefix : {"envoy_gateway_", "envoy_mesh_gateway_"}) {
-    binds_default = binds_default && !to.own.flag(prefix + "no_default_bind");
-    add_all(to.own.value(prefix + "bind_addresses"));
-    if (to.own.flag(prefix + "bind_tagged_addresses"))
-      add_all(member_of(to.registration, "TaggedAddresses"));
+    binds_default = binds_default && !to.own.config.flag(prefix + "no_default_bind");
+    const auto& listed = to.own.config.value(prefix + "bind_addresses");
+    if (listed.is_object())
+      for (const auto& member : listed.get_object()) {
+        auto fields = settings{&listed}.part(member.key());
+        add(member.key(), fields.text("address"), fields.port("port"));
+      }
+    if (to.own.config.flag(prefix + "bind_tagged_addresses"))
+      for (const auto& [tag, tagged] : or_empty(gateway.tagged_addresses))
+ add(tag, tagged.address, tagged.port);
   }
   if (binds_default)
-    add("default", {&to.registration});
+    add("default", gateway.address, gateway.port);
   return bindings;
 }
 
@@ -75,11 +76,11 @@ std::vector<secret_source> default_certificates(const listener_tls& tls) {
 }
 
 message forward_to_chain(plan& to, const chain& target) {
-  const auto* only = std::get_if<resolver>(&target.nodes.at(target.start));
+  const auto* only = target.resolver_at(target.start);
   if (only == nullptr)
     return {}; // Envoy closes the connections of a chain without filters
   return forward_connections(
-      to, target.destinations.at(only->target).name,
+      to, target.targets.at(only->target).name,
       upstream_stat_prefix(target.service, target.datacenter));
 }
 

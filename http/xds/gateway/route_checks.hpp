@@ -4,13 +4,12 @@
 // gateway is planned, because earlier releases stored them unchecked.
 
 #include "protocol/base/result.hpp"
-
-#include <boost/json/value.hpp>
+#include "protocol/model/mesh/entries/api_gateway.hpp"
 
 namespace praetor::http::xds {
 
 /// Fails if an http-route has a value that Envoy would reject, or requires a
 /// JWT. The error begins with the path of the field.
-status check_http_route(const boost::json::value& route);
+status check_http_route(const model::http_route& route);
 
 } // namespace praetor::http::xds

@@ -11,6 +11,7 @@
 #include "http/xds/jwt/requirement.hpp"
 #include "http/xds/plan.hpp"
 #include "protocol/base/ip_address.hpp"
+#include "http/xds/read_json.hpp"
 
 namespace praetor::http::xds::jwt {
 
@@ -30,30 +31,29 @@ std::string decoded(const strict_json& base64) {
   return bytes ? *bytes : "";
 }
 
-message trusted_ca(const strict_json& certificates) {
-  if (auto plugin = certificates["CaCertificateProviderInstance"];
-      plugin.is_set())
-    plugin.reject("is not supported, because Envoy does not implement "
+message trusted_ca(const model::jwks_certificates& certificates, const strict_json& at) {
+ if (certificates.ca_provider)
+ at.field("CaCertificateProviderInstance").reject("is not supported, because Envoy does not implement "
                   "certificate providers; use TrustedCA");
-  auto ca = certificates["TrustedCA"];
+  auto& ca = or_empty(certificates.trusted_ca);
   message source;
-  source.string(envoy::data_source::filename, ca["Filename"].text())
+  source.string(envoy::data_source::filename, ca.filename)
       .string(envoy::data_source::environment_variable,
-              ca["EnvironmentVariable"].text())
-      .string(envoy::data_source::inline_string, ca["InlineString"].text())
-      .string(envoy::data_source::inline_bytes, decoded(ca["InlineBytes"]));
+              ca.environment_variable)
+      .string(envoy::data_source::inline_string, ca.inline_string)
+      .string(envoy::data_source::inline_bytes, decoded(at.field("TrustedCA.InlineBytes", ca.inline_bytes)));
   if (source.bytes().empty())
     source.string(envoy::data_source::filename, public_ca_file);
   return source;
 }
 
 // A server that can supply keys can forge tokens, so it is always verified.
-message key_server_tls(const strict_json& remote, const std::string& host) {
+message key_server_tls(const message& ca, const std::string& host, bool uses_sni) {
   auto ip = parse_ip_address(host);
   auto validation =
       message()
           .embed(envoy::certificate_validation_context::trusted_ca,
-                 trusted_ca(remote["JWKSCluster"]["TLSCertificates"]))
+                 ca)
           .embed(envoy::certificate_validation_context::
                      match_typed_subject_alt_names,
                  ip ? subject_named(envoy::san_type::ip_address,
@@ -66,11 +66,11 @@ message key_server_tls(const strict_json& remote, const std::string& host) {
       message()
           .embed(envoy::upstream_tls_context::common_tls_context, common)
           .string(envoy::upstream_tls_context::sni,
-                  remote["UseSNI"].flag() ? host : ""));
+                  uses_sni ? host : ""));
 }
 
-message key_server_cluster(const std::string& name, const strict_json& remote) {
-  auto uri = remote["URI"].header_text();
+message key_server_cluster(const std::string& name, const model::remote_jwks& remote, const strict_json& at) {
+  auto uri = at.field("URI", remote.uri).header_text();
   bool has_tls = uri.starts_with("https://");
   std::optional<callout_address> address;
   if ((has_tls || uri.starts_with("http://")) && uri.find(' ') == uri.npos) {
@@ -79,32 +79,33 @@ message key_server_cluster(const std::string& name, const strict_json& remote) {
       address = parse_callout_address(host, has_tls ? 443 : 80);
   }
   if (!address) {
-    remote["URI"].reject("must be an http:// or https:// URL with a host");
+    at.field("URI").reject("must be an http:// or https:// URL with a host");
     return {};
   }
-  auto options = remote["JWKSCluster"];
-  auto type =
-      options["DiscoveryType"].choice({"STRICT_DNS", "LOGICAL_DNS", "STATIC"});
+  auto& options = or_empty(remote.cluster);
+ auto discovery = at.field("JWKSCluster.DiscoveryType", options.discovery_type);
+ auto type = discovery.choice({"STRICT_DNS", "LOGICAL_DNS", "STATIC"});
   if (type == "STATIC" && !parse_ip_address(address->host))
-    options["DiscoveryType"].reject("STATIC requires an IP address in URI");
+    discovery.reject("STATIC requires an IP address in URI");
   auto cluster = callout_cluster(
       name, *address,
       type == "STATIC"        ? envoy::discovery_type::static_
       : type == "LOGICAL_DNS" ? envoy::discovery_type::logical_dns
                               : envoy::discovery_type::strict_dns,
-      options["ConnectTimeout"].milliseconds(usual_connect_ms));
+      at.field("JWKSCluster.ConnectTimeout", options.connect_timeout.time.count()).milliseconds(usual_connect_ms));
+  auto tls = at.field("JWKSCluster.TLSCertificates");
   if (has_tls)
     cluster.embed(envoy::cluster::transport_socket,
-                  key_server_tls(remote, address->host));
-  else if (options["TLSCertificates"].is_set())
-    options["TLSCertificates"].reject("requires an https:// URI");
+                  key_server_tls(trusted_ca(or_empty(options.certificates), tls), address->host, remote.use_sni));
+  else if (options.certificates)
+    tls.reject("requires an https:// URI");
   return cluster;
 }
 
-message remote_keys(const std::string& cluster, const strict_json& remote) {
-  auto timeout_ms = remote["RequestTimeoutMs"].number();
+message remote_keys(const std::string& cluster, const model::remote_jwks& remote, const strict_json& at) {
+  auto timeout_ms = at.field("RequestTimeoutMs", remote.request_timeout_ms).number();
   auto uri = message()
-                 .string(envoy::http_uri::uri, remote["URI"].text())
+                 .string(envoy::http_uri::uri, remote.uri)
                  .string(envoy::http_uri::cluster, cluster)
                  .duration_ms(envoy::http_uri::timeout,
                               timeout_ms > 0 ? timeout_ms : default_fetch_ms);
@@ -112,21 +113,23 @@ message remote_keys(const std::string& cluster, const strict_json& remote) {
   keys.embed(envoy::remote_jwks::http_uri, uri)
       .embed(envoy::remote_jwks::async_fetch,
              message().boolean(envoy::jwks_async_fetch::fast_listener,
-                               remote["FetchAsynchronously"].flag()));
-  if (auto cache_ms = remote["CacheDuration"].milliseconds())
+                               remote.fetch_asynchronously));
+  if (auto cache_ms = at.field("CacheDuration", remote.cache_duration.time.count()).milliseconds())
     keys.duration_ms(envoy::remote_jwks::cache_duration, cache_ms);
-  if (auto policy = remote["RetryPolicy"]; policy.is_set())
-    keys.embed(envoy::remote_jwks::retry_policy,
-               callout_retries(policy, "RetryPolicyBackOff"));
+  if (auto& policy = remote.retry_policy) {
+    auto& [base, max] = or_empty(policy->back_off);
+    auto back_off = at.field("RetryPolicy.RetryPolicyBackOff");
+    keys.embed(envoy::remote_jwks::retry_policy, callout_retries(at.field("RetryPolicy.NumRetries", policy->num_retries), back_off.field("BaseInterval", base.time.count()), back_off.field("MaxInterval", max.time.count())));
+  }
   return keys;
 }
 
-void add_local_keys(provider& translated, const strict_json& local) {
+void add_local_keys(provider& translated, const model::local_jwks& local, const strict_json& at) {
   message source;
-  if (local["Filename"].is_set()) {
-    source.string(envoy::data_source::filename, local["Filename"].text());
+  if (!local.filename.empty()) {
+    source.string(envoy::data_source::filename, local.filename);
   } else {
-    auto text = decoded(local["JWKS"].required());
+    auto text = decoded(at.field("JWKS", local.jwks).required());
     auto key_set = parse_json(text);
     translated.lacks_keys =
         !key_set || elements_of(member_of(*key_set, "keys")).empty();
@@ -135,56 +138,57 @@ void add_local_keys(provider& translated, const strict_json& local) {
   translated.config.embed(envoy::jwt_provider::local_jwks, source);
 }
 
-void add_location(message& config, const strict_json& location) {
-  if (auto header = location["Header"]; header.is_set())
+void add_location(message& config, const model::jwt_location& location, const strict_json& at) {
+  if (auto& header = location.header)
     config
         .embed(envoy::jwt_provider::from_headers,
                message()
                    .string(envoy::jwt_header::name,
-                           header["Name"].required().header_text())
+                           at.field("Header.Name", header->name).required().header_text())
                    .string(envoy::jwt_header::value_prefix,
-                           header["ValuePrefix"].header_text()))
-        .boolean(envoy::jwt_provider::forward, header["Forward"].flag());
+                           at.field("Header.ValuePrefix", header->value_prefix).header_text()))
+        .boolean(envoy::jwt_provider::forward, header->forward);
   config
       .string(envoy::jwt_provider::from_params,
-              location["QueryParam"]["Name"].text())
+              or_empty(location.query_param).name)
       .string(envoy::jwt_provider::from_cookies,
-              location["Cookie"]["Name"].text());
+              or_empty(location.cookie).name);
 }
 
 } // namespace
 
 result<provider> read_provider(const std::string& name,
-                               const boost::json::value& entry) {
-  strict_json fields(entry);
+                               const model::jwt_provider& entry) {
+  const strict_json at;
   provider translated;
   auto& config = translated.config;
-  auto forwarding = fields["Forwarding"];
-  config.string(envoy::jwt_provider::issuer, fields["Issuer"].text())
+  auto& forwarding = or_empty(entry.forwarding);
+  config.string(envoy::jwt_provider::issuer, entry.issuer)
       .string(envoy::jwt_provider::payload_in_metadata, payload_key(name))
       .varint(envoy::jwt_provider::clock_skew_seconds,
-              fields["ClockSkewSeconds"].number())
+              at.field("ClockSkewSeconds", entry.clock_skew_seconds).number())
       .string(envoy::jwt_provider::forward_payload_header,
-              forwarding["HeaderName"].header_text())
+              at.field("Forwarding.HeaderName", forwarding.header_name).header_text())
       .boolean(envoy::jwt_provider::pad_forward_payload_header,
-               forwarding["PadForwardPayloadHeader"].flag());
-  for (auto& audience : fields["Audiences"].list())
-    config.explicit_string(envoy::jwt_provider::audiences, audience.text());
-  for (auto& location : fields["Locations"].list())
-    add_location(config, location);
-  if (auto cache = fields["CacheConfig"]; cache.is_set())
+               forwarding.pad_forward_payload_header);
+  for (auto& audience : entry.audiences)
+    config.explicit_string(envoy::jwt_provider::audiences, audience);
+  for (std::size_t i = 0; i < entry.locations.size(); ++i)
+ add_location(config, entry.locations[i], at.item("Locations", i));
+  if (auto& cache = entry.cache_config)
     config.embed(envoy::jwt_provider::jwt_cache_config,
                  message().varint(envoy::jwt_cache_config::jwt_cache_size,
-                                  cache["Size"].number()));
-  if (auto remote = fields["JSONWebKeySet"]["Remote"]; remote.is_set()) {
+                                  at.field("CacheConfig.Size", cache->size).number()));
+  if (auto& [local, remote] = or_empty(entry.key_set); remote) {
+ auto in_remote = at.field("JSONWebKeySet.Remote");
     translated.cluster_name = "jwks_cluster_" + name;
-    translated.cluster = key_server_cluster(translated.cluster_name, remote);
+    translated.cluster = key_server_cluster(translated.cluster_name, *remote, in_remote);
     config.embed(envoy::jwt_provider::remote_jwks,
-                 remote_keys(translated.cluster_name, remote));
+                 remote_keys(translated.cluster_name, *remote, in_remote));
   } else {
-    add_local_keys(translated, fields["JSONWebKeySet"]["Local"]);
+    add_local_keys(translated, or_empty(local), at.field("JSONWebKeySet.Local"));
   }
-  if (auto ok = fields.outcome(); !ok)
+  if (auto ok = at.outcome(); !ok)
     return ok.failure();
   return translated;
 }

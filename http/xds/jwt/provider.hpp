@@ -4,8 +4,7 @@
 
 #include "protocol/base/protobuf.hpp"
 #include "protocol/base/result.hpp"
-
-#include <boost/json/value.hpp>
+#include "protocol/model/mesh/entries/jwt_provider.hpp"
 
 namespace praetor::http::xds::jwt {
 
@@ -17,8 +16,8 @@ struct provider {
   bool lacks_keys = false;
 };
 
-/// `entry` is as the API shows it. The error begins with the field's path.
+/// The error begins with the field's path.
 result<provider> read_provider(const std::string& name,
-                               const boost::json::value& entry);
+                               const model::jwt_provider& entry);
 
 } // namespace praetor::http::xds::jwt

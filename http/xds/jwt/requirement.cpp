@@ -16,23 +16,6 @@ namespace {
 
 constexpr const char* jwt_filter = "envoy.filters.http.jwt_authn";
 
-std::vector<accepted_jwt> read_tokens(const strict_json& requirement) {
-  std::vector<accepted_jwt> tokens;
-  for (auto& reference : requirement["Providers"].list()) {
-    auto& token = tokens.emplace_back();
-    token.provider = reference["Name"].text();
-    if (token.provider.empty())
-      reference["Name"].reject("JWT provider name is required");
-    for (auto& claim : reference["VerifyClaims"].list()) {
-      std::vector<std::string> path;
-      for (auto& key : claim["Path"].required().list())
-        path.push_back(key.required().text());
-      token.claims.emplace_back(std::move(path), claim["Value"].text());
-    }
-  }
-  return tokens;
-}
-
 message payload_matcher(const std::string& provider,
                         std::vector<std::string> path, const message& value) {
   path.insert(path.begin(), payload_key(provider));
@@ -52,10 +35,10 @@ provider_names(const std::vector<permission>& intentions) {
   std::set<std::string> names;
   for (auto& intention : intentions) {
     for (auto& token : intention.tokens)
-      names.insert(token.provider);
+      names.insert(token.name);
     for (auto& rule : intention.rules)
       for (auto& token : rule.tokens)
-        names.insert(token.provider);
+        names.insert(token.name);
   }
   return names;
 }
@@ -63,10 +46,10 @@ provider_names(const std::vector<permission>& intentions) {
 result<provider> usable_provider(mesh& source, const std::string& name) {
   if (name.empty())
     return bad_input("the JWT requirement of an intention is invalid");
-  auto& entry = source.entry("jwt-provider", name);
-  if (entry.is_null())
+  auto* entry = source.find(model::entry_kind::jwt_provider, name);
+  if (!entry)
     return bad_input("the config entry does not exist");
-  auto translated = read_provider(name, entry);
+  auto translated = read_provider(name, std::get<model::jwt_provider>(entry->body));
   if (translated && translated->lacks_keys)
     return bad_input("JSONWebKeySet.Local.JWKS: contains no keys");
   return translated;
@@ -101,32 +84,41 @@ message rule_for_all_requests(const std::vector<message>& attempts) {
 
 } // namespace
 
-std::vector<accepted_jwt> read_requirement(const boost::json::value& field) {
-  if (field.is_null())
-    return {};
-  strict_json requirement(field);
-  auto tokens = read_tokens(requirement);
+accepted_jwts read_requirement(const model::jwt_requirement& field) {
   // No token is valid for a provider without a name.
-  return requirement.outcome() ? tokens : std::vector<accepted_jwt>(1);
+  return check_requirement(field) ? field.providers : accepted_jwts(1);
 }
 
-status check_requirement(const boost::json::value& field) {
-  strict_json requirement(field, "JWT");
-  read_tokens(requirement);
-  return requirement.outcome();
+status check_requirement(const model::jwt_requirement& field) {
+  const strict_json root;
+  for (std::size_t i = 0; i < field.providers.size(); ++i) {
+    auto& [name, claims] = field.providers[i];
+    auto at = root.item("JWT.Providers", i);
+    if (name.empty())
+      at.field("Name").reject("JWT provider name is required");
+    for (std::size_t j = 0; j < claims.size(); ++j) {
+      auto& path = claims[j].path;
+      auto gap = static_cast<std::size_t>(std::ranges::find(path, "") - path.begin());
+      if (path.empty())
+        at.item("VerifyClaims", j).field("Path").required();
+      else if (gap < path.size())
+        at.item("VerifyClaims", j).item("Path", gap).required();
+    }
+  }
+  return root.outcome();
 }
 
 std::string payload_key(const std::string& provider) {
   return "jwt_payload_" + provider;
 }
 
-std::vector<message> conditions_of(const accepted_jwt& token) {
+std::vector<message> conditions_of(const model::jwt_provider_reference& token) {
   std::vector<message> conditions = {payload_matcher(
-      token.provider, {},
+      token.name, {},
       message().boolean(envoy::value_matcher::present_match, true))};
-  for (auto& [path, value] : token.claims)
+  for (auto& [path, value] : token.verify_claims)
     conditions.push_back(payload_matcher(
-        token.provider, path,
+        token.name, path,
         message().embed(envoy::value_matcher::string_match,
                         matcher({text_pattern::form::exact, value}))));
   return conditions;

@@ -7,7 +7,6 @@
 #include "http/xds/proxy.hpp"
 #include "protocol/base/protobuf.hpp"
 
-#include <boost/json/value.hpp>
 
 namespace praetor::http::xds {
 struct plan;
@@ -16,13 +15,13 @@ struct plan;
 namespace praetor::http::xds::jwt {
 
 /// Reads the field JWT of an intention or a permission.
-std::vector<accepted_jwt> read_requirement(const boost::json::value& field);
-status check_requirement(const boost::json::value& field);
+accepted_jwts read_requirement(const model::jwt_requirement& field);
+status check_requirement(const model::jwt_requirement& field);
 
 /// The metadata key of the payload that the provider has verified.
 std::string payload_key(const std::string& provider);
 /// RBAC permissions that all match if the request has such a token.
-std::vector<protobuf::message> conditions_of(const accepted_jwt& token);
+std::vector<protobuf::message> conditions_of(const model::jwt_provider_reference& token);
 
 /// The fields of an HttpConnectionManager that verify tokens for the
 /// intentions, if any. Adds the clusters of remote key sets.

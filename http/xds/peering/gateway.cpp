@@ -7,6 +7,7 @@
 #include "protocol/health/wording.hpp"
 #include "protocol/model/peering/mesh_peers.hpp"
 #include "protocol/model/query.hpp"
+#include "http/xds/chain_details.hpp"
 
 #include <charconv>
 
@@ -25,9 +26,9 @@ constexpr std::uint16_t default_peering_port = 8503;
 
 // A proxy on an older agent would treat the gateway as a local client, and so
 // ignore the intentions for the peer.
-instances proxies_for_peers(plan& to, const destination& target) {
+instances proxies_for_peers(plan& to, const model::chain_target& target) {
   // The query for a chain may be ahead of the query for the exports.
-  if (target.datacenter != to.mesh.agent.datacenter)
+  if (target.datacenter != to.mesh.site.datacenter)
     return {};
   auto proxies = to.mesh.proxies_of(target);
   if (std::erase_if(proxies,
@@ -39,14 +40,14 @@ instances proxies_for_peers(plan& to, const destination& target) {
 
 // TLS ends at the service's proxy, which authenticates the client.
 message pass_export(plan& to, const chain& exported, const std::string& peer) {
-  const auto* end = std::get_if<resolver>(&exported.nodes.at(exported.start));
+  const auto* end = exported.resolver_at(exported.start);
   if (end == nullptr)
     return {};
-  const auto& target = exported.destinations.at(end->target);
+  const auto& target = exported.targets.at(end->target);
   auto name = "exported~" + target.name;
   add_cluster(to, passthrough_gateway_cluster(
                       to, name, proxies_for_peers(to, target),
-                      {&to.mesh.entry("service-resolver", target.service)}));
+                      resolver_of(to.mesh, target)));
   return forward_connections(to, name,
                              "mesh_gateway_local_peered." + exported.service +
                                  ".default." + peer);
@@ -54,21 +55,12 @@ message pass_export(plan& to, const chain& exported, const std::string& peer) {
 
 // The virtual host sets the header after the routes have made their changes, so
 // a service-router cannot forge it.
-const boost::json::value& client_identity_header() {
-  static const auto modifiers = [] {
-    boost::json::value value;
-    value.emplace_object()["RequestHeaders"]
-        .emplace_object()["Set"]
-        .emplace_object()[client_certificate_header] =
-        "By=%DOWNSTREAM_LOCAL_URI_SAN%;Hash=%DOWNSTREAM_PEER_FINGERPRINT_256%;"
-        "URI=%DOWNSTREAM_PEER_URI_SAN%";
-    return value;
-  }();
-  return modifiers;
-}
+constexpr const char* client_identity_format =
+    "By=%DOWNSTREAM_LOCAL_URI_SAN%;Hash=%DOWNSTREAM_PEER_FINGERPRINT_256%;"
+    "URI=%DOWNSTREAM_PEER_URI_SAN%";
 
 // TLS ends here, because the peer does not know our routers and splitters.
-message route_export(plan& to, chain exported, const peer_authority& peer) {
+message route_export(plan& to, chain exported, const model::mesh_peer& peer) {
   const auto* leaf =
       to.mesh.identity_of(model::mesh_gateway_leaf, mesh::need::optional);
   auto fault = leaf == nullptr ? "the gateway's ACL token needs mesh:write"
@@ -80,11 +72,8 @@ message route_export(plan& to, chain exported, const peer_authority& peer) {
     return {};
   }
   add_certificate(to, gateway_certificate, *leaf);
-  for (const auto& [key, node] : exported.nodes) {
-    const auto* end = std::get_if<resolver>(&node);
-    if (end == nullptr)
-      continue;
-    auto& target = exported.destinations.at(end->target);
+  for (const auto* end : exported.resolvers()) {
+    auto& target = exported.targets.at(end->target);
     auto sni = model::forwarded_sni(target.service, target.subset, peer.name,
                                     to.mesh.trust()->trust_domain);
     // The suffix keeps clients from selecting this cluster by their SNI.
@@ -92,7 +81,7 @@ message route_export(plan& to, chain exported, const peer_authority& peer) {
     auto proxies = proxies_for_peers(to, target);
     auto wanted =
         gateway_cluster(to, target.name, proxies,
-                        {&to.mesh.entry("service-resolver", target.service)});
+                        resolver_of(to.mesh, target));
     wanted.protocol = exported.protocol;
     wanted.tls =
         mutual_tls_client(to.safeguards.outgoing, sni,
@@ -102,23 +91,24 @@ message route_export(plan& to, chain exported, const peer_authority& peer) {
   }
   auto name =
       "mesh_gateway_local_peered." + exported.service + ".default." + peer.name;
+  const model::header_modifiers client{.set = {{client_certificate_header, client_identity_format}}};
   auto host = virtual_host(
       name, {"*"}, upstream_routes(to.mesh, exported, exported.protocol),
-      {&client_identity_header()});
+      {.request = {&client}});
   return forward_external_requests(to, name, host, {})
       .embed(envoy::filter_chain::transport_socket,
              mutual_tls_server(to, gateway_certificate,
                                {.roots = add_peer_roots(to, peer)}));
 }
 
-void add_exports(plan& to, const boost::json::value& peers,
+void add_exports(plan& to, const model::mesh_peers& peers,
                  named_chains& chains) {
-  for (const auto& entrance : elements_of(member_of(peers, "Entrances"))) {
-    auto peer = trusted_peer(peers, text_of(entrance, "Peer"));
-    const auto* exported = to.mesh.chain_of(text_of(entrance, "Service"));
+  for (const auto& entrance : peers.entrances) {
+    const auto* peer = trusted_peer(peers, entrance.peer);
+    const auto* exported = to.mesh.chain_of(entrance.service);
     if (peer && exported != nullptr)
-      chains.emplace(text_of(entrance, "SNI"),
-                     truth_of(entrance, "Forwarded")
+      chains.emplace(entrance.sni,
+                     entrance.is_forwarded
                          ? route_export(to, *exported, *peer)
                          : pass_export(to, *exported, peer->name));
   }
@@ -137,17 +127,17 @@ void add_exit(plan& to, const std::string& server_name, const std::string& name,
 void add_imports(plan& to, const std::string& peer, named_chains& chains) {
   bool has_exit = false;
   for (const auto& service :
-       elements_of(to.mesh.json(imported_upstreams_question))) {
-    if (text_of(service, "Peer") != peer)
+       to.mesh.imported_upstreams()) {
+    if (service.peer != peer)
       continue;
     // Following all services leaves no gap when the first one is withdrawn.
     auto path = to.mesh.way_to_peer(
-        {.service = text_of(service, "Name"), .peer = peer});
+        {.service = service.name, .peer = peer});
     if (has_exit || !path.peer)
       continue;
     auto suffix =
         path.sni.rfind(".default.default.",
-                       path.sni.rfind(".external." + path.peer->trust_domain));
+                       path.sni.rfind(".external." + path.peer->bundle.trust_domain));
     has_exit = suffix != std::string::npos;
     if (has_exit)
       add_exit(to, "*" + path.sni.substr(suffix),
@@ -163,26 +153,22 @@ std::uint16_t port_or(const std::string& text, std::uint16_t port) {
 // Any server accepts a peering stream, and relays it to the leader.
 void add_local_servers(plan& to, named_chains& chains) {
   instances servers;
-  for (const auto& entry :
-       elements_of(to.mesh.json("/v1/health/service/consul?passing")))
-    servers.push_back(
-        {text_of(member_of(entry, "Node"), "Address"),
-         port_or(text_of(member_of(member_of(entry, "Service"), "Meta"),
-                         "grpc_tls_port"),
+  for (const auto& server : to.mesh.read("/v1/health/service/consul?passing", read_servers))
+ servers.push_back({server.node_address, port_or(server.grpc_tls_port,
                  default_peering_port)});
   if (servers.empty())
     to.complain("PeerThroughMeshGateways: found no servers; the gateway's ACL "
                 "token needs service:read on consul, and node:read");
-  auto name = model::fold("server." + to.mesh.agent.datacenter + ".peering." +
+  auto name = model::fold("server." + to.mesh.site.datacenter + ".peering." +
                           to.mesh.trust()->trust_domain);
   add_cluster(to, gateway_cluster(to, name, servers));
   chains.emplace(
       name, forward_connections(to, name, "mesh_gateway_local_peering_server"));
 }
 
-void add_remote_servers(plan& to, const boost::json::value& peer,
+void add_remote_servers(plan& to, const model::mesh_peer& peer,
                         named_chains& chains) {
-  auto name = model::fold(text_of(peer, "ServerName"));
+  auto name = model::fold(peer.server_name);
   // A peering token must not attract the gateway's other traffic.
   if (!model::is_plain_server_name(name) || !name.starts_with("server.") ||
       name.find(".peering.") != name.find('.', name.find('.') + 1) ||
@@ -190,14 +176,13 @@ void add_remote_servers(plan& to, const boost::json::value& peer,
       name.ends_with(to.mesh.trust()->trust_domain))
     return;
   instances servers;
-  for (const auto& address : elements_of(member_of(peer, "ServerAddresses")))
-    if (address.is_string())
-      if (auto parts = health::split_host_port(address.get_string());
+  for (const auto& address : peer.server_addresses)
+      if (auto parts = health::split_host_port(address);
           parts && is_network_host(parts->host))
         servers.push_back(
             {parts->host, port_or(parts->port, default_peering_port)});
   add_exit(to, name,
-           "mesh_gateway_remote_peering_servers." + text_of(peer, "Name"),
+           "mesh_gateway_remote_peering_servers." + peer.name,
            servers, chains);
 }
 
@@ -207,16 +192,15 @@ void add_remote_servers(plan& to, const boost::json::value& peer,
 protobuf::message peering_gateway_chains(plan& to) {
   using namespace peering_gateway;
   const auto& peers = to.mesh.peers_of(to.service, true);
-  to.complain(text_of(peers, "Error"));
+  to.complain(peers.fault);
   const bool carries_streams =
-      truth_of(member_of(to.mesh.entry("mesh", "mesh"), "Peering"),
-               "PeerThroughMeshGateways");
+      or_empty(to.mesh.mesh_entry().peering).peer_through_mesh_gateways;
   named_chains chains;
   add_exports(to, peers, chains);
   if (carries_streams)
     add_local_servers(to, chains);
-  for (const auto& peer : elements_of(member_of(peers, "Peers"))) {
-    add_imports(to, text_of(peer, "Name"), chains);
+  for (const auto& peer : peers.peers) {
+    add_imports(to, peer.name, chains);
     if (carries_streams)
       add_remote_servers(to, peer, chains);
   }

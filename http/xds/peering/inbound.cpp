@@ -33,13 +33,13 @@ std::vector<permission> intentions_of_peer(const std::vector<permission>& all,
 
 // The SPIFFE validator requires that a certificate's first URI, which logs and
 // extensions use, is in the peer's trust domain.
-std::string add_peer_roots(plan& to, const peer_authority& peer) {
+std::string add_peer_roots(plan& to, const model::mesh_peer& peer) {
   auto name = "roots:" + peer.name;
   auto domain = message()
-                    .string(envoy::spiffe_trust_domain::name, peer.trust_domain)
+                    .string(envoy::spiffe_trust_domain::name, peer.bundle.trust_domain)
                     .embed(envoy::spiffe_trust_domain::trust_bundle,
                            message().string(envoy::data_source::inline_string,
-                                            peer.certificates));
+                                            peer.bundle.roots.front()));
   auto validator =
       message()
           .string(envoy::typed_extension::name,
@@ -64,12 +64,12 @@ message guard_peers(plan& to, const std::string& service,
   if (&local.permissions == &deny_everybody)
     return chains;
   const auto& peers = to.mesh.peers_of(service);
-  for (const auto& entrance : elements_of(member_of(peers, "Entrances"))) {
-    auto peer = trusted_peer(peers, text_of(entrance, "Peer"));
-    if (!peer || (subset && *subset != text_of(entrance, "Subset")))
+  for (const auto& entrance : peers.entrances) {
+    const auto* peer = trusted_peer(peers, entrance.peer);
+    if (!peer || (subset && *subset != entrance.subset))
       continue;
-    const bool is_forwarded = truth_of(entrance, "Forwarded");
-    if (is_forwarded && !has_requests(local.how.text("protocol"))) {
+    const bool is_forwarded = entrance.is_forwarded;
+    if (is_forwarded && !has_requests(local.how.protocol())) {
       to.fail_closed(
           "protocol: must be an HTTP protocol, as in the config entries",
           "peers cannot call " + service);
@@ -78,14 +78,14 @@ message guard_peers(plan& to, const std::string& service,
     const auto* all = to.mesh.permissions_with_peers(service);
     if (all == nullptr)
       continue;
-    auto sni = text_of(entrance, "SNI");
+    const auto& sni = entrance.sni;
     auto intentions = intentions_of_peer(*all, peer->name);
-    client_rules clients{.peer_domain = peer->trust_domain,
+    client_rules clients{.peer_domain = peer->bundle.trust_domain,
                          .is_forwarded = is_forwarded};
     if (is_forwarded)
       clients.uri = {text_pattern::form::exact,
                      model::mesh_gateway_uri(to.mesh.trust()->trust_domain,
-                                             to.mesh.agent.datacenter)};
+                                             to.mesh.site.datacenter)};
     else
       clients.roots = add_peer_roots(to, *peer);
     chains.merge(for_server_name(
@@ -98,7 +98,7 @@ message guard_peers(plan& to, const std::string& service,
 }
 
 client_rules local_clients(plan& to, const std::string& service) {
-  if (!truth_of(to.mesh.peers_of(service), "ExpectsGateways"))
+  if (!to.mesh.peers_of(service).expects_gateways)
     return {};
   return {.uri = {text_pattern::form::prefix,
                   "spiffe://" + to.mesh.trust()->trust_domain + "/ns/", true}};

@@ -11,7 +11,7 @@
 namespace praetor::http::xds {
 
 /// Adds the peer's CA as a secret, and returns the name of the secret.
-std::string add_peer_roots(plan& to, const peer_authority& peer);
+std::string add_peer_roots(plan& to, const model::mesh_peer& peer);
 
 /// The rules of the filter chain for local clients. It refuses mesh gateways,
 /// so that a peer's request never passes as a local one.

@@ -11,69 +11,56 @@
 namespace praetor::http::xds {
 namespace {
 
-std::string imported_proxies_question(const destination& where) {
+std::string imported_proxies_question(const model::chain_target& where) {
   return "/v1/health/connect/" + encode_name(where.service) +
          "?peer=" + encode_query(where.peer);
 }
 
 // The peer has written this, so no value can be trusted.
-const boost::json::value& imported_config(mesh& all, const destination& where) {
-  static const boost::json::value none;
-  auto proxies = elements_of(all.json(imported_proxies_question(where)));
-  if (proxies.empty())
-    return none;
-  return member_of(member_of(member_of(proxies.front(), "Service"), "Proxy"),
-                   "Config");
+const settings& imported_config(mesh& all, const model::chain_target& where) {
+  return all.read(imported_proxies_question(where), read_first_config);
 }
 
 } // namespace
 
-std::optional<peer_authority> trusted_peer(const boost::json::value& peers,
-                                           const std::string& name) {
-  for (const auto& peer : elements_of(member_of(peers, "Peers")))
-    if (equals_ignoring_case(text_of(peer, "Name"), name) &&
-        !text_of(peer, "RootPEM").empty())
-      return peer_authority{text_of(peer, "Name"), text_of(peer, "TrustDomain"),
-                            text_of(peer, "RootPEM")};
-  return {};
+const model::mesh_peer* trusted_peer(const model::mesh_peers& peers, const std::string& name) {
+  for (const auto& peer : peers.peers)
+    if (equals_ignoring_case(peer.name, name) && !peer.bundle.roots.empty())
+      return &peer;
+  return nullptr;
 }
 
-const boost::json::value& mesh::peers_of(const std::string& service,
-                                         bool is_gateway) {
-  return json("/v1/internal/mesh-peers/" + encode_name(service) +
-                  (is_gateway ? "?gateway" : ""),
-              need::certain);
+const model::mesh_peers& mesh::peers_of(const std::string& service, bool is_gateway) {
+  return read("/v1/internal/mesh-peers/" + encode_name(service) + (is_gateway ? "?gateway" : ""), read_peers, need::certain);
+}
+
+const model::intention_upstream_list& mesh::imported_upstreams() {
+  return read("/v1/internal/imported-upstreams", read_upstreams);
 }
 
 const chain* mesh::chain_to_peer(const std::string& service,
                                  const std::string& peer) {
-  auto ca = trusted_peer(peers_of(""), peer);
-  const destination target{.name = service + ".default." + peer + ".external." +
-                                   (ca ? ca->trust_domain : "unknown.consul"),
-                           .service = service,
-                           .peer = peer};
-  auto protocol = text_of(imported_config(*this, target), "protocol");
-  auto& direct = peer_chains_.emplace_front();
+  const auto* ca = trusted_peer(peers_of(""), peer);
+  const model::chain_target target{.service = service, .name = service + ".default." + peer + ".external." + (ca ? ca->bundle.trust_domain : "unknown.consul"), .peer = peer};
+  auto protocol = imported_config(*this, target).text("protocol");
+  auto& direct = peer_chains_.emplace_front(direct_chain(target));
   direct.service = service;
   direct.protocol = has_requests(protocol) ? protocol : "tcp";
-  direct.start = service;
-  direct.nodes[service] = resolver{0, service, {}};
-  direct.destinations[service] = target;
   return &direct;
 }
 
-way mesh::way_to_peer(const destination& where) {
+way mesh::way_to_peer(const model::chain_target& where) {
   // No certificate has this name, so no server passes for the peer's.
   way closed{.uris = {"spiffe://unavailable.invalid"}};
   const auto& config = imported_config(*this, where);
-  way found{.sni = text_of(config, model::peer_sni_key),
+  way found{.sni = config.text(model::peer_sni_key),
             .peer = trusted_peer(peers_of(""), where.peer)};
   if (!found.peer || !model::is_plain_server_name(found.sni) ||
-      !found.sni.ends_with(".external." + found.peer->trust_domain))
+      !found.sni.ends_with(".external." + found.peer->bundle.trust_domain))
     return closed;
-  auto prefix = "spiffe://" + found.peer->trust_domain + "/";
+  auto prefix = "spiffe://" + found.peer->bundle.trust_domain + "/";
   for (const auto& uri :
-       elements_of(member_of(config, model::peer_identities_key)))
+       elements_of(config.value(model::peer_identities_key)))
     if (uri.is_string() && uri.get_string().starts_with(prefix))
       found.uris.emplace_back(uri.get_string());
   if (found.uris.empty())

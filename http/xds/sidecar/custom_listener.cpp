@@ -3,6 +3,7 @@
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/sidecar/rbac_json.hpp"
+#include "http/xds/read_json.hpp"
 
 namespace praetor::http::xds {
 namespace custom_listener {
@@ -91,7 +92,7 @@ message guarded_chain(plan& to, json::object chain,
                       const guarded_service& service) {
   take(chain, "transport_socket");
   auto* manager =
-      has_requests(service.how.text("protocol")) ? manager_of(chain) : nullptr;
+      has_requests(service.how.protocol()) ? manager_of(chain) : nullptr;
   auto rules = rbac_as_json(rules_of(to, service.permissions, true).bytes());
   if (!rules)
     to.fail_closed(

@@ -11,16 +11,14 @@ namespace praetor::http::xds {
 
 std::vector<external_address>
 external_addresses(mesh& view, const std::string& service,
-                   const boost::json::value& defaults) {
+                   const std::optional<model::external_destination>& destination) {
   constexpr std::size_t sni_bytes_max = 255; // Envoy's limit
   constexpr std::string_view host_characters =
       "abcdefghijklmnopqrstuvwxyz0123456789-_.:";
-  settings destination{&member_of(defaults, "Destination")};
-  auto port = destination.port("Port");
+  auto port = to_port(or_empty(destination).port);
   std::vector<external_address> addresses;
   std::set<std::string> labels;
-  for (const auto& value : elements_of(destination.value("Addresses"))) {
-    std::string address(value.is_string() ? value.get_string().subview() : "");
+  for (auto address : or_empty(destination).addresses) {
     std::ranges::transform(address, address.begin(),
                            [](char c) { return to_lower(c); });
     auto ip = parse_ip_address(address);
@@ -30,7 +28,7 @@ external_addresses(mesh& view, const std::string& service,
         (!ip && address.find(':') != address.npos) ||
         address.find_first_not_of(host_characters) != address.npos)
       continue;
-    auto suffix = "." + view.sni_of(view.agent.datacenter, service);
+    auto suffix = "." + view.sni_of(view.site.datacenter, service);
     if (suffix.size() > sni_bytes_max)
       break;
     auto label = "destination." + address;

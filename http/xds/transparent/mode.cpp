@@ -8,41 +8,13 @@ namespace praetor::http::xds {
 
 using protobuf::message;
 
-namespace {
-
-// Unlike `plan::own`, this ignores keys in the free-form `Config`, which would
-// bypass AllowEnablingPermissiveMutualTLS.
-std::string central_setting(plan& to, const char* field) {
-  return settings{&to.mesh.entry("service-defaults", to.service),
-                  &to.mesh.entry("proxy-defaults", "global")}
-      .text(field);
-}
-
-} // namespace
-
-int outbound_listener_port(const settings& proxy) {
-  for (const auto* block : proxy.values("TransparentProxy"))
-    if (auto port = settings{block}.port("OutboundListenerPort"))
-      return port;
-  return default_outbound_port;
-}
-
-status check_transparent_settings(const settings& proxy) {
-  if (auto mode = proxy.text("MutualTLSMode", "strict");
-      mode != "strict" && mode != "permissive")
-    return bad_input(R"(MutualTLSMode: must be "strict" or "permissive")");
-  const auto& port =
-      proxy.part("TransparentProxy").value("OutboundListenerPort");
-  if (port.is_number() &&
-      (whole_number(port) < 0 || whole_number(port) > UINT16_MAX))
-    return bad_input(
-        "TransparentProxy.OutboundListenerPort: must be between 0 and 65535");
-  return {};
+int outbound_listener_port(const proxy_settings& proxy) {
+  auto port = to_port(proxy.transparent_proxy.outbound_listener_port);
+  return port != 0 ? port : default_outbound_port;
 }
 
 bool is_transparent(plan& to) {
-  auto mode = settings{&member_of(to.registration, "Proxy")}.text(
-      "Mode", central_setting(to, "Mode"));
+  const auto& mode = to.own.mode;
   // Consul stores any value, and clients such as Terraform rely on that.
   if (!mode.empty() && mode != "direct" && mode != "transparent")
     to.complain(R"(Mode: must be "direct" or "transparent")");
@@ -62,9 +34,9 @@ message original_destination_filter() {
 
 message permissive_listener_fields(plan& to, const std::string& local_cluster,
                                    int public_port) {
-  if (central_setting(to, "MutualTLSMode") != "permissive")
+  if (to.own.mutual_tls_mode != "permissive")
     return {};
-  auto port = to.own.port("LocalServicePort");
+  auto port = to_port(to.registration.instance.proxy->local_port);
   if (!is_transparent(to) || port == 0 || port == public_port) {
     to.complain("MutualTLSMode: permissive requires transparent mode and a "
                 "LocalServicePort other than the proxy's port");

@@ -13,7 +13,6 @@
 #include "protocol/base/ip_address.hpp"
 #include "protocol/model/mesh/virtual_ip.hpp"
 
-#include <boost/json/object.hpp>
 
 namespace praetor::http::xds {
 
@@ -62,16 +61,12 @@ message route_all_to(const std::string& cluster, std::string_view protocol,
 class outbound_listener_builder {
 public:
   explicit outbound_listener_builder(plan& to)
-      : plan_(to), has_passthrough_(!settings{&to.mesh.entry("mesh", "mesh")}
-                                         .part("TransparentProxy")
-                                         .flag("MeshDestinationsOnly")) {
+      : plan_(to), has_passthrough_(!to.mesh.mesh_entry().transparent_proxy.mesh_destinations_only) {
     // Passing on a connection to the listener itself would loop forever.
     claim(local_host, any_port, address_claim::reserved, {});
   }
 
-  /// `service` is an item of /v1/internal/intention-upstreams, or of the
-  /// imported upstreams.
-  void add_service(const boost::json::value& service);
+  void add_service(const model::intention_upstream& service);
   void finish();
 
 private:
@@ -91,10 +86,10 @@ private:
   void claim(const std::string& address, int port, address_claim reason,
              const message& filters);
   message client_tls(const std::string& sni, const std::string& service);
-  void add_instances(const upstream& source, const resolver& target,
+  void add_instances(const upstream& source, const model::chain_resolver& target,
                      bool are_dialed_directly, const message& filters);
   void add_external(const upstream& source, const external_address& target,
-                    const std::string& protocol);
+                    const model::intention_upstream& listed);
   message host_header_filters(int port, const port_chains& chains);
   message fields_of_port(int port, port_chains chains);
 
@@ -129,48 +124,39 @@ message outbound_listener_builder::client_tls(const std::string& sni,
                                               const std::string& service) {
   return mutual_tls_client(
       plan_.safeguards.outgoing, sni,
-      {plan_.mesh.uri_of(plan_.mesh.agent.datacenter, service)});
+      {plan_.mesh.uri_of(plan_.mesh.site.datacenter, service)});
 }
 
-void outbound_listener_builder::add_service(const boost::json::value& service) {
+void outbound_listener_builder::add_service(const model::intention_upstream& service) {
   if (!plan_.mesh.budget.has_room())
     return;
-  auto name = text_of(service, "Name");
-  auto peer = text_of(service, "Peer");
-  boost::json::value definition =
-      boost::json::object{{"DestinationName", name}, {"DestinationPeer", peer}};
+  model::upstream definition{.destination_peer = service.peer, .destination_name = service.name};
   // A declared upstream has the same settings at its port and its virtual IP.
-  for (const auto& declared : elements_of(
-           member_of(member_of(plan_.registration, "Proxy"), "Upstreams")))
-    if (text_of(declared, "DestinationName") == name &&
-        text_of(declared, "Datacenter").empty() &&
-        text_of(declared, "DestinationPeer") == peer &&
-        text_of(declared, "DestinationType") != "prepared_query")
+  for (const auto& declared : plan_.registration.upstreams)
+    if (declared.destination_name == service.name && declared.datacenter.empty() && declared.destination_peer == service.peer && declared.destination_type != "prepared_query")
       definition = declared;
   auto source = plan_.mesh.upstream_of(definition, plan_.own);
-  auto external = external_addresses(plan_.mesh, name, service);
+  auto external = external_addresses(plan_.mesh, service.name, service.destination);
   for (const auto& target : external)
-    add_external(source, target, text_of(service, "Protocol"));
+    add_external(source, target, service);
   if (!external.empty() || !source.chain)
     return;
   auto filters = add_upstream(plan_, source);
-  for (const auto& address : elements_of(member_of(service, "VirtualIPs")))
-    if (address.is_string())
-      claim(std::string(address.get_string()), any_port,
+  for (const auto& address : service.virtual_ips)
+ claim(address, any_port,
             address_claim::virtual_ip, filters);
-  for (const auto& [key, node] : source.chain->nodes)
-    if (const auto* target = std::get_if<resolver>(&node))
-      add_instances(source, *target, truth_of(service, "DialedDirectly"),
+  for (const auto* target : source.chain->resolvers())
+      add_instances(source, *target, service.is_dialed_directly,
                     filters);
 }
 
 void outbound_listener_builder::add_instances(const upstream& source,
-                                              const resolver& target,
+                                              const model::chain_resolver& target,
                                               bool are_dialed_directly,
                                               const message& filters) {
-  const auto& where = source.chain->destinations.at(target.target);
+  const auto& where = source.chain->targets.at(target.target);
   if (where.service != source.chain->service ||
-      where.datacenter != plan_.mesh.agent.datacenter)
+      where.datacenter != plan_.mesh.site.datacenter)
     return;
   const auto& proxies = plan_.mesh.proxies_of(where);
   if (!are_dialed_directly && are_plain_endpoints(proxies)) {
@@ -197,25 +183,26 @@ void outbound_listener_builder::add_instances(const upstream& source,
   }
   if (needs_cluster)
     plan_.add(kind::cluster, name,
-              original_destination_cluster(name, target.connect_timeout_ms)
+              original_destination_cluster(name, to_milliseconds(target.connect_timeout))
                   .embed(envoy::cluster::transport_socket,
                          client_tls(sni, where.service)));
 }
 
 void outbound_listener_builder::add_external(const upstream& source,
                                              const external_address& target,
-                                             const std::string& protocol) {
+                                             const model::intention_upstream& listed) {
   const auto& [name, address, port] = target;
-  auto service = source.how.text("DestinationName");
+  const auto& service = listed.name;
+ const auto& protocol = listed.protocol;
   auto gateways = plan_.mesh.proxies_of(
-      {.service = service, .datacenter = plan_.mesh.agent.datacenter});
+      {.service = service, .datacenter = plan_.mesh.site.datacenter});
   std::erase_if(gateways, [](auto& proxy) { return !proxy.is_gateway; });
   if (!plan_.mesh.budget.spend(service, name.size() + cluster_bytes(gateways)))
     return;
   add_cluster(plan_, {.name = name,
                       .places = {&gateways},
                       .protocol = protocol,
-                      .how = source.how,
+                      .how = source.options.config,
                       .tls = client_tls(name, service)});
   auto statistics = "upstream." + name;
   auto routes = route_all_to(name, protocol);
@@ -243,7 +230,7 @@ outbound_listener_builder::host_header_filters(int port,
     hosts.merge(virtual_host(passthrough_cluster, {"*"},
                              route_all_to(passthrough_cluster, "http", 0)));
   auto name = "destination." + std::to_string(port) + "." +
-              plan_.mesh.sni_of(plan_.mesh.agent.datacenter, "~http");
+              plan_.mesh.sni_of(plan_.mesh.site.datacenter, "~http");
   return forward_requests(plan_, name, hosts, "upstream." + name);
 }
 
@@ -326,13 +313,12 @@ message tls_inspector_for_port(int port) {
 
 void add_outbound_listener(plan& to) {
   outbound_listener_builder builder(to);
-  for (const auto& service : elements_of(to.mesh.json(
-           "/v1/internal/intention-upstreams/" + encode_name(to.service))))
+  for (const auto& service : to.mesh.read("/v1/internal/intention-upstreams/" + encode_name(to.service), read_upstreams))
     builder.add_service(service);
   // Only a peer knows which of its services its intentions allow.
-  if (!elements_of(member_of(to.mesh.peers_of(to.service), "Peers")).empty())
+  if (!to.mesh.peers_of(to.service).peers.empty())
     for (const auto& service :
-         elements_of(to.mesh.json(imported_upstreams_question)))
+         to.mesh.imported_upstreams())
       builder.add_service(service);
   builder.finish();
 }

@@ -12,9 +12,7 @@ namespace praetor::http::xds {
 inline constexpr int default_outbound_port = 15001;
 
 /// `TransparentProxy.OutboundListenerPort`, or the default.
-int outbound_listener_port(const settings& proxy);
-/// Validates `MutualTLSMode` and `TransparentProxy`.
-status check_transparent_settings(const settings& proxy);
+int outbound_listener_port(const proxy_settings& proxy);
 /// Whether the sidecar is in transparent mode. Reports an unknown mode.
 bool is_transparent(plan& to);
 
@@ -47,6 +45,6 @@ struct external_address {
 /// earlier release may have stored.
 std::vector<external_address>
 external_addresses(mesh& view, const std::string& service,
-                   const boost::json::value& defaults);
+                   const std::optional<model::external_destination>& destination);
 
 } // namespace praetor::http::xds

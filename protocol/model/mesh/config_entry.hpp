@@ -347,6 +347,13 @@ inline constexpr const char* default_partition = "default";
 inline entry_kind kind_of(const config_entry& entry) {
   return static_cast<entry_kind>(entry.body.index());
 }
+template <class Body, std::size_t index = 0>
+constexpr entry_kind kind_of_body() {
+  if constexpr (std::is_same_v<Body, std::variant_alternative_t<index, entry_body>>)
+    return static_cast<entry_kind>(index);
+  else
+    return kind_of_body<Body, index + 1>();
+}
 inline std::string_view name_of(entry_kind kind) {
   return entry_kind_names[static_cast<std::size_t>(kind)];
 }

@@ -7,6 +7,13 @@
 
 namespace praetor::model {
 
+/// The value, or an empty one that lives as long as the program.
+template <class T>
+const T& or_empty(const std::optional<T>& value) {
+  static const T empty{};
+  return value ? *value : empty;
+}
+
 /// Any JSON object, as compact text; empty: none.
 struct free_object {
   std::string json;

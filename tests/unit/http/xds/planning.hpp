@@ -59,7 +59,7 @@ struct api {
         "Service":{"Port":5000,"Weights":{"Passing":3}},
         "Checks":[{"Status":"passing"}]}])"}};
   std::map<std::string, int> statuses; // of questions that fail
-  agent_facts agent = {"dc1", "10.0.0.9"};
+  proxy_site agent = {"dc1", "10.0.0.9"};
   inquiry known;
   inquiry::outcome round;
 

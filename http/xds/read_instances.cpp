@@ -1,6 +1,7 @@
-// From the answers of the agent's HTTP API to what a proxy needs of them.
+// Health responses are large and change often, so these decoders read only what
+// an endpoint needs.
 
-#include "http/xds/mesh.hpp"
+#include "http/xds/responses.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
 
@@ -14,10 +15,6 @@ namespace json = boost::json;
 int port_of(const json::value& from, std::string_view name) {
   return static_cast<int>(
       std::min<std::uint64_t>(number_of(from, name), 65535));
-}
-
-std::string or_else(std::string text, const char* fallback) {
-  return text.empty() ? fallback : text;
 }
 
 // A check that has not run yet is critical and says nothing. Nor may somebody
@@ -45,15 +42,13 @@ bool has_warning(const json::value& checks) {
   });
 }
 
-} // namespace
-
 instance read_instance(const json::value& entry, bool only_passing,
                        bool from_afar) {
   auto& node = member_of(entry, "Node");
   auto& service = member_of(entry, "Service");
   instance out;
   out.address =
-      or_else(text_of(service, "Address"), text_of(node, "Address").c_str());
+      or_else(text_of(service, "Address"), text_of(node, "Address"));
   out.port = port_of(service, "Port");
   out.is_gateway = text_of(service, "Kind").ends_with("-gateway");
   out.is_dialed_directly =
@@ -85,28 +80,7 @@ instance read_instance(const json::value& entry, bool only_passing,
   return out;
 }
 
-result<authority> read_authority(std::string_view body) {
-  auto given = parse_json(body);
-  if (!given)
-    return given.failure();
-  authority out{text_of(*given, "TrustDomain"), {}};
-  for (auto& one : elements_of(member_of(*given, "Roots")))
-    out.certificates += text_of(one, "RootCert");
-  if (out.certificates.empty())
-    return fail(errc::unavailable, "the Connect CA is not initialized yet");
-  return out;
-}
-
-result<identity> read_identity(std::string_view body) {
-  auto given = parse_json(body);
-  if (!given)
-    return given.failure();
-  identity out{text_of(*given, "CertPEM"), text_of(*given, "PrivateKeyPEM"),
-               text_of(*given, "ServiceURI")};
-  if (out.certificate.empty() || out.key.empty())
-    return fail(errc::corrupt, "the leaf certificate has no private key");
-  return out;
-}
+} // namespace
 
 result<std::vector<instance>>
 read_instances(std::string_view body, bool only_passing, bool from_afar) {
@@ -125,6 +99,45 @@ read_instances(std::string_view body, bool only_passing, bool from_afar) {
       out, [](auto& endpoint) { return is_socket_path(endpoint.address); });
   std::ranges::sort(out); // queries shuffle them
   return out;
+}
+
+result<settings> read_first_config(std::string_view body) {
+  auto entries = parse_json(body);
+  if (!entries || elements_of(*entries).empty())
+    return settings();
+  auto& service = member_of(elements_of(*entries).front(), "Service");
+  return settings::owning(member_of(member_of(service, "Proxy"), "Config"));
+}
+
+result<std::vector<server_instance>> read_servers(std::string_view body) {
+  auto entries = parse_json(body);
+  if (!entries)
+    return entries.failure();
+  std::vector<server_instance> servers;
+  for (auto& entry : elements_of(*entries)) {
+    auto& node = member_of(entry, "Node");
+    auto& meta = member_of(member_of(entry, "Service"), "Meta");
+    servers.push_back({read_instance(entry, false, false), text_of(node, "Node"), text_of(node, "Address"), text_of(meta, "grpc_tls_port")});
+  }
+  return servers;
+}
+
+result<std::vector<datacenter_gateways>> read_federation(std::string_view body) {
+  std::vector<datacenter_gateways> datacenters;
+  auto states = parse_json(body);
+  if (!states || !states->is_object())
+    return datacenters;
+  for (auto& [name, entries] : states->get_object()) {
+    auto& gateways = datacenters.emplace_back();
+    gateways.datacenter = name;
+    for (auto& entry : elements_of(entries)) {
+      gateways.all.push_back(read_instance(entry, false, true));
+      auto& meta = member_of(member_of(entry, "Service"), "Meta");
+      if (text_of(meta, model::wan_federation_meta) == "1")
+        gateways.exposing_servers.push_back(gateways.all.back());
+    }
+  }
+  return datacenters;
 }
 
 } // namespace praetor::http::xds
