@@ -1,8 +1,9 @@
 #include "http/records/central_config.hpp"
 
-#include "http/json/members.hpp"
 #include "http/json/read.hpp"
-#include "http/records/encode_mesh.hpp"
+#include "http/records/encode_stored.hpp"
+#include "http/xds/proxy_settings.hpp"
+#include "protocol/model/expansion_limits.hpp"
 
 namespace praetor::http {
 namespace {
@@ -10,11 +11,6 @@ namespace {
 namespace bj = boost::json;
 
 using model::entry_kind;
-
-bj::value parsed_json(const std::string& json) {
-  auto value = json.empty() ? result<bj::value>(bj::value()) : parse_json(json);
-  return value ? *std::move(value) : bj::value();
-}
 
 bool says_nothing(const bj::value& value) {
   if (auto* text = value.if_string())
@@ -39,146 +35,86 @@ void fill(bj::object& into, const bj::object& from) {
   }
 }
 
-std::string filled_object(const std::string& json, const bj::object& from) {
-  auto own = parsed_json(json);
-  if (!own.is_object())
-    own.emplace_object();
-  fill(own.get_object(), from);
-  return canonical_json(own);
+bj::object flattened(const xds::settings& layers) {
+  bj::object merged;
+  for (auto& layer : layers.layers())
+    if (auto* object = layer->if_object())
+      fill(merged, *object);
+  return merged;
 }
 
-struct defaults {
-  bj::object config;
-  std::string mesh_gateway_mode;
-  model::exposure expose;
-  bj::object transparency; // Mode and TransparentProxy
-};
-
-template <class Body>
-const Body* body_of(const model::config_entry_ptr& entry) {
-  return entry ? &std::get<Body>(entry->body) : nullptr;
+// Keeps the stored members that only another release knows.
+template <class T>
+void fill_stored(model::stored_json<T>& stored, const T& effective) {
+  auto layers = xds::settings::parse(stored.text);
+  layers.inherit(xds::settings::parse(to_stored(effective).text));
+  stored.text = canonical_json(flattened(layers));
 }
 
-template <class Body>
-void override_transparency(bj::object& fields, const Body& body) {
-  auto& [port, is_dialed_directly] = body.transparent_proxy;
-  bj::object block;
-  if (port != 0)
-    block["OutboundListenerPort"] = port;
-  if (is_dialed_directly)
-    block["DialedDirectly"] = true;
-  bj::object overrides;
-  if (!body.mode.empty())
-    overrides["Mode"] = body.mode;
-  if (!block.empty())
-    overrides["TransparentProxy"] = std::move(block);
-  fill(overrides, fields);
-  fields = std::move(overrides);
+template <class Defaults>
+xds::proxy_settings central_settings(const model::entry_source& entries,
+                                     std::string_view name) {
+  auto* entry = entries.body<Defaults>(model::kind_of_body<Defaults>(), name);
+  return entry ? xds::settings_in(*entry) : xds::proxy_settings();
 }
 
-defaults defaults_of(const std::string& service,
-                     const model::entry_source& entries) {
-  defaults found;
-  auto all = entries.find(entry_kind::proxy_defaults, model::global_defaults);
-  if (auto* global = body_of<model::proxy_defaults>(all)) {
-    auto config = parsed_json(global->config.json);
-    if (config.is_object())
-      found.config = std::move(config.get_object());
-    found.mesh_gateway_mode = global->mesh_gateway.mode;
-    found.expose = global->expose;
-    override_transparency(found.transparency, *global);
-  }
-  auto own = entries.find(entry_kind::service_defaults, service);
-  auto* body = body_of<model::service_defaults>(own);
-  if (!body)
-    return found;
-  override_transparency(found.transparency, *body);
-  found.expose.checks = found.expose.checks || body->expose.checks;
-  if (!body->expose.paths.empty())
-    found.expose.paths = body->expose.paths;
-  if (!body->mesh_gateway.mode.empty())
-    found.mesh_gateway_mode = body->mesh_gateway.mode;
-  if (!body->protocol.empty())
-    found.config["protocol"] = body->protocol;
-  return found;
-}
-
-// Empty unless somebody set one.
-bj::value protocol_of(const std::string& service,
-                      const model::entry_source& entries) {
-  auto own = entries.find(entry_kind::service_defaults, service);
-  auto* body = body_of<model::service_defaults>(own);
-  if (body && !body->protocol.empty())
-    return bj::value(body->protocol);
-  auto all = entries.find(entry_kind::proxy_defaults, model::global_defaults);
-  auto* global = body_of<model::proxy_defaults>(all);
-  auto config = global ? parsed_json(global->config.json) : bj::value();
-  auto* object = config.if_object();
-  auto* protocol = object ? object->if_contains("protocol") : nullptr;
-  return protocol ? *protocol : bj::value();
-}
-
-void fill_upstream(bj::object& one, const std::string& mesh_gateway_mode,
-                   const model::entry_source& entries) {
-  if (text_at(one, "DestinationType") == "prepared_query")
-    return;
-  auto& gateway = one["MeshGateway"];
-  if (!gateway.is_object())
-    gateway.emplace_object();
-  if (text_at(gateway.get_object(), "Mode").empty() &&
-      !mesh_gateway_mode.empty() && model::is_gateway_mode(mesh_gateway_mode))
-    gateway.get_object()["Mode"] = mesh_gateway_mode;
-  auto protocol = protocol_of(text_at(one, "DestinationName"), entries);
+// What Envoy takes from the upstream's discovery chain.
+std::string default_protocol(const model::upstream& upstream,
+                             const model::entry_source& entries,
+                             const std::string& global) {
+  auto* entry = entries.body<model::service_defaults>(
+      entry_kind::service_defaults, upstream.destination_name);
+  auto& protocol = entry && !entry->protocol.empty() ? entry->protocol : global;
   // An unknown protocol may be any text, and each upstream gets a copy.
   constexpr std::size_t protocol_bytes_max = 64;
-  if (!protocol.is_string() ||
-      protocol.get_string().size() > protocol_bytes_max)
-    return;
   // A peer decides the protocol of its services.
-  if (says_nothing(protocol) || !text_at(one, "DestinationPeer").empty())
-    return;
-  auto& config = one["Config"];
-  if (!config.is_object())
-    config.emplace_object();
-  fill(config.get_object(), {{"protocol", protocol}});
+  return upstream.destination_peer.empty() &&
+                 protocol.size() <= protocol_bytes_max
+             ? protocol
+             : "";
 }
 
-std::string filled_upstreams(const std::string& json,
-                             const std::string& mesh_gateway_mode,
-                             const model::entry_source& entries) {
-  auto all = parsed_json(json);
-  if (!all.is_array())
-    return json;
-  std::string text;
-  json_writer out(text);
-  out.begin_array();
-  for (auto& one : all.get_array()) {
-    if (!one.is_object())
-      continue;
-    fill_upstream(one.get_object(), mesh_gateway_mode, entries);
-    out.begin_object(); // in the order in which registrations have them
-    for (auto& [name, value] : one.get_object()) {
-      out.key_text(name);
-      write_value(out, value);
-    }
-    out.end_object();
+void merge_upstream(model::upstream& upstream, const xds::proxy_settings& proxy,
+                    const std::string& protocol) {
+  auto [layers, mode] = effective_settings(upstream, proxy);
+  auto config = flattened(layers);
+  // An inherited mode is shown in MeshGateway, which this key would outrank.
+  if (xds::settings::parse(upstream.config.json)
+          .value("mesh_gateway")
+          .is_null())
+    config.erase("mesh_gateway");
+  if (upstream.destination_type != "prepared_query") {
+    if (!protocol.empty())
+      fill(config, {{"protocol", protocol}});
+    if (mode.empty() && model::is_gateway_mode(proxy.gateway_mode))
+      mode = proxy.gateway_mode;
   }
-  out.end_array();
-  return text;
+  if (model::is_gateway_mode(mode))
+    upstream.mesh_gateway.mode = mode;
+  if (!config.empty())
+    upstream.config.json = canonical_json(config);
 }
 
-// Checks and Paths are inherited separately.
-std::string filled_exposure(const std::string& json,
-                            const model::exposure& central) {
-  std::string central_json;
-  json_writer out(central_json);
-  write(out, central);
-  auto own = parsed_json(json);
-  auto inherited = parsed_json(central_json);
-  if (!own.is_object() || !inherited.is_object())
-    return central_json;
-  fill(own.get_object(), inherited.get_object());
-  return canonical_json(own);
+void merge_upstreams(model::stored_upstreams& stored,
+                     const xds::proxy_settings& proxy,
+                     const model::entry_source& entries,
+                     const std::string& global_protocol) {
+  const xds::proxy_settings without_config{.gateway_mode = proxy.gateway_mode};
+  model::expansion_budget budget(model::limit_on::upstream_bytes);
+  const auto registered = stored.decode();
+  auto upstreams = registered;
+  for (std::size_t i = 0; i < upstreams.size(); ++i) {
+    auto protocol = default_protocol(registered[i], entries, global_protocol);
+    if (!budget.is_exceeded())
+      merge_upstream(upstreams[i], proxy, protocol);
+    if (!budget.spend(upstreams[i].config.json.size() +
+                      proxy.upstream_overrides.size())) {
+      upstreams[i] = registered[i];
+      merge_upstream(upstreams[i], without_config, protocol);
+    }
+  }
+  if (upstreams != registered)
+    stored = to_stored(upstreams);
 }
 
 } // namespace
@@ -189,23 +125,28 @@ bool takes_defaults(const model::service& what) {
 
 model::service_proxy with_defaults(const model::service& what,
                                    const model::entry_source& entries) {
-  auto made = *what.proxy;
-  auto found = defaults_of(
-      what.kind == "connect-proxy" ? what.proxy->destination_name : what.name,
-      entries);
-  if (!found.config.empty())
-    made.config_json = filled_object(made.config_json, found.config);
-  if (!found.transparency.empty())
-    made.later_json.text =
-        filled_object(made.later_json.text, found.transparency);
-  if (made.mesh_gateway_mode.empty())
-    made.mesh_gateway_mode = found.mesh_gateway_mode;
-  if (found.expose != model::exposure{})
-    made.expose_json.text =
-        filled_exposure(made.expose_json.text, found.expose);
-  made.upstreams_json.text = filled_upstreams(made.upstreams_json.text,
-                                              made.mesh_gateway_mode, entries);
-  return made;
+  auto proxy = *what.proxy;
+  auto& service =
+      what.kind == "connect-proxy" ? proxy.destination_name : what.name;
+  auto own = xds::settings_in(proxy);
+  auto global =
+      central_settings<model::proxy_defaults>(entries, model::global_defaults);
+  auto merged = effective_settings(
+      own, central_settings<model::service_defaults>(entries, service), global);
+  if (auto config = flattened(merged.config); !config.empty())
+    proxy.config_json = canonical_json(config);
+  model::proxy_extras extras{.mode = merged.mode};
+  if (merged.transparent_proxy != own.transparent_proxy)
+    extras.transparent_proxy = merged.transparent_proxy;
+  if (extras.mode != own.mode || extras.transparent_proxy)
+    fill_stored(proxy.later_json, extras);
+  if (proxy.expose_json.empty())
+    proxy.expose_json = to_stored(merged.expose);
+  else if (merged.expose != own.expose)
+    fill_stored(proxy.expose_json, merged.expose);
+  proxy.mesh_gateway_mode = merged.gateway_mode;
+  merge_upstreams(proxy.upstreams_json, merged, entries, global.protocol());
+  return proxy;
 }
 
 } // namespace praetor::http

@@ -56,6 +56,11 @@ inline constexpr request_limit proxy_bytes{
     "proxy_bytes", 64 << 20, "bytes",
     "all services in the configuration of a proxy; its extensions",
     "the agent builds and holds the configuration"};
+inline constexpr request_limit upstream_bytes{
+    "upstream_bytes", 128 << 10, "bytes",
+    "the upstreams of one merged registration; further ones are shown without "
+    "`UpstreamConfig`",
+    "each upstream repeats the defaults, and counts a byte for each override"};
 
 } // namespace limit_on
 
@@ -67,6 +72,7 @@ inline constexpr const request_limit* expansion_limits[] = {
     &limit_on::compiled_bytes,      &limit_on::link_bytes,
     &limit_on::route_bytes,         &limit_on::rbac_bytes,
     &limit_on::proxy_service_bytes, &limit_on::proxy_bytes,
+    &limit_on::upstream_bytes,
 };
 
 /// Counts the bytes of a result while it is built.

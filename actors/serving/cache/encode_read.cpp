@@ -31,6 +31,7 @@ status add_defaults(model::answer_records& found,
     auto merged = std::make_shared<model::service>(*service);
     merged->proxy = http::with_defaults(*merged, from);
     budget.spend(merged->proxy->config_json.size() +
+                 merged->proxy->upstreams_json.text.size() +
                  merged->proxy->expose_json.text.size());
     service = std::move(merged);
   };

@@ -1,4 +1,5 @@
 #include "http/records/central_config.hpp"
+#include "protocol/model/stored_types.hpp"
 
 #include <doctest/doctest.h>
 
@@ -63,6 +64,33 @@ TEST_CASE("a proxy is filled up by its service's defaults, then by all") {
         R"("MeshGateway":{"Mode":"remote"}},)"
         R"({"DestinationType":"prepared_query","DestinationName":"u1",)"
         R"("LocalBindPort":2,"Config":null,"MeshGateway":{}}])");
+}
+
+TEST_CASE("limits, timeouts and UpstreamConfig are merged") {
+  service_defaults defaults{.max_inbound_connections = 7,
+                            .local_request_timeout_ms = 8};
+  auto& central = defaults.upstreams.emplace();
+  central.overrides.push_back({.name = "u1", .protocol = "http2"});
+  central.defaults = upstream_settings{.protocol = "tcp",
+                                       .limits = upstream_limits{9},
+                                       .mesh_gateway = {"local"}};
+  two_entries entries;
+  entries.put("s", defaults);
+  entries.put("u1", service_defaults{"grpc"});
+  auto merged = http::with_defaults(proxy(), entries);
+  CHECK(merged.config_json ==
+        R"({"deep":{"a":5},"local_request_timeout_ms":8,)"
+        R"("max_inbound_connections":7,"over":"","own":"yes"})");
+  auto first = merged.upstreams_json.decode().at(0);
+  CHECK(first.config.json ==
+        R"({"limits":{"max_connections":9},"protocol":"http2"})");
+  CHECK(first.mesh_gateway.mode == "local");
+
+  central.defaults->envoy_cluster_json.assign(100'000, 'a');
+  entries.put("s", defaults);
+  auto bounded = http::with_defaults(proxy(), entries).upstreams_json.decode();
+  CHECK(bounded.at(0).config.json.size() > 100'000);
+  CHECK(bounded.at(1).config.json.empty());
 }
 
 } // namespace central_config_test
