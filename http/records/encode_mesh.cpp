@@ -129,6 +129,7 @@ void write(json_writer& json, const model::chain_node& node) {
   json.field("Type", model::type_of(node));
   json.field("Name", node.name);
   std::visit(node_writer{json}, node.what);
+  field_writer{json}.field("LoadBalancer", node.load_balancer, blank::left_out);
   json.end_object();
 }
 

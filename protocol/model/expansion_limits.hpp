@@ -61,6 +61,11 @@ inline constexpr request_limit upstream_bytes{
     "the upstreams of one merged registration; further ones are shown without "
     "`UpstreamConfig`",
     "each upstream repeats the defaults, and counts a byte for each override"};
+inline constexpr request_limit balancer_bytes{
+    "balancer_bytes", 1 << 20, "bytes",
+    "the load balancers that one discovery chain shows; proxies also get the "
+    "others",
+    "each subset and splitter repeats one"};
 
 } // namespace limit_on
 
@@ -72,7 +77,7 @@ inline constexpr const request_limit* expansion_limits[] = {
     &limit_on::compiled_bytes,      &limit_on::link_bytes,
     &limit_on::route_bytes,         &limit_on::rbac_bytes,
     &limit_on::proxy_service_bytes, &limit_on::proxy_bytes,
-    &limit_on::upstream_bytes,
+    &limit_on::upstream_bytes,      &limit_on::balancer_bytes,
 };
 
 /// Counts the bytes of a result while it is built.

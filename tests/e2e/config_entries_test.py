@@ -248,5 +248,23 @@ def mixed_releases(binary, home, released):
         equal(new.get("/v1/config/service-splitter"), [])
 
 
+@test("a discovery chain shows the load balancers of its resolvers")
+def chain_load_balancers(binary):
+    node = Node(binary).start()
+    hashed = {"Policy": "maglev", "HashPolicies": [{"SourceIP": True}]}
+    for kind, name, fields in (
+            ("proxy-defaults", "global", {"Config": {"protocol": "http"}}),
+            ("service-resolver", "a", {"LoadBalancer": {"Policy": "random"}}),
+            ("service-resolver", "b", {"LoadBalancer": hashed}),
+            ("service-splitter", "c", {"Splits": [
+                {"Weight": 25, "Service": "a"}, {"Weight": 25, "Service": "b"},
+                {"Weight": 50}]})):
+        node.put("/v1/config", {"Kind": kind, "Name": name, **fields})
+    until("the CA", lambda: node.get("/v1/connect/ca/roots")["Roots"])
+    nodes = node.get("/v1/discovery-chain/c")["Chain"]["Nodes"]
+    equal([nodes[key].get("LoadBalancer") for key in sorted(nodes)],
+          [{"Policy": "random"}, hashed, None, hashed], "the load balancers")
+
+
 if __name__ == "__main__":
     main()

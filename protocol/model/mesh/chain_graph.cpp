@@ -111,6 +111,35 @@ status flatten_chain(compiled_chain& chain, const expansion_budget& budget) {
   return {};
 }
 
+void add_load_balancers(compiled_chain& chain, const entry_source& entries) {
+  // Writes do not limit these copies, so the excess is omitted.
+  expansion_budget budget(limit_on::balancer_bytes);
+  auto copy = [&](const load_balancer_config& balancer, chain_node& node) {
+    for (const auto& hash : balancer.hash_policies)
+      if (!budget.spend(sizeof hash + hash.field.size() +
+                        hash.field_value.size() +
+                        or_empty(hash.cookie).path.size()))
+        return;
+    if (budget.spend(sizeof balancer + balancer.policy.size()))
+      node.load_balancer = balancer;
+  };
+  // The keys of resolvers sort before those of splitters.
+  for (auto& [key, node] : chain.nodes)
+    if (const auto* resolver = std::get_if<chain_resolver>(&node.what)) {
+      const auto& target = chain.targets.at(resolver->target);
+      const auto* entry = entries.body<service_resolver>(
+          entry_kind::service_resolver, target.service);
+      if (entry != nullptr && entry->load_balancer)
+        copy(*entry->load_balancer, node);
+    } else if (const auto* splits = std::get_if<chain_splits>(&node.what)) {
+      for (const auto& split : *splits)
+        if (const auto& inner =
+                or_empty(chain.nodes.at(split.next).load_balancer);
+            inner.is_hash_based() && !node.load_balancer)
+          copy(inner, node);
+    }
+}
+
 std::size_t header_change_bytes(const service_split& split) {
   constexpr std::size_t header_overhead_bytes = 16;
   std::size_t bytes = 0;

@@ -1,6 +1,6 @@
 #pragma once
 
-// The parts of the discovery chain compiler that need no lookup of entries.
+// The parts of the discovery chain compiler that need none of its state.
 
 #include "protocol/model/expansion_limits.hpp"
 #include "protocol/model/mesh/discovery_chain.hpp"
@@ -14,6 +14,9 @@ inline constexpr std::size_t chain_splits_max = 4096;
 
 /// Rejects cycles, merges nested splitters and drops the unreachable nodes.
 status flatten_chain(compiled_chain& chain, const expansion_budget& budget);
+
+/// Copies the load balancers of the resolver entries into a flattened chain.
+void add_load_balancers(compiled_chain& chain, const entry_source& entries);
 
 /// What a split or a resolver (or null) adds to each route that leads to it.
 std::size_t header_change_bytes(const service_split& split);

@@ -459,7 +459,10 @@ result<compiled_chain> compile_chain(const chain_request& asked,
   auto limit = limit_on::chain_bytes;
   limit.max *= 2;
   expansion_budget budget(limit);
-  return compiler(asked, entries, chain_detail::complete, budget).run();
+  auto chain = compiler(asked, entries, chain_detail::complete, budget).run();
+  if (chain)
+    add_load_balancers(*chain, entries);
+  return chain;
 }
 
 result<std::string> chain_protocol(const std::string& service,

@@ -92,6 +92,8 @@ using chain_splits = std::vector<chain_split>;
 struct chain_node {
   std::string name;
   std::variant<chain_routes, chain_splits, chain_resolver> what;
+  /// A splitter has the first hash-based one among its resolvers.
+  std::optional<load_balancer_config> load_balancer = {};
   friend bool operator==(const chain_node&, const chain_node&) = default;
 };
 
