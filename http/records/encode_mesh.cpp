@@ -224,10 +224,6 @@ void write(json_writer& json, const model::config_entry& entry,
   json.end_object();
 }
 
-void write(json_writer& json, const model::exposure& what) {
-  field_writer{json}.value(what);
-}
-
 void write(json_writer& json, const model::intention& what) {
   json.begin_object();
   json.field("ID", what.id);

@@ -9,7 +9,6 @@ namespace praetor::http {
 
 void write(json_writer& json, const model::config_entry& entry,
            const model::condition_list& conditions = {});
-void write(json_writer& json, const model::exposure& what);
 void write(json_writer& json, const model::intention& what);
 /// The intentions for one destination as the configuration entry that says
 /// the same.
