@@ -93,7 +93,7 @@ void select_peer(const request& from, action& routed) {
   if (auto* read = std::get_if<read_action>(&routed))
     for (auto& [name, value] : from.query)
       if (name == "peer" && !value.empty())
-        return void(read->query.options.emplace_back(name, value));
+        return void(read->query.peer = value);
 }
 
 } // namespace praetor::http

@@ -21,7 +21,7 @@ void show(const open_request& to, const serving_parts& with,
   if (what->status == 404 && what->index == 0)
     return to.answer(what);
   if (asked.query.kind == model::query_kind::usage && what->status == 200 &&
-      !asked.query.option("global").empty())
+      asked.query.global)
     return respond_with_global_usage(to, with, asked, *what);
   auto source = source_of(with, asked, *what);
   source.is_cache_only = !tells_source(asked, *what);

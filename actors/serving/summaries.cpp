@@ -7,6 +7,7 @@
 #include "http/records/wan_addresses.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/filter/filter.hpp"
+#include "protocol/model/list_page.hpp"
 #include "storage/state/catalog_summary.hpp"
 #include "storage/state/key_search.hpp"
 #include "storage/state/peering/table.hpp"
@@ -34,7 +35,7 @@ struct summary_writer {
         return matches(filter, std::get<model::entry_list>(entry).front());
       };
     const storage::catalog_summary summary(catalog, who, is_wanted);
-    if (read.query.option(model::page_option::limit).empty())
+    if (!read.query.page.is_set())
       write_instance_health(json, summary.services());
     else
       write_page(json, select_page(summary.services(), read.query));
@@ -44,8 +45,7 @@ struct summary_writer {
   bool write_nodes() const {
     const storage::catalog_summary summary(catalog, who);
     auto rows =
-        summary.nodes(read.query.near,
-                      !read.query.option(model::page_option::search).empty());
+        summary.nodes(read.query.near, !read.query.page->search.empty());
     const bool hides_nodes = rows.size() < catalog.records().nodes.size();
     std::erase_if(rows, [&](auto& row) { return !matches(filter, *row.node); });
     if (read.shows_wan_addresses)
@@ -71,9 +71,8 @@ summary_response render_key_search(const http::read_action& read,
                                    const storage::state& state,
                                    const model::authorizer* who) {
   const auto& query = read.query;
-  auto found = storage::search_keys(
-      state, query.name, query.option(model::page_option::search),
-      page_number(query, model::page_option::limit).value_or(0), who);
+  auto found = storage::search_keys(state, query.name, query.page->search,
+                                    query.page->limit, who);
   const model::read_answer answer{storage::index_of(state, query),
                                   std::move(found.keys)};
   return {http::render(read, answer), found.has_hidden};
@@ -83,7 +82,7 @@ summary_response render_key_search(const http::read_action& read,
 
 bool is_summary(const http::read_action& read, const model::authorizer* who) {
   if (read.query.kind == model::query_kind::kv_keys)
-    return !read.query.option(model::page_option::search).empty();
+    return !read.query.page->search.empty();
   if (read.form == http::read_form::overview)
     return read.query.filter.empty() && storage::reads_whole_catalog(who);
   return read.form == http::read_form::instance_health;
@@ -105,8 +104,7 @@ summary_response render_summary(const http::read_action& read,
     return {http::error_reply(500, filter.failure().text)};
   std::string body;
   http::json_writer json(body, read.pretty);
-  const auto& catalog =
-      storage::catalog_of(state, query.option(model::peer_option));
+  const auto& catalog = storage::catalog_of(state, query.peer);
   const bool is_filtered =
       summary_writer{json, read, state, catalog, who, *filter}.write();
   return {http::with_index(http::json_reply(std::move(body), read.pretty),

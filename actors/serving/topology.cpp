@@ -88,7 +88,7 @@ http::rendered_ptr render_topology(const http::read_action& asked,
     json.field("Datacenter", call.datacenter);
     json.field("Proxies", count);
     json.field("Decision",
-               !rule ? asked.query.option("default")
+               !rule ? name_of(asked.query.default_intention)
                : rule->action == "allow" && http::requires_jwt(rule->token_json)
                    ? "by-request"
                : rule->action.empty() ? "by-request"

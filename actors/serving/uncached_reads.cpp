@@ -156,8 +156,7 @@ struct query_execution {
                          ? model::query_kind::health_connect
                          : model::query_kind::health_service;
     instances.name = query->wanted.service;
-    if (!query->wanted.peer.empty())
-      instances.options.emplace_back(model::peer_option, query->wanted.peer);
+    instances.peer = query->wanted.peer;
     if (storage::takes_long(*newest, instances))
       return look_up_on_pool(newest.shared(), *query, instances);
     on_lookup(execute(asker_of(*with, *newest, action->options.token),

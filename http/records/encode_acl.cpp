@@ -97,9 +97,10 @@ private:
     json_.end_array();
     write_null("NamespaceDefaultPolicyIDs");
     write_null("NamespaceDefaultRoleIDs");
-    json_.field("AgentACLDefaultPolicy", asked_.query.option("default_policy"));
-    json_.field("AgentACLDownPolicy", asked_.query.option("down_policy"));
-    json_.field("ResolvedByAgent", asked_.query.option("agent"));
+    json_.field("AgentACLDefaultPolicy",
+                asked_.query.responder->acl_default_policy);
+    json_.field("AgentACLDownPolicy", asked_.query.responder->acl_down_policy);
+    json_.field("ResolvedByAgent", asked_.query.responder->node);
   }
 
   // The policies that identities and templates stand for.

@@ -29,7 +29,7 @@ rendered_ptr in_other_form(const read_action& asked,
   if (asked.query.kind == model::query_kind::intention &&
       std::get<model::intention_list>(found.what).empty())
     return error_reply(404, "Intention not found");
-  if (auto& name = asked.query.option("destination");
+  if (auto& name = asked.query.intentions->destination;
       asked.query.kind == model::query_kind::intentions && !name.empty() &&
       std::get<model::intention_list>(found.what).empty())
     return error_reply(404, "Config entry not found for \"" +
@@ -81,7 +81,7 @@ struct mesh_writer {
   void operator()(const model::gateway_link_list& all) const {
     if (asked.form == read_form::summaries)
       return write_gateway_summaries(json, all, asked.datacenter,
-                                     asked.query.option("domain"));
+                                     asked.query.responder->domain);
     if (all.empty() && !asked.query.name.empty())
       return json.null();
     json.begin_array();
@@ -92,14 +92,14 @@ struct mesh_writer {
   void operator()(const model::intention_list& all) const {
     if (asked.query.kind == model::query_kind::intention)
       write(json, *all.front());
-    else if (asked.query.option("form") == "entries")
+    else if (asked.query.intentions->as_entries)
       list_entries(all);
     else
       list(all);
   }
   // One entry for each destination; the one that was asked for stands alone.
   void list_entries(const model::intention_list& all) const {
-    if (!asked.query.option("destination").empty())
+    if (!asked.query.intentions->destination.empty())
       return write_intentions_entry(json, all);
     std::map<std::string, model::intention_list> by_name;
     for (auto& one : all)
@@ -114,7 +114,8 @@ struct mesh_writer {
     if (asked.form == read_form::decision) {
       json.field(
           "Allowed",
-          is_allowed(found, model::parse_end(asked.query.option("source"))));
+          is_allowed(found, model::parse_end(
+                                asked.query.intentions->source.value_or(""))));
     } else {
       for (auto& [name, all] : found) {
         json.key_text(name);
@@ -165,7 +166,7 @@ struct mesh_writer {
     if (!peer_of(source).empty() &&
         !is_allowed(found, model::parse_end(model::any_service)))
       return false;
-    return asked.query.option("default") == "allow";
+    return asked.query.default_intention == model::intention_default::allow;
   }
 };
 
@@ -183,11 +184,11 @@ rendered_ptr render(const read_action& asked, const model::mesh_answer& found,
   json_writer json(body, asked.pretty);
   std::visit(mesh_writer{json, asked, found, index}, found.what);
   auto response = with_index(json_reply(std::move(body), asked.pretty), index);
-  auto& policy = asked.query.option("default");
-  if (policy.empty())
+  auto policy = asked.query.default_intention;
+  if (policy == model::intention_default::unused)
     return response;
   auto with_policy = std::make_shared<rendered>(*response);
-  with_policy->headers.push_back({intention_policy_header, policy});
+  with_policy->headers.push_back({intention_policy_header, name_of(policy)});
   return with_policy;
 }
 

@@ -5,7 +5,6 @@
 #include "http/auth/credentials.hpp"
 #include "http/routes/acl_row.hpp"
 #include "protocol/base/uuid.hpp"
-#include "protocol/model/acl/acl_links.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 
@@ -51,11 +50,11 @@ action expanded(const call& c, action asked) {
   if (!*is_on)
     return asked;
   out->form = read_form::expanded;
-  out->query.options = {
-      {model::with_links, ""},
-      {"default_policy", c.node.denies_by_default ? "deny" : "allow"},
-      {"down_policy", c.node.acl_down_policy},
-      {"agent", c.node.node_name}};
+  out->query.with_links = true;
+  out->query.responder.set(
+      {.node = c.node.node_name,
+       .acl_default_policy = c.node.denies_by_default ? "deny" : "allow",
+       .acl_down_policy = c.node.acl_down_policy});
   return asked;
 }
 

@@ -20,11 +20,17 @@ rendered_ptr bad_selector(const std::string& name, const std::string& value,
 // the oldest change that is still known.
 constexpr std::string_view oldest_known_time = "1980-01-01T00:00:00Z";
 
+struct change_parameters : model::change_filter {
+  /// The index to wait for, even if `?since` is repeated.
+  std::optional<modify_index> first_since;
+};
+
 // An index, a time, or how long ago.
 rendered_ptr read_since(const call& c, const std::string& text,
-                        read_action& to) {
+                        change_parameters& to) {
   if (auto index = parse_uint(text)) {
-    to.query.options.push_back({"since", text});
+    to.since = *index;
+    to.first_since = to.first_since.value_or(*index);
     return nullptr;
   }
   if (text == oldest_known_time)
@@ -37,14 +43,13 @@ rendered_ptr read_since(const call& c, const std::string& text,
         "since", text,
         "must be an index, a time such as "
         "2026-01-31T15:04:05Z, or a duration such as 15m or 1d");
-  to.query.options.push_back(
-      {"since-time", std::to_string(std::max<wall_ns>(*time, 1))});
+  to.since_time = std::max<wall_ns>(*time, 1);
   return nullptr;
 }
 
 // The parameters that may come several times.
 rendered_ptr read_selector(const call& c, const std::string& name,
-                           const std::string& value, read_action& to) {
+                           const std::string& value, change_parameters& to) {
   if (name == "since")
     return read_since(c, value, to);
   if (name == "last") {
@@ -53,25 +58,33 @@ rendered_ptr read_selector(const call& c, const std::string& name,
       return bad_selector(name, value,
                           "must be an integer from 1 to " +
                               std::to_string(model::answer_changes_max));
-    to.query.options.push_back({name, value});
+    to.last = *many;
   }
   if (name == "before") {
-    if (!parse_uint(value))
+    auto index = parse_uint(value);
+    if (!index)
       return bad_selector(name, value, "must be an index");
-    to.query.options.push_back({name, value});
+    to.before = *index;
   }
   if (name == "snapshot") {
     auto is_on = value.empty() ? std::optional(true) : parse_bool(value);
     if (!is_on)
       return bad_selector(name, value, "must be true or false");
-    if (*is_on)
-      to.query.options.push_back({name, "1"});
+    to.snapshot = to.snapshot || *is_on;
   }
-  if (name == "kind" && !model::change_kind_named(value))
-    return bad_selector("kind", value,
-                        "must be one of " + model::change_kinds());
-  if (name == "kind" || name == "prefix" || name == "service" || name == "node")
-    to.query.options.push_back({name, value});
+  if (name == "kind") {
+    auto kind = model::change_kind_named(value);
+    if (!kind)
+      return bad_selector(name, value,
+                          "must be one of " + model::change_kinds());
+    to.kinds.push_back(*kind);
+  }
+  if (name == "prefix")
+    to.prefixes.push_back(value);
+  if (name == "service")
+    to.services.push_back(model::fold(value));
+  if (name == "node")
+    to.nodes.push_back(model::fold(value));
   return nullptr;
 }
 
@@ -93,23 +106,25 @@ bool names_start(std::string_view name) {
 }
 
 // A client that comes back says where it was.
-rendered_ptr follow(const call& c, read_action& to) {
+rendered_ptr follow(const call& c, read_action& to, change_parameters& filter) {
   to.form = read_form::events;
   if (!c.from.has_query("wait"))
     to.options.wait = heartbeat;
   if (auto* id = c.from.find_header(last_event); id && !id->empty()) {
-    std::erase_if(to.query.options,
-                  [](auto& one) { return names_start(one.first); });
-    return read_since(c, std::string(*id), to);
+    filter.since = filter.first_since = std::nullopt;
+    filter.since_time = 0;
+    filter.snapshot = false;
+    filter.last = 0;
+    return read_since(c, std::string(*id), filter);
   }
-  if (!c.from.has_query("since") && !c.from.has_query("last"))
-    to.query.options.push_back({"since", "now"});
+  filter.is_new = !c.from.has_query("since") && !c.from.has_query("last");
   return nullptr;
 }
 
 // Subscribers keep copies of checks, so they get output-only updates by
 // default.
-rendered_ptr read_check_output(const call& c, bool is_stream, read_action& to) {
+rendered_ptr read_check_output(const call& c, bool is_stream,
+                               change_parameters& to) {
   constexpr const char* name = "check-output";
   auto since = parse_uint(c.from.query_value("since"));
   std::optional is_shown = is_stream || c.from.has_query("wait") ||
@@ -119,11 +134,20 @@ rendered_ptr read_check_output(const call& c, bool is_stream, read_action& to) {
     is_shown = value.empty() ? std::optional(true) : parse_bool(value);
   if (!is_shown)
     return bad_selector(name, value, "must be true or false");
-  if (!*is_shown) {
-    to.query.options.push_back({"hide-check-output", "1"});
-    to.cache_key += "&hide-check-output";
-  }
+  to.hides_check_output = !*is_shown;
   return nullptr;
+}
+
+// Headers and the clock also select a response.
+std::string change_key_suffix(const model::change_filter& filter,
+                              bool is_stream) {
+  std::string suffix = "&";
+  for (bool flag : {is_stream, filter.is_new, filter.is_fresh, filter.snapshot,
+                    filter.hides_check_output})
+    suffix += flag ? '1' : '0';
+  return suffix + '&' + (filter.since ? std::to_string(*filter.since) : "") +
+         '&' + std::to_string(filter.since_time) + '&' +
+         std::to_string(filter.last) + '&';
 }
 
 } // namespace
@@ -150,28 +174,22 @@ action changes(const call& c) {
   auto* out = std::get_if<read_action>(&asked);
   if (!out)
     return asked;
+  change_parameters filter;
   for (auto& [name, value] : c.from.query)
-    if (auto refused = read_selector(c, name, value, *out))
+    if (auto refused = read_selector(c, name, value, filter))
       return reply(refused);
   bool follows = wants_events(c.from);
-  if (auto refused = read_check_output(c, follows, *out))
+  if (auto refused = read_check_output(c, follows, filter))
     return reply(refused);
   if (follows)
-    if (auto refused = follow(c, *out))
+    if (auto refused = follow(c, *out, filter))
       return reply(refused);
-  if (out->options.level != consistency::stale) {
-    out->query.options.push_back({"fresh", "1"});
-    out->cache_key += "&fresh";
-  }
-  // Headers and the clock choose an answer as well.
-  out->cache_key += follows ? "&events" : "&list";
-  for (auto& [name, value] : out->query.options)
-    if (names_start(name))
-      out->cache_key.append("&").append(name).append("=").append(value);
+  filter.is_fresh = out->options.level != consistency::stale;
+  out->cache_key += change_key_suffix(filter, follows);
   // Whoever names a time to wait for waits for more than was asked for.
   if ((follows || c.from.has_query("wait")) && out->options.index == 0)
-    if (auto since = parse_uint(out->query.option("since")))
-      out->options.index = *since;
+    out->options.index = filter.first_since.value_or(0);
+  out->query.changes.set(std::move(filter));
   return asked;
 }
 

@@ -14,17 +14,18 @@ inline bool denies_unmatched(const call& c) {
          (forwarded && *forwarded == "deny");
 }
 
-/// Gives a read the option "default", which its response depends on. The policy
+/// Gives a read the default policy, which its response depends on. The policy
 /// changes with a server's restart and has no index, so a blocking query may
 /// name the one that it has seen, and does not wait under another.
 inline action with_default_intention(const call& c, action routed) {
   if (auto* read = std::get_if<read_action>(&routed)) {
-    std::string policy = denies_unmatched(c) ? "deny" : "allow";
+    using enum model::intention_default;
+    read->query.default_intention = denies_unmatched(c) ? deny : allow;
+    std::string policy = name_of(read->query.default_intention);
     if (auto seen = c.from.query_value("seen-default");
         !seen.empty() && seen != policy)
       read->options.index = 0;
     read->cache_key += '\0' + policy;
-    read->query.options.emplace_back("default", std::move(policy));
   }
   return routed;
 }

@@ -142,8 +142,8 @@ action intention_exact(const call& c) {
     auto asked =
         without_consistency(read(c, query_kind::intention, intention_reads));
     if (auto* wanted = std::get_if<read_action>(&asked))
-      wanted->query.options = {{"source", std::move(source)},
-                               {"destination", std::move(destination)}};
+      wanted->query.intentions.set(
+          {.source = std::move(source), .destination = std::move(destination)});
     return asked;
   }
   model::intentions_set change{model::parse_end(destination),
@@ -169,13 +169,10 @@ action service_intentions(const call& c, std::string_view destination) {
   auto asked = read(c, query_kind::intentions, {.tells_consistency = false});
   if (auto* wanted = std::get_if<read_action>(&asked)) {
     wanted->query.filter.clear();
-    wanted->query.options = {{"form", "entries"}};
-    if (!destination.empty())
-      wanted->query.options.emplace_back(
-          "destination",
-          model::has_known_namespace(destination)
-              ? std::string(destination)
-              : model::qualified_service(std::string(destination)));
+    std::string name(destination);
+    if (!name.empty() && !model::has_known_namespace(name))
+      name = model::qualified_service(name);
+    wanted->query.intentions.set({.destination = name, .as_entries = true});
   }
   return asked;
 }
@@ -220,23 +217,23 @@ action intention_match(const call& c) {
   // As Consul, unless the client waits for changes: it has to know the index.
   if (wanted && !c.from.has_query("index"))
     wanted->tells_source = false;
+  model::intention_selector selector{.by_source = by == "source"};
   for (auto& [key, value] : c.from.query) {
     if (key != "name")
       continue;
     if (auto refused = bad_name("name", value))
       return *refused;
-    if (wanted)
-      wanted->query.options.emplace_back("name", value);
+    selector.names.push_back(value);
   }
-  if (wanted)
-    wanted->query.options.emplace_back("by", by);
   // Agents of earlier releases configure proxies from this blocking query, and
   // would take a peer's service for the local one of that name.
   if (wanted && by == "destination" && c.from.has_query("index") &&
       !c.from.has_query("peers")) {
-    wanted->query.options.emplace_back("sources", "local");
+    selector.omits_peers = true;
     wanted->cache_key += '\0' + std::string("local");
   }
+  if (wanted)
+    wanted->query.intentions.set(std::move(selector));
   return with_default_intention(c, std::move(asked));
 }
 
@@ -256,10 +253,9 @@ action intention_check(const call& c) {
       read(c, query_kind::intention_match, intention_reads));
   if (auto* wanted = std::get_if<read_action>(&asked)) {
     wanted->form = read_form::decision;
-    wanted->query.options = {
-        {"by", "destination"},
-        {"name", std::string(c.from.query_value("destination"))},
-        {"source", std::string(c.from.query_value("source"))}};
+    wanted->query.intentions.set(
+        {.source = std::string(c.from.query_value("source")),
+         .names = {std::string(c.from.query_value("destination"))}});
   }
   return with_default_intention(c, std::move(asked));
 }

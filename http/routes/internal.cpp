@@ -17,10 +17,8 @@ action of_form(action asked, read_form form) {
 }
 
 action paged_list(const call& c, query_kind kind) {
-  namespace option = model::page_option;
   return with_page_options(
-      c, of_form(read(c, kind, quiet), read_form::instance_health),
-      {option::offset, option::search, option::sort, option::health});
+      c, of_form(read(c, kind, quiet), read_form::instance_health));
 }
 
 action own_federation(const call& c, read_form form, const read_rules& rules) {
@@ -36,8 +34,7 @@ action own_federation(const call& c, read_form form, const read_rules& rules) {
     if (!is_stored)
       wanted->query.name = "mesh-gateway";
     // States are for operators; gateways alone are for who may read them.
-    if (form != read_form::mesh_gateways)
-      wanted->query.options = {{"for", "operators"}};
+    wanted->query.for_operators = form != read_form::mesh_gateways;
   }
   return asked;
 }
@@ -73,7 +70,7 @@ action internal_ui_gateway_services(const call& c) {
       read_form::summaries);
   if (auto* wanted = std::get_if<read_action>(&asked)) {
     wanted->datacenter = c.node.datacenter;
-    wanted->query.options = {{"domain", c.node.domain}};
+    wanted->query.responder.set({.domain = c.node.domain});
   }
   return asked;
 }

@@ -23,9 +23,8 @@ describe_read(const call& c, const parsed_options& options, read_action& read) {
     if (!at)
       return refuse(400, "Invalid at: " + at.failure().text);
     read.query.kind = model::query_kind::keys_at;
-    read.query.options = {{"at", std::to_string(*at)}};
-    if (c.from.has_query("recurse"))
-      read.query.options.push_back({"recurse", "1"});
+    read.query.at = *at;
+    read.query.recurse = c.from.has_query("recurse");
     read.raw = c.from.has_query("raw");
   } else if (c.from.has_query("keys")) {
     read.query.kind = model::query_kind::kv_keys;
@@ -60,10 +59,9 @@ action get(const call& c, const parsed_options& options) {
   if (auto instead = describe_read(c, options, std::get<read_action>(out)))
     out = *std::move(instead);
   else if (is_key_search(c, std::get<read_action>(out).query))
-    out =
-        std::get<read_action>(out).query.separator.empty()
-            ? with_page_options(c, std::move(out), {model::page_option::search})
-            : refuse(400, "?search cannot be combined with ?separator");
+    out = std::get<read_action>(out).query.separator.empty()
+              ? with_page_options(c, std::move(out))
+              : refuse(400, "?search cannot be combined with ?separator");
   return out;
 }
 

@@ -7,6 +7,7 @@
 #include "http/routes/reads.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/model/mesh/discovery_chain.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
 
 #include <algorithm>
@@ -196,13 +197,15 @@ action discovery_chain(const call& c) {
   auto asked = read_of_mesh(c, query_kind::discovery_chain, {});
   if (auto* wanted = std::get_if<read_action>(&asked)) {
     std::string elsewhere(c.from.query_value("compile-dc"));
-    wanted->query.options = {
-        {"datacenter", elsewhere.empty() ? c.node.datacenter : elsewhere},
-        {"own_datacenter", c.node.datacenter},
-        {"protocol", wishes.protocol},
-        {"mesh_gateway_mode", mode},
-        {"connect_timeout", format_duration(wishes.connect_timeout)}};
-    for (auto& [name, value] : wanted->query.options)
+    auto& chain = wanted->query.chain;
+    chain.set({.datacenter = elsewhere.empty() ? c.node.datacenter : elsewhere,
+               .own_datacenter = c.node.datacenter,
+               .protocol = wishes.protocol,
+               .mesh_gateway_mode = mode,
+               .connect_timeout = wishes.connect_timeout});
+    for (auto& value :
+         {chain->datacenter, chain->own_datacenter, chain->protocol, mode,
+          format_duration(chain->connect_timeout)})
       wanted->cache_key += '\0' + encode_query(value);
   }
   return asked;

@@ -1,6 +1,5 @@
 // The routes below /v1/internal/ by which proxies learn of cluster peers.
 
-#include "protocol/model/peering/mesh_peers.hpp"
 #include "http/routes/reads.hpp"
 
 namespace praetor::http::routes {
@@ -10,9 +9,8 @@ action internal_mesh_peers(const call& c) {
   auto routed =
       read(c, model::query_kind::mesh_peers, {.tells_consistency = false});
   if (auto* wanted = std::get_if<read_action>(&routed)) {
-    wanted->query.options.emplace_back("datacenter", c.node.datacenter);
-    if (c.from.has_query(model::gateway_option))
-      wanted->query.options.emplace_back(model::gateway_option, "true");
+    wanted->query.responder.set({.datacenter = c.node.datacenter});
+    wanted->query.for_gateway = c.from.has_query("gateway");
   }
   return routed;
 }

@@ -185,7 +185,7 @@ action operator_usage(const call& c) {
   if (read->options.index > 0)
     return refuse(400, "?global cannot be combined with ?index: each "
                        "datacenter has its own index");
-  read->query.options = {{"global", "true"}};
+  read->query.global = true;
   return asked;
 }
 

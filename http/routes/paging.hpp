@@ -7,21 +7,31 @@
 
 namespace praetor::http::routes {
 
-/// Adds the limit and these `model::page_option`s to a read, or rejects them.
-inline action
-with_page_options(const call& c, action routed,
-                  std::initializer_list<std::string_view> options) {
+/// Adds the page's parameters to a read, or rejects them. A search for keys has
+/// only `?search` and `?limit`.
+inline action with_page_options(const call& c, action routed) {
   auto* read = std::get_if<read_action>(&routed);
   if (!read)
     return routed;
-  for (auto option : options)
-    read->query.options.emplace_back(
-        option,
-        c.from.query_value(option.substr(model::page_option::prefix.size())));
-  read->query.options.emplace_back(
-      model::page_option::limit,
-      c.from.has_query("limit") ? std::string(c.from.query_value("limit"))
-                                : std::to_string(model::page_rows_default));
+  model::page_request page;
+  page.search = c.from.query_value("search");
+  if (c.from.has_query("limit")) {
+    auto limit = parse_uint(c.from.query_value("limit"));
+    if (!limit || *limit > model::page_rows_max)
+      return refuse(400, "Bad request: ?limit must be a number from 0 to " +
+                             std::to_string(model::page_rows_max));
+    page.limit = *limit;
+  }
+  if (read->query.kind != model::query_kind::kv_keys) {
+    auto text = c.from.query_value("offset");
+    auto offset = parse_uint(text.empty() ? "0" : text);
+    if (!offset)
+      return refuse(400, "Bad request: ?offset must be a number, 0 or greater");
+    page.offset = *offset;
+    page.sort = c.from.query_value("sort");
+    page.health = c.from.query_value("health");
+  }
+  read->query.page.set(std::move(page));
   if (auto ok = check_page_options(read->query); !ok)
     return refuse(400, "Bad request: " + ok.failure().text);
   return routed;

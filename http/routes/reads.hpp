@@ -75,8 +75,8 @@ inline action read(const call& c, model::query_kind kind,
       return refuse(400, "Invalid value for ?passing");
     out.query.passing_only = *on;
   }
-  if (rules.merges && c.from.has_query(model::merge_option))
-    out.query.options.emplace_back(model::merge_option, "");
+  out.query.merge_central_config =
+      rules.merges && c.from.has_query("merge-central-config");
   out.options = parsed.read;
   out.pretty = parsed.pretty;
   out.as_list = rules.as_list;

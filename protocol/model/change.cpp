@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 namespace praetor::model {
 namespace {
@@ -98,36 +97,8 @@ std::string change_kinds() {
 }
 
 change_filter filter_of(const read_query& query) {
-  change_filter out;
-  out.peer = fold(query.option(peer_option));
-  for (auto& [name, value] : query.options) {
-    if (name == "since" && value == "now")
-      out.is_new = true;
-    else if (name == "since")
-      std::from_chars(value.data(), value.data() + value.size(),
-                      out.since.emplace());
-    else if (name == "since-time")
-      std::from_chars(value.data(), value.data() + value.size(),
-                      out.since_time);
-    else if (name == "kind" && change_kind_named(value))
-      out.kinds.push_back(*change_kind_named(value));
-    else if (name == "prefix")
-      out.prefixes.push_back(value);
-    else if (name == "service")
-      out.services.push_back(fold(value));
-    else if (name == "node")
-      out.nodes.push_back(fold(value));
-    else if (name == "snapshot")
-      out.snapshot = true;
-    else if (name == "fresh")
-      out.is_fresh = true;
-    else if (name == "hide-check-output")
-      out.hides_check_output = true;
-    else if (name == "before")
-      std::from_chars(value.data(), value.data() + value.size(), out.before);
-    else if (name == "last")
-      std::from_chars(value.data(), value.data() + value.size(), out.last);
-  }
+  auto out = *query.changes;
+  out.peer = fold(query.peer);
   return out;
 }
 

@@ -102,7 +102,7 @@ inline constexpr std::size_t history_bytes_max = std::size_t{32} << 20;
 /// The header of a response that one of these limits has cut.
 inline constexpr const char* truncated_header = "X-Consul-Results-Truncated";
 
-/// Reads the options of a query; they have been checked.
+/// The query's filter, restricted to the catalog that the query selects.
 change_filter filter_of(const read_query& query);
 bool matches(const change_filter& by, const change& one);
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <limits>
 #include <set>
 #include <tuple>
@@ -27,7 +26,7 @@ page_words sort_choices(query_kind kind) {
 }
 
 std::string_view sort_column(const read_query& query) {
-  const std::string_view order = query.option(page_option::sort);
+  const std::string_view order = query.page->sort;
   return order.substr(order.starts_with('-') ? 1 : 0);
 }
 
@@ -168,8 +167,8 @@ list_page<Row> page_of_rows(std::vector<Row> rows, const read_query& query,
   page.total = rows.size();
   for (auto choice : health_choices(query.kind))
     page.counts[choice] = 0;
-  const std::string_view health = query.option(page_option::health);
-  auto words = search_words(query.option(page_option::search));
+  const std::string_view health = query.page->health;
+  auto words = search_words(query.page->search);
   auto column = sort_column(query);
   // The name and the position break ties, so that pages do not overlap.
   std::vector<std::tuple<page_sort_key, std::string, Row*>> found;
@@ -182,13 +181,13 @@ list_page<Row> page_of_rows(std::vector<Row> rows, const read_query& query,
       found.emplace_back(column_value(row, column), fold(row.name), &row);
   }
   page.matches = found.size();
-  auto limit = page_number(query, page_option::limit).value_or(0);
+  auto limit = query.page->limit;
   if (limit == 0 || found.empty())
     return page;
   std::sort(found.begin(), found.end());
-  if (query.option(page_option::sort).starts_with('-'))
+  if (query.page->sort.starts_with('-'))
     std::ranges::reverse(found);
-  page.offset = page_number(query, page_option::offset).value_or(0);
+  page.offset = query.page->offset;
   if (page.offset >= found.size())
     page.offset = (found.size() - 1) / limit * limit;
   for (auto i = page.offset; i < found.size() && page.rows.size() < limit; ++i)
@@ -198,26 +197,8 @@ list_page<Row> page_of_rows(std::vector<Row> rows, const read_query& query,
 
 } // namespace
 
-std::optional<std::size_t> page_number(const read_query& query,
-                                       std::string_view option) {
-  const auto& text = query.option(option);
-  const auto* end = text.data() + text.size();
-  std::size_t value = 0;
-  auto parsed = std::from_chars(text.data(), end, value);
-  if (parsed.ec != std::errc{} || parsed.ptr != end)
-    return std::nullopt;
-  return value;
-}
-
 status check_page_options(const read_query& query) {
-  if (auto limit = page_number(query, page_option::limit);
-      !limit || *limit > page_rows_max)
-    return fail(errc::bad_input, "?limit must be a number from 0 to " +
-                                     std::to_string(page_rows_max));
-  if (!query.option(page_option::offset).empty() &&
-      !page_number(query, page_option::offset))
-    return fail(errc::bad_input, "?offset must be a number, 0 or greater");
-  if (query.option(page_option::search).size() > page_search_bytes_max)
+  if (query.page->search.size() > page_search_bytes_max)
     return fail(errc::bad_input, "?search must not exceed " +
                                      std::to_string(page_search_bytes_max) +
                                      " bytes");
@@ -225,7 +206,7 @@ status check_page_options(const read_query& query) {
                                   sort_choices(query.kind));
       !ok)
     return ok;
-  return check_page_choice("health", query.option(page_option::health),
+  return check_page_choice("health", query.page->health,
                            health_choices(query.kind));
 }
 

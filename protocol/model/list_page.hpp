@@ -8,16 +8,6 @@
 
 namespace praetor::model {
 
-/// Options of a query. Each is the prefix and the name of an HTTP parameter.
-namespace page_option {
-inline constexpr std::string_view prefix = "page-";
-inline constexpr std::string_view limit = "page-limit"; // set for every page
-inline constexpr std::string_view offset = "page-offset";
-inline constexpr std::string_view search = "page-search";
-inline constexpr std::string_view sort = "page-sort";
-inline constexpr std::string_view health = "page-health";
-} // namespace page_option
-
 inline constexpr std::size_t page_rows_default = 100;
 inline constexpr std::size_t page_rows_max = 1000;
 /// Each word of a search is compared with each row.
@@ -25,10 +15,16 @@ inline constexpr std::size_t page_search_bytes_max = 256;
 /// A page suggests this many of the most common tags.
 inline constexpr std::size_t page_tags_max = 200;
 
+struct page_request {
+  std::size_t limit = page_rows_default;
+  std::size_t offset = 0;
+  std::string search;
+  std::string sort; // a column, after "-" for descending order
+  std::string health;
+};
+
+/// Checks the search, the column and the health label of the query's page.
 status check_page_options(const read_query& query);
-/// The value of a numeric option, or nothing if it is not a number.
-std::optional<std::size_t> page_number(const read_query& query,
-                                       std::string_view option);
 
 template <class Row>
 struct list_page {

@@ -57,7 +57,7 @@ std::vector<std::string> topics_of_others(const read_query& query) {
   case query_kind::peerings:
     return {topic::peerings};
   case query_kind::mesh_peers:
-    if (query.option(gateway_option).empty())
+    if (!query.for_gateway)
       return {topic::peerings, topic::all_config};
     return {topic::peerings, topic::all_config, topic::all_virtual_ips};
   case query_kind::imported_upstreams:
@@ -112,7 +112,7 @@ std::vector<std::string> topics_of(const read_query& query) {
   case query_kind::node_dump:
   case query_kind::usage:
   case query_kind::service_dump:
-    if (!query.option("default").empty()) // the topology of the mesh
+    if (query.is_topology())
       return {topic::all_services, topic::intentions, topic::all_config};
     return {topic::all_nodes, topic::all_services, topic::all_checks};
   case query_kind::gateway_services:
@@ -127,12 +127,8 @@ std::vector<std::string> topics_of(const read_query& query) {
 
 } // namespace
 
-const std::string& read_query::option(std::string_view wanted) const {
-  static const std::string none;
-  for (auto& [key, value] : options)
-    if (key == wanted)
-      return value;
-  return none;
+const char* name_of(intention_default policy) {
+  return policy == intention_default::allow ? "allow" : "deny";
 }
 
 PRAETOR_COPIES(answer_records);
@@ -155,7 +151,7 @@ interest watched_by(const read_query& query) {
     break;
   }
   auto topics = topics_of(query);
-  if (auto peer = fold(query.option(peer_option)); !peer.empty()) {
+  if (auto peer = fold(query.peer); !peer.empty()) {
     for (auto& name : topics)
       name = topic::imported(peer, name);
     topics.emplace_back(topic::peerings);
@@ -167,16 +163,13 @@ interest watched_by(const read_query& query) {
 
 bool merges_central_config(const read_query& query) {
   // Local config entries do not apply to imported proxies.
-  return std::ranges::any_of(
-             query.options,
-             [](auto& option) { return option.first == merge_option; }) &&
-         query.option(peer_option).empty();
+  return query.merge_central_config && query.peer.empty();
 }
 
 bool reads_key(const read_query& query, std::string_view key) {
   if (query.kind == query_kind::changes)
-    return std::ranges::any_of(query.options, [&](auto& one) {
-      return one.first == "prefix" && key.starts_with(one.second);
+    return std::ranges::any_of(query.changes->prefixes, [&](auto& prefix) {
+      return key.starts_with(prefix);
     });
   if (query.kind == query_kind::kv_list || query.kind == query_kind::kv_keys)
     return key.starts_with(query.name);
@@ -184,13 +177,11 @@ bool reads_key(const read_query& query, std::string_view key) {
 }
 
 bool reads_service(const read_query& query, std::string_view service) {
-  if (!query.option(peer_option).empty())
+  if (!query.peer.empty())
     return false;
   switch (query.kind) {
   case query_kind::changes:
-    return std::ranges::any_of(query.options, [&](auto& one) {
-      return one.first == "service" && equal_folded(one.second, service);
-    });
+    return std::ranges::count(query.changes->services, fold(service)) > 0;
   case query_kind::catalog_service:
   case query_kind::catalog_connect:
   case query_kind::health_checks:

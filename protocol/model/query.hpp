@@ -10,6 +10,7 @@
 #include "protocol/model/autopilot.hpp"
 #include "protocol/model/coordinate.hpp"
 #include "protocol/model/prepared_query.hpp"
+#include "protocol/model/query_parameters.hpp"
 #include "protocol/model/records.hpp"
 
 #include <utility>
@@ -56,20 +57,20 @@ enum class query_kind : std::uint8_t {
   ingress_service, // the ingress gateways for the service
   intention,
   intentions,
-  intention_match, // `options`: by, and the names
-  discovery_chain, // `options`: as chain_request has them
+  intention_match,
+  discovery_chain,
   mesh_authority,
-  exported_services, // `options`: "consumer", to select one peer
+  exported_services, // to the named peer, or to all
   // The journal (change.hpp):
-  changes,           // `options`: as change_filter has them
-  key_history,       // the versions of a key that are still known
-  keys_at,           // `options`: "at", an index, and "recurse"
-  federation_states, // `options`: "for"
-  // The services that the named one may call; `options`: "default".
+  changes,
+  key_history, // the versions of a key that are still known
+  keys_at,
+  federation_states,
+  // The services that the named one may call.
   intention_upstreams,
   // Cluster peering (mesh_answer.hpp):
-  peerings,           // only an index; callers read the state
-  mesh_peers,         // `options`: "datacenter" and "gateway"
+  peerings, // only an index; callers read the state
+  mesh_peers,
   imported_upstreams, // the imported services that have virtual IPs
 };
 inline constexpr auto query_kind_last = query_kind::imported_upstreams;
@@ -88,16 +89,29 @@ struct read_query {
   std::optional<std::string> segment; // of the coordinates
   acl_kind acl = acl_kind::token;     // kind of ACL record
   acl_selector linked = acl_selector::any; // to the record `name`
-  /// Named parameters that some queries about the mesh need.
-  std::vector<std::pair<std::string, std::string>> options;
+  intention_default default_intention = intention_default::unused;
+  bool merge_central_config = false;
+  bool with_links = false;    // a token's policies and roles
+  bool for_operators = false; // federation states, not only their gateways
+  bool for_gateway = false;   // mesh_peers
+  bool global = false;        // usage of all datacenters
+  bool recurse = false;       // keys_at
+  modify_index at = 0;        // keys_at
   /// kv_list, health_service: the client has the answer of this index, and
   /// wants the difference.
   std::optional<modify_index> delta_after;
+  /// Selects the catalog that was imported from this peer.
+  std::string peer;
+  query_parameters<page_request> page;
+  query_parameters<change_filter> changes;
+  query_parameters<intention_selector> intentions;
+  query_parameters<chain_request> chain;
+  query_parameters<responder_settings> responder;
 
-  /// The value of that option, or "".
-  const std::string& option(std::string_view wanted) const;
-
-  friend bool operator==(const read_query&, const read_query&) = default;
+  /// Whether a service_dump is for the topology of the mesh.
+  bool is_topology() const {
+    return default_intention != intention_default::unused;
+  }
 };
 
 using kv_list = std::vector<std::shared_ptr<const kv_entry>>;
@@ -239,9 +253,7 @@ struct interest {
 
 interest watched_by(const read_query& query);
 
-/// The option, and query parameter, that adds the defaults from config entries
-/// to the proxies in a result.
-inline constexpr const char* merge_option = "merge-central-config";
+/// Whether the proxies in the result get the defaults from config entries.
 bool merges_central_config(const read_query& query);
 
 /// Whether the query names that key or a prefix of it.

@@ -1,7 +1,6 @@
 #include "storage/state/acl_table.hpp"
 
 #include "protocol/base/blake2b.hpp"
-#include "protocol/model/acl/acl_links.hpp"
 #include "protocol/model/acl/acl_templates.hpp"
 
 #include <algorithm>
@@ -196,9 +195,8 @@ model::acl_records acl_table::find(const model::read_query& query) const {
         is_list ? auth_methods_.all(wanted) : list_of(auth_method(name));
     break;
   }
-  for (auto& [name, value] : query.options)
-    if (name == model::with_links)
-      add_links(*this, out);
+  if (query.with_links)
+    add_links(*this, out);
   auto name_policies = [&](const model::acl_grants& grants) {
     for (auto& id : grants.policies)
       if (auto found = policy(id))

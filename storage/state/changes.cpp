@@ -5,7 +5,6 @@
 #include "storage/state/peering/table.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 namespace praetor::storage {
@@ -254,13 +253,10 @@ model::read_answer read_journal(const state& from,
   if (query.kind == query_kind::key_history)
     return history(from, query.name);
   PRAETOR_ASSERT(query.kind == query_kind::keys_at);
-  auto& text = query.option("at");
-  modify_index at = 0;
-  std::from_chars(text.data(), text.data() + text.size(), at);
   std::optional<model::kv_list> found;
-  if (!query.option("recurse").empty()) {
-    found = keys_at(from, query.name, at, reader.who);
-  } else if (auto one = key_at(from, query.name, at)) {
+  if (query.recurse) {
+    found = keys_at(from, query.name, query.at, reader.who);
+  } else if (auto one = key_at(from, query.name, query.at)) {
     found.emplace();
     if (*one)
       found->push_back(*one);

@@ -1,6 +1,5 @@
 #include "storage/state/deltas.hpp"
 
-#include "protocol/model/peering/peering.hpp"
 #include "storage/state/changes.hpp"
 #include "storage/state/history/read_intact.hpp"
 #include "storage/state/mesh_table.hpp"
@@ -69,7 +68,7 @@ model::change_filter instance_filter(const state& from,
   constexpr std::size_t named_nodes_max = 64;
   model::change_filter filter{
       .kinds = {change_kind::node, change_kind::service, change_kind::check},
-      .peer = model::fold(query.option(model::peer_option))};
+      .peer = model::fold(query.peer)};
   if (!from.journal.recent().is_far_behind(*query.delta_after) ||
       from.catalog.has_more_instances(query.name, named_nodes_max))
     return filter;
@@ -86,14 +85,15 @@ bool has_delta(const state& from, const model::read_query& query) {
   if (after == 0 || after > newest_index(from) || !from.journal.is_kept())
     return false;
   // Defaults that are merged into proxies change all of them.
-  if (!query.options.empty() && mesh_of(from).entries_changed() > after)
+  if ((query.merge_central_config || !query.peer.empty()) &&
+      mesh_of(from).entries_changed() > after)
     return false;
   return after >= from.journal.begins_after() && after >= from.restored;
 }
 
 bool has_hidden_delta(const state& from, const model::read_query& query,
                       const model::authorizer& reader) {
-  if (!has_delta(from, query) || !query.option(model::peer_option).empty())
+  if (!has_delta(from, query) || !query.peer.empty())
     return false;
   return query.kind == model::query_kind::kv_list
              ? !reader.allows_reading_below(query.name)

@@ -82,9 +82,8 @@ keys_then(const state& now, const model::keys_restore& what, modify_index at) {
   PRAETOR_ASSERT(at <= newest_index(now));
   model::read_query query{.kind = model::query_kind::keys_at,
                           .name = what.name,
-                          .options = {{"at", std::to_string(at)}}};
-  if (what.is_tree)
-    query.options.push_back({"recurse", "1"});
+                          .recurse = what.is_tree,
+                          .at = at};
   auto found = evaluate(now, query);
   auto* keys = std::get_if<model::kv_list>(&found.records);
   return keys ? std::optional(std::move(*keys)) : std::nullopt;

@@ -1,6 +1,5 @@
 #include "storage/state/mesh_reads.hpp"
 
-#include "protocol/base/duration.hpp"
 #include "protocol/model/expansion_limits.hpp"
 #include "storage/state/mesh_links.hpp"
 #include "storage/state/peering/mesh_exports.hpp"
@@ -70,11 +69,11 @@ bool exports_all(const mesh_table& mesh) {
 // destination.
 model::intention_list find_intentions(const mesh_table& mesh,
                                       const read_query& query) {
-  auto& destination = query.option("destination");
+  auto& destination = query.intentions->destination;
   if (!destination.empty()) {
     std::optional<model::intention_end> source;
     if (query.kind == query_kind::intention)
-      source = model::parse_end(query.option("source"));
+      source = model::parse_end(query.intentions->source.value_or(""));
     return mesh.intentions_for(model::parse_end(destination), source);
   }
   if (query.kind == query_kind::intentions)
@@ -85,14 +84,14 @@ model::intention_list find_intentions(const mesh_table& mesh,
 
 result<model::intention_matches> find_matches(const state& from,
                                               const read_query& query) {
-  bool by_source = query.option("by") == "source";
+  bool by_source = query.intentions->by_source;
   constexpr std::size_t intention_json_bytes = 512; // beside its own text
   model::intention_matches found;
   model::expansion_budget repeated(model::limit_on::repeated_bytes);
   auto& mesh = mesh_of(from);
   auto all = by_source ? mesh.intentions() : model::intention_list();
-  for (auto& [key, name] : query.options) {
-    if (key != "name" || found.contains(name))
+  for (auto& name : query.intentions->names) {
+    if (found.contains(name))
       continue;
     auto end = model::parse_end(name);
     auto& matching = found[name];
@@ -101,7 +100,7 @@ result<model::intention_matches> find_matches(const state& from,
     for (auto& one : all)
       if (matches(one->source, end))
         matching.push_back(one);
-    if (query.option("sources") == "local")
+    if (query.intentions->omits_peers)
       std::erase_if(matching,
                     [](auto& rule) { return !peer_of(rule->source).empty(); });
     if (found.size() == 1)
@@ -119,16 +118,10 @@ result<model::compiled_chain> find_chain(const state& from,
   auto& mesh = mesh_of(from);
   if (!mesh.authority())
     return fail(errc::unavailable, "no cluster ca config setup");
-  model::chain_request asked;
+  auto asked = *query.chain;
   asked.service = query.name;
   asked.follows_peers = true;
-  asked.datacenter = query.option("datacenter");
-  asked.own_datacenter = query.option("own_datacenter");
   asked.trust_domain = mesh.authority()->trust_domain();
-  asked.protocol = query.option("protocol");
-  asked.mesh_gateway_mode = query.option("mesh_gateway_mode");
-  if (auto timeout = parse_duration(query.option("connect_timeout")))
-    asked.connect_timeout = *timeout;
   auto chain = compile_chain(asked, mesh);
   auto defaults = mesh.find(model::entry_kind::service_defaults, query.name);
   if (chain && defaults)
@@ -197,14 +190,15 @@ model::mesh_answer_ptr mesh_records(const state& from,
     made->what = mesh.authority();
     break;
   case query_kind::exported_services:
-    set_records(find_exports(from, query.option("consumer")));
+    set_records(find_exports(from, query.name));
     break;
   case query_kind::federation_states:
     made->what = mesh.federation.states();
     break;
   case query_kind::intention_upstreams:
     made->what = intention_upstreams(mesh, query.name,
-                                     query.option("default") == "allow");
+                                     query.default_intention ==
+                                         model::intention_default::allow);
     break;
   case query_kind::imported_upstreams:
     made->what = imported_upstreams(from);

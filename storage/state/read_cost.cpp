@@ -70,7 +70,7 @@ constexpr std::size_t visits_per_encoding = 16;
 bool summarizes_catalog(const model::read_query& query) {
   return query.filter.empty() &&
          (query.kind == model::query_kind::catalog_services ||
-          !query.option(model::page_option::limit).empty());
+          query.page.is_set());
 }
 
 bool has_many_gateways(read_size limit, const state& from,
@@ -116,7 +116,7 @@ bool takes_long(const state& from, const model::read_query& query,
                 std::size_t factor) {
   const read_size limit{quick_records_max * factor, quick_bytes_max * factor};
   using model::query_kind;
-  auto& catalog = catalog_of(from, query.option(model::peer_option));
+  auto& catalog = catalog_of(from, query.peer);
   if (has_delta(from, query)) {
     bool is_far = has_many_changes(limit, from.journal, *query.delta_after);
     if (is_far || query.kind == query_kind::kv_list)
@@ -126,9 +126,8 @@ bool takes_long(const state& from, const model::read_query& query,
   case query_kind::kv_list:
     return has_many_keys(limit, from, query.name);
   case query_kind::kv_keys:
-    return query.option(model::page_option::search).empty()
-               ? has_many_names(limit, from, query)
-               : has_many_keys(limit, from, query.name);
+    return query.page->search.empty() ? has_many_names(limit, from, query)
+                                      : has_many_keys(limit, from, query.name);
   case query_kind::catalog_service:
   case query_kind::health_checks:
   case query_kind::health_service:

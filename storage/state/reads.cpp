@@ -128,7 +128,7 @@ all_entries(const state& from,
 }
 
 model::entry_list dump_entries(const state& from, const read_query& query) {
-  bool is_topology = !query.option("default").empty();
+  bool is_topology = query.is_topology();
   if (!is_topology && query.name.empty())
     return all_entries(from);
   model::entry_list found;
@@ -311,7 +311,7 @@ modify_index defaults_changed(const state& from, const read_query& query) {
 
 modify_index dump_changed(const state& from, const read_query& query) {
   auto& catalog = from.catalog;
-  if (!query.option("default").empty()) // the topology of the mesh
+  if (query.is_topology())
     return std::max({catalog.services_changed(),
                      mesh_of(from).intentions_changed(),
                      mesh_of(from).entries_changed()});

@@ -108,7 +108,7 @@ http::rendered_ptr encode_summary(const http::read_action& asked,
                                   const std::optional<reader_rights>& from) {
   auto [answer, is_filtered] =
       render_summary(asked, state, from ? from->who->get() : nullptr);
-  if (auto& peer = asked.query.option(model::peer_option); !peer.empty())
+  if (auto& peer = asked.query.peer; !peer.empty())
     answer = with_peer_status(answer, storage::find_peer(state, peer), from);
   return is_filtered && reports_filtering(asked)
              ? with_flag(answer, "X-Consul-Results-Filtered-By-ACLs")
@@ -184,7 +184,7 @@ http::rendered_ptr encode_read(const http::read_action& asked,
   auto answer = asked.form == http::read_form::topology
                     ? render_topology(asked, state, *wanted)
                     : http::render(asked, *wanted);
-  if (auto& peer = asked.query.option(model::peer_option); !peer.empty())
+  if (auto& peer = asked.query.peer; !peer.empty())
     answer = with_peer_status(answer, storage::find_peer(state, peer), from);
   if (is_truncated(*wanted))
     return with_flag(answer, model::truncated_header);

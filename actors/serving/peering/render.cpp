@@ -88,7 +88,7 @@ std::vector<std::string> listed_exports(const storage::state& state,
                                         const std::string& peer) {
   model::read_query query;
   query.kind = model::query_kind::exported_services;
-  query.options.emplace_back("consumer", peer);
+  query.name = peer;
   auto answer =
       std::get<model::mesh_answer_ptr>(storage::evaluate(state, query).records);
   std::vector<std::string> names;

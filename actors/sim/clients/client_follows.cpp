@@ -16,9 +16,10 @@ void clients::follow_client::act() {
   asked question;
   question.is = asked::read;
   question.query.kind = model::query_kind::changes;
-  question.query.options = {{"prefix", past.prefix}};
+  model::change_filter filter{.prefixes = {past.prefix}};
   if (past.reached > 0)
-    question.query.options.push_back({"since", std::to_string(past.reached)});
+    filter.since = past.reached;
+  question.query.changes.set(std::move(filter));
   // Even servers that lag and leaders that were deposed skip nothing.
   question.level = chance.below(2) == 0 ? http::consistency::stale
                                         : http::consistency::leader;

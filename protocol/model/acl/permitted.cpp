@@ -2,7 +2,6 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/model/change_types.hpp"
-#include "protocol/model/list_page.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
 #include "protocol/model/peering/peering.hpp"
 
@@ -95,10 +94,9 @@ status may_list(const authorizer& who, const std::string& prefix,
 
 status may_list_prefixes(const authorizer& who, const read_query& query,
                          const read_rules& rules) {
-  for (auto& [option, prefix] : query.options)
-    if (option == "prefix")
-      if (auto ok = may_list(who, prefix, rules); !ok)
-        return ok;
+  for (auto& prefix : query.changes->prefixes)
+    if (auto ok = may_list(who, prefix, rules); !ok)
+      return ok;
   return {};
 }
 
@@ -108,11 +106,6 @@ status may_ask_acl(const authorizer& who, const read_query& query) {
       (is_legacy || query.acl == acl_kind::token_of_secret))
     return {}; // the secret itself is the permission
   return require(who, resource::acl, is_legacy ? access::write : access::read);
-}
-
-bool is_public_option(const std::pair<std::string, std::string>& option) {
-  return option.first == peer_option ||
-         option.first.starts_with(page_option::prefix);
 }
 
 struct by_rights {
@@ -127,7 +120,7 @@ struct by_rights {
   void operator()(node_list& list) const { erase_hidden(who, list); }
   void operator()(tags_by_service& services) const {
     std::erase_if(services, [&](auto& one) {
-      return !sees_service(who, one.first, query.option(peer_option));
+      return !sees_service(who, one.first, query.peer);
     });
   }
   void operator()(entry_list& list) const { permitted(who, list); }
@@ -243,7 +236,7 @@ status may_ask(const authorizer& who, const read_query& query,
   case query_kind::key_history:
     return require(who, resource::key, query.name, access::read);
   case query_kind::keys_at:
-    if (query.option("recurse").empty())
+    if (!query.recurse)
       return require(who, resource::key, query.name, access::read);
     [[fallthrough]];
   case query_kind::kv_list:
@@ -256,8 +249,7 @@ status may_ask(const authorizer& who, const read_query& query,
     return require(who, resource::operators, access::read);
   case query_kind::federation_states:
   case query_kind::service_dump:
-    // Only operators' queries have other options. `permitted` filters the rest.
-    return std::ranges::all_of(query.options, is_public_option)
+    return !query.for_operators && !query.is_topology()
                ? status()
                : require(who, resource::operators, access::read);
   case query_kind::gateway_services:
@@ -312,7 +304,7 @@ result<read_answer> permitted(const authorizer& who, read_answer answer,
                     query.kind == query_kind::ingress_service;
   // The proxies found have other names, so check the service that was asked
   // for.
-  if (is_connect && !sees_service(who, query.name, query.option(peer_option)))
+  if (is_connect && !sees_service(who, query.name, query.peer))
     std::get<entry_list>(answer.records).clear();
   if (query.kind == query_kind::prepared_get)
     for (auto& one : std::get<prepared_list>(answer.records))

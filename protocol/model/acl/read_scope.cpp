@@ -31,7 +31,7 @@ std::string named_service_scope(const authorizer& who,
                                 const read_query& query) {
   if (who.allows_reading_all(resource::service) ||
       !who.allows_reading_all(resource::node) || query.delta_after ||
-      !query.option(peer_option).empty())
+      !query.peer.empty())
     return catalog_scope(who);
   const std::string_view service = query.name;
   std::string scope = who.allows_by_default() ? "+" : "-";

@@ -36,7 +36,7 @@ status may_read(const authorizer& who, entry_kind kind,
 // Whether the query wants intentions as service-intentions entries. An entry
 // belongs to its destination: a source alone must not see a part of it.
 bool wants_entries(const read_query& query) {
-  return query.option("form") == "entries";
+  return query.intentions->as_entries;
 }
 
 // Whether the entry gives proxies a script, a module or raw Envoy settings.
@@ -80,15 +80,11 @@ status may_read_entry(const authorizer& who, const std::string& key) {
 // Whether a connection is allowed may be asked with the right to read the
 // service. Which intentions match it needs the right to read intentions.
 status may_match(const authorizer& who, const read_query& query) {
-  auto& all = query.options;
-  bool decides = std::any_of(all.begin(), all.end(),
-                             [](auto& one) { return one.first == "source"; });
-  auto what = decides ? resource::service : resource::intention;
-  for (auto& [option, value] : all)
-    if (option == "name")
-      if (auto ok = require(who, what, parse_end(value).name, access::read);
-          !ok)
-        return ok;
+  auto what =
+      query.intentions->source ? resource::service : resource::intention;
+  for (const auto& value : query.intentions->names)
+    if (auto ok = require(who, what, parse_end(value).name, access::read); !ok)
+      return ok;
   return {};
 }
 
@@ -121,13 +117,13 @@ struct by_mesh_rights {
     });
   }
   void operator()(federation_state_list& states) const {
-    if (query.option("for") != "operators")
+    if (!query.for_operators)
       for (auto& state : states)
         permitted(who, state.gateways);
   }
   // A gateway without this permission still serves the other datacenters.
   void operator()(mesh_peers& found) const {
-    if (!query.option(gateway_option).empty() && !found.peers.empty() &&
+    if (query.for_gateway && !found.peers.empty() &&
         !require(who, resource::mesh, access::write))
       found = {
           .fault =
@@ -157,7 +153,7 @@ status may_ask_mesh(const authorizer& who, const read_query& query) {
   case query_kind::config_entry:
     return may_read_entry(who, query.name);
   case query_kind::intentions: {
-    auto& destination = query.option("destination");
+    auto& destination = query.intentions->destination;
     if (!wants_entries(query) || destination.empty())
       return {};
     return require(who, resource::intention, parse_end(destination).name,

@@ -37,9 +37,6 @@ struct mesh_peers {
   std::string fault;
 };
 
-/// The option, and query parameter, for the entrances of a mesh gateway.
-inline constexpr const char* gateway_option = "gateway";
-
 // The keys in the `Proxy.Config` of an imported proxy.
 inline constexpr const char* peer_sni_key = "peer_sni";
 inline constexpr const char* peer_identities_key = "peer_spiffe_ids";

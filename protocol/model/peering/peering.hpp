@@ -61,9 +61,6 @@ using trust_bundle_ptr = std::shared_ptr<const trust_bundle>;
 /// Requires a DNS label in lower case, as Consul does.
 status check_peer_name(std::string_view name);
 
-/// The option, and query parameter, that selects the catalog of a peer.
-inline constexpr const char* peer_option = "peer";
-
 /// Marks a record as imported, by the member `PeerName` of its `later_json`.
 void set_peer_name(std::string& later_json, const std::string& peer);
 /// The peer from which a record was imported; empty for a local record.

@@ -153,7 +153,7 @@ void add_service_entrances(model::mesh_peers& found, const mesh_table& mesh,
     if (!exports.has_wildcard && !exports.named.contains(key))
       continue;
     // The mesh gateways report a chain that cannot be exported.
-    if (auto chain = compile(mesh, start, peer, query.option("datacenter")))
+    if (auto chain = compile(mesh, start, peer, query.responder->datacenter))
       for (auto& entrance : chain->at_targets)
         if (model::equal_folded(entrance.service, query.name)) {
           entrance.service = query.name;
@@ -237,7 +237,7 @@ model::mesh_peers find_mesh_peers(const state& from,
       found.fault =
           "failed to trust peer: " + peer.name +
           ": its trust domain is not valid, or belongs to another cluster";
-    if (query.option(model::gateway_option).empty()) {
+    if (!query.for_gateway) {
       mesh_export::add_service_entrances(found, mesh, peer.name, query);
     } else {
       peer.server_name = peering.peer_server_name;
@@ -245,7 +245,7 @@ model::mesh_peers find_mesh_peers(const state& from,
                                   ? peering.server_addresses
                                   : peering.manual_addresses;
       mesh_export::add_gateway_entrances(found, mesh, peer.name,
-                                         query.option("datacenter"));
+                                         query.responder->datacenter);
     }
     found.peers.push_back(std::move(peer));
   }
@@ -257,7 +257,7 @@ modify_index mesh_peers_index(const state& from,
   if (!from.peerings)
     return 0;
   const auto& mesh = mesh_of(from);
-  const bool is_gateway = !query.option(model::gateway_option).empty();
+  const bool is_gateway = query.for_gateway;
   return std::max({from.peerings->changed, mesh.entries_changed(),
                    is_gateway ? mesh.virtual_ips.changed() : 0});
 }

@@ -11,14 +11,14 @@ namespace {
 
 // The journal has the changes of all catalogs, and filters them itself.
 bool reads_peer_catalog(const model::read_query& query) {
-  return !query.options.empty() && !query.option(model::peer_option).empty() &&
-         !is_of_journal(query) && !is_of_mesh(query.kind);
+  return !query.peer.empty() && !is_of_journal(query) &&
+         !is_of_mesh(query.kind);
 }
 
 // A state with nothing but the peer's catalog, so that local gateways and
 // coordinates cannot affect the result.
 state peer_view(const state& from, const model::read_query& query) {
-  auto peer = find_peer(from, query.option(model::peer_option));
+  auto peer = find_peer(from, query.peer);
   state view(1);
   view.applied = from.applied;
   view.ahead = from.ahead;
