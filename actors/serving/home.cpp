@@ -3,6 +3,7 @@
 #include "actors/serving/execution.hpp"
 #include "http/records/migration/consul_call.hpp"
 #include "protocol/model/command_traits.hpp"
+#include "protocol/model/query_descriptor.hpp"
 #include "storage/state/migration/record.hpp"
 
 namespace praetor::actors {
@@ -83,12 +84,13 @@ void read_from_consul(const open_request& to, const serving_parts& with,
 bool is_read_from_consul(const storage::state& state,
                          const model::read_query& query) {
   return state.migration && state.migration->is_consul_home() &&
-         http::reads_homed_data(query);
+         has_trait(query, model::query_trait::homed);
 }
 
 bool send_home(const open_request& to, const serving_parts& with,
                const http::read_action& read) {
-  if (!has_home_in_consul(with) || !http::reads_homed_data(read.query))
+  if (!has_home_in_consul(with) ||
+      !has_trait(read.query, model::query_trait::homed))
     return false;
   read_from_consul(to, with, read);
   return true;

@@ -10,6 +10,7 @@
 #include "actors/serving/home.hpp"
 #include "actors/serving/peering/requests.hpp"
 #include "actors/serving/uncached_reads.hpp"
+#include "protocol/model/query_descriptor.hpp"
 
 #include <caf/send.hpp>
 
@@ -158,7 +159,8 @@ void tell_backups(const open_request& to, const serving_parts& with,
 void execute(const open_request& to, const serving_parts& with,
              http::read_action&& asked) {
   auto& options = asked.options;
-  options.cached = options.cached && http::may_be_cached(asked.query.kind) &&
+  options.cached = options.cached &&
+                   has_trait(asked.query, model::query_trait::cacheable) &&
                    asked.form == http::read_form::plain;
   options.is_cache_hit =
       options.cached &&

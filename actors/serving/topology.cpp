@@ -26,10 +26,10 @@ std::set<mesh_call> calls_of(const storage::state& state,
   if (proxy.proxy->destination_name.size() > source_bytes_max)
     return out;
   if (proxy.kind == "ingress-gateway") {
-    auto links = storage::mesh_records(
+    auto links = storage::find_links(
         state, {model::query_kind::gateway_services, proxy.name});
-    if (auto* list = std::get_if<model::gateway_link_list>(&links->what))
-      for (auto& one : *list)
+    if (links)
+      for (auto& one : *links)
         out.insert({proxy.name, one.service, {}});
   }
   if (proxy.kind == "api-gateway")

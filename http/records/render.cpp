@@ -273,23 +273,6 @@ rendered_ptr render_changes(const read_action& asked,
 
 } // namespace
 
-bool may_be_cached(model::query_kind kind) {
-  switch (kind) {
-  case model::query_kind::catalog_services:
-  case model::query_kind::catalog_service:
-  case model::query_kind::catalog_connect:
-  case model::query_kind::health_service:
-  case model::query_kind::health_connect:
-  case model::query_kind::ingress_service:
-  case model::query_kind::discovery_chain:
-  case model::query_kind::intention_match:
-  case model::query_kind::mesh_authority:
-    return true;
-  default:
-    return false;
-  }
-}
-
 rendered_ptr render(const read_action& asked,
                     const model::read_answer& answer) {
   if (auto* found = std::get_if<model::acl_records>(&answer.records))

@@ -31,9 +31,6 @@ rendered_ptr query_failure(const query_action& asked, const error& why);
 rendered_ptr render(const transaction_read& asked,
                     const model::outcome& outcome);
 
-/// Whether Consul's agents keep answers to such queries.
-bool may_be_cached(model::query_kind kind);
-
 /// The response to send: the answer with the headers that all of a route's
 /// answers carry, in the coding that the client accepts.
 response finish(const request& asked, const node_context& node,

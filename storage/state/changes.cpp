@@ -309,12 +309,6 @@ std::optional<model::kv_list> keys_at(const state& from,
   return out;
 }
 
-bool is_of_journal(const model::read_query& query) {
-  return query.kind == query_kind::changes ||
-         query.kind == query_kind::key_history ||
-         query.kind == query_kind::keys_at;
-}
-
 model::read_answer evaluate_journal(const state& from,
                                     const model::read_query& query,
                                     const journal_reader& reader) {
@@ -334,8 +328,6 @@ modify_index start_of(const state& from, const model::change_filter& by) {
 modify_index journal_index(const state& from, const model::read_query& query,
                            modify_index known) {
   auto newest = std::max<modify_index>(newest_index(from), 1);
-  if (query.kind != query_kind::changes)
-    return index_of(from, {.kind = query_kind::kv_get, .name = query.name});
   auto by = filter_of(query);
   auto since = start_of(from, by);
   auto& journal = from.journal;

@@ -24,15 +24,6 @@ model::config_entry_ptr gateway_named(const state& from,
   return found ? found : mesh.find(entry_kind::terminating_gateway, name);
 }
 
-result<model::gateway_link_list> find_links(const state& from,
-                                            const read_query& query) {
-  auto gateway = gateway_named(from, query.name);
-  if (!gateway)
-    return model::gateway_link_list();
-  PRAETOR_ASSERT(gateway->linked <= mesh_of(from).links_changed());
-  return gateway_links(from, *gateway, query.kind == query_kind::gateway_dump);
-}
-
 model::config_entry_list find_config_entries(const state& from,
                                              const read_query& query) {
   auto& mesh = mesh_of(from);
@@ -47,14 +38,6 @@ model::config_entry_list find_config_entries(const state& from,
   return found ? model::config_entry_list{found} : model::config_entry_list();
 }
 
-result<model::exported_services> find_exports(const state& from,
-                                              const std::string& consumer) {
-  auto* exports = mesh_of(from).body<model::exported_services>(
-      entry_kind::exported_services, model::default_partition);
-  return exports ? expand_exports(from, *exports, consumer)
-                 : model::exported_services();
-}
-
 bool exports_all(const mesh_table& mesh) {
   auto entry =
       mesh.find(entry_kind::exported_services, model::default_partition);
@@ -65,10 +48,40 @@ bool exports_all(const mesh_table& mesh) {
                      [](auto& one) { return one.name == model::any_service; });
 }
 
+// The index of the last change of links. With a wildcard, they also change with
+// the services and the configuration entries.
+modify_index links_index(const state& from, bool any) {
+  auto& mesh = mesh_of(from);
+  auto index = mesh.links_changed();
+  return any ? std::max({index, mesh.entries_changed(),
+                         from.catalog.services_changed()})
+             : index;
+}
+
+} // namespace
+
+result<model::gateway_link_list> find_links(const state& from,
+                                            const read_query& query) {
+  auto gateway = gateway_named(from, query.name);
+  if (!gateway)
+    return model::gateway_link_list();
+  PRAETOR_ASSERT(gateway->linked <= mesh_of(from).links_changed());
+  return gateway_links(from, *gateway, query.kind == query_kind::gateway_dump);
+}
+
+result<model::exported_services> find_exports(const state& from,
+                                              const read_query& query) {
+  auto* exports = mesh_of(from).body<model::exported_services>(
+      entry_kind::exported_services, model::default_partition);
+  return exports ? expand_exports(from, *exports, query.name)
+                 : model::exported_services();
+}
+
 // Finds one intention by its id or by its ends, or all, or those for one
 // destination.
-model::intention_list find_intentions(const mesh_table& mesh,
+model::intention_list find_intentions(const state& from,
                                       const read_query& query) {
+  auto& mesh = mesh_of(from);
   auto& destination = query.intentions->destination;
   if (!destination.empty()) {
     std::optional<model::intention_end> source;
@@ -133,125 +146,31 @@ result<model::compiled_chain> find_chain(const state& from,
   return chain;
 }
 
-// The index of the last change of links. With a wildcard, they also change with
-// the services and the configuration entries.
-modify_index links_index(const state& from, bool any) {
-  auto& mesh = mesh_of(from);
-  auto index = mesh.links_changed();
-  return any ? std::max({index, mesh.entries_changed(),
-                         from.catalog.services_changed()})
-             : index;
+model::mesh_answer find_config(const state& from, const read_query& query) {
+  model::mesh_answer found{find_config_entries(from, query)};
+  // The list of all kinds is for replication, which needs no status.
+  for (auto& entry : std::get<model::config_entry_list>(found.what))
+    if (!query.name.empty() && has_conditions(kind_of(*entry)))
+      found.conditions[entry] = conditions_of(*entry, mesh_of(from));
+  return found;
 }
 
-} // namespace
-
-bool is_of_mesh(query_kind kind) {
-  return kind == query_kind::gateway_services ||
-         kind == query_kind::intention_upstreams ||
-         (kind >= query_kind::peerings &&
-          kind <= query_kind::imported_upstreams) ||
-         kind == query_kind::federation_states ||
-         (kind >= query_kind::config_entry &&
-          kind <= query_kind::exported_services &&
-          kind != query_kind::ingress_service);
+modify_index chain_index(const state& from, const read_query& query) {
+  auto& mesh = mesh_of(from);
+  auto addresses = mesh.virtual_ips.find(query.name);
+  return std::max(
+      {mesh.entries_changed(), mesh.authority() ? mesh.authority()->created : 0,
+       addresses ? addresses->modified : mesh.virtual_ips.changed()});
 }
 
-model::mesh_answer_ptr mesh_records(const state& from,
-                                    const read_query& query) {
+modify_index exports_index(const state& from, const read_query&) {
   auto& mesh = mesh_of(from);
-  auto made = std::make_shared<model::mesh_answer>();
-  // Of the alternatives of an answer, only the chain can hold an error.
-  auto set_records = [&](auto records) {
-    if (records)
-      made->what = *std::move(records);
-    else
-      made->what = result<model::compiled_chain>(records.failure());
-  };
-  switch (query.kind) {
-  case query_kind::config_entry:
-  case query_kind::config_entries:
-    made->what = find_config_entries(from, query);
-    // The list of all kinds is for replication, which needs no status.
-    for (auto& entry : std::get<model::config_entry_list>(made->what))
-      if (!query.name.empty() && has_conditions(kind_of(*entry)))
-        made->conditions[entry] = conditions_of(*entry, mesh);
-    break;
-  case query_kind::intention:
-  case query_kind::intentions:
-    made->what = find_intentions(mesh, query);
-    break;
-  case query_kind::intention_match:
-    set_records(find_matches(from, query));
-    break;
-  case query_kind::discovery_chain:
-    made->what = find_chain(from, query);
-    break;
-  case query_kind::mesh_authority:
-    made->what = mesh.authority();
-    break;
-  case query_kind::exported_services:
-    set_records(find_exports(from, query.name));
-    break;
-  case query_kind::federation_states:
-    made->what = mesh.federation.states();
-    break;
-  case query_kind::intention_upstreams:
-    made->what = intention_upstreams(mesh, query.name,
-                                     query.default_intention ==
-                                         model::intention_default::allow);
-    break;
-  case query_kind::imported_upstreams:
-    made->what = imported_upstreams(from);
-    break;
-  case query_kind::mesh_peers:
-    made->what = find_mesh_peers(from, query);
-    break;
-  case query_kind::peerings:
-    break;
-  default:
-    set_records(find_links(from, query));
-  }
-  return made;
+  return std::max(mesh.entries_changed(),
+                  exports_all(mesh) ? from.catalog.services_changed() : 0);
 }
 
-modify_index mesh_index(const state& from, const read_query& query) {
-  auto& mesh = mesh_of(from);
+modify_index gateway_index(const state& from, const read_query& query) {
   auto& catalog = from.catalog;
-  switch (query.kind) {
-  case query_kind::config_entry:
-  case query_kind::config_entries:
-    return mesh.entries_changed();
-  case query_kind::discovery_chain: {
-    auto addresses = mesh.virtual_ips.find(query.name);
-    return std::max(
-        {mesh.entries_changed(),
-         mesh.authority() ? mesh.authority()->created : 0,
-         addresses ? addresses->modified : mesh.virtual_ips.changed()});
-  }
-  case query_kind::federation_states:
-    return mesh.federation.changed();
-  case query_kind::intention_upstreams:
-    return std::max({mesh.entries_changed(), mesh.intentions_changed(),
-                     mesh.virtual_ips.changed()});
-  case query_kind::intention:
-  case query_kind::intentions:
-  case query_kind::intention_match:
-    return mesh.intentions_changed();
-  case query_kind::mesh_authority:
-    return mesh.roots_changed();
-  case query_kind::peerings:
-    return peerings_of(from).changed;
-  case query_kind::mesh_peers:
-    return mesh_peers_index(from, query);
-  case query_kind::imported_upstreams:
-    return mesh.virtual_ips.changed();
-  case query_kind::exported_services:
-    return exports_all(mesh)
-               ? std::max(mesh.entries_changed(), catalog.services_changed())
-               : mesh.entries_changed();
-  default:
-    break;
-  }
   auto gateway = gateway_named(from, query.name);
   auto index = links_index(from, gateway && has_wildcard(*gateway));
   if (query.kind != query_kind::gateway_dump || !gateway)

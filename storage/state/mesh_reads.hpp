@@ -9,11 +9,21 @@
 
 namespace praetor::storage {
 
-/// Whether `mesh_records` answers queries of this kind.
-bool is_of_mesh(model::query_kind kind);
-model::mesh_answer_ptr mesh_records(const state& from,
-                                    const model::read_query& query);
-modify_index mesh_index(const state& from, const model::read_query& query);
+result<model::gateway_link_list> find_links(const state& from,
+                                            const model::read_query& query);
+result<model::exported_services> find_exports(const state& from,
+                                              const model::read_query& query);
+model::intention_list find_intentions(const state& from,
+                                      const model::read_query& query);
+result<model::intention_matches> find_matches(const state& from,
+                                              const model::read_query& query);
+result<model::compiled_chain> find_chain(const state& from,
+                                         const model::read_query& query);
+model::mesh_answer find_config(const state& from,
+                               const model::read_query& query);
+modify_index chain_index(const state& from, const model::read_query& query);
+modify_index exports_index(const state& from, const model::read_query& query);
+modify_index gateway_index(const state& from, const model::read_query& query);
 
 /// The instances of all gateways of that kind that the service is linked to.
 std::vector<catalog_table::service_ptr>

@@ -2,68 +2,11 @@
 
 #include "protocol/model/list_page.hpp"
 #include "storage/state/changes.hpp"
-#include "storage/state/deltas.hpp"
 #include "storage/state/mesh_reads.hpp"
 #include "storage/state/mesh_table.hpp"
-#include "storage/state/peering/table.hpp"
 
-namespace praetor::storage {
+namespace praetor::storage::many {
 namespace {
-
-struct read_size {
-  std::size_t records;
-  std::size_t bytes;
-};
-
-// `each` visits records until the visitor returns false.
-template <class Each>
-bool has_many(read_size limit, Each&& each) {
-  std::size_t count = 0;
-  each([&](const auto&, const auto&) { return ++count <= limit.records; });
-  return count > limit.records;
-}
-
-bool has_many_keys(read_size limit, const state& from,
-                   std::string_view prefix) {
-  std::size_t records = 0;
-  std::size_t bytes = 0;
-  auto is_quick = [&] {
-    return records <= limit.records && bytes <= limit.bytes;
-  };
-  for (auto& shard : from.shards) {
-    shard.each(prefix, [&](const kv_table::entry_ptr& one) {
-      ++records;
-      bytes += one->value.size();
-      return is_quick();
-    });
-    if (!is_quick())
-      return true;
-  }
-  return false;
-}
-
-bool has_many_names(read_size limit, const state& from,
-                    const model::read_query& query) {
-  std::size_t count = 0;
-  for (auto& shard : from.shards)
-    shard.each_key(query.name, query.separator,
-                   [&](std::string_view) { return ++count <= limit.records; });
-  return count > limit.records;
-}
-
-bool has_many_changes(read_size limit, const journal& in, modify_index after) {
-  if (in.recent().is_far_behind(after))
-    return true;
-  std::size_t count = 0;
-  std::size_t bytes = 0;
-  bool is_quick = true;
-  in.each_newest_first(after, {}, [&](const model::change& change) {
-    bytes += bytes_of(change);
-    is_quick = ++count <= limit.records && bytes <= limit.bytes;
-    return is_quick;
-  });
-  return !is_quick;
-}
 
 constexpr std::size_t visits_per_encoding = 16;
 
@@ -73,112 +16,149 @@ bool summarizes_catalog(const model::read_query& query) {
           query.page.is_set());
 }
 
-bool has_many_gateways(read_size limit, const state& from,
-                       model::entry_kind kind, const std::string& service) {
-  return gateway_instances(from, kind, service).size() > limit.records;
-}
-
-bool mesh_read_takes_long(read_size limit, const state& from,
-                          const model::read_query& query) {
-  using model::query_kind;
-  switch (query.kind) {
-  case query_kind::ingress_service:
-    return has_many_gateways(limit, from, model::entry_kind::ingress_gateway,
-                             query.name);
-  case query_kind::gateway_services:
-  case query_kind::exported_services: // a wildcard stands for all services
-    return from.catalog.service_name_count() +
-               mesh_of(from).entry_records().size() >
-           limit.records;
-  case query_kind::config_entries:
-    return has_many(
-        limit, [&](auto visit) { mesh_of(from).each_entry_from("", visit); });
-  case query_kind::intentions:
-  case query_kind::intention_match:
-    return has_many(limit, [&](auto visit) {
-      mesh_of(from).each_intention_from("", visit);
-    });
-  case query_kind::intention_upstreams:
-  case query_kind::imported_upstreams:
-    return mesh_of(from).virtual_ips.records().size() +
-               mesh_of(from).intention_records().size() >
-           limit.records;
-  case query_kind::mesh_peers:
-    return from.peerings != nullptr; // it compiles the exported chains
-  default:
-    return false; // of one record, or of the few that belong to one
-  }
+bool gateways(const read_budget& read, model::entry_kind kind) {
+  return gateway_instances(read.from, kind, read.query.name).size() >
+         read.records;
 }
 
 } // namespace
 
-bool takes_long(const state& from, const model::read_query& query,
-                std::size_t factor) {
-  const read_size limit{quick_records_max * factor, quick_bytes_max * factor};
-  using model::query_kind;
-  auto& catalog = catalog_of(from, query.peer);
-  if (has_delta(from, query)) {
-    bool is_far = has_many_changes(limit, from.journal, *query.delta_after);
-    if (is_far || query.kind == query_kind::kv_list)
-      return is_far;
-  }
-  switch (query.kind) {
-  case query_kind::kv_list:
-    return has_many_keys(limit, from, query.name);
-  case query_kind::kv_keys:
-    return query.page->search.empty() ? has_many_names(limit, from, query)
-                                      : has_many_keys(limit, from, query.name);
-  case query_kind::catalog_service:
-  case query_kind::health_checks:
-  case query_kind::health_service:
-    return catalog.has_more_instances(query.name, limit.records);
-  case query_kind::catalog_connect:
-  case query_kind::health_connect:
-    return catalog.has_more_instances(query.name, limit.records) ||
-           has_many_gateways(
-               limit, from, model::entry_kind::terminating_gateway, query.name);
-  case query_kind::catalog_node:
-  case query_kind::health_node:
-  case query_kind::node_info:
-    return catalog.has_more_on_node(query.name, limit.records);
-  case query_kind::session_node:
-    return catalog.has_more_sessions(query.name, limit.records);
-  case query_kind::health_state:
-    return catalog.has_more_in_state(query.name == "any" ? "" : query.name,
-                                     limit.records);
-  case query_kind::catalog_nodes:
-    return catalog.records().nodes.size() > limit.records;
-  case query_kind::coordinate_list:
-    return has_many(
-        limit, [&](auto visit) { catalog.each_coordinate_from("", visit); });
-  case query_kind::session_list:
-    return catalog.records().sessions.size() > limit.records;
-  case query_kind::catalog_services:
-  case query_kind::node_dump:
-  case query_kind::service_dump:
-  case query_kind::gateway_dump:
-    // Summaries may have to visit every record, which no loop should do. But
-    // they encode few, so they need not queue with the dumps of the catalog.
-    if (factor > 1 && summarizes_catalog(query))
-      return catalog.size() / visits_per_encoding > limit.records;
-    return catalog.size() > limit.records;
-  case query_kind::changes: {
-    auto by = filter_of(query);
-    return by.snapshot ||
-           has_many_changes(limit, from.journal, start_of(from, by));
-  }
-  case query_kind::key_history:
-  case query_kind::keys_at:
-    return has_many_changes(limit, from.journal, 0) ||
-           has_many_keys(limit, from, query.name);
-  case query_kind::prepared_list:
-    return has_many(limit,
-                    [&](auto visit) { from.queries.each_from("", visit); });
-  case query_kind::acl_list:
-    return from.acl.size() > limit.records;
-  default:
-    return mesh_read_takes_long(limit, from, query);
-  }
+bool changes_after(const read_budget& read, modify_index after) {
+  const auto& in = read.from.journal;
+  if (in.recent().is_far_behind(after))
+    return true;
+  std::size_t count = 0;
+  std::size_t bytes = 0;
+  bool is_quick = true;
+  in.each_newest_first(after, {}, [&](const model::change& change) {
+    bytes += bytes_of(change);
+    is_quick = ++count <= read.records && bytes <= read.bytes;
+    return is_quick;
+  });
+  return !is_quick;
 }
 
-} // namespace praetor::storage
+bool never(const read_budget&) {
+  return false; // one record, or the few that belong to one
+}
+
+bool keys(const read_budget& read) {
+  std::size_t records = 0;
+  std::size_t bytes = 0;
+  auto is_quick = [&] {
+    return records <= read.records && bytes <= read.bytes;
+  };
+  for (const auto& shard : read.from.shards) {
+    shard.each(read.query.name, [&](const kv_table::entry_ptr& entry) {
+      ++records;
+      bytes += entry->value.size();
+      return is_quick();
+    });
+    if (!is_quick())
+      return true;
+  }
+  return false;
+}
+
+bool key_names(const read_budget& read) {
+  if (!read.query.page->search.empty())
+    return keys(read);
+  std::size_t count = 0;
+  for (const auto& shard : read.from.shards)
+    shard.each_key(read.query.name, read.query.separator,
+                   [&](std::string_view) { return ++count <= read.records; });
+  return count > read.records;
+}
+
+bool key_versions(const read_budget& read) {
+  return changes_after(read, 0) || keys(read);
+}
+
+bool changes(const read_budget& read) {
+  const auto& filter = *read.query.changes;
+  return filter.snapshot || changes_after(read, start_of(read.from, filter));
+}
+
+bool instances(const read_budget& read) {
+  return read.catalog.has_more_instances(read.query.name, read.records);
+}
+
+bool proxies(const read_budget& read) {
+  return instances(read) ||
+         gateways(read, model::entry_kind::terminating_gateway);
+}
+
+bool ingress_gateways(const read_budget& read) {
+  return gateways(read, model::entry_kind::ingress_gateway);
+}
+
+bool nodes(const read_budget& read) {
+  return read.catalog.records().nodes.size() > read.records;
+}
+
+bool on_node(const read_budget& read) {
+  return read.catalog.has_more_on_node(read.query.name, read.records);
+}
+
+bool checks(const read_budget& read) {
+  const auto& name = read.query.name;
+  return read.catalog.has_more_in_state(name == "any" ? "" : name,
+                                        read.records);
+}
+
+bool sessions(const read_budget& read) {
+  return read.catalog.records().sessions.size() > read.records;
+}
+
+bool node_sessions(const read_budget& read) {
+  return read.catalog.has_more_sessions(read.query.name, read.records);
+}
+
+bool coordinates(const read_budget& read) {
+  std::size_t count = 0;
+  read.catalog.each_coordinate_from(
+      "", [&](auto&, auto&) { return ++count <= read.records; });
+  return count > read.records;
+}
+
+bool in_catalog(const read_budget& read) {
+  // Summaries may have to visit every record, which no loop should do. But
+  // they encode few, so they need not queue with the dumps of the catalog.
+  if (read.records > quick_records_max && summarizes_catalog(read.query))
+    return read.catalog.size() / visits_per_encoding > read.records;
+  return read.catalog.size() > read.records;
+}
+
+bool prepared_queries(const read_budget& read) {
+  return read.from.queries.records().size() > read.records;
+}
+
+bool acl_records(const read_budget& read) {
+  return read.from.acl.size() > read.records;
+}
+
+bool entries(const read_budget& read) {
+  return mesh_of(read.from).entry_records().size() > read.records;
+}
+
+bool wildcard_matches(const read_budget& read) {
+  return read.from.catalog.service_name_count() +
+             mesh_of(read.from).entry_records().size() >
+         read.records;
+}
+
+bool intentions(const read_budget& read) {
+  return mesh_of(read.from).intention_records().size() > read.records;
+}
+
+bool upstreams(const read_budget& read) {
+  const auto& mesh = mesh_of(read.from);
+  return mesh.virtual_ips.records().size() + mesh.intention_records().size() >
+         read.records;
+}
+
+bool exported_chains(const read_budget& read) {
+  return read.from.peerings != nullptr;
+}
+
+} // namespace praetor::storage::many

@@ -1,15 +1,24 @@
 #pragma once
 
-// `evaluate`, `index_of` and `version_of` for the state's own catalog. Others
-// call those in store.hpp, which first select the peer that a query names.
+// Finds the records for queries of the catalog, as read_descriptor.cpp directs.
 
 #include "storage/state/store.hpp"
 
 namespace praetor::storage {
 
-model::read_answer evaluate_local(const state& from,
-                                  const model::read_query& query);
-modify_index local_index(const state& from, const model::read_query& query);
-modify_index local_version(const state& of, const model::read_query& query);
+using record_finder = model::answer_records(const state&,
+                                            const model::read_query&);
+
+record_finder find_entries;
+record_finder find_node;
+record_finder find_nodes;
+record_finder dump_entries;
+record_finder find_coordinates;
+record_finder list_nodes;
+record_finder list_services;
+record_finder find_service_checks;
+record_finder find_state_checks;
+record_finder find_session;
+record_finder find_prepared;
 
 } // namespace praetor::storage

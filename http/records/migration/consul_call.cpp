@@ -127,14 +127,6 @@ bool is_forwardable_token(std::string_view token) {
          !token.ends_with(' ');
 }
 
-bool reads_homed_data(const model::read_query& query) {
-  using enum model::query_kind;
-  constexpr std::array kinds = {kv_get,       kv_list,     kv_keys,
-                                key_history,  keys_at,     session_info,
-                                session_list, session_node};
-  return std::ranges::count(kinds, query.kind) > 0;
-}
-
 result<consul_call> to_consul(const read_action& read) {
   using model::query_kind;
   const auto& query = read.query;

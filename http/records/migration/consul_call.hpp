@@ -35,9 +35,6 @@ struct consul_call {
 /// Unicode whitespace, and uses its agent's default token if nothing is left.
 bool is_forwardable_token(std::string_view token);
 
-/// Whether the query reads keys or sessions, of which praetor has no replica.
-bool reads_homed_data(const model::read_query& query);
-
 result<consul_call> to_consul(const read_action& read);
 result<consul_call> to_consul(const transaction_read& read);
 result<consul_call> to_consul(const write_action& write);

@@ -4,6 +4,7 @@
 #include "protocol/model/change_types.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
 #include "protocol/model/peering/peering.hpp"
+#include "protocol/model/query_descriptor.hpp"
 
 #include <algorithm>
 
@@ -83,29 +84,6 @@ void erase_hidden_changes(const authorizer& who, std::vector<change>& changes) {
     if (hide_unreadable(who, one))
       visible.push_back(std::move(one));
   changes = std::move(visible);
-}
-
-status may_list(const authorizer& who, const std::string& prefix,
-                const read_rules& rules) {
-  if (!rules.lists_need_rights)
-    return {};
-  return require(who, resource::key, prefix, access::list);
-}
-
-status may_list_prefixes(const authorizer& who, const read_query& query,
-                         const read_rules& rules) {
-  for (auto& prefix : query.changes->prefixes)
-    if (auto ok = may_list(who, prefix, rules); !ok)
-      return ok;
-  return {};
-}
-
-status may_ask_acl(const authorizer& who, const read_query& query) {
-  bool is_legacy = query.acl == acl_kind::legacy_token;
-  if (query.kind == query_kind::acl_record &&
-      (is_legacy || query.acl == acl_kind::token_of_secret))
-    return {}; // the secret itself is the permission
-  return require(who, resource::acl, is_legacy ? access::write : access::read);
 }
 
 struct by_rights {
@@ -227,84 +205,17 @@ status may_explain(const authorizer& who, const prepared_query& query) {
                           "this prepared query");
 }
 
-// Lists every kind of query, so that the compiler warns of a new one without a
-// rule.
 status may_ask(const authorizer& who, const read_query& query,
                const read_rules& rules) {
-  switch (query.kind) {
-  case query_kind::kv_get:
-  case query_kind::key_history:
-    return require(who, resource::key, query.name, access::read);
-  case query_kind::keys_at:
-    if (!query.recurse)
-      return require(who, resource::key, query.name, access::read);
-    [[fallthrough]];
-  case query_kind::kv_list:
-  case query_kind::kv_keys:
-    return may_list(who, query.name, rules);
-  case query_kind::changes:
-    return may_list_prefixes(who, query, rules);
-  case query_kind::usage:
-  case query_kind::autopilot:
-    return require(who, resource::operators, access::read);
-  case query_kind::federation_states:
-  case query_kind::service_dump:
-    return !query.for_operators && !query.is_topology()
-               ? status()
-               : require(who, resource::operators, access::read);
-  case query_kind::gateway_services:
-  case query_kind::gateway_dump:
-  case query_kind::config_entry:
-  case query_kind::config_entries:
-  case query_kind::intention:
-  case query_kind::intentions:
-  case query_kind::intention_match:
-  case query_kind::discovery_chain:
-  case query_kind::mesh_authority:
-  case query_kind::exported_services:
-  case query_kind::intention_upstreams:
-  case query_kind::peerings:
-  case query_kind::mesh_peers:
-  case query_kind::imported_upstreams:
-    return may_ask_mesh(who, query);
-  case query_kind::coordinate_node:
-    return require(who, resource::node, query.name, access::read);
-  case query_kind::acl_record:
-  case query_kind::acl_list:
-    return may_ask_acl(who, query);
-  case query_kind::catalog_nodes:
-  case query_kind::catalog_services:
-  case query_kind::catalog_service:
-  case query_kind::catalog_connect:
-  case query_kind::catalog_node:
-  case query_kind::health_node:
-  case query_kind::health_checks:
-  case query_kind::health_service:
-  case query_kind::health_connect:
-  case query_kind::health_state:
-  case query_kind::session_info:
-  case query_kind::session_list:
-  case query_kind::session_node:
-  case query_kind::prepared_get:
-  case query_kind::prepared_list:
-  case query_kind::node_dump:
-  case query_kind::node_info:
-  case query_kind::coordinate_list:
-  case query_kind::ingress_service:
-    return {}; // `permitted` filters the answer
-  }
-  PRAETOR_ASSERT(!"every kind of query has its guard");
-  return permission_denied();
+  return descriptor_of(query.kind).authorize({who, query, rules});
 }
 
 result<read_answer> permitted(const authorizer& who, read_answer answer,
                               const read_query& query) {
-  bool is_connect = query.kind == query_kind::catalog_connect ||
-                    query.kind == query_kind::health_connect ||
-                    query.kind == query_kind::ingress_service;
   // The proxies found have other names, so check the service that was asked
   // for.
-  if (is_connect && !sees_service(who, query.name, query.peer))
+  if (has_trait(query, query_trait::of_proxies) &&
+      !sees_service(who, query.name, query.peer))
     std::get<entry_list>(answer.records).clear();
   if (query.kind == query_kind::prepared_get)
     for (auto& one : std::get<prepared_list>(answer.records))

@@ -1,7 +1,7 @@
 #include "protocol/model/acl/read_scope.hpp"
 
 #include "protocol/base/bytes.hpp"
-#include "protocol/model/peering/peering.hpp"
+#include "protocol/model/query_descriptor.hpp"
 
 #include <algorithm>
 
@@ -57,36 +57,21 @@ std::string named_service_scope(const authorizer& who,
 
 std::optional<std::string> read_scope(const authorizer& who,
                                       const read_query& query) {
-  switch (query.kind) {
-  case query_kind::kv_get:
-    return ""; // `may_ask` has checked the only record
-  case query_kind::kv_list:
-  case query_kind::kv_keys:
+  switch (descriptor_of(query.kind).scope) {
+  case hidden_by::nothing:
+    return "";
+  case hidden_by::key_rules:
     return who.allows_reading_tree(query.name) ? "" : scope_of_all_rules(who);
-  case query_kind::catalog_service:
-  case query_kind::health_service:
+  case hidden_by::named_service_rules:
     return named_service_scope(who, query);
-  case query_kind::catalog_nodes:
-  case query_kind::catalog_services:
-  case query_kind::catalog_connect:
-  case query_kind::catalog_node:
-  case query_kind::health_node:
-  case query_kind::health_checks:
-  case query_kind::health_connect:
-  case query_kind::health_state:
-  case query_kind::ingress_service:
-  case query_kind::node_dump:
-  case query_kind::node_info:
-  case query_kind::service_dump:
-  case query_kind::coordinate_list:
+  case hidden_by::catalog_rules:
     return catalog_scope(who);
-  case query_kind::session_info:
-  case query_kind::session_list:
-  case query_kind::session_node:
+  case hidden_by::session_rules:
     return resource_scope(who, resource::session);
-  default:
-    return std::nullopt;
+  case hidden_by::token:
+    break;
   }
+  return std::nullopt;
 }
 
 } // namespace praetor::model

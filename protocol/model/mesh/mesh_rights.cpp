@@ -33,12 +33,6 @@ status may_read(const authorizer& who, entry_kind kind,
   }
 }
 
-// Whether the query wants intentions as service-intentions entries. An entry
-// belongs to its destination: a source alone must not see a part of it.
-bool wants_entries(const read_query& query) {
-  return query.intentions->as_entries;
-}
-
 // Whether the entry gives proxies a script, a module or raw Envoy settings.
 bool injects_code(const config_entry& entry) {
   PRAETOR_ASSERT(kind_of(entry) == entry_kind::service_defaults);
@@ -68,26 +62,6 @@ std::vector<std::string> destinations_of(const config_entry& entry) {
   return services;
 }
 
-// "kind/name"
-status may_read_entry(const authorizer& who, const std::string& key) {
-  auto slash = std::min(key.find('/'), key.size());
-  auto kind = entry_kind_named(key.substr(0, slash));
-  if (!kind)
-    return {};
-  return may_read(who, *kind, key.substr(std::min(slash + 1, key.size())));
-}
-
-// Whether a connection is allowed may be asked with the right to read the
-// service. Which intentions match it needs the right to read intentions.
-status may_match(const authorizer& who, const read_query& query) {
-  auto what =
-      query.intentions->source ? resource::service : resource::intention;
-  for (const auto& value : query.intentions->names)
-    if (auto ok = require(who, what, parse_end(value).name, access::read); !ok)
-      return ok;
-  return {};
-}
-
 struct by_mesh_rights {
   const authorizer& who;
   const read_query& query;
@@ -103,7 +77,8 @@ struct by_mesh_rights {
       permitted(who, one.instances);
   }
   void operator()(intention_list& list) const {
-    bool as_entries = wants_entries(query);
+    // An entry belongs to its destination: a source must not see a part of it.
+    bool as_entries = query.intentions->as_entries;
     std::erase_if(list, [&](auto& one) {
       return as_entries ? !may_read_name(who, resource::intention,
                                          one->destination.name)
@@ -129,7 +104,7 @@ struct by_mesh_rights {
           .fault =
               "the gateway's ACL token needs mesh:write for cluster peering"};
   }
-  // `may_ask_mesh` has checked the right to see all of these.
+  // `may_ask` has checked the right to see all of these.
   void operator()(intention_matches&) const {}
   void operator()(result<compiled_chain>&) const {}
   void operator()(mesh_authority_ptr&) const {}
@@ -148,46 +123,12 @@ bool may_see(const authorizer& who, const intention& record) {
           may_read_name(who, resource::intention, record.source.name));
 }
 
-status may_ask_mesh(const authorizer& who, const read_query& query) {
-  switch (query.kind) {
-  case query_kind::config_entry:
-    return may_read_entry(who, query.name);
-  case query_kind::intentions: {
-    auto& destination = query.intentions->destination;
-    if (!wants_entries(query) || destination.empty())
-      return {};
-    return require(who, resource::intention, parse_end(destination).name,
-                   access::read);
-  }
-  case query_kind::intention_match:
-    return may_match(who, query);
-  case query_kind::gateway_dump:
-    if (query.name.empty())
-      return {};
-    [[fallthrough]];
-  case query_kind::gateway_services:
-  case query_kind::discovery_chain:
-  case query_kind::intention_upstreams:
-    return require(who, resource::service, query.name, access::read);
-  case query_kind::mesh_authority:
-    // They may contain a private key.
-    return query.name == authority_settings
-               ? require(who, resource::operators, access::write)
-               : status();
-  case query_kind::mesh_peers:
-    if (!query.name.empty())
-      return require(who, resource::service, query.name, access::write);
-    [[fallthrough]];
-  case query_kind::imported_upstreams:
-    if (who.allows_any_service_write())
-      return {};
-    return lacks_permission(who, resource::service, access::write,
-                            "any service");
-  case query_kind::exported_services:
-    return require(who, resource::mesh, access::read);
-  default:
-    return {}; // `permitted_mesh` filters the answer
-  }
+status may_read_entry(const authorizer& who, const std::string& key) {
+  auto slash = std::min(key.find('/'), key.size());
+  auto kind = entry_kind_named(key.substr(0, slash));
+  if (!kind)
+    return {};
+  return may_read(who, *kind, key.substr(std::min(slash + 1, key.size())));
 }
 
 result<mesh_answer_ptr> permitted_mesh(const authorizer& who,

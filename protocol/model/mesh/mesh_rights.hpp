@@ -19,8 +19,8 @@ inline constexpr const char* authority_settings = "configuration";
 bool may_see(const authorizer& who, const config_entry& entry);
 bool may_see(const authorizer& who, const intention& record);
 
-/// Whether a query about the mesh may be asked at all.
-status may_ask_mesh(const authorizer& who, const read_query& query);
+/// `key` is "kind/name".
+status may_read_entry(const authorizer& who, const std::string& key);
 
 /// Removes what the token may not see. Fails if that is the very intention that
 /// the query asked for.
