@@ -1,6 +1,8 @@
 // The rules for `service-defaults` and `proxy-defaults`.
 
+#include "http/records/entries/proxy_values.hpp"
 #include "http/records/entries/rules.hpp"
+#include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/local_state.hpp"
 
 #include <set>
@@ -70,9 +72,25 @@ std::string service_fault(const model::service_defaults& defaults) {
   return faults.empty() ? "" : model::joined_faults(faults);
 }
 
+std::string
+extensions_fault(const std::vector<model::envoy_extension>& extensions) {
+  return item_fault(
+      extensions, "invalid EnvoyExtensions", ": ",
+      [](auto& extension) -> std::string {
+        if (extension.name.empty())
+          return "Name is required";
+        if (is_one_of(extension.name,
+                      {"builtin/aws/lambda", "builtin/ext-authz", "builtin/lua",
+                       "builtin/otel-access-logging",
+                       "builtin/property-override", "builtin/wasm"}))
+          return {};
+        return "name " + model::quoted(extension.name) +
+               " is not a built-in extension";
+      });
+}
+
 } // namespace
 
-// mesh_checks.cpp checks the percentages, for registrations too.
 std::string
 passive_check_fault(const std::optional<model::passive_health_check>& check) {
   if (!check)
@@ -96,16 +114,24 @@ std::string limits_fault(const std::optional<model::upstream_limits>& limits) {
   return {};
 }
 
-std::string defaults_fault(const model::config_entry& entry) {
-  auto* defaults = std::get_if<model::service_defaults>(&entry.body);
-  if (!defaults)
-    return {};
-  if (entry.name.empty())
+std::string error_in(const model::service_defaults& defaults) {
+  return first_fault({extensions_fault(defaults.extensions),
+                      safeguards_fault(xds::settings_in(defaults))});
+}
+
+std::string error_in(const model::proxy_defaults& defaults) {
+  return first_fault({extensions_fault(defaults.extensions),
+                      safeguards_fault(xds::settings_in(defaults))});
+}
+
+std::string warning_in(const model::service_defaults& defaults,
+                       const std::string& name) {
+  if (name.empty())
     return "Name is required";
-  if (entry.name == model::any_service)
+  if (name == model::any_service)
     return "service-defaults name must be the name of a service, and not a "
            "wildcard";
-  return service_fault(*defaults);
+  return first_fault({service_fault(defaults), proxy_values_fault(defaults)});
 }
 
 } // namespace praetor::http::entries

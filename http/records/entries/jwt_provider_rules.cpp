@@ -3,6 +3,7 @@
 #include "http/json/base64.hpp"
 #include "http/records/entries/rules.hpp"
 #include "http/uri.hpp"
+#include "http/xds/jwt/provider.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/local_state.hpp"
 
@@ -73,20 +74,17 @@ std::string location_fault(const model::jwt_location& location) {
 
 } // namespace
 
-std::string jwt_provider_fault(const model::config_entry& entry) {
-  auto* provider = std::get_if<model::jwt_provider>(&entry.body);
-  if (!provider)
-    return {};
-  if (!provider->key_set)
+std::string error_in(const model::jwt_provider& provider) {
+  if (!provider.key_set)
     return "JSONWebKeySet is required";
-  if (auto fault = key_set_fault(*provider->key_set); !fault.empty())
+  if (auto fault = key_set_fault(*provider.key_set); !fault.empty())
     return fault;
-  for (auto& location : provider->locations)
+  for (auto& location : provider.locations)
     if (auto fault = location_fault(location); !fault.empty())
       return model::joined_faults({fault});
-  if (provider->forwarding && provider->forwarding->header_name.empty())
+  if (provider.forwarding && provider.forwarding->header_name.empty())
     return "Header name required for forwarding config";
-  return {};
+  return failure_text(xds::jwt::read_provider({}, provider));
 }
 
 } // namespace praetor::http::entries

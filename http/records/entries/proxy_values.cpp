@@ -1,11 +1,13 @@
 #include "http/records/entries/proxy_values.hpp"
 
-#include "http/records/encode_mesh.hpp"
 #include "http/records/entries/config_keys.hpp"
 #include "http/records/entries/rules.hpp"
+#include "http/scope.hpp"
+#include "http/xds/extensions/extension.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/parts.hpp"
+#include "http/xds/rate_limits.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
 #include "protocol/model/query.hpp"
@@ -18,7 +20,6 @@ namespace {
 
 using boost::json::value;
 using xds::elements_of;
-using xds::text_of;
 
 constexpr std::size_t socket_path_bytes_max = 107;
 
@@ -118,15 +119,26 @@ std::string key_fault(const value& block, std::string_view key,
   return {};
 }
 
-std::string keys_fault(const value& block, std::span<const config_key> keys) {
-  for (auto& key : keys)
-    if (auto fault = key_fault(block, key.name, key.type); !fault.empty())
-      return fault;
+std::string config_fault(const std::string& json,
+                         std::span<const config_key> keys) {
+  if (auto config = parse_json(json))
+    for (auto& key : keys)
+      if (auto fault = key_fault(*config, key.name, key.type); !fault.empty())
+        return "Config." + fault;
   return {};
 }
 
-std::string socket_fault(const value& owner, const std::string& field) {
-  auto path = xds::socket_path(text_of(owner, field));
+// A field that takes the same values as a key of Config.
+template <class T>
+std::string field_fault(const std::string& field, const T& setting,
+                        config_value type) {
+  return setting == T{}
+             ? ""
+             : prefixed(field + ": ", value_fault(value(setting), type));
+}
+
+std::string socket_fault(const std::string& field, const std::string& setting) {
+  auto path = xds::socket_path(setting);
   return path.size() <= socket_path_bytes_max && path.find('\0') == path.npos
              ? ""
              : field + ": must be a path of at most " +
@@ -139,93 +151,150 @@ std::string gateway_mode_fault(const std::string& mode) {
              : "MeshGateway.Mode: must be none, local or remote";
 }
 
-std::string exposed_path_fault(const value& path) {
-  auto protocol = model::fold(xds::settings{&path}.text("Protocol", "http"));
+std::string exposed_path_fault(const model::exposed_path& path) {
+  auto protocol = path.protocol.empty() ? "http" : model::fold(path.protocol);
   return first_fault(
-      {key_fault(path, "ListenerPort", config_value::port),
-       key_fault(path, "LocalPathPort", config_value::port),
+      {field_fault("ListenerPort", path.listener_port, config_value::port),
+       field_fault("LocalPathPort", path.local_path_port, config_value::port),
        prefixed("Protocol: ", choice_fault(protocol, {"http", "http2"}))});
 }
 
-// The fields that registrations and both kinds of defaults have.
-std::string shared_fault(const value& config, const value& expose,
-                         const value& logs) {
-  return first_fault(
-      {prefixed("Config.", keys_fault(config, proxy_config_keys)),
-       item_fault(elements_of(member_of(expose, "Paths")), "Expose.Paths", ".",
-                  exposed_path_fault),
-       xds::log_format_fault({&logs})});
+std::string expose_fault(const model::exposure& expose) {
+  return item_fault(expose.paths, "Expose.Paths", ".", exposed_path_fault);
 }
 
-std::string registered_upstream_fault(const value& upstream) {
-  bool has_socket = !text_of(upstream, "LocalBindSocketPath").empty();
-  if (text_of(upstream, "DestinationName") == model::any_service)
+std::string access_logs_fault(const model::access_logs_config& logs) {
+  if (!is_one_of(logs.type, {"", "stdout", "stderr", "file"}))
+    return "Type: must be stdout, stderr or file";
+  if ((logs.type == "file") == logs.path.empty())
+    return "Path: is required when Type is \"file\", and not allowed otherwise";
+  if (logs.json_format.empty())
+    return {};
+  if (!logs.text_format.empty())
+    return "JSONFormat: cannot be combined with TextFormat";
+  auto format = parse_json(logs.json_format);
+  return format && format->is_object() ? ""
+                                       : "JSONFormat: must be a JSON object";
+}
+
+std::string tuning_fault(const xds::proxy_settings& proxy) {
+  if (!is_one_of(proxy.mutual_tls_mode, {"", "strict", "permissive"}))
+    return R"(MutualTLSMode: must be "strict" or "permissive")";
+  if (auto port = proxy.transparent_proxy.outbound_listener_port;
+      port < 0 || port > UINT16_MAX)
+    return "TransparentProxy.OutboundListenerPort: must be between 0 and 65535";
+  return first_fault(
+      {prefixed("AccessLogs.", access_logs_fault(proxy.access_logs)),
+       maximum_fault("MaxRequestHeadersKB",
+                     proxy.config.number("max_request_headers_kb"),
+                     xds::request_headers_kb_max)});
+}
+
+std::string registered_upstream_fault(const model::upstream& upstream) {
+  bool has_socket = !upstream.local_bind_socket_path.empty();
+  if (upstream.destination_name == model::any_service)
     return "DestinationName: upstream destination name cannot be a wildcard";
-  if (has_socket && xds::number_of(upstream, "LocalBindPort") != 0)
+  if (has_socket && upstream.local_bind_port > 0)
     return "LocalBindSocketPath: cannot be combined with LocalBindPort";
-  if (!has_socket && !text_of(upstream, "LocalBindSocketMode").empty())
+  if (!has_socket && !upstream.local_bind_socket_mode.empty())
     return "LocalBindSocketMode: requires LocalBindSocketPath";
   return first_fault(
-      {key_fault(upstream, "LocalBindAddress", config_value::address),
-       key_fault(upstream, "LocalBindPort", config_value::port),
-       socket_fault(upstream, "LocalBindSocketPath"),
-       gateway_mode_fault(text_of(member_of(upstream, "MeshGateway"), "Mode")),
-       prefixed("Config.", keys_fault(member_of(upstream, "Config"),
-                                      upstream_config_keys))});
+      {field_fault("LocalBindAddress", upstream.local_bind_address,
+                   config_value::address),
+       field_fault("LocalBindPort", upstream.local_bind_port,
+                   config_value::port),
+       socket_fault("LocalBindSocketPath", upstream.local_bind_socket_path),
+       gateway_mode_fault(upstream.mesh_gateway.mode),
+       config_fault(upstream.config.json, upstream_config_keys)});
 }
 
-std::string central_upstream_fault(const value& upstream) {
-  return first_fault({peer_fault("Peer", text_of(upstream, "Peer")),
-                      keys_fault(upstream, upstream_config_keys)});
-}
-
-value parsed(const std::string& text) {
-  auto json = text.empty() ? result<value>(value()) : parse_json(text);
-  return json ? *std::move(json) : value();
+std::string central_upstream_fault(const model::upstream_settings& upstream) {
+  auto percent_fault = [](const char* field, auto percent) {
+    return field_fault(field, percent.value_or(0), config_value::percent);
+  };
+  return first_fault(
+      {peer_fault("Peer", upstream.peer),
+       field_fault("Protocol", upstream.protocol, config_value::protocol),
+       field_fault("EnvoyListenerJSON", upstream.envoy_listener_json,
+                   config_value::listener),
+       field_fault("EnvoyClusterJSON", upstream.envoy_cluster_json,
+                   config_value::cluster),
+       percentages_fault(upstream.passive_check, percent_fault)});
 }
 
 } // namespace
 } // namespace proxy_values
 
-std::string proxy_values_fault(const model::service_proxy& proxy) {
-  using namespace proxy_values;
-  auto fields = parsed(proxy.later_json.text);
-  auto upstreams = parsed(proxy.upstreams_json.text);
-  return prefixed("Proxy.",
-                  first_fault({shared_fault(parsed(proxy.config_json),
-                                            parsed(proxy.expose_json.text),
-                                            member_of(fields, "AccessLogs")),
-                               prefixed("LocalServicePort: ",
-                                        proxy_values::number_fault(
-                                            proxy.local_port, UINT16_MAX)),
-                               socket_fault(fields, "LocalServiceSocketPath"),
-                               gateway_mode_fault(proxy.mesh_gateway_mode),
-                               item_fault(elements_of(upstreams), "Upstreams",
-                                          ".", registered_upstream_fault)}));
+std::string safeguards_fault(const xds::proxy_settings& proxy) {
+  if (auto ok = xds::extensions::check_written(proxy.extensions); !ok)
+    return ok.failure().text;
+  return first_fault(
+      {failure_text(xds::read_instance_limits(proxy.rate_limits, {})),
+       failure_text(xds::check_extensions(proxy.extensions)),
+       failure_text(xds::check_public_listener(proxy.config))});
 }
 
-std::string proxy_values_fault(const model::config_entry& entry) {
+std::string error_in(const model::service_proxy& proxy) {
+  auto upstream_error = [](const model::upstream& upstream) {
+    if (!is_default_scope(upstream.destination_namespace))
+      return "DestinationNamespace: " + std::string(no_namespaces);
+    return failure_text(xds::read_socket_mode(upstream.local_bind_socket_mode));
+  };
+  // Every registration comes here, and few have any settings.
+  bool has_settings = !proxy.later_json.empty() || !proxy.config_json.empty();
+  return first_fault(
+      {has_settings ? safeguards_fault(xds::settings_in(proxy)) : "",
+       item_fault(proxy.upstreams_json.decode(), "Upstreams", ".",
+                  upstream_error)});
+}
+
+std::string warning_in(const model::service_proxy& proxy) {
   using namespace proxy_values;
-  if (kind_of(entry) != model::entry_kind::service_defaults &&
-      kind_of(entry) != model::entry_kind::proxy_defaults)
-    return {};
-  std::string text;
-  json_writer json(text);
-  write(json, entry);
-  auto fields = parsed(text);
-  if (!xds::is_server_name(text_of(fields, "ExternalSNI")))
+  auto settings = xds::settings_in(proxy);
+  return first_fault(
+      {tuning_fault(settings),
+       config_fault(proxy.config_json, proxy_config_keys),
+       expose_fault(settings.expose),
+       xds::log_format_fault(settings.access_logs),
+       field_fault("LocalServicePort", proxy.local_port, config_value::port),
+       socket_fault("LocalServiceSocketPath",
+                    proxy.later_json.decode().local_socket_path),
+       gateway_mode_fault(proxy.mesh_gateway_mode),
+       item_fault(proxy.upstreams_json.decode(), "Upstreams", ".",
+                  registered_upstream_fault)});
+}
+
+std::string warning_in(const model::proxy_defaults& defaults) {
+  using namespace proxy_values;
+  return first_fault({config_fault(defaults.config.json, proxy_config_keys),
+                      expose_fault(defaults.expose),
+                      xds::log_format_fault(defaults.access_logs),
+                      tuning_fault(xds::settings_in(defaults))});
+}
+
+std::string proxy_values_fault(const model::service_defaults& defaults) {
+  using namespace proxy_values;
+  if (!xds::is_server_name(defaults.external_sni))
     return "ExternalSNI: must be a name of at most 255 bytes";
-  auto& upstreams = member_of(fields, "UpstreamConfig");
-  if (!text_of(member_of(upstreams, "Defaults"), "Peer").empty())
+  const auto& upstreams = or_empty(defaults.upstreams);
+  if (!or_empty(upstreams.defaults).peer.empty())
     return "UpstreamConfig.Defaults.Peer: is valid only in Overrides";
   return first_fault(
-      {keys_fault(fields, proxy_config_keys),
-       shared_fault(member_of(fields, "Config"), member_of(fields, "Expose"),
-                    member_of(fields, "AccessLogs")),
+      {field_fault("LocalConnectTimeoutMs", defaults.local_connect_timeout_ms,
+                   config_value::number),
+       field_fault("LocalRequestTimeoutMs", defaults.local_request_timeout_ms,
+                   config_value::number),
+       field_fault("MaxInboundConnections", defaults.max_inbound_connections,
+                   config_value::number),
+       field_fault("MaxRequestHeadersKB",
+                   defaults.max_request_headers_kb.value_or(0),
+                   config_value::header_size),
+       expose_fault(defaults.expose),
        prefixed("UpstreamConfig.Defaults.",
-                central_upstream_fault(member_of(upstreams, "Defaults"))),
-       item_fault(elements_of(member_of(upstreams, "Overrides")),
-                  "UpstreamConfig.Overrides", ".", central_upstream_fault)});
+                central_upstream_fault(or_empty(upstreams.defaults))),
+       item_fault(upstreams.overrides, "UpstreamConfig.Overrides", ".",
+                  central_upstream_fault),
+       tuning_fault(xds::settings_in(defaults))});
 }
 
 } // namespace praetor::http::entries

@@ -1,15 +1,19 @@
 #pragma once
 
-// The values of proxy settings that would have no effect, or for which Envoy
-// would reject its configuration. Registrations and config entries spell the
-// settings differently, so the rules read both as JSON.
+// The rules for proxy settings, which registrations share with both kinds of
+// defaults. Each returns the first invalid field with the reason, or an empty
+// string.
 
-#include "protocol/model/mesh/config_entry.hpp"
+#include "http/xds/proxy_settings.hpp"
 
 namespace praetor::http::entries {
 
-/// Each returns the first invalid field with the reason, or an empty string.
-std::string proxy_values_fault(const model::service_proxy& proxy);
-std::string proxy_values_fault(const model::config_entry& entry);
+std::string error_in(const model::service_proxy& proxy);
+std::string warning_in(const model::service_proxy& proxy);
+
+/// A setting that protects the service and cannot be enforced.
+std::string safeguards_fault(const xds::proxy_settings& proxy);
+/// A value that would have no effect, or that Envoy would reject.
+std::string proxy_values_fault(const model::service_defaults& defaults);
 
 } // namespace praetor::http::entries

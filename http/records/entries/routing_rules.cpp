@@ -1,6 +1,8 @@
 // The rules for `service-router`, `service-splitter` and `service-resolver`.
 
+#include "http/records/entries/pattern_checker.hpp"
 #include "http/records/entries/rules.hpp"
+#include "http/scope.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/parts.hpp"
 #include "protocol/base/duration.hpp"
@@ -147,8 +149,111 @@ std::string balancer_fault(const model::load_balancer_config& balancer) {
                     hash_policy_fault);
 }
 
-std::string resolver_fault(const std::string& name,
-                           const model::service_resolver& resolver) {
+std::string scope_fault(const std::string& field, const std::string& name) {
+  return is_default_scope(name)
+             ? ""
+             : "Setting " + field + " requires Consul Enterprise";
+}
+
+// The destination of a route, or a split, must not reveal a secret or send
+// traffic to the service of another tenant.
+template <class Target>
+std::string unsafe_target_fault(const Target& target) {
+  return first_fault(
+      {scope_fault("Namespace", target.name_space),
+       scope_fault("Partition", target.partition),
+       secret_fault(target.request_headers, target.response_headers, true)});
+}
+
+std::string router_patterns_fault(const model::service_router& router,
+                                  bool checks_only_cost) {
+  pattern_checker patterns;
+  patterns.checks_only_cost = checks_only_cost;
+  return item_fault(
+      items(router.routes), "Routes", ".Match.HTTP.", [&](auto& route) {
+        return patterns.check(or_empty(or_empty(route.match).http));
+      });
+}
+
+} // namespace
+
+std::string
+headers_fault(const std::optional<model::header_modifiers>& changes) {
+  using xds::added_headers_max;
+  if (!changes)
+    return {};
+  if (changes->add.size() + changes->set.size() > added_headers_max)
+    return "Add and Set may have at most " + std::to_string(added_headers_max) +
+           " headers";
+  for (auto* headers : {&changes->add, &changes->set})
+    for (auto& [name, value] : *headers)
+      if (auto fault = xds::header_change_fault(name, value); !fault.empty())
+        return fault;
+  return item_fault(changes->remove, "Remove", ": ",
+                    [](auto& name) { return xds::header_change_fault(name); });
+}
+
+std::string secret_fault(const model::string_map& headers,
+                         bool runs_in_callers) {
+  for (const auto& [name, value] : headers)
+    if (auto fault = first_fault(
+            {xds::environment_fault(value),
+             runs_in_callers ? xds::caller_state_fault(value) : ""});
+        !fault.empty())
+      return prefixed("header " + model::quoted(name) + ": ", fault);
+  return {};
+}
+
+std::string secret_fault(const std::optional<model::header_modifiers>& request,
+                         const std::optional<model::header_modifiers>& response,
+                         bool runs_in_callers) {
+  auto fault = [&](const model::header_modifiers& changes) {
+    return first_fault({secret_fault(changes.add, runs_in_callers),
+                        secret_fault(changes.set, runs_in_callers)});
+  };
+  return first_fault(
+      {prefixed("RequestHeaders: ", fault(or_empty(request))),
+       prefixed("ResponseHeaders: ", fault(or_empty(response)))});
+}
+
+std::string error_in(const model::service_router& router) {
+  auto fault = item_fault(items(router.routes), "Route", " ", [](auto& route) {
+    return route.destination ? unsafe_target_fault(*route.destination) : "";
+  });
+  return fault.empty() ? router_patterns_fault(router, true) : fault;
+}
+
+std::string warning_in(const model::service_router& router) {
+  return first_fault(
+      {item_fault(items(router.routes), "Route", " ", route_fault),
+       router_patterns_fault(router, false)});
+}
+
+std::string error_in(const model::service_splitter& splitter) {
+  return item_fault(splitter.splits, "Splits", ": ",
+                    unsafe_target_fault<model::service_split>);
+}
+
+std::string warning_in(const model::service_splitter& splitter) {
+  return item_fault(splitter.splits, "Splits", ": ", split_fault);
+}
+
+std::string error_in(const model::service_resolver& resolver) {
+  auto scope = [](auto& target) {
+    return scope_fault("Namespace", target.name_space);
+  };
+  for (const auto& [subset, failover] : resolver.failover)
+    if (auto fault = first_fault(
+            {prefixed(": ", scope(failover)),
+             item_fault(failover.targets, ".Targets", ": ", scope)});
+        !fault.empty())
+      return prefixed("Bad Failover[" + model::quoted(subset) + "]", fault);
+  return resolver.redirect ? prefixed("Redirect: ", scope(*resolver.redirect))
+                           : "";
+}
+
+std::string warning_in(const model::service_resolver& resolver,
+                       const std::string& name) {
   for (auto& [subset, selection] : resolver.subsets) {
     // The request limits reject a long filter without parsing it.
     if (selection.filter.empty() ||
@@ -170,33 +275,6 @@ std::string resolver_fault(const std::string& name,
            ? prefixed("Bad LoadBalancer ",
                       balancer_fault(*resolver.load_balancer))
            : ""});
-}
-
-} // namespace
-
-std::string
-headers_fault(const std::optional<model::header_modifiers>& changes) {
-  using xds::added_headers_max;
-  if (!changes)
-    return {};
-  if (changes->add.size() + changes->set.size() > added_headers_max)
-    return "Add and Set may have at most " + std::to_string(added_headers_max) +
-           " headers";
-  for (auto* headers : {&changes->add, &changes->set})
-    for (auto& [name, value] : *headers)
-      if (auto fault = xds::header_change_fault(name, value); !fault.empty())
-        return fault;
-  return item_fault(changes->remove, "Remove", ": ",
-                    [](auto& name) { return xds::header_change_fault(name); });
-}
-
-std::string routing_fault(const model::config_entry& entry) {
-  if (auto* router = std::get_if<model::service_router>(&entry.body))
-    return item_fault(items(router->routes), "Route", " ", route_fault);
-  if (auto* splitter = std::get_if<model::service_splitter>(&entry.body))
-    return item_fault(splitter->splits, "Splits", ": ", split_fault);
-  auto* resolver = std::get_if<model::service_resolver>(&entry.body);
-  return resolver ? resolver_fault(entry.name, *resolver) : "";
 }
 
 } // namespace praetor::http::entries

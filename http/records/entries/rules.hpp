@@ -2,8 +2,7 @@
 
 // Consul's Normalize and Validate rules for config entries, beyond those of
 // `model::check_entry`. They apply before an entry is proposed, and never to
-// stored entries. Errors are worded as in Consul. mesh_checks.cpp decides which
-// of them are only warnings.
+// stored entries. Errors are worded as in Consul.
 
 #include "protocol/model/mesh/config_entry.hpp"
 #include "protocol/model/peering/peering.hpp"
@@ -16,15 +15,34 @@ namespace praetor::http::entries {
 /// Fills in defaults and unifies spellings. Includes `model::normalize`.
 void normalize_input(model::config_entry& entry);
 
-/// Each returns the first violated rule, or an empty string. An entry of
-/// another kind violates none.
-std::string defaults_fault(const model::config_entry& entry);
-std::string routing_fault(const model::config_entry& entry);
-std::string gateway_fault(const model::config_entry& entry);
-std::string gateway_warning(const model::config_entry& entry);
-/// Namespaces and secrets in the routes of any kind, and Envoy extensions.
-std::string security_fault(const model::config_entry& entry);
-std::string jwt_provider_fault(const model::config_entry& entry);
+/// The first violated rule that rejects a write, or an empty string.
+std::string error_in(const model::service_defaults& defaults);
+std::string error_in(const model::proxy_defaults& defaults);
+std::string error_in(const model::service_router& router);
+std::string error_in(const model::service_splitter& splitter);
+std::string error_in(const model::service_resolver& resolver);
+std::string error_in(const model::ingress_gateway& gateway);
+std::string error_in(const model::api_gateway& gateway);
+std::string error_in(const model::file_system_certificate& paths);
+std::string error_in(const model::http_route& route);
+std::string error_in(const model::inline_certificate& pem);
+std::string error_in(const model::jwt_provider& provider);
+std::string error_in(const model::mesh_config& mesh);
+std::string error_in(const model::tcp_route& route);
+
+/// The first mistake that a write may have, because a release has accepted it.
+std::string warning_in(const model::service_defaults& defaults,
+                       const std::string& name);
+std::string warning_in(const model::proxy_defaults& defaults);
+std::string warning_in(const model::service_router& router);
+std::string warning_in(const model::service_splitter& splitter);
+std::string warning_in(const model::service_resolver& resolver,
+                       const std::string& name);
+std::string warning_in(const model::ingress_gateway& gateway);
+std::string warning_in(const model::terminating_gateway& gateway);
+std::string warning_in(const model::api_gateway& gateway);
+std::string warning_in(const model::http_route& route);
+std::string warning_in(const model::tcp_route& route);
 
 // -- shared by the rules ------------------------------------------------------
 
@@ -34,7 +52,26 @@ std::string limits_fault(const std::optional<model::upstream_limits>& limits);
 /// Why Envoy would reject these changes to headers.
 std::string
 headers_fault(const std::optional<model::header_modifiers>& changes);
+/// Why the values of these headers would reveal a secret of the proxy.
+std::string secret_fault(const model::string_map& headers,
+                         bool runs_in_callers);
+std::string secret_fault(const std::optional<model::header_modifiers>& request,
+                         const std::optional<model::header_modifiers>& response,
+                         bool runs_in_callers);
 std::string upper_case(std::string text);
+
+template <class Result>
+std::string failure_text(const Result& outcome) {
+  return outcome ? "" : outcome.failure().text;
+}
+
+inline std::string maximum_fault(const std::string& field,
+                                 std::optional<std::uint64_t> value,
+                                 std::uint64_t max) {
+  return value.value_or(0) <= max
+             ? ""
+             : field + ": must be at most " + std::to_string(max);
+}
 
 inline std::string peer_fault(const std::string& field,
                               const std::string& peer) {
@@ -77,6 +114,22 @@ inline std::string first_fault(std::initializer_list<std::string> faults) {
 inline std::string prefixed(const std::string& prefix,
                             const std::string& fault) {
   return fault.empty() ? fault : prefix + fault;
+}
+
+/// Applies `rule(field, value)` to the percentages of a passive health check.
+template <class Rule>
+std::string
+percentages_fault(const std::optional<model::passive_health_check>& check,
+                  Rule rule) {
+  if (!check)
+    return {};
+  return prefixed(
+      "PassiveHealthCheck.",
+      first_fault(
+          {rule("MaxEjectionPercent", check->max_ejection_percent),
+           rule("EnforcingConsecutive5xx", check->enforcing_consecutive_5xx),
+           rule("EnforcingConsecutiveGatewayFailure",
+                check->enforcing_consecutive_gateway_failure)}));
 }
 
 /// The first fault in a list, as "FIELD[INDEX]" + `separator` + fault.
