@@ -20,8 +20,7 @@ def block_after(text, start):
 
 def read_descriptions():
     """Maps each struct with a `describe` function to {field: C++ type}."""
-    text = source_of(*MODEL.rglob("*.hpp"), RECORDS / "kept_later_fields.hpp",
-                     RECORDS / "entries" / "permission_fields.hpp")
+    text = source_of(*MODEL.rglob("*.hpp"), *MODEL.parent.glob("stored_*.hpp"))
     structs = {}
     for name, bound, body in re.findall(
             r"is_a<(\w+)> T>\nvoid describe\(V& v, T& x\) {"
@@ -76,7 +75,7 @@ def registration_fields(structs):
         fields = structs[f"{name}_block"] = {}
         for field, target in re.findall(r'{"\w*",\s*"(\w+)",\s*(\w*)', body):
             fields[field] = {
-                "stored": structs["later_proxy"].get(field, ""),
+                "stored": structs["proxy_extras"].get(field, ""),
                 "free_form_object": f"{name}_keys",
             }.get(target, re.sub(r"(\w+)_list", r"vector<\1_block>", target))
     yield from leaves(structs, "registration.Proxy", "proxy_block")

@@ -26,9 +26,9 @@ service_entry example(bool full) {
     instance.meta = string_map{{"a", "b"}};
     instance.tagged_addresses =
         std::map<std::string, service_address>{{"lan", {"10.0.0.1", 80}}};
-    instance.proxy.edit()->upstreams_json =
+    instance.proxy.edit()->upstreams_json.text =
         R"([{"DestinationName":"d\u0062","LocalBindPort":5},{}])";
-    instance.proxy.edit()->expose_json =
+    instance.proxy.edit()->expose_json.text =
         R"({"Checks":true,"Paths":[{"Path":"/"}]})";
     probe.output = std::string(100, 'a') + "\n";
   }

@@ -81,7 +81,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
       write_service(*definition->service);
   }
   if (auto entry = http::read_config_entry(body)) {
-    (void)http::check_entry_rules(*entry);
+    (void)http::validate_entry(*entry);
     auto stored = model::decode_entry(model::encode_entry(*entry));
     PRAETOR_ASSERT(stored && *stored == *entry);
   }

@@ -152,7 +152,7 @@ TEST_CASE("proxies keep what only proxies read in the API's spelling") {
   CHECK(proxy.destination_name == "web");
   CHECK(proxy.local_port == 9);
   CHECK(proxy.config_json == R"({"my_key":1})");
-  CHECK(proxy.upstreams_json ==
+  CHECK(proxy.upstreams_json.text ==
         R"([{"DestinationName":"db","LocalBindPort":5,"Config":{"k_k":2}}])");
   CHECK(proxy.mesh_gateway_mode == "local");
   CHECK(proxy.expose_json.empty());
@@ -166,10 +166,10 @@ TEST_CASE("files may have the fields of later releases") {
   auto& service = config.services[0].service;
   CHECK(service.socket_path == "/run/p");
   CHECK(service.port == 80);
-  CHECK(service.later_json ==
+  CHECK(service.later_json.text ==
         R"({"Locality":{"Region":"r"},"Ports":[{"Name":"http","Port":80,)"
         R"("Default":true}]})");
-  CHECK(service.proxy->later_json ==
+  CHECK(service.proxy->later_json.text ==
         R"({"Mode":"transparent","TransparentProxy":)"
         R"({"OutboundListenerPort":9}})");
 }
@@ -219,7 +219,7 @@ TEST_CASE("a block in a part that is the user's own is an object") {
                    .service.proxy;
   CHECK(proxy->config_json ==
         R"({"a":{"b":1},"l":"q","x":{"y":{"z":1}},"two":[1,2]})");
-  CHECK(proxy->upstreams_json ==
+  CHECK(proxy->upstreams_json.text ==
         R"([{"DestinationName":"db","LocalBindPort":5,"Config":)"
         R"({"limits":{"max":3},"list":[{"a":1},{"b":2}]}}])");
 }

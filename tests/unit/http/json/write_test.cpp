@@ -285,7 +285,7 @@ TEST_CASE("the agent leaves out empty parts of an upstream") {
   model::service service;
   service.kind = "connect-proxy";
   service.proxy.edit()->destination_name = "web";
-  service.proxy.edit()->upstreams_json =
+  service.proxy.edit()->upstreams_json.text =
       R"([{"DestinationType":"service","DestinationName":"db",)"
       R"("Datacenter":"","LocalBindPort":99,"Config":null,"MeshGateway":{}}])";
   auto text =

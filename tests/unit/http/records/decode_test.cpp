@@ -110,10 +110,10 @@ TEST_CASE("a proxy keeps its free parts as canonical text") {
   CHECK(proxy.mesh_gateway_mode == "local");
   CHECK(proxy.config_json == R"({"a":"\u003c","b":1})");
   CHECK(
-      proxy.upstreams_json ==
+      proxy.upstreams_json.text ==
       R"([{"DestinationType":"service","DestinationName":"db",)"
       R"("Datacenter":"","LocalBindPort":9,"Config":null,"MeshGateway":{}}])");
-  CHECK(proxy.expose_json ==
+  CHECK(proxy.expose_json.text ==
         R"({"Checks":true,"Paths":[{"ListenerPort":1,"Path":"/x",)"
         R"("ParsedFromCheck":false}]})");
   definition = read_agent_service(R"({"Proxy":{"Upstreams":[],"Expose":{}}})");

@@ -35,10 +35,10 @@ TEST_CASE("the API accepts the translation of every key that files have") {
   model::service_definition definition;
   model::check_definition check;
   model::service_proxy proxy;
-  schema::upstream upstream;
+  model::upstream upstream;
   auto proxy_block = all_file_keys(schema::proxy_fields(proxy));
   proxy_block["upstreams"].emplace_array().emplace_back(
-      all_file_keys(upstream_fields(upstream)));
+      all_file_keys(schema::upstream_fields(upstream)));
   auto service = all_file_keys(schema::service_fields(definition));
   service["proxy"] = proxy_block;
   service["check"] =
@@ -52,8 +52,8 @@ TEST_CASE("Consul 1.9+ fields of a file reach the API") {
       "locality": [{"region": "r"}], "proxy": {"mode": "direct"}})"));
   REQUIRE(decoded);
   CHECK(decoded->service.socket_path == "/run/web");
-  CHECK(decoded->service.later_json == R"({"Locality":{"Region":"r"}})");
-  CHECK(decoded->service.proxy->later_json == R"({"Mode":"direct"})");
+  CHECK(decoded->service.later_json.text == R"({"Locality":{"Region":"r"}})");
+  CHECK(decoded->service.proxy->later_json.text == R"({"Mode":"direct"})");
 }
 
 TEST_CASE("a non-empty CamelCase key overrides snake_case in either order") {

@@ -11,7 +11,7 @@ TEST_CASE("a peer cannot add members to the JSON of responses") {
   CHECK_FALSE(check_imported_json(batch));
   service.proxy.edit()->config_json = R"({"protocol":"tcp"})";
   CHECK(check_imported_json(batch));
-  service.later_json = R"({"PeerName":"other"})";
+  service.later_json.text = R"({"PeerName":"other"})";
   CHECK_FALSE(check_imported_json(batch));
 }
 

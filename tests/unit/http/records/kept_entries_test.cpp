@@ -30,7 +30,7 @@ std::string shown(const std::string& body) {
 std::string fault(const std::string& body) {
   auto entry = read_config_entry(body);
   REQUIRE(entry);
-  auto ok = check_entry_rules(*entry);
+  auto ok = validate_entry(*entry);
   return ok ? "" : ok.failure().text;
 }
 

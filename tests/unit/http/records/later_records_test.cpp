@@ -26,13 +26,13 @@ TEST_CASE("an agent cannot add members to the JSON of its records") {
   model::catalog_register command;
   auto& service = command.service.emplace();
   auto& check = command.checks.emplace_back();
-  service.later_json = R"({"Locality":{"Region":"r"}})";
-  check.definition.edit()->later_json = R"({"Interval":"1s"})";
+  service.later_json.text = R"({"Locality":{"Region":"r"}})";
+  check.definition.edit()->later_json.text = R"({"Interval":"1s"})";
   CHECK(check_later_fields(command));
   auto proxy = service.proxy.edit();
   auto definition = check.definition.edit();
-  for (auto* json : {&command.node.later_json, &service.later_json,
-                     &proxy->later_json, &definition->later_json})
+  for (auto* json : {&command.node.later_json.text, &service.later_json.text,
+                     &proxy->later_json.text, &definition->later_json.text})
     for (auto* invalid :
          {R"({"Address":"a"})", R"({"Locality":1})", "[", "1"}) {
       auto valid = std::exchange(*json, invalid);
@@ -77,10 +77,10 @@ TEST_CASE("later fields with a fault are refused with its place") {
 // A server of the first release passes on what a client called so.
 TEST_CASE("a record whose later fields are nonsense is written without them") {
   model::node one;
-  one.later_json = "nonsense";
+  one.later_json.text = "nonsense";
   CHECK(!has(written([&](auto& json) { write(json, one); }), "nonsense"));
   model::service service;
-  service.later_json = "[1]";
+  service.later_json.text = "[1]";
   CHECK(!has(
       written([&](auto& json) { write_catalog_service(json, one, service); }),
       "[1]"));
@@ -90,8 +90,8 @@ TEST_CASE("an agent's proxy keeps them as well") {
   auto read = read_agent_service(R"({"Name":"web","Locality":{"Region":"r"},
       "Proxy":{"Mode":"direct","LocalServiceSocketPath":"/run/web"}})");
   REQUIRE(read);
-  CHECK(read->service.later_json == R"({"Locality":{"Region":"r"}})");
-  CHECK(read->service.proxy->later_json ==
+  CHECK(read->service.later_json.text == R"({"Locality":{"Region":"r"}})");
+  CHECK(read->service.proxy->later_json.text ==
         R"({"Mode":"direct","LocalServiceSocketPath":"/run/web"})");
 }
 

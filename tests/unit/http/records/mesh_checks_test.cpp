@@ -13,7 +13,7 @@ std::string fault_in(const std::string& kind, const std::string& fields) {
   auto entry = read_config_entry(R"({"Name":"a","Kind":")" + kind + "\"," +
                                  fields + "}");
   REQUIRE(entry);
-  auto ok = check_written_entry(*entry);
+  auto ok = validate_entry(*entry);
   return ok ? entry_warning(*entry) : ok.failure().text;
 }
 

@@ -11,8 +11,8 @@ model::service proxy(std::string upstreams, std::string expose = "") {
   made.kind = "connect-proxy";
   made.port = 1;
   made.proxy.edit()->destination_name = "web";
-  made.proxy.edit()->upstreams_json = std::move(upstreams);
-  made.proxy.edit()->expose_json = std::move(expose);
+  made.proxy.edit()->upstreams_json.text = std::move(upstreams);
+  made.proxy.edit()->expose_json.text = std::move(expose);
   return made;
 }
 

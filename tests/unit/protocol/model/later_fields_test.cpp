@@ -26,12 +26,12 @@ TEST_CASE("later fields come back from the log beside the user's metadata") {
       for (auto* of_proxy : {"", R"({"Mode":"direct"})"}) {
         service one;
         one.meta = meta;
-        one.later_json = own;
-        one.proxy.edit()->later_json = of_proxy;
+        one.later_json.text = own;
+        one.proxy.edit()->later_json.text = of_proxy;
         CHECK(carried(one) == one);
         node where;
         where.meta = meta;
-        where.later_json = own;
+        where.later_json.text = own;
         CHECK(carried(where) == where);
       }
 }
@@ -40,7 +40,7 @@ TEST_CASE("later fields of a check come back beside its headers") {
   check one;
   one.definition.edit()->header = {{"A", {"b", "c"}}, {"", {}}};
   CHECK(carried(one) == one);
-  one.definition.edit()->later_json = R"({"UDP":"10.0.0.1:53"})";
+  one.definition.edit()->later_json.text = R"({"UDP":"10.0.0.1:53"})";
   CHECK(carried(one) == one);
 }
 
@@ -49,11 +49,11 @@ TEST_CASE("names that a user gave are no later fields, whatever they are") {
     for (auto* later : {"", R"({"UDP":"x"})"}) {
       node where;
       where.meta = string_map{{name, "mine"}, {"k", "v"}};
-      where.later_json = later;
+      where.later_json.text = later;
       CHECK(carried(where) == where);
       check one;
       one.definition.edit()->header = {{name, {"mine"}}};
-      one.definition.edit()->later_json = later;
+      one.definition.edit()->later_json.text = later;
       CHECK(carried(one) == one);
     }
 }
@@ -82,7 +82,7 @@ TEST_CASE("a local token's datacenter comes back beside its name") {
 TEST_CASE("a server that does not know later fields keeps them") {
   node one;
   one.meta = string_map{{"k", "v"}};
-  one.later_json = R"({"Locality":{"Region":"r"}})";
+  one.later_json.text = R"({"Locality":{"Region":"r"}})";
   auto bytes = archive::written([&](auto& to) { archive::fields(to, one); });
   CHECK(bytes.find("Locality") != std::string::npos);
   CHECK(bytes.find(later::mark) != std::string::npos);

@@ -65,7 +65,7 @@ TEST_CASE("a mirrored node does not take the ID of another node") {
 
 TEST_CASE("the mirror leaves the upstreams of a Consul agent's proxy alone") {
   auto host = with_agent("passing");
-  host.services["web"].proxy.edit()->upstreams_json =
+  host.services["web"].proxy.edit()->upstreams_json.text =
       R"([{"MeshGateway":{"Mode":"local"}}])";
   mirror_input input;
   input.consul = host;

@@ -124,7 +124,8 @@ TEST_CASE("an intention about single requests allows none in Consul 1.8") {
   one.id = id;
   one.source = model::parse_end("web");
   one.destination = model::parse_end("db");
-  one.permissions_json = R"([{"Action":"allow","HTTP":{"PathExact":"/a"}}])";
+  one.permissions_json.text =
+      R"([{"Action":"allow","HTTP":{"PathExact":"/a"}}])";
   one.created_at = one.updated_at = "2026-12-17T15:17:52.34Z";
   auto written =
       write_consul_state(with({model::mesh_command{

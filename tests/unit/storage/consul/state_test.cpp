@@ -553,7 +553,7 @@ TEST_CASE("intentions that a later release keeps as entries come over") {
   auto all = found->made.mesh->intentions();
   REQUIRE(all.size() == 3);
   CHECK(all[0]->source.name == "api");
-  CHECK(all[0]->permissions_json == R"([{"Action":"deny"}])");
+  CHECK(all[0]->permissions_json.text == R"([{"Action":"deny"}])");
   CHECK(all[1]->source.name == "web");
   CHECK(all[1]->destination.name == "db");
   CHECK(all[1]->action == "allow");
@@ -581,9 +581,9 @@ TEST_CASE("services retain the fields and virtual IPs of current Consul") {
               {"IP", text({0, 0, 1, 7})}}));
   REQUIRE(found);
   auto web = found->made.catalog.service("ext", "web");
-  CHECK(web->later_json == R"({"Locality":{"Region":"eu"}})");
-  CHECK(web->proxy->later_json == R"({"Mode":"transparent"})");
-  CHECK(web->proxy->upstreams_json.find(R"("DestinationPeer":"east")") !=
+  CHECK(web->later_json.text == R"({"Locality":{"Region":"eu"}})");
+  CHECK(web->proxy->later_json.text == R"({"Mode":"transparent"})");
+  CHECK(web->proxy->upstreams_json.text.find(R"("DestinationPeer":"east")") !=
         std::string::npos);
   auto addresses = mesh_of(found->made).virtual_ips.find("web");
   REQUIRE(addresses);

@@ -410,7 +410,7 @@ TEST_CASE("single requests are permitted only where there are some") {
   state on;
   intentions_set set{parse_end("db"), {}, {allow(id_a, "web", "db").what}};
   set.all[0].action.clear();
-  set.all[0].permissions_json = R"([{"Action":"allow"}])";
+  set.all[0].permissions_json.text = R"([{"Action":"allow"}])";
   const std::string refused = "service \"db\" has protocol \"tcp\", which is "
                               "incompatible with L7 intentions permissions";
   CHECK(change(on, set).failure.text == refused);
@@ -425,7 +425,7 @@ TEST_CASE("intentions that came before their protocols do not block entries") {
   for (auto& [id, to] : {std::pair{id_a, "a"}, std::pair{id_b, "b"}}) {
     auto one = allow(id, "web", to);
     one.what.action.clear();
-    one.what.permissions_json = R"([{"Action":"allow"}])";
+    one.what.permissions_json.text = R"([{"Action":"allow"}])";
     CHECK(is_of_later_release(one));
     CHECK(change(on, one).accepted);
   }

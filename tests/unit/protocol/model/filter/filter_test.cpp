@@ -54,11 +54,11 @@ service proxy_service() {
   made.proxy.edit()->destination_name = "web";
   made.proxy.edit()->local_port = 77;
   made.proxy.edit()->mesh_gateway_mode = "local";
-  made.proxy.edit()->upstreams_json =
+  made.proxy.edit()->upstreams_json.text =
       R"([{"DestinationName":"db","LocalBindPort":5},)"
       R"({"LocalBindPort":6,"Config":{"x":["]"]},)"
       R"("DestinationName":"a\u00e9"}])";
-  made.proxy.edit()->expose_json =
+  made.proxy.edit()->expose_json.text =
       R"({"Checks":true,"Paths":[{"Path":"/x","ListenerPort":4}]})";
   return made;
 }
@@ -276,10 +276,10 @@ TEST_CASE("what a proxy stands for can be asked about") {
 
 TEST_CASE("proxies' texts that are not JSON are survived") {
   auto about = proxy_service();
-  auto whole = about.proxy->upstreams_json;
+  auto whole = about.proxy->upstreams_json.text;
   for (std::size_t i = 0; i <= whole.size(); ++i) {
-    about.proxy.edit()->upstreams_json = whole.substr(0, i);
-    about.proxy.edit()->expose_json = whole.substr(whole.size() - i);
+    about.proxy.edit()->upstreams_json.text = whole.substr(0, i);
+    about.proxy.edit()->expose_json.text = whole.substr(whole.size() - i);
     (void)of_service("Proxy.Upstreams.DestinationName == db or "
                      "Proxy.Expose.Paths.Path == x or "
                      "Proxy.Expose.Checks == true",

@@ -48,7 +48,7 @@ TEST_CASE("every fault of an intention is told") {
 
 TEST_CASE("an intention has either an action or permissions") {
   auto one = make("web", "db");
-  one.permissions_json = "[{}]";
+  one.permissions_json.text = "[{}]";
   CHECK(fault_of(one) == "1 error occurred:\n\t* Action must be omitted if "
                          "Permissions are specified\n\n");
   one.action.clear();

@@ -63,8 +63,8 @@ std::vector<mesh_change> examples() {
   all.push_back(intentions_set{{"ns", "b"}, {{"ns", "a"}}, {what}, true, 11});
   all.push_back(intentions_set{{"ns", "b"}, {}, {what, what}, false, 0});
   auto for_requests = what;
-  for_requests.permissions_json = R"([{"Action":"allow"}])";
-  for_requests.token_json = "{}";
+  for_requests.permissions_json.text = R"([{"Action":"allow"}])";
+  for_requests.token_json.text = "{}";
   all.push_back(intentions_set{{"ns", "b"}, {}, {for_requests}, false, 0});
   for_requests.meta.clear();
   all.push_back(intention_put{for_requests, false});
