@@ -27,8 +27,9 @@ KINDS = (TYPES + "config.cluster.v3.Cluster",
          TYPES + "config.route.v3.RouteConfiguration")
 WINDOW_UPDATE = 8
 # These have a fixed length, so their masks leave the encoding intact.
-RANDOM = re.compile(rb"127(\.1\d\d){3}|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
-                    rb"|/praetor-[\w-]*-\w{8}|(?<=\")[\w-]{43,}(?=\")")
+RANDOM = re.compile(
+    rb"127(\.1\d\d){3}|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+    rb'|/praetor-e2e-\w{8}|(?<=")[\w-]{43,}(?=")')
 
 
 def read_varint(data, offset):
@@ -79,11 +80,16 @@ def fetch_resources(stream, proxy, kind):
             for number, resource in response if number == 2]
 
 
-def print_proxy(agent, proxy):
+def print_proxy(fixture, proxy):
+    # A registration makes the agent merge the defaults at once.
+    key = "registration", proxy
+    fixture.write(*key, fixture.stored[key]).ok()
+    agent = fixture.node
     with Stream(agent, "") as stream:
         stream.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         for stream_id in 0, 1:
-            stream.frame(WINDOW_UPDATE, 0, stream_id, struct.pack(">I", 1 << 30))
+            stream.frame(WINDOW_UPDATE, 0, stream_id,
+                         struct.pack(">I", 1 << 30))
         for kind in KINDS:
             for resource in fetch_resources(stream, proxy, kind):
                 print(masked(resource))
@@ -101,7 +107,7 @@ def print_rows(module, binary, home):
                 print("with" if change else "without", row.field,
                       masked(errors.encode()))
                 if not errors:
-                    print_proxy(fixture.node,
+                    print_proxy(fixture,
                                 getattr(row, "proxy", "") or fixture.proxy)
 
 

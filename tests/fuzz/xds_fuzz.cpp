@@ -10,6 +10,7 @@
 #include "http/xds/jwt/provider.hpp"
 #include "http/xds/jwt/requirement.hpp"
 #include "http/xds/rate_limits.hpp"
+#include "http/xds/responses.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <cstddef>
@@ -41,11 +42,23 @@ void convert(std::string_view bytes) {
   auto given = parse_json(bytes);
   if (!given)
     return;
-  (void)xds::jwt::read_provider("idp", *given);
-  (void)xds::jwt::read_requirement(*given);
-  (void)xds::read_instance_limits({&*given}, {});
-  (void)xds::extensions::check_written(*given);
-  if (auto extension = xds::extensions::read_extension(*given)) {
+  (void)xds::jwt::read_provider("idp",
+                                xds::read_entry<model::jwt_provider>(bytes));
+  (void)xds::jwt::read_requirement(
+      model::stored_requirement{std::string(bytes)}.decode());
+  auto defaults = xds::read_entry<model::service_defaults>(bytes);
+  (void)xds::read_instance_limits(defaults.rate_limits, {});
+  (void)xds::settings_in(defaults);
+  (void)xds::read_chain(bytes);
+  (void)xds::read_permissions(bytes);
+  (void)xds::read_registration(bytes);
+  (void)xds::read_peers(bytes);
+  auto listed = xds::read_entry<model::proxy_defaults>(
+                    R"({"EnvoyExtensions":[)" + std::string(bytes) + "]}")
+                    .extensions;
+  (void)xds::extensions::check_written(listed);
+  listed.resize(1);
+  if (auto extension = xds::extensions::read_extension(listed[0])) {
     protobuf::message resource;
     for (auto& patch : extension->patches)
       resource = patched(resource.bytes(), patch);

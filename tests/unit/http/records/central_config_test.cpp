@@ -33,7 +33,7 @@ service proxy() {
   made.name = "s-proxy";
   made.proxy.edit()->destination_name = "s";
   made.proxy.edit()->config_json = R"({"deep":{"a":5},"over":"","own":"yes"})";
-  made.proxy.edit()->upstreams_json =
+  made.proxy.edit()->upstreams_json.text =
       R"([{"DestinationType":"service","DestinationName":"u1",)"
       R"("LocalBindPort":1,"Config":null,"MeshGateway":{}},)"
       R"({"DestinationType":"prepared_query","DestinationName":"u1",)"
@@ -57,8 +57,8 @@ TEST_CASE("a proxy is filled up by its service's defaults, then by all") {
   CHECK(made.config_json ==
         R"({"deep":{"a":5,"b":2},"over":"g","own":"yes","protocol":"http"})");
   CHECK(made.mesh_gateway_mode == "remote");
-  CHECK(made.expose_json == R"({"Checks":true})");
-  CHECK(made.upstreams_json ==
+  CHECK(made.expose_json.text == R"({"Checks":true})");
+  CHECK(made.upstreams_json.text ==
         R"([{"DestinationType":"service","DestinationName":"u1",)"
         R"("LocalBindPort":1,"Config":{"protocol":"grpc"},)"
         R"("MeshGateway":{"Mode":"remote"}},)"
