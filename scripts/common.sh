@@ -43,7 +43,7 @@ install_missing() {
 linters=build/linters
 
 install_linters() {
-  install_missing scripts/packages_lint || return
+  install_missing scripts/packages/lint || return
   local stamp inputs=(
     scripts/linters/{requirements.txt,package{,-lock}.json,eslint.config.mjs})
   stamp=$(cat "${inputs[@]}" <(python3 --version) <(pwd) | sha256sum)
@@ -93,7 +93,7 @@ count_compilers() {
 }
 
 build_release() {
-  install_missing scripts/packages && configure build || return
+  install_missing scripts/packages/build && configure build || return
   local jobs
   jobs=$(count_compilers)
   [ -x build/actors/praetor ] ||
@@ -105,7 +105,8 @@ build_release() {
 # Meson wants to know all units, so it runs again after a source came or went.
 build_each() {
   local sources
-  install_missing scripts/packages && configure build-each -Dunity=off || return
+  install_missing scripts/packages/build &&
+    configure build-each -Dunity=off || return
   sources=$(scripts/units.py --list --each)
   if [ ! -f build-each/sources ]; then
     say "first build without unity files: this takes several times as long" \
