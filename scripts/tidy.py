@@ -405,7 +405,7 @@ def read_tree(root):
             for name in sorted(names):
                 code = name.endswith((".hpp", ".cpp", ".py", "meson.build",
                                       *WEB))
-                is_generated = name == "package-lock.json"
+                is_generated = name in ("package-lock.json", "exempt.txt")
                 if is_generated or (not code and folder in MAY_INCLUDE):
                     continue
                 path = os.path.join(where, name)

@@ -16,7 +16,9 @@ from pathlib import Path
 import clang_tidy
 
 INSTALL_DIR = Path(__file__).resolve().parents[2] / "build/linters"
-EXEMPT_LIST = Path(".lint-exempt")
+EXEMPT_LIST = Path("scripts/linters/exempt.txt")
+# Lower this when entries are removed. It is a count, so that files can move.
+EXEMPT_FILES_MAX = 1695
 LANGUAGE_BY_SUFFIX = {
     ".cpp": "c++", ".hpp": "c++", ".py": "python", ".sh": "shell",
     ".bash": "shell", ".js": "javascript", ".mjs": "javascript",
@@ -120,11 +122,15 @@ def main(arguments: list[str]) -> int:
     stale = sorted(path for path in exempt if not path.is_file())
     for path in stale:
         print(f"{EXEMPT_LIST}: {path} does not exist; update or remove it")
+    has_grown = len(exempt) > EXEMPT_FILES_MAX
+    if has_grown:
+        print(f"{EXEMPT_LIST} has grown from {EXEMPT_FILES_MAX} to "
+              f"{len(exempt)} files; fix the findings of the new ones instead")
     files_by_language = defaultdict(list)
     for path in select_files(arguments):
         if path not in exempt:
             files_by_language[language_of(path)].append(path)
-    failed = bool(stale)
+    failed = bool(stale) or has_grown
     for name, language, linter in LINTERS:
         files = files_by_language[language]
         if tool := find_tool(name):

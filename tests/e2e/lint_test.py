@@ -12,6 +12,7 @@ from builds import do
 from node import check, contains, equal, main, test
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2]
+EXEMPT_LIST = "scripts/linters/exempt.txt"
 NULL_DEREFERENCE = """int read() {
   int* pointer = nullptr;
   return *pointer;
@@ -57,7 +58,7 @@ def make_project(home, files, exempt=()):
     source = str(home.resolve() / "lib/any.cpp")
     database = [{"file": source,
                  "arguments": ["c++", "-I..", "-std=c++20", "-c", source]}]
-    for name, text in {**files, ".lint-exempt": "\n".join(exempt),
+    for name, text in {**files, EXEMPT_LIST: "\n".join(exempt),
                        "build/compile_commands.json": json.dumps(database),
                        }.items():
         (home / name).parent.mkdir(parents=True, exist_ok=True)
@@ -119,6 +120,19 @@ def stale_entry(home):
     status, output = lint(home)
     equal(status, 1, "the exit status")
     contains(output, "lib/moved.cpp does not exist")
+
+
+@test("exempt files may be renamed, but their list may not grow")
+def growing_list(home):
+    entries = re.findall(r"(?m)^[^#\n]", (SOURCES / EXEMPT_LIST).read_text())
+    names = [f"moved/{number}.py" for number in range(2000)]
+    renamed = names[:len(entries)]
+    make_project(home, dict.fromkeys(renamed, ""), renamed)
+    check_passes(home)
+    make_project(home, dict.fromkeys(names, ""), names)
+    status, output = lint(home)
+    equal(status, 1, "the exit status")
+    contains(output, "has grown")
 
 
 @test("a missing linter is an error")
