@@ -1,8 +1,10 @@
 boost_json = cxx.find_library('boost_json')
 zlib = dependency('zlib')
 crypto = dependency('libcrypto')
-# Only its headers: the library is loaded when it is first needed.
+# Only their headers: these two are loaded when they are first needed.
 curl = dependency('libcurl').partial_dependency(compile_args: true,
+  includes: true)
+yaml = dependency('yaml-0.1').partial_dependency(compile_args: true,
   includes: true)
 dl = dependency('dl')
 re2 = dependency('re2')
@@ -10,7 +12,8 @@ nghttp2 = dependency('libnghttp2')
 
 subdir('ui')
 
-http_uses = [protocol_dep, boost_json, zlib, crypto, curl, dl, re2, nghttp2]
+http_uses = [protocol_dep, boost_json, zlib, crypto, curl, dl, re2, nghttp2,
+  yaml]
 http_libs = []
 foreach ending, heat : heats
   name = 'http' + ending

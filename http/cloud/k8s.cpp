@@ -1,7 +1,7 @@
 // Finds Kubernetes pods by label and field selectors.
 
-#include "http/cloud/documents.hpp"
 #include "http/cloud/provider.hpp"
+#include "http/cloud/yaml.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
@@ -52,8 +52,7 @@ result<external_request> kubeconfig_request(const external_io& io,
   auto user = kubeconfig_entry(config, "user", text_at_path(context, "user"));
   external_request call{.url = text_at_path(cluster, "server")};
   if (call.url.empty())
-    return bad_input("current-context names no cluster with a server; the file "
-                     "must be JSON or block-style YAML");
+    return bad_input("current-context names no cluster with a server");
   for (std::string key :
        {"exec", "auth-provider", "username", "as", "proxy-url"})
     if (!member_of(user, key).is_null() || !member_of(cluster, key).is_null())
@@ -79,7 +78,7 @@ result<external_request> kubeconfig_request(const external_io& io,
   call.tls.server_name = text_at_path(cluster, "tls-server-name");
   call.tls.verify = member_of(cluster, "insecure-skip-tls-verify") != true;
   auto token = first_nonempty(
-      {trimmed(load(user, "tokenFile")), text_at_path(user, "token")});
+      {trimmed(load(user, "tokenFile")), trimmed(text_at_path(user, "token"))});
   if (!token.empty())
     call.headers["Authorization"] = "Bearer " + token;
   if (!loading)
@@ -95,7 +94,10 @@ result<external_request> api_server_request(const join_arguments& args,
   auto file = io.read_file(path);
   if (!file)
     return args.has("kubeconfig") ? file.failure() : in_cluster_request(io);
-  auto call = kubeconfig_request(io, path, parse_block_yaml(*file));
+  // Not every JSON document is valid in YAML 1.1.
+  auto json = parse_json(*file);
+  auto config = json ? std::move(json) : parse_yaml(*file);
+  auto call = config ? kubeconfig_request(io, path, *config) : config.failure();
   return call ? call
               : named("failed to load kubeconfig: " + path, call.failure());
 }

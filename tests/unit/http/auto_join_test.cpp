@@ -40,3 +40,27 @@ TEST_CASE("auto-join in a pod uses the pod's service account") {
   CHECK(sent.headers["Authorization"] == "Bearer token");
   CHECK(sent.tls.authorities == "ca.crt");
 }
+
+TEST_CASE("auto-join reads a folded token from a kubeconfig") {
+  namespace client = praetor::http::client;
+  client::external_request sent;
+  client::external_io io;
+  io.send = [&](auto& call) {
+    sent = call;
+    return client::response{200, R"({"items":[]})"};
+  };
+  io.read_file = [](auto&) {
+    return std::string(R"(
+clusters:
+- cluster:
+    server: https://127.0.0.1
+users:
+- user:
+    token: >-
+      secret
+)");
+  };
+  io.variable = [](auto&) { return ""; };
+  CHECK(praetor::http::cloud::discover("provider=k8s", io).has_value());
+  CHECK(sent.headers["Authorization"] == "Bearer secret");
+}
