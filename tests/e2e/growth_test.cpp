@@ -173,7 +173,7 @@ TEST_CASE_FIXTURE(server, "one intention costs the same among many") {
   auto match = [this] {
     model::read_query query;
     query.kind = query_kind::intention_match;
-    query.options = {{"by", "destination"}, {"name", "db777"}};
+    query.intentions.set({.names = {"db777"}});
     (void)storage::evaluate(state, query);
   };
   check_flat({1'000, 10'000, 100'000}, allow,

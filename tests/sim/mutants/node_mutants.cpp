@@ -162,11 +162,13 @@ model::read_answer skip_at_snapshot(const raft::core& core,
 model::read_answer repeat_after_failover(const raft::core& core,
                                          const storage::state& state,
                                          model::read_query query) {
-  auto since = filter_of(query).since.value_or(0);
+  auto filter = filter_of(query);
+  auto since = filter.since.value_or(0);
   auto then = core.entries().term_at(log_index{since});
   if (since > state.journal.begins_after() && then &&
       *then < core.current_term())
-    query.options.push_back({"since", std::to_string(since - 1)});
+    filter.since = since - 1;
+  query.changes.set(filter);
   return storage::evaluate(state, query);
 }
 

@@ -1,8 +1,10 @@
 #include "http/routes/follow.hpp"
 #include "http/routes/router.hpp"
 #include "http/uri.hpp"
+#include "protocol/model/change.hpp"
 
 #include <doctest/doctest.h>
+#include <set>
 
 namespace changes_routes_test {
 
@@ -30,10 +32,10 @@ const header wants_events{"Accept", "text/event-stream"};
 TEST_CASE("who names a time to wait for waits for more than was asked for") {
   auto now = asked(get("/v1/changes?since=7&prefix=a/&prefix=b/"));
   CHECK(now.options.index == 0);
-  CHECK(now.query.options == query_pairs{{"since", "7"},
-                                         {"prefix", "a/"},
-                                         {"prefix", "b/"},
-                                         {"fresh", "1"}});
+  CHECK(now.query.changes->since == 7U);
+  CHECK(now.query.changes->prefixes == std::vector<std::string>{"a/", "b/"});
+  CHECK(now.query.changes->is_fresh);
+  CHECK_FALSE(now.query.changes->hides_check_output);
   CHECK(asked(get("/v1/changes?since=7&wait=1s")).options.index == 7);
 }
 
@@ -62,7 +64,18 @@ TEST_CASE("a client that comes back goes on behind the last event") {
   auto back = asked(
       get("/v1/changes?since=3", {wants_events, {"last-event-id", "12"}}));
   CHECK(back.options.index == 12);
-  CHECK(back.query.option("since") == "12");
+  CHECK(back.query.changes->since == 12U);
+}
+
+TEST_CASE("everything that selects changes is in the cache key") {
+  std::set<std::string> keys;
+  for (const auto* query : {"", "?stale", "?index=1"})
+    keys.insert(asked(get(std::string("/v1/changes") + query)).cache_key);
+  for (const auto* id :
+       {"", "0", "1", "2026-01-01T00:00:00Z", "1980-01-01T00:00:00Z"})
+    keys.insert(asked(get("/v1/changes", {wants_events, {"last-event-id", id}}))
+                    .cache_key);
+  CHECK(keys.size() == 8);
 }
 
 } // namespace changes_routes_test

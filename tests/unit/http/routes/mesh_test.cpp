@@ -1,5 +1,6 @@
 #include "http/records/encode_mesh.hpp"
 #include "http/records/render.hpp"
+#include "protocol/model/mesh/discovery_chain.hpp"
 #include "protocol/model/mesh/mesh_answer.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 #include "tests/unit/http/routing.hpp"
@@ -30,13 +31,6 @@ struct mesh_site : site {
     return std::get<Change>(*std::move(read));
   }
 };
-
-std::string option(const read_action& asked, std::string_view name) {
-  for (auto& [key, value] : asked.query.options)
-    if (key == name)
-      return value;
-  return "none";
-}
 
 TEST_CASE("certificates are for where Connect is on") {
   site at;
@@ -127,14 +121,14 @@ TEST_CASE("a discovery chain is compiled as its client wishes") {
         "400 Bad request: Request decoding failed: unexpected EOF");
   auto plain = at.wanted<read_action>("GET", of + "x?compile-dc=dc2");
   CHECK(plain.query.name == "x");
-  CHECK(option(plain, "datacenter") == "dc2");
-  CHECK(option(plain, "own_datacenter") == "dc1");
+  CHECK(plain.query.chain->datacenter == "dc2");
+  CHECK(plain.query.chain->own_datacenter == "dc1");
   CHECK(plain.tells_consistency);
   auto other = at.wanted<read_action>(
       "POST", of + "x",
       R"({"override_protocol":"grpc","OverrideConnectTimeout":"3s"})");
-  CHECK(option(other, "protocol") == "grpc");
-  CHECK(option(other, "connect_timeout") == "3s");
+  CHECK(other.query.chain->protocol == "grpc");
+  CHECK(other.query.chain->connect_timeout == std::chrono::seconds(3));
   CHECK(other.cache_key !=
         at.wanted<read_action>("POST", of + "x", "{}").cache_key);
   CHECK(
@@ -195,8 +189,8 @@ TEST_CASE("an intention is also known by its two services") {
   const std::string ends = exact + "?source=a&destination=b";
   auto read = at.wanted<read_action>("GET", ends);
   CHECK(read.query.kind == model::query_kind::intention);
-  CHECK(option(read, "source") == "a");
-  CHECK(option(read, "destination") == "b");
+  CHECK(read.query.intentions->source == "a");
+  CHECK(read.query.intentions->destination == "b");
   auto put = at.change<model::intentions_set>("PUT", ends,
                                               R"({"Action":"deny","ID":"x"})");
   CHECK(put.destination.name == "b");
@@ -214,8 +208,9 @@ TEST_CASE("the intentions for a service are a configuration entry, too") {
   const std::string of = "/v1/config/service-intentions";
   auto one = at.wanted<read_action>("GET", of + "/db");
   CHECK(one.query.kind == model::query_kind::intentions);
-  CHECK(option(one, "destination") == "db");
-  CHECK(option(at.wanted<read_action>("GET", of), "destination") == "none");
+  CHECK(one.query.intentions->destination == "db");
+  CHECK(
+      at.wanted<read_action>("GET", of).query.intentions->destination.empty());
   auto apply = [&](const std::string& fields, const char* query = "") {
     return std::pair(std::string("/v1/config") + query,
                      R"({"Kind":"service-intentions",)" + fields + "}");
@@ -258,11 +253,10 @@ TEST_CASE("intentions match by one side") {
         "500 name \"a/b/c\" is invalid: input can contain at most one '/'");
   auto asked =
       at.wanted<read_action>("GET", match + "?by=source&name=y&name=z");
-  CHECK(asked.query.options ==
-        std::vector<std::pair<std::string, std::string>>{{"name", "y"},
-                                                         {"name", "z"},
-                                                         {"by", "source"},
-                                                         {"default", "allow"}});
+  CHECK(asked.query.intentions->names == std::vector<std::string>{"y", "z"});
+  CHECK(asked.query.intentions->by_source);
+  CHECK_FALSE(asked.query.intentions->source);
+  CHECK(asked.query.default_intention == model::intention_default::allow);
   CHECK_FALSE(asked.tells_source);
 }
 
@@ -281,8 +275,8 @@ TEST_CASE("whether a connection is allowed is asked of both sides") {
         "500 No path to datacenter");
   auto asked = at.wanted<read_action>("GET", check + "?source=a&destination=b");
   CHECK(asked.form == read_form::decision);
-  CHECK(option(asked, "source") == "a");
-  CHECK(option(asked, "default") == "allow");
+  CHECK(asked.query.intentions->source == "a");
+  CHECK(asked.query.default_intention == model::intention_default::allow);
 }
 
 TEST_CASE("a configuration entry is applied, on condition if wished") {

@@ -4,6 +4,7 @@
 #include "storage/disk/simulated_disk.hpp"
 #include "storage/disk/snapshot_state.hpp"
 #include "storage/state/changes.hpp"
+#include "tests/support/change_query.hpp"
 #include "tests/support/seed.hpp"
 #include "tests/support/state_world.hpp"
 
@@ -219,13 +220,10 @@ TEST_SUITE("history store") {
     auto since = current.journal.begins_after();
     auto lost = corrupt_block();
     SUBCASE("when changes are read") {
-      CHECK(read({.kind = query_kind::changes,
-                  .options = {{"since", std::to_string(since)}}})
-                .is_cut);
+      CHECK(read(model::change_query({.since = since})).is_cut);
     }
     SUBCASE("when keys are read at an index") {
-      CHECK(read({.kind = query_kind::keys_at,
-                  .options = {{"at", std::to_string(since)}, {"recurse", "1"}}})
+      CHECK(read({.kind = query_kind::keys_at, .recurse = true, .at = since})
                 .is_cut);
     }
     SUBCASE("when a delta is read") {

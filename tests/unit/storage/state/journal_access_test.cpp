@@ -5,6 +5,7 @@
 #include "storage/state/changes.hpp"
 #include "storage/state/history/change_summary.hpp"
 #include "storage/state/mesh_table.hpp"
+#include "tests/support/change_query.hpp"
 #include "tests/support/seed.hpp"
 #include "tests/support/state_world.hpp"
 
@@ -20,7 +21,6 @@ using model::access; // not that of unistd.h
 using storage::state;
 
 using record_set = std::set<const void*>;
-using option_list = std::vector<std::pair<std::string, std::string>>;
 
 // Every prefix of the keys that `random_command` writes.
 const std::vector<std::string> key_prefixes = {"",
@@ -136,8 +136,8 @@ record_set from_endpoints(const state& from, const token& client) {
 }
 
 std::vector<change> from_journal(const state& from, const token& client,
-                                 option_list options = {}) {
-  read_query query{.kind = query_kind::changes, .options = std::move(options)};
+                                 model::change_filter options = {}) {
+  read_query query = model::change_query(std::move(options));
   REQUIRE(may_ask(client.who, query, client.rules));
   auto response = evaluate_journal(from, query, {&client.who, client.rules});
   return std::get<change_answer_ptr>(response.records)->changes;
@@ -169,8 +169,7 @@ struct follower {
   std::vector<change> received = {};
 
   void catch_up(const state& now, modify_index since) {
-    for (auto& one :
-         from_journal(now, client, {{"since", std::to_string(since)}})) {
+    for (auto& one : from_journal(now, client, {.since = since})) {
       if (one.before)
         REQUIRE(copy.erase(one.before.get()) == 1);
       if (one.after)
@@ -184,7 +183,7 @@ struct follower {
 
   void check_snapshot(const state& now) const {
     record_set records;
-    for (auto& one : from_journal(now, client, {{"snapshot", "1"}}))
+    for (auto& one : from_journal(now, client, {.snapshot = true}))
       records.insert(one.after.get());
     auto expected = copy;
     expected.erase(now.autopilot.get()); // no part of a snapshot
@@ -192,7 +191,7 @@ struct follower {
   }
 
   void check_last(const state& now) const {
-    auto last = from_journal(now, client, {{"last", "7"}});
+    auto last = from_journal(now, client, {.last = 7});
     REQUIRE(last.size() == std::min<std::size_t>(7, received.size()));
     for (std::size_t i = 0; i < last.size(); ++i) {
       auto& expected = received[received.size() - last.size() + i];
@@ -251,11 +250,11 @@ TEST_SUITE("journal access") {
       return token_with(R"(node "n1" { policy = "read" } service ")" + service +
                         R"(" { policy = "read" })");
     };
-    option_list moved = {{"kind", "check"}, {"since", "1"}};
+    model::change_filter moved = {.since = 1, .kinds = {change_kind::check}};
     auto arrived = from_journal(on, owner_of("shop"), moved);
     REQUIRE(arrived.size() == 1);
     CHECK((!arrived[0].before && arrived[0].after));
-    moved.emplace_back("service", "ledger");
+    moved.services.emplace_back("ledger");
     auto left = from_journal(on, owner_of("ledger"), moved);
     REQUIRE(left.size() == 1);
     CHECK((left[0].before && !left[0].after));
@@ -291,10 +290,9 @@ TEST_SUITE("journal access") {
     auto client = token_with(R"(key_prefix "a/" { policy = "read" }
                                 key_prefix "b/" { policy = "list" })",
                              true);
-    read_query query{.kind = query_kind::changes,
-                     .options = {{"prefix", "b/"}}};
+    read_query query = model::change_query({.prefixes = {"b/"}});
     CHECK(may_ask(client.who, query, client.rules));
-    query.options.emplace_back("prefix", "a/");
+    query.changes.set({.prefixes = {"b/", "a/"}});
     CHECK_FALSE(may_ask(client.who, query, client.rules));
     CHECK(may_ask(client.who, query, {}));
   }

@@ -2,6 +2,7 @@
 
 #include "storage/state/changes.hpp"
 #include "storage/state/codec.hpp"
+#include "tests/support/change_query.hpp"
 
 #include <doctest/doctest.h>
 
@@ -10,8 +11,6 @@ namespace journal_limits_test {
 using namespace praetor;
 using namespace praetor::model;
 using storage::state;
-
-using option_list = std::vector<std::pair<std::string, std::string>>;
 
 constexpr wall_ns second = 1'000'000'000;
 
@@ -46,25 +45,24 @@ struct cluster {
     REQUIRE(decoded);
     on = *std::move(decoded);
   }
-  read_answer read(option_list options, bool is_stream = false) const {
-    return evaluate_journal(
-        on, {.kind = query_kind::changes, .options = std::move(options)},
-        {.is_stream = is_stream});
+  read_answer read(model::change_filter options, bool is_stream = false) const {
+    return evaluate_journal(on, model::change_query(std::move(options)),
+                            {.is_stream = is_stream});
   }
-  change_answer changes(option_list options) const {
+  change_answer changes(model::change_filter options) const {
     return *std::get<change_answer_ptr>(read(std::move(options)).records);
   }
   bool has_gap_since(wall_ns time) const {
-    return changes({{"since-time", std::to_string(time)}}).is_cut;
+    return changes({.since_time = time}).is_cut;
   }
-  bool has_gap_since_0() const { return changes({{"since", "0"}}).is_cut; }
+  bool has_gap_since_0() const { return changes({.since = 0}).is_cut; }
 };
 
 TEST_SUITE("journal limits") {
   TEST_CASE_FIXTURE(cluster, "a new cluster has all changes since index 0") {
     put("a");
     for (int i = 0; i < 2; ++i, reload()) {
-      CHECK(changes({{"since", "0"}}).changes.size() == 1);
+      CHECK(changes({.since = 0}).changes.size() == 1);
       CHECK_FALSE(has_gap_since(1));
     }
   }
@@ -87,7 +85,7 @@ TEST_SUITE("journal limits") {
     for (int i = 0; i < 2; ++i, reload()) {
       CHECK(has_gap_since_0());
       CHECK(has_gap_since(began));
-      auto recent = changes({{"since-time", std::to_string(now - second)}});
+      auto recent = changes({.since_time = now - second});
       CHECK(recent.changes.size() == 2);
     }
   }
@@ -151,7 +149,7 @@ TEST_SUITE("journal limits") {
       auto limit = is_stream ? round_change_bytes_max : answer_change_bytes_max;
       modify_index since = 2;
       for (bool has_more = true; has_more;) {
-        auto response = read({{"since", std::to_string(since)}}, is_stream);
+        auto response = read({.since = since}, is_stream);
         auto& page = *std::get<change_answer_ptr>(response.records);
         CHECK(page.changes.size() <= limit / (2 * value_bytes) + 2);
         for (auto& one : page.changes)
@@ -164,7 +162,7 @@ TEST_SUITE("journal limits") {
     auto history = std::get<change_answer_ptr>(
         evaluate(on, {.kind = query_kind::key_history, .name = "image"})
             .records);
-    for (auto& newest : {changes({{"last", "1000"}}), *history}) {
+    for (auto& newest : {changes({.last = 1000}), *history}) {
       CHECK(newest.is_truncated);
       CHECK(newest.changes.size() < count);
       CHECK(newest.changes.back().index == on.applied);

@@ -1,6 +1,7 @@
 #include "storage/state/changes.hpp"
 #include "storage/state/codec.hpp"
 #include "storage/state/history/change_records.hpp"
+#include "tests/support/change_query.hpp"
 #include "tests/support/seed.hpp"
 #include "tests/support/state_world.hpp"
 
@@ -32,11 +33,9 @@ model::kv_operation put(std::string key, std::string value) {
   return made;
 }
 
-std::vector<std::string>
-told(const state& from,
-     std::vector<std::pair<std::string, std::string>> options = {}) {
-  auto answer = evaluate(from, {.kind = model::query_kind::changes,
-                                .options = std::move(options)});
+std::vector<std::string> told(const state& from,
+                              model::change_filter options = {}) {
+  auto answer = evaluate(from, model::change_query(std::move(options)));
   std::vector<std::string> out;
   for (auto& one : std::get<model::change_answer_ptr>(answer.records)->changes)
     out.push_back(std::string(name_of(one.kind)) + " " + name_of(one) + " " +
@@ -183,10 +182,10 @@ TEST_SUITE("journal") {
       }
     }
     CHECK((encoded(reloaded) == encoded(on)));
-    CHECK(told(on, {{"hide-check-output", "1"}}) ==
+    CHECK(told(on, {.hides_check_output = true}) ==
           std::vector<std::string>{"node n 1", "check n/quiet 1",
                                    "check n/noisy 3"});
-    auto all = told(on, {{"since", "1"}});
+    auto all = told(on, {.since = 1});
     CHECK(all.front() == "check n/quiet 2");
     CHECK(all.back() == "check n/noisy 500");
     CHECK(all.size() < 10);
@@ -206,8 +205,7 @@ TEST_SUITE("journal") {
       if (one.after && one.kind != change_kind::autopilot)
         known.insert(one.after.get());
     }
-    auto now = evaluate(on, {.kind = model::query_kind::changes,
-                             .options = {{"snapshot", ""}}});
+    auto now = evaluate(on, model::change_query({.snapshot = true}));
     std::set<const void*> there;
     for (auto& one : std::get<model::change_answer_ptr>(now.records)->changes)
       there.insert(one.after.get());
@@ -240,9 +238,9 @@ TEST_SUITE("journal") {
     CHECK(run(on, all, ++at).accepted);
     on.journal.check_invariants();
     CHECK(on.journal.begins_after() == at);
-    CHECK(told(on, {{"since", std::to_string(at)}}).empty());
+    CHECK(told(on, {.since = at}).empty());
     run(on, put("next", "1"), ++at);
-    CHECK(told(on, {{"since", std::to_string(at - 1)}}).size() == 1);
+    CHECK(told(on, {.since = at - 1}).size() == 1);
   }
 
   TEST_CASE("a delete far beyond the bounds leaves no outdated version") {
@@ -267,15 +265,15 @@ TEST_SUITE("journal") {
     run(on, put("a/x", "2"), 7);
     CHECK(told(on) ==
           std::vector<std::string>{"key a/x 5", "key b 6", "key a/x 7"});
-    CHECK(told(on, {{"since", "5"}, {"prefix", "a/"}}) ==
+    CHECK(told(on, {.since = 5, .prefixes = {"a/"}}) ==
           std::vector<std::string>{"key a/x 7"});
-    CHECK(told(on, {{"kind", "service"}}).empty());
-    CHECK(told(on, {{"since-time", std::to_string(begin_of_time + 6)}}) ==
+    CHECK(told(on, {.kinds = {change_kind::service}}).empty());
+    CHECK(told(on, {.since_time = begin_of_time + 6}) ==
           std::vector<std::string>{"key b 6", "key a/x 7"});
-    model::read_query query{.kind = model::query_kind::changes,
-                            .options = {{"since", "5"}, {"prefix", "b"}}};
+    model::read_query query =
+        model::change_query({.since = 5, .prefixes = {"b"}});
     CHECK(index_of(on, query) == 6);
-    query.options[0].second = "6";
+    query.changes.set({.since = 6, .prefixes = {"b"}});
     CHECK(index_of(on, query) == 6);
   }
 
@@ -306,8 +304,8 @@ TEST_SUITE("journal") {
     again.journal.check_invariants();
     CHECK(again.journal.size() == on.journal.size());
     CHECK(again.journal.begins_after() == on.journal.begins_after());
-    CHECK(told(again, {{"since", std::to_string(on.journal.begins_after())}}) ==
-          told(on, {{"since", std::to_string(on.journal.begins_after())}}));
+    CHECK(told(again, {.since = on.journal.begins_after()}) ==
+          told(on, {.since = on.journal.begins_after()}));
     CHECK(encoded(again) == bytes);
     auto last = all_changes(again).back();
     REQUIRE(last.kind == change_kind::key);
@@ -335,8 +333,7 @@ TEST_SUITE("journal") {
     REQUIRE(versions.size() == 2);
     CHECK(versions[0].now<model::kv_entry>()->value == "2");
     CHECK(versions[1].now<model::kv_entry>()->value == "3");
-    auto lost = evaluate(
-        on, {.kind = model::query_kind::changes, .options = {{"since", "1"}}});
+    auto lost = evaluate(on, model::change_query({.since = 1}));
     CHECK(std::get<model::change_answer_ptr>(lost.records)->is_cut);
     CHECK(!storage::keys_at(on, "", 1));
   }

@@ -273,7 +273,7 @@ std::vector<read_query> every_query() {
     add(query_kind::health_state, name);
   all.push_back({.kind = query_kind::intention_upstreams,
                  .name = "web",
-                 .options = {{"default", "allow"}}});
+                 .default_intention = model::intention_default::allow});
   add(query_kind::session_list, "");
   for (auto& id : sessions)
     add(query_kind::session_info, id);

@@ -173,7 +173,7 @@ TEST_CASE_FIXTURE(answers_fixture, "proxies are shown with what entries say, "
   proxy.proxy.edit()->destination_name = "web";
   raft.put(node);
   auto asked = asks(query_kind::health_service, "web-proxy");
-  asked.query.options = {{"merge-central-config", ""}};
+  asked.query.merge_central_config = true;
   auto shows_protocol = [&] {
     auto found = cache.answer(asked, *cache.newest().shared());
     return found->body->find("\"protocol\":\"grpc\"") != std::string::npos;

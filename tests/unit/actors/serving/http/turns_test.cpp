@@ -277,7 +277,7 @@ TEST_CASE_FIXTURE(answers_fixture, "no question has a loop write down more "
     asked.query.kind = static_cast<query_kind>(kind);
     asked.query.name = name_for(asked.query.kind);
     asked.query.acl = model::acl_kind::policy;
-    asked.query.options = {{"by", "destination"}, {"name", "web"}};
+    asked.query.intentions.set({.names = {"web"}});
     return cache.answer(asked, *now);
   };
   constexpr int last = static_cast<int>(model::query_kind_last);

@@ -92,7 +92,7 @@ TEST_CASE("which services are exported is for operators") {
 TEST_CASE("states of the federation are for operators") {
   read_query query{.kind = query_kind::service_dump};
   CHECK(may_ask(who(""), query, {}));
-  query.options = {{"for", "operators"}};
+  query.for_operators = true;
   CHECK_FALSE(may_ask(who(""), query, {}));
   CHECK(may_ask(who("operator = \"read\""), query, {}));
 }

@@ -117,8 +117,7 @@ TEST_CASE_FIXTURE(importer, "imports wake queries and survive snapshots") {
               peer->catalog_bytes);
     for (auto kind : {query_kind::health_service, query_kind::health_connect,
                       query_kind::service_dump}) {
-      model::read_query query{
-          .kind = kind, .name = "web0", .options = {{"peer", "East"}}};
+      model::read_query query{.kind = kind, .name = "web0", .peer = "East"};
       REQUIRE(encoded_result(copy, query) == encoded_result(state, query));
       REQUIRE(index_of(copy, query) == index_of(state, query));
       REQUIRE(index_of(state, query) >= index_of(before, query));
@@ -151,7 +150,7 @@ TEST_CASE_FIXTURE(importer,
 
 TEST_CASE_FIXTURE(importer, "only a new state wakes readers of imports") {
   const model::read_query query{.kind = query_kind::catalog_nodes,
-                                .options = {{"peer", "east"}}};
+                                .peer = "east"};
   auto index = index_of(state, query);
   run(peering_put{*find_peer(state, "east")->peering});
   CHECK(index_of(state, query) == index);
