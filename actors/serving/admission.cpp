@@ -36,7 +36,28 @@ http::rendered_ptr overload_reply(const serving_parts& with) {
   return http::error_reply(429, "the agent is overloaded, try again later");
 }
 
+// During an election, writes wait for up to rpc_hold_timeout.
+bool knows_leader(const serving_parts& with) {
+  return with.readers->source().raft.current_leadership()->leader_known;
+}
+
+error write_overload(const serving_parts& with) {
+  with.measured->count(overload_metric, with.time->now());
+  return fail(errc::unavailable,
+              "the servers are overloaded with writes, try again later");
+}
+
 } // namespace
+
+http::rendered_ptr admit_body(const serving_parts& with,
+                              const http::request& request) {
+  constexpr std::size_t cheap_body_bytes_max = 1024;
+  if (!with.admission || request.body.size() <= cheap_body_bytes_max ||
+      request.policy().body != http::body_class::transaction ||
+      !with.admission->writes.is_full(with.time->now()) || !knows_leader(with))
+    return nullptr;
+  return http::error_reply(503, write_overload(with).text);
+}
 
 http::rendered_ptr admit_request(const serving_parts& with,
                                  const http::request& request,
@@ -72,12 +93,9 @@ result<backlog_gate::lease> admit_write(const serving_parts& with,
   if (!with.admission || releases_lock(command))
     return backlog_gate::lease();
   auto lease = with.admission->writes.enter(with.time->now());
-  // During an election, writes wait for up to rpc_hold_timeout.
-  if (lease || !with.readers->source().raft.current_leadership()->leader_known)
+  if (lease || !knows_leader(with))
     return lease;
-  with.measured->count(overload_metric, with.time->now());
-  return fail(errc::unavailable,
-              "the servers are overloaded with writes, try again later");
+  return write_overload(with);
 }
 
 } // namespace praetor::actors

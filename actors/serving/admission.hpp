@@ -18,6 +18,11 @@ struct admission_gates {
   std::uint64_t socket_requests = 0;
 };
 
+/// Rejects a large transaction before it is decoded, while writes are being
+/// rejected. Decoding the excess would starve the admitted writes.
+http::rendered_ptr admit_body(const serving_parts& with,
+                              const http::request& request);
+
 /// Returns the response that rejects a client's request, or null.
 http::rendered_ptr admit_request(const serving_parts& with,
                                  const http::request& request,

@@ -29,7 +29,7 @@ bool delay_gate::admit(span delay, instant now) {
 
 // By Little's law, the wait meets the target if no more work is pending than
 // completes within that time.
-backlog_gate::lease backlog_gate::enter(instant now) {
+bool backlog_gate::is_full(instant now) {
   const std::uint64_t finished = *finished_;
   if (auto elapsed = now - measured_at_; elapsed >= queue_delay_target) {
     auto recent = finished - std::exchange(finished_before_, finished);
@@ -39,7 +39,11 @@ backlog_gate::lease backlog_gate::enter(instant now) {
         std::max(overload_requests_min, static_cast<std::uint64_t>(capacity));
     measured_at_ = now;
   }
-  if (entered_ - finished >= pending_max_ && episode_.extend(now))
+  return entered_ - finished >= pending_max_ && episode_.extend(now);
+}
+
+backlog_gate::lease backlog_gate::enter(instant now) {
+  if (is_full(now))
     return nullptr;
   ++entered_;
   return {finished_.get(), [count = finished_](const void*) { ++*count; }};

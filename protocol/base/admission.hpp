@@ -58,6 +58,8 @@ public:
 
   /// Returns null if the work is rejected.
   lease enter(instant now);
+  /// Whether `enter` would reject work now.
+  bool is_full(instant now);
 
 private:
   overload_episode episode_;

@@ -145,10 +145,10 @@ def measure(options, name, requests):
         for agent in agents:
             agent.flags.append(f"-retry-join={leader.address}")
             agent.start()
-        for i in range(40):
+        for i in range(120):
             leader.put("/v1/catalog/register", {
                 "Node": f"web{i}", "Address": "127.0.0.1", "Service": {
-                    "Service": "web", "Tags": [f"t{n}" for n in range(200)]}})
+                    "Service": "web", "Tags": [f"t{n}" for n in range(600)]}})
         for route, nodes in (("at the leader", [leader]),
                              ("through client agents", agents)):
             print(f"{name} {route}", flush=True)

@@ -299,6 +299,8 @@ void execute_route(http_session_ptr self, http::routed&& routed) {
 
 void route_request(http_session_ptr self, const std::string& token) {
   auto& state = self->state;
+  if (auto denial = admit_body(*state.services, *state.active().request))
+    return send_response(self, denial);
   execute_route(self, http::dispatch(*state.active().request,
                                      *state.services->node_context, token));
 }

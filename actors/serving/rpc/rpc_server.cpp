@@ -304,6 +304,10 @@ reply_promise call(rpc_server_ptr self, const remote_request& asked) {
   one.acl_datacenter = acl_datacenter_of(*state.with, request);
   if (asked.ticket != 0)
     state.numbers.emplace(asked.ticket, to.number);
+  if (auto denial = admit_body(*state.with, request)) {
+    to.answer(denial);
+    return promise;
+  }
   auto token = http::token_of(request);
   auto routed = http::dispatch(request, context_of(state, asked), token);
   auto& what = routed.what;

@@ -24,6 +24,11 @@ TEST_CASE_FIXTURE(session_fixture, "a backlog of writes rejects only writes") {
   };
   CHECK(has(response_to("PUT"), "HTTP/1.1 503"));
   CHECK(has(response_to("GET"), "HTTP/1.1 404"));
+  auto undecoded = connect();
+  send(undecoded,
+       "PUT /v1/txn HTTP/1.1\r\nHost: x\r\nContent-Length: 2000\r\n\r\n" +
+           std::string(2000, '?'));
+  CHECK(has(undecoded.client->got, "HTTP/1.1 503"));
   pending.clear();
   CHECK(has(response_to("PUT"), "HTTP/1.1 200"));
 }
