@@ -241,6 +241,13 @@ const mesh_table& mesh_of(const state& of) {
   return of.mesh ? *of.mesh : nothing;
 }
 
+state::state(std::size_t shard_count) : shards(shard_count) {}
+state::state(const state&) = default;
+state::state(state&&) noexcept = default;
+state& state::operator=(const state&) = default;
+state& state::operator=(state&&) noexcept = default;
+state::~state() = default;
+
 std::size_t shard_of(std::string_view key, std::size_t shard_count) {
   PRAETOR_ASSERT(shard_count > 0);
   // FNV-1a, 64 bits: the same on every node and in every build.

@@ -29,8 +29,13 @@ class restore_decoder;
 struct peering_table;
 
 struct state {
-  explicit state(std::size_t shard_count = kv_shards_default)
-      : shards(shard_count) {}
+  explicit state(std::size_t shard_count = kv_shards_default);
+  // Defined once, so that users do not instantiate the code of every member.
+  state(const state& other);
+  state(state&& other) noexcept;
+  state& operator=(const state& other);
+  state& operator=(state&& other) noexcept;
+  ~state();
 
   /// A restore whose parts have not all arrived yet.
   struct restore {
