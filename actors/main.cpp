@@ -29,7 +29,7 @@
 #include "http/cli/completion.hpp"
 #include "http/routes/openapi.hpp"
 #include "protocol/base/public_text.hpp"
-#include "storage/state/repairs.hpp"
+#include "storage/state/restore/repairs.hpp"
 
 #include <algorithm>
 #include <atomic>

@@ -1,10 +1,10 @@
 #include "actors/acl/agent_access.hpp"
 
-#include "http/records/escape_hatches.hpp"
+#include "http/records/mesh/escape_hatches.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/acl/permitted.hpp"
 #include "protocol/model/peering/mesh_peers.hpp"
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::actors {
 namespace {

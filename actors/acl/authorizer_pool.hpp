@@ -4,7 +4,7 @@
 // agent. Entries are keyed by the text of their rules, so they cannot become
 // outdated. An entry lives as long as a token uses it.
 
-#include "storage/state/acl_access.hpp"
+#include "storage/state/acl/acl_access.hpp"
 
 #include <mutex>
 #include <unordered_map>

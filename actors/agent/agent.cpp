@@ -7,8 +7,8 @@
 #include "actors/config/runnable.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/records/agent/services.hpp"
-#include "http/records/mesh_checks.hpp"
-#include "http/records/proxies.hpp"
+#include "http/records/mesh/mesh_checks.hpp"
+#include "http/records/mesh/proxies.hpp"
 #include "http/replies.hpp"
 
 #include <fmt/ranges.h>

@@ -7,7 +7,7 @@
 #include "http/json/members.hpp"
 #include "http/record_path.hpp"
 #include "http/uri.hpp"
-#include "storage/state/acl_access.hpp"
+#include "storage/state/acl/acl_access.hpp"
 
 #include <boost/json.hpp>
 

@@ -2,7 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/base/wall_clock.hpp"
-#include "http/records/snapshot_archive.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/model/mesh/sidecar.hpp"
 #include "storage/disk/posix_disk.hpp"

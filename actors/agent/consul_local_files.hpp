@@ -5,7 +5,7 @@
 // directory again at any time.
 
 #include "actors/agent/local_store.hpp"
-#include "http/records/consul_files.hpp"
+#include "http/records/migration/consul_files.hpp"
 
 #include <set>
 

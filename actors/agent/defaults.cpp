@@ -4,10 +4,10 @@
 
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/runtime/api_client.hpp"
-#include "http/records/central_config.hpp"
-#include "http/records/decode_mesh_lists.hpp"
+#include "http/records/mesh/central_config.hpp"
+#include "http/records/mesh/decode_mesh_lists.hpp"
 #include "protocol/model/mesh/discovery_chain.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::actors {
 namespace {

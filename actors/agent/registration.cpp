@@ -5,7 +5,7 @@
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/agent/sidecar.hpp"
 #include "actors/base/log_line.hpp"
-#include "http/records/proxies.hpp"
+#include "http/records/mesh/proxies.hpp"
 
 namespace praetor::actors {
 namespace {

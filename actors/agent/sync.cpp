@@ -6,7 +6,7 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/submit.hpp"
 #include "protocol/gossip/member_incidents.hpp"
-#include "storage/state/agent_catalog.hpp"
+#include "storage/state/catalog/agent_catalog.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -1,6 +1,6 @@
 #include "actors/backup/consul_tools.hpp"
 
-#include "http/records/snapshot_archive.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 #include "storage/consul/msgpack_writer.hpp"
 
 #include <boost/json.hpp>

@@ -1,9 +1,9 @@
 #include "actors/backup/restore_keys.hpp"
 
 #include "actors/writes/submit.hpp"
-#include "http/records/render_restore.hpp"
+#include "http/records/operator/render_restore.hpp"
 #include "http/replies.hpp"
-#include "storage/state/key_restorer.hpp"
+#include "storage/state/kv/key_restorer.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -5,8 +5,8 @@
 #include "actors/writes/submit.hpp"
 #include "http/json/write.hpp"
 #include "http/replies.hpp"
-#include "storage/state/partial_restore.hpp"
-#include "storage/state/restore_rehearsal.hpp"
+#include "storage/state/restore/partial_restore.hpp"
+#include "storage/state/restore/restore_rehearsal.hpp"
 
 namespace praetor::actors {
 namespace {

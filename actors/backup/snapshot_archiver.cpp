@@ -11,7 +11,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/replies.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <caf/actor_system.hpp>
 

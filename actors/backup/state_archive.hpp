@@ -3,7 +3,7 @@
 // Converts between a state and a snapshot archive, in praetor's format or in
 // Consul's. Neither direction holds the archive in memory.
 
-#include "http/records/snapshot_archive.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 #include "storage/consul/state.hpp"
 #include "storage/state/codec.hpp"
 

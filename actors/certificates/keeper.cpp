@@ -10,7 +10,7 @@
 #include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/pki/agent_certificates.hpp"
-#include "http/records/decode_mesh_lists.hpp"
+#include "http/records/mesh/decode_mesh_lists.hpp"
 
 namespace praetor::actors {
 namespace {

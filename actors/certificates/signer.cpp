@@ -5,7 +5,7 @@
 #include "http/pki/agent_certificates.hpp"
 #include "http/pki/intermediate.hpp"
 #include "http/pki/mesh_certificates.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 
 namespace praetor::actors {
 namespace {

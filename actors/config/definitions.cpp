@@ -1,7 +1,7 @@
 #include "actors/config/definitions.hpp"
 
-#include "http/records/definition_fields.hpp"
-#include "http/records/definition_translator.hpp"
+#include "http/records/definitions/definition_fields.hpp"
+#include "http/records/definitions/definition_translator.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/model/mesh/config_entry.hpp"
 

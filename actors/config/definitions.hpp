@@ -1,8 +1,9 @@
 #pragma once
 
 // Reads the services and checks of configuration files according to
-// http/records/definition_fields.hpp. Only keys and types are checked here. The
-// agent fills in default IDs and validates the rest, as it does for the API.
+// http/records/definitions/definition_fields.hpp. Only keys and types are
+// checked here. The agent fills in default IDs and validates the rest, as it
+// does for the API.
 
 #include "actors/config/reader.hpp"
 #include "protocol/model/definition.hpp"

@@ -6,7 +6,7 @@
 #include "actors/config/reader.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/json/hcl.hpp"
-#include "http/records/encode_stored.hpp"
+#include "http/records/mesh/encode_stored.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/router.hpp"
 

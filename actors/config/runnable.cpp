@@ -1,7 +1,7 @@
 #include "actors/config/runnable.hpp"
 
 #include "http/records/decode.hpp"
-#include "http/records/later_records.hpp"
+#include "http/records/definitions/later_records.hpp"
 #include "protocol/health/check.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/local_state.hpp"

@@ -5,7 +5,7 @@
 
 #include "actors/messages/shared_state.hpp"
 #include "dns/selection.hpp"
-#include "storage/state/instance_lists.hpp"
+#include "storage/state/catalog/instance_lists.hpp"
 
 #include <functional>
 #include <unordered_map>

@@ -1,8 +1,8 @@
 #include "actors/dns/dns_prepared.hpp"
 
 #include "protocol/base/bytes.hpp"
-#include "storage/state/distance_sort.hpp"
-#include "storage/state/query_run.hpp"
+#include "storage/state/catalog/distance_sort.hpp"
+#include "storage/state/prepared/query_run.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -12,10 +12,10 @@
 #include "dns/recursion.hpp"
 #include "http/pattern.hpp"
 #include "protocol/base/duration.hpp"
-#include "storage/state/mesh_reads.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
-#include "storage/state/query_run.hpp"
+#include "storage/state/prepared/query_run.hpp"
 
 #include <algorithm>
 #include <ctime>

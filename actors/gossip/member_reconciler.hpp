@@ -9,7 +9,7 @@
 #include "protocol/gossip/agent_tokens.hpp"
 #include "protocol/gossip/features.hpp"
 #include "protocol/raft/origin.hpp"
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 #include <functional>
 #include <map>

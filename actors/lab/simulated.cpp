@@ -7,7 +7,7 @@
 #include "actors/lab/cluster.hpp"
 #include "actors/lab/front.hpp"
 #include "actors/sim/scenario/simulated_testbed.hpp"
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::actors::lab {
 namespace {

@@ -11,7 +11,7 @@
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
-#include "http/records/decode_acl.hpp"
+#include "http/records/acl/decode_acl.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/model/acl/acl_gate.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"

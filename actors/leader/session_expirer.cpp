@@ -6,9 +6,9 @@
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/base/duration.hpp"
-#include "storage/state/expansions.hpp"
+#include "storage/state/kv/reaping.hpp"
+#include "storage/state/mesh/expansions.hpp"
 #include "storage/state/migration/record.hpp"
-#include "storage/state/reaping.hpp"
 
 #include <algorithm>
 #include <limits>

@@ -35,7 +35,7 @@ inline constexpr std::size_t expiries_in_flight_max = 256;
 /// end of a session goes through the log. So does that of keys and sessions
 /// whose end is in the state (time_limits.hpp). It also proposes, one at a
 /// time, the writes whose cost depends on one another
-/// (storage/state/expansions.hpp).
+/// (storage/state/mesh/expansions.hpp).
 struct session_expirer_state {
   session_expirer_state() = default;
   static inline const char* name = "session_expirer";

@@ -4,7 +4,7 @@
 // datacenter. The same rules hold here as in interfaces.hpp.
 
 #include "actors/messages/interfaces.hpp"
-#include "http/records/acl_replication.hpp"
+#include "http/records/acl/acl_replication.hpp"
 
 namespace praetor::http {
 

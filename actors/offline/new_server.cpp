@@ -5,7 +5,7 @@
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/snapshot_state.hpp"
 #include "storage/state/codec.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::actors {
 

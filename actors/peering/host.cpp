@@ -3,7 +3,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/peering/tls.hpp"
 #include "http/ca/providers.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/addresses.hpp"
 
 #include <unistd.h>

@@ -3,7 +3,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/peering/manager.hpp"
 #include "http/pki/certificates.hpp"
-#include "http/records/later_records.hpp"
+#include "http/records/definitions/later_records.hpp"
 #include "storage/state/peering/trust.hpp"
 
 namespace praetor::actors {

@@ -2,7 +2,7 @@
 
 #include "actors/base/wall_clock.hpp"
 #include "actors/profile/symbols.hpp"
-#include "http/records/profile.hpp"
+#include "http/records/operator/profile.hpp"
 
 #include <malloc.h>
 

@@ -3,7 +3,7 @@
 // What is at an address of this process: functions, by the symbols of the
 // program and its libraries, and source lines where debug symbols are at hand.
 
-#include "http/records/profile.hpp"
+#include "http/records/operator/profile.hpp"
 
 namespace praetor::actors {
 

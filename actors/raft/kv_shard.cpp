@@ -4,7 +4,7 @@
 
 #include "actors/raft/kv_shard.hpp"
 
-#include "storage/state/remember.hpp"
+#include "storage/state/history/remember.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -2,8 +2,8 @@
 
 #include "actors/config/node_settings.hpp"
 #include "storage/disk/snapshot_file.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/codec.hpp"
-#include "storage/state/member_catalog.hpp"
 
 #include <boost/json.hpp>
 

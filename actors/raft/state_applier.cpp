@@ -10,8 +10,8 @@
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/model/command_traits.hpp"
+#include "storage/state/history/remember.hpp"
 #include "storage/state/migration/record.hpp"
-#include "storage/state/remember.hpp"
 
 #include <malloc.h>
 

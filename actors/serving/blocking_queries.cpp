@@ -7,8 +7,8 @@
 #include "actors/serving/home.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/migration/migration.hpp"
-#include "storage/state/changes.hpp"
-#include "storage/state/key_reads.hpp"
+#include "storage/state/history/changes.hpp"
+#include "storage/state/kv/key_reads.hpp"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 
 #include "actors/base/version.hpp"
 #include "actors/config/node_settings.hpp"
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::actors {
 namespace {

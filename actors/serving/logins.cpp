@@ -4,7 +4,7 @@
 #include "actors/serving/api_caller.hpp"
 #include "actors/serving/execution.hpp"
 #include "http/auth/credentials.hpp"
-#include "http/records/render_acl.hpp"
+#include "http/records/acl/render_acl.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "actors/serving/execution.hpp"
 #include "protocol/model/local_state.hpp"
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -1,6 +1,6 @@
 #include "actors/serving/prepared_queries.hpp"
 
-#include "storage/state/query_run.hpp"
+#include "storage/state/prepared/query_run.hpp"
 
 #include <algorithm>
 

@@ -5,7 +5,7 @@
 #include "actors/serving/cluster_status.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/writes/submit.hpp"
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::actors {
 namespace {

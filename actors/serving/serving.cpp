@@ -4,7 +4,7 @@
 #include "http/pattern.hpp"
 #include "http/records/render.hpp"
 #include "http/replies.hpp"
-#include "storage/state/query_run.hpp"
+#include "storage/state/prepared/query_run.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -1,10 +1,10 @@
 #include "actors/serving/topology.hpp"
 
 #include "http/json/write.hpp"
-#include "http/records/permissions.hpp"
+#include "http/records/mesh/permissions.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/stored_types.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 
 #include <array>
 

@@ -4,10 +4,10 @@
 #include "actors/serving/execution.hpp"
 #include "http/pattern.hpp"
 #include "protocol/model/peering/peering.hpp"
-#include "storage/state/query_run.hpp"
+#include "storage/state/kv/tree_reads.hpp"
+#include "storage/state/prepared/query_run.hpp"
 #include "storage/state/read_cost.hpp"
 #include "storage/state/transaction.hpp"
-#include "storage/state/tree_reads.hpp"
 
 namespace praetor::actors {
 namespace {

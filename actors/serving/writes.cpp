@@ -7,12 +7,12 @@
 #include "actors/serving/home.hpp"
 #include "actors/writes/mesh_writes.hpp"
 #include "actors/writes/submit.hpp"
-#include "http/records/render_acl.hpp"
+#include "http/records/acl/render_acl.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/command_traits.hpp"
+#include "storage/state/kv/tree_reads.hpp"
 #include "storage/state/migration/record.hpp"
-#include "storage/state/tree_reads.hpp"
 
 namespace praetor::actors {
 namespace {

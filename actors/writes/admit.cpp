@@ -8,9 +8,9 @@
 #include "protocol/model/command_traits.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/mesh/permissive_tls.hpp"
-#include "storage/state/acl_checks.hpp"
-#include "storage/state/expansions.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/acl/acl_checks.hpp"
+#include "storage/state/mesh/expansions.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/migration/record.hpp"
 #include "storage/state/name_checks.hpp"
 

@@ -1,8 +1,8 @@
 #include "actors/writes/jwt_references.hpp"
 
-#include "http/records/permissions.hpp"
+#include "http/records/mesh/permissions.hpp"
 #include "protocol/model/query.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <span>
 

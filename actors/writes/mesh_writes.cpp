@@ -1,12 +1,12 @@
 #include "actors/writes/mesh_writes.hpp"
 
 #include "actors/writes/jwt_references.hpp"
-#include "http/records/encode_mesh.hpp"
-#include "http/records/mesh_checks.hpp"
+#include "http/records/mesh/encode_mesh.hpp"
+#include "http/records/mesh/mesh_checks.hpp"
 #include "http/xds/access.hpp"
 #include "protocol/model/expansion_limits.hpp"
 #include "protocol/model/mesh/permissive_tls.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::actors {
 namespace {

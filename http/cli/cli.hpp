@@ -3,7 +3,7 @@
 // praetor's command line: every command but `agent` is a client of the HTTP
 // API of a running agent.
 
-#include "http/records/snapshot_archive.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 #include "protocol/base/result.hpp"
 
 #include <functional>

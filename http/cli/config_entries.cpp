@@ -5,7 +5,7 @@
 #include "http/json/free_form.hpp"
 #include "http/json/hcl.hpp"
 #include "http/json/read.hpp"
-#include "http/records/decode_mesh.hpp"
+#include "http/records/mesh/decode_mesh.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/health/wording.hpp"
 

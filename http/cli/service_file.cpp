@@ -5,7 +5,7 @@
 #include "http/json/hcl.hpp"
 #include "http/json/members.hpp"
 #include "http/message.hpp"
-#include "http/records/definition_translator.hpp"
+#include "http/records/definitions/definition_translator.hpp"
 
 #include <boost/json.hpp>
 

@@ -1,7 +1,7 @@
 #include "http/cloud/aws_account.hpp"
 
 #include "http/cloud/documents.hpp"
-#include "http/records/snapshot_archive.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/base/wall_time.hpp"

@@ -1,6 +1,6 @@
 #include "http/json/field_reader.hpp"
 #include "http/records/decode_parts.hpp"
-#include "http/records/later_records.hpp"
+#include "http/records/definitions/later_records.hpp"
 #include "protocol/model/record_fields.hpp"
 
 namespace praetor::http {

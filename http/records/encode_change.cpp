@@ -1,7 +1,7 @@
 #include "http/records/encode_change.hpp"
 
-#include "http/records/encode_mesh.hpp"
-#include "http/records/encode_operator.hpp"
+#include "http/records/mesh/encode_mesh.hpp"
+#include "http/records/operator/encode_operator.hpp"
 #include "protocol/model/change_types.hpp"
 
 #include <algorithm>

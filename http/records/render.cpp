@@ -1,14 +1,14 @@
 #include "http/records/render.hpp"
 
 #include "http/gzip.hpp"
-#include "http/records/encode_acl.hpp"
+#include "http/records/acl/encode_acl.hpp"
+#include "http/records/catalog/encode_coordinate.hpp"
+#include "http/records/catalog/repeated_nodes.hpp"
+#include "http/records/catalog/wan_addresses.hpp"
 #include "http/records/encode_change.hpp"
-#include "http/records/encode_coordinate.hpp"
-#include "http/records/encode_federation.hpp"
-#include "http/records/encode_operator.hpp"
-#include "http/records/repeated_nodes.hpp"
-#include "http/records/virtual_ips.hpp"
-#include "http/records/wan_addresses.hpp"
+#include "http/records/mesh/encode_federation.hpp"
+#include "http/records/mesh/virtual_ips.hpp"
+#include "http/records/operator/encode_operator.hpp"
 #include "http/replies.hpp"
 
 namespace praetor::http {

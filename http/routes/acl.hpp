@@ -2,7 +2,7 @@
 
 // What the routes of access control have in common.
 
-#include "http/records/decode_acl.hpp"
+#include "http/records/acl/decode_acl.hpp"
 #include "http/routes/reads.hpp"
 
 namespace praetor::http::routes {

@@ -2,8 +2,8 @@
 // the interface that came before.
 
 #include "http/json/write.hpp"
-#include "http/records/decode_acl.hpp"
-#include "http/records/render_acl.hpp"
+#include "http/records/acl/decode_acl.hpp"
+#include "http/records/acl/render_acl.hpp"
 #include "http/routes/acl.hpp"
 #include "http/routes/acl_row.hpp"
 #include "protocol/model/request_limits.hpp"

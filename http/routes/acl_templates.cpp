@@ -1,8 +1,8 @@
 // /v1/acl/templated-policies and /v1/acl/templated-policy/
 
 #include "http/json/read.hpp"
-#include "http/records/encode_acl.hpp"
-#include "http/records/templated_policies.hpp"
+#include "http/records/acl/encode_acl.hpp"
+#include "http/records/acl/templated_policies.hpp"
 #include "http/routes/acl.hpp"
 #include "http/routes/acl_row.hpp"
 

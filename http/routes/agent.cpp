@@ -2,8 +2,8 @@
 
 #include "http/json/write.hpp"
 #include "http/record_path.hpp"
+#include "http/records/acl/decode_acl.hpp"
 #include "http/records/decode.hpp"
-#include "http/records/decode_acl.hpp"
 #include "http/routes/acl_row.hpp"
 #include "http/routes/routes.hpp"
 #include "protocol/base/duration.hpp"

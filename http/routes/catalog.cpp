@@ -2,7 +2,7 @@
 
 #include "http/json/write.hpp"
 #include "http/records/decode.hpp"
-#include "http/records/proxies.hpp"
+#include "http/records/mesh/proxies.hpp"
 #include "http/routes/metadata.hpp"
 #include "http/routes/reads.hpp"
 #include "protocol/base/uuid.hpp"

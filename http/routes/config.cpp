@@ -1,7 +1,7 @@
 // /v1/config: configuration entries
 
 #include "http/record_path.hpp"
-#include "http/records/mesh_checks.hpp"
+#include "http/records/mesh/mesh_checks.hpp"
 #include "http/routes/mesh_writes.hpp"
 #include "http/routes/reads.hpp"
 

@@ -1,7 +1,7 @@
 // The service mesh: its certificates (/v1/connect/ca/, /v1/agent/connect/) and
 // how services are discovered (/v1/discovery-chain/).
 
-#include "http/records/decode_mesh.hpp"
+#include "http/records/mesh/decode_mesh.hpp"
 #include "http/routes/default_intention.hpp"
 #include "http/routes/mesh_writes.hpp"
 #include "http/routes/reads.hpp"

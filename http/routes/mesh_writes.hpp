@@ -2,7 +2,7 @@
 
 // What all writes about the mesh have in common.
 
-#include "http/records/decode_mesh.hpp"
+#include "http/records/mesh/decode_mesh.hpp"
 #include "http/routes/routes.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 

@@ -1,7 +1,7 @@
 #include "http/routes/openapi_schemas.hpp"
 
 #include "http/json/read.hpp"
-#include "http/records/encode_coordinate.hpp"
+#include "http/records/catalog/encode_coordinate.hpp"
 #include "protocol/model/later_json.hpp"
 
 namespace praetor::http {

@@ -1,6 +1,6 @@
 // The routes of cluster peering.
 
-#include "http/records/peering_requests.hpp"
+#include "http/records/peering/peering_requests.hpp"
 #include "http/routes/reads.hpp"
 
 #include <array>

@@ -1,7 +1,7 @@
 // /v1/txn
 
 #include "http/records/decode.hpp"
-#include "http/records/proxies.hpp"
+#include "http/records/mesh/proxies.hpp"
 #include "http/records/render.hpp"
 #include "http/routes/metadata.hpp"
 #include "http/routes/routes.hpp"

@@ -1,6 +1,6 @@
 // The routes below /v1/internal/ for transparent proxies.
 
-#include "http/records/virtual_ips.hpp"
+#include "http/records/mesh/virtual_ips.hpp"
 #include "http/routes/default_intention.hpp"
 #include "http/routes/mesh_writes.hpp"
 #include "http/routes/reads.hpp"

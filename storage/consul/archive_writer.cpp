@@ -5,7 +5,7 @@
 #include "storage/consul/msgpack.hpp"
 #include "storage/consul/state.hpp"
 #include "storage/state/codec.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
 
 #include <deque>

@@ -8,7 +8,7 @@
 #include "protocol/model/mesh/mesh_authority.hpp"
 #include "storage/consul/kinds.hpp"
 #include "storage/consul/msgpack.hpp"
-#include "storage/state/acl_table.hpp"
+#include "storage/state/acl/acl_table.hpp"
 
 #include <map>
 #include <optional>

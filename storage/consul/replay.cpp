@@ -4,7 +4,7 @@
 #include "storage/consul/fields.hpp"
 #include "storage/consul/log_command.hpp"
 #include "storage/consul/scope.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::storage {
 namespace {

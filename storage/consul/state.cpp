@@ -5,7 +5,7 @@
 #include "storage/consul/msgpack.hpp"
 #include "storage/consul/records.hpp"
 #include "storage/consul/scope.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <algorithm>
 

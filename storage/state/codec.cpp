@@ -3,8 +3,8 @@
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 #include "storage/state/codec_fields.hpp"
-#include "storage/state/key_reads.hpp"
-#include "storage/state/mesh_codec.hpp"
+#include "storage/state/kv/key_reads.hpp"
+#include "storage/state/mesh/mesh_codec.hpp"
 #include "storage/state/migration/record.hpp"
 #include "storage/state/peering/snapshot.hpp"
 

@@ -6,7 +6,7 @@
 // survives any bytes, and does not depend on the number of shards that the
 // state had.
 
-#include "storage/state/journal_codec.hpp"
+#include "storage/state/history/journal_codec.hpp"
 #include "storage/state/store.hpp"
 
 #include <algorithm>

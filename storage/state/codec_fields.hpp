@@ -3,7 +3,7 @@
 // Records of a state's stream that are no records of the state (FORMATS.md).
 
 #include "protocol/model/archive.hpp"
-#include "storage/state/catalog_table.hpp"
+#include "storage/state/catalog/catalog_table.hpp"
 
 namespace praetor::storage {
 

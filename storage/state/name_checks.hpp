@@ -4,7 +4,7 @@
 // command is proposed. Servers of earlier releases do not escape the zero byte
 // in catalog keys, so a name with one would address another record there.
 
-#include "storage/state/catalog_table.hpp"
+#include "storage/state/catalog/catalog_table.hpp"
 
 #include <algorithm>
 

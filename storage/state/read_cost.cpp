@@ -1,9 +1,9 @@
 #include "storage/state/read_cost.hpp"
 
 #include "protocol/model/list_page.hpp"
-#include "storage/state/changes.hpp"
-#include "storage/state/mesh_reads.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/history/changes.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::storage::many {
 namespace {

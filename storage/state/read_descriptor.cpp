@@ -1,11 +1,11 @@
 // How each kind of query is read from the state. Its counterpart is
 // protocol/model/query_descriptor.cpp.
 
-#include "storage/state/changes.hpp"
-#include "storage/state/deltas.hpp"
-#include "storage/state/distance_sort.hpp"
-#include "storage/state/key_reads.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/catalog/distance_sort.hpp"
+#include "storage/state/history/changes.hpp"
+#include "storage/state/history/deltas.hpp"
+#include "storage/state/kv/key_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 #include "storage/state/peering/mesh_exports.hpp"
 #include "storage/state/peering/table.hpp"
 #include "storage/state/read_cost.hpp"

@@ -1,6 +1,6 @@
 #include "storage/state/reads.hpp"
 
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 
 #include <algorithm>
 

@@ -2,11 +2,11 @@
 
 #include "protocol/base/uuid.hpp"
 #include "protocol/model/command_traits.hpp"
-#include "storage/state/key_restore.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/history/remember.hpp"
+#include "storage/state/kv/key_restore.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 #include "storage/state/migration/record.hpp"
 #include "storage/state/peering/table.hpp"
-#include "storage/state/remember.hpp"
 #include "storage/state/transaction.hpp"
 #include "storage/state/virtual_ips/assignment.hpp"
 

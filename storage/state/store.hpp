@@ -6,11 +6,11 @@
 // equal states gives equal states. A hash of the whole key selects its shard,
 // so that no prefix overloads one of them.
 
-#include "storage/state/acl_table.hpp"
-#include "storage/state/catalog_table.hpp"
-#include "storage/state/journal.hpp"
-#include "storage/state/kv_table.hpp"
-#include "storage/state/query_table.hpp"
+#include "storage/state/acl/acl_table.hpp"
+#include "storage/state/catalog/catalog_table.hpp"
+#include "storage/state/history/journal.hpp"
+#include "storage/state/kv/kv_table.hpp"
+#include "storage/state/prepared/query_table.hpp"
 
 #include <optional>
 

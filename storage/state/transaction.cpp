@@ -1,7 +1,7 @@
 #include "storage/state/transaction.hpp"
 
 #include "protocol/model/acl/permitted.hpp"
-#include "storage/state/key_reads.hpp"
+#include "storage/state/kv/key_reads.hpp"
 
 namespace praetor::storage {
 namespace {

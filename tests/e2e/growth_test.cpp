@@ -5,7 +5,7 @@
 
 #include "protocol/agent/core.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
-#include "storage/state/reaping.hpp"
+#include "storage/state/kv/reaping.hpp"
 #include "storage/state/store.hpp"
 #include "tests/support/watch_fixture.hpp"
 

@@ -2,7 +2,7 @@
 // the gzip, which mutations would otherwise never reach.
 
 #include "http/gzip.hpp"
-#include "http/records/snapshot_archive.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 #include "http/transfer_step.hpp"
 #include "protocol/base/assert.hpp"
 #include "tests/support/whole_archive.hpp"

@@ -4,7 +4,7 @@
 #include "protocol/base/assert.hpp"
 #include "storage/consul/raft_log.hpp"
 #include "storage/consul/replay.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <cstddef>
 #include <cstdint>

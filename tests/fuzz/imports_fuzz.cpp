@@ -1,7 +1,7 @@
 // Any bytes as a peering command and as a snapshot record of a peer. Whatever a
 // command stores must be readable from a snapshot.
 
-#include "http/records/later_records.hpp"
+#include "http/records/definitions/later_records.hpp"
 #include "storage/state/peering/snapshot.hpp"
 #include "storage/state/peering/table.hpp"
 

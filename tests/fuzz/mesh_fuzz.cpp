@@ -1,11 +1,11 @@
 // Any bytes as a change of what the mesh is told to do: what is read is the
 // same after another way through bytes, and a state takes it.
 
-#include "http/records/decode_mesh_lists.hpp"
-#include "http/records/peering_requests.hpp"
-#include "http/records/virtual_ips.hpp"
+#include "http/records/mesh/decode_mesh_lists.hpp"
+#include "http/records/mesh/virtual_ips.hpp"
+#include "http/records/peering/peering_requests.hpp"
 #include "protocol/base/assert.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -2,7 +2,7 @@
 // of a peer, whose imports are then stored.
 
 #include "http/json/base64.hpp"
-#include "http/records/later_records.hpp"
+#include "http/records/definitions/later_records.hpp"
 #include "http/records/peering/token.hpp"
 #include "protocol/peering/lifecycle.hpp"
 #include "storage/state/peering/export_tracker.hpp"

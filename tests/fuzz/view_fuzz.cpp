@@ -1,7 +1,7 @@
 // Any bytes as a server's reply to the fetch of a view: as a delta, and as
 // records for DNS. The two halves of the input must also survive a round trip.
 
-#include "http/records/decode_instances.hpp"
+#include "http/records/catalog/decode_instances.hpp"
 #include "protocol/base/byte_delta.hpp"
 
 #include <cstddef>

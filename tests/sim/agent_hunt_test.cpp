@@ -10,7 +10,7 @@
 // a program was promised is there after a crash.
 
 #include "protocol/agent/core.hpp"
-#include "storage/state/agent_catalog.hpp"
+#include "storage/state/catalog/agent_catalog.hpp"
 #include "tests/support/seed.hpp"
 
 #include <doctest/doctest.h>

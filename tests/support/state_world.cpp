@@ -1,8 +1,8 @@
 #include "tests/support/state_world.hpp"
 
 #include "protocol/base/bytes.hpp"
-#include "storage/state/changes.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/history/changes.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 
 namespace praetor::test {
 namespace {

@@ -2,7 +2,7 @@
 
 // Reads a snapshot archive into memory.
 
-#include "http/records/snapshot_archive.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 
 namespace praetor::tests {
 

@@ -2,7 +2,7 @@
 
 #include "actors/serving/peering/render.hpp"
 #include "http/pki/certificates.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/table.hpp"
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 #include "actors/base/version.hpp"
 #include "actors/metrics/process.hpp"
 #include "actors/runtime/loop_name.hpp"
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 #include <algorithm>
 #include <cstdlib>

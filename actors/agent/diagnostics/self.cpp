@@ -7,7 +7,7 @@
 #include "actors/config/node_settings.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/snapshot_file.hpp"
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 #include <filesystem>
 

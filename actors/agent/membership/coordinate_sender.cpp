@@ -3,7 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
-#include "http/records/encode_coordinate.hpp"
+#include "http/records/catalog/encode_coordinate.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -3,10 +3,10 @@
 #include "actors/base/log_line.hpp"
 #include "actors/base/random.hpp"
 #include "actors/writes/submit.hpp"
-#include "http/records/decode_mesh.hpp"
 #include "http/records/entries/service_intentions.hpp"
+#include "http/records/mesh/decode_mesh.hpp"
 #include "protocol/model/mesh/intention_names.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 #include "storage/state/virtual_ips/assignment.hpp"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 #include "actors/base/random.hpp"
 #include "actors/config/node_settings.hpp"
 #include "http/ca/providers.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 #include "storage/state/migration/record.hpp"
 
 namespace praetor::actors {

@@ -6,9 +6,9 @@
 #include "http/ca/config_keys.hpp"
 #include "http/ca/providers.hpp"
 #include "http/records/agent/connect.hpp"
-#include "http/records/permissions.hpp"
+#include "http/records/mesh/permissions.hpp"
 #include "protocol/base/blake2b.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 
 namespace praetor::actors {
 namespace {

@@ -3,7 +3,7 @@
 #include "http/ca/providers.hpp"
 #include "http/pki/intermediate.hpp"
 #include "protocol/model/peering/mesh_peers.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 
 namespace praetor::actors {
 namespace {

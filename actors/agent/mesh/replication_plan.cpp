@@ -1,6 +1,6 @@
 #include "actors/agent/mesh/replication_plan.hpp"
 
-#include "http/records/decode_mesh_lists.hpp"
+#include "http/records/mesh/decode_mesh_lists.hpp"
 
 #include <algorithm>
 #include <set>

@@ -2,7 +2,7 @@
 
 #include "http/api_response.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::actors {
 

@@ -9,7 +9,7 @@
 #include "actors/writes/submit.hpp"
 #include "protocol/gossip/federation_plan.hpp"
 #include "protocol/gossip/gateway_address.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::actors {
 

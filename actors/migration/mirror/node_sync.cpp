@@ -5,7 +5,7 @@
 #include "actors/writes/submit.hpp"
 #include "http/record_path.hpp"
 #include "http/uri.hpp"
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::actors::mirror {
 namespace {

@@ -2,10 +2,10 @@
 
 #include "http/json/read.hpp"
 #include "http/record_path.hpp"
-#include "http/records/decode_mesh.hpp"
-#include "http/records/encode_mesh.hpp"
+#include "http/records/mesh/decode_mesh.hpp"
+#include "http/records/mesh/encode_mesh.hpp"
 #include "http/uri.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::actors {
 namespace {

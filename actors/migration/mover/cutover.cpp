@@ -3,7 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/migration/mover/key_reader.hpp"
 #include "protocol/model/migration/mirror_plan.hpp"
-#include "storage/state/key_reads.hpp"
+#include "storage/state/kv/key_reads.hpp"
 #include "storage/state/migration/difference.hpp"
 
 namespace praetor::actors {

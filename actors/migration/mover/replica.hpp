@@ -5,7 +5,7 @@
 // only snapshots have the CA's key.
 
 #include "actors/migration/mover/round.hpp"
-#include "http/records/snapshot_archive.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 #include "storage/consul/state.hpp"
 
 namespace praetor::actors {

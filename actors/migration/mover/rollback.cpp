@@ -2,8 +2,8 @@
 
 #include "actors/backup/consul_tools.hpp"
 #include "actors/migration/mover/config_export.hpp"
-#include "http/records/decode_mesh.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "http/records/mesh/decode_mesh.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/migration/difference.hpp"
 
 namespace praetor::actors {

@@ -6,7 +6,7 @@
 #include "http/replies.hpp"
 #include "protocol/base/bytes.hpp"
 #include "protocol/model/acl/read_scope.hpp"
-#include "storage/state/changes.hpp"
+#include "storage/state/history/changes.hpp"
 #include "storage/state/read_cost.hpp"
 
 namespace praetor::actors {

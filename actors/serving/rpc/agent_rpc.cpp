@@ -3,7 +3,7 @@
 #include "actors/raft/leader_requests.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/rate_limiter.hpp"
-#include "http/records/later_records.hpp"
+#include "http/records/definitions/later_records.hpp"
 
 namespace praetor::actors {
 namespace {

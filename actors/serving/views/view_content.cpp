@@ -2,7 +2,7 @@
 
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/options.hpp"
-#include "http/records/decode_instances.hpp"
+#include "http/records/catalog/decode_instances.hpp"
 #include "http/replies.hpp"
 #include "protocol/base/byte_delta.hpp"
 #include "protocol/base/duration.hpp"

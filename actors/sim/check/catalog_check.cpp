@@ -1,6 +1,6 @@
 #include "actors/sim/check/catalog_check.hpp"
 
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::actors::sim {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "http/cli/acl/acl.hpp"
 #include "http/cli/text.hpp"
-#include "http/records/templated_policies.hpp"
+#include "http/records/acl/templated_policies.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>

@@ -2,7 +2,7 @@
 
 #include "http/cli/snapshot/interrupt_guard.hpp"
 #include "http/cli/snapshot/progress_line.hpp"
-#include "http/records/snapshot_archive.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 
 #include <algorithm>
 #include <cerrno>

@@ -2,7 +2,7 @@
 
 #include "http/pattern.hpp"
 #include "http/records/agent/debug_settings.hpp"
-#include "http/records/encode_coordinate.hpp"
+#include "http/records/catalog/encode_coordinate.hpp"
 #include "http/replies.hpp"
 
 namespace praetor::http {

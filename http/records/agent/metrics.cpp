@@ -1,7 +1,7 @@
 #include "http/records/agent/metrics.hpp"
 
 #include "http/json/write.hpp"
-#include "http/records/profile.hpp"
+#include "http/records/operator/profile.hpp"
 #include "http/replies.hpp"
 
 #include <algorithm>

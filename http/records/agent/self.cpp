@@ -1,7 +1,7 @@
 #include "http/records/agent/self.hpp"
 
 #include "http/records/agent/members.hpp"
-#include "http/records/encode_coordinate.hpp"
+#include "http/records/catalog/encode_coordinate.hpp"
 #include "http/replies.hpp"
 #include "http/xds/versions.hpp"
 

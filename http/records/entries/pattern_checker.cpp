@@ -1,7 +1,7 @@
 #include "http/records/entries/pattern_checker.hpp"
 
 #include "http/records/entries/rules.hpp"
-#include "http/records/mesh_checks.hpp"
+#include "http/records/mesh/mesh_checks.hpp"
 #include "http/xds/format_string.hpp"
 
 #include <re2/re2.h>

@@ -1,8 +1,8 @@
 #include "http/records/entries/service_intentions.hpp"
 
 #include "http/records/entries/rules.hpp"
-#include "http/records/mesh_checks.hpp"
-#include "http/records/permissions.hpp"
+#include "http/records/mesh/mesh_checks.hpp"
+#include "http/records/mesh/permissions.hpp"
 #include "http/scope.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/mesh/intention_names.hpp"

@@ -4,7 +4,7 @@
 // source, which the intention API also reads and writes.
 
 #include "http/json/lenient_read.hpp"
-#include "http/records/decode_mesh.hpp"
+#include "http/records/mesh/decode_mesh.hpp"
 #include "protocol/base/wall_time.hpp"
 
 #include <functional>

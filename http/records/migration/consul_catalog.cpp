@@ -1,9 +1,9 @@
 #include "http/records/migration/consul_catalog.hpp"
 
 #include "http/json/field_writer.hpp"
-#include "http/records/consul_files.hpp"
 #include "http/records/decode_parts.hpp"
-#include "http/records/later_records.hpp"
+#include "http/records/definitions/later_records.hpp"
+#include "http/records/migration/consul_files.hpp"
 #include "http/xds/read_json.hpp"
 #include "protocol/model/mesh/virtual_ip.hpp"
 #include "protocol/model/query.hpp"

@@ -6,7 +6,7 @@
 
 #include "storage/disk/history/version_packs.hpp"
 #include "storage/disk/snapshot_file.hpp"
-#include "storage/state/journal_codec.hpp"
+#include "storage/state/history/journal_codec.hpp"
 
 namespace praetor::storage {
 

@@ -1,6 +1,6 @@
 #include "storage/state/history/output_updates.hpp"
 
-#include "storage/state/catalog_table.hpp"
+#include "storage/state/catalog/catalog_table.hpp"
 #include "storage/state/history/change_records.hpp"
 
 namespace praetor::storage {

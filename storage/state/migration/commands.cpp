@@ -1,6 +1,6 @@
 #include "storage/state/migration/commands.hpp"
 
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <algorithm>
 

@@ -2,8 +2,8 @@
 
 #include "protocol/model/change_types.hpp"
 #include "storage/state/history/change_records.hpp"
-#include "storage/state/key_reads.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/kv/key_reads.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <algorithm>
 

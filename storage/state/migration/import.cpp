@@ -3,7 +3,7 @@
 #include "protocol/model/change_types.hpp"
 #include "protocol/model/migration/migration.hpp"
 #include "storage/state/history/change_records.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <algorithm>
 

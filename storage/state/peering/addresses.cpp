@@ -2,8 +2,8 @@
 
 #include "protocol/health/wording.hpp"
 #include "protocol/peering/token.hpp"
-#include "storage/state/member_catalog.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::storage {
 namespace {

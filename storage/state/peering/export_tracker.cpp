@@ -1,7 +1,7 @@
 #include "storage/state/peering/export_tracker.hpp"
 
 #include "protocol/model/request_limits.hpp"
-#include "storage/state/member_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/peering/addresses.hpp"
 #include "storage/state/peering/trust.hpp"
 

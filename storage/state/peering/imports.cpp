@@ -1,7 +1,7 @@
 #include "storage/state/peering/imports.hpp"
 
 #include "protocol/model/record_fields.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <unordered_set>
 

@@ -1,6 +1,6 @@
 #include "storage/state/peering/mesh_exports.hpp"
 
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 #include "storage/state/peering/addresses.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "storage/state/virtual_ips/assignment.hpp"
 
 #include "protocol/model/peering/peering.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <algorithm>
 

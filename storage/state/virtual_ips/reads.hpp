@@ -3,7 +3,7 @@
 // Queries that involve virtual IPs.
 
 #include "protocol/model/mesh/mesh_answer.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::storage {
 

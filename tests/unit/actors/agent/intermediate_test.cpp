@@ -3,8 +3,8 @@
 #include "http/json/read.hpp"
 #include "http/pki/certificates.hpp"
 #include "http/pki/intermediate.hpp"
-#include "http/records/encode_mesh.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "http/records/mesh/encode_mesh.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 #include "tests/support/stand_ins.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 #include "actors/agent/agent.hpp"
 
 #include "http/json/write.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 #include "tests/support/stand_ins.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 #include "actors/backup/snapshot_archiver.hpp"
 
 #include "http/gzip.hpp"
-#include "http/records/snapshot_archive.hpp"
+#include "http/records/operator/snapshot_archive.hpp"
 #include "tests/support/stand_ins.hpp"
 #include "tests/support/whole_archive.hpp"
 

@@ -2,7 +2,7 @@
 #include "actors/certificates/signer.hpp"
 #include "http/pki/mesh_certificates.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 #include "tests/support/stand_ins.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
+#include "http/records/acl/decode_acl.hpp"
 #include "http/records/decode.hpp"
-#include "http/records/decode_acl.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "http/records/later_records.hpp"
+#include "http/records/definitions/later_records.hpp"
 
 #include <doctest/doctest.h>
 

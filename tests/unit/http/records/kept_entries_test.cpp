@@ -1,6 +1,6 @@
-#include "http/records/decode_mesh.hpp"
-#include "http/records/encode_mesh.hpp"
-#include "http/records/mesh_checks.hpp"
+#include "http/records/mesh/decode_mesh.hpp"
+#include "http/records/mesh/encode_mesh.hpp"
+#include "http/records/mesh/mesh_checks.hpp"
 #include "protocol/model/mesh/entries/entry_codec.hpp"
 #include "protocol/model/mesh/mesh_change.hpp"
 

@@ -1,9 +1,9 @@
 #include "tests/unit/http/routing.hpp"
 
 #include "http/options.hpp"
-#include "http/records/encode_acl.hpp"
+#include "http/records/acl/encode_acl.hpp"
+#include "http/records/acl/render_acl.hpp"
 #include "http/records/render.hpp"
-#include "http/records/render_acl.hpp"
 #include "protocol/model/acl/acl_rules.hpp"
 
 #include <set>

@@ -1,4 +1,4 @@
-#include "http/records/encode_mesh.hpp"
+#include "http/records/mesh/encode_mesh.hpp"
 #include "http/records/render.hpp"
 #include "protocol/model/mesh/discovery_chain.hpp"
 #include "protocol/model/mesh/mesh_answer.hpp"

@@ -1,6 +1,6 @@
 #include "storage/consul/map_writer.hpp"
 #include "storage/consul/replay.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 #include "storage/consul/kinds.hpp"
 #include "storage/consul/records.hpp"
 #include "storage/consul/state.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 
 #include <doctest/doctest.h>
 

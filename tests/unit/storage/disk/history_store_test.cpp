@@ -3,7 +3,7 @@
 #include "storage/disk/recovery.hpp"
 #include "storage/disk/simulated_disk.hpp"
 #include "storage/disk/snapshot_state.hpp"
-#include "storage/state/changes.hpp"
+#include "storage/state/history/changes.hpp"
 #include "tests/support/change_query.hpp"
 #include "tests/support/seed.hpp"
 #include "tests/support/state_world.hpp"

@@ -3,7 +3,7 @@
 // changes.
 
 #include "protocol/base/prng.hpp"
-#include "storage/state/mesh_reads.hpp"
+#include "storage/state/mesh/mesh_reads.hpp"
 #include "storage/state/virtual_ips/reads.hpp"
 #include "tests/support/seed.hpp"
 

@@ -1,5 +1,5 @@
 #include "protocol/model/peering/peering.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/virtual_ips/reads.hpp"
 
 #include <doctest/doctest.h>

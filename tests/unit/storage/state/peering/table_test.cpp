@@ -2,7 +2,7 @@
 
 #include "protocol/base/prng.hpp"
 #include "protocol/model/record_fields.hpp"
-#include "storage/state/mesh_table.hpp"
+#include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/peering/snapshot.hpp"
 #include "storage/state/virtual_ips/reads.hpp"
 #include "tests/support/seed.hpp"

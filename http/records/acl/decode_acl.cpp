@@ -1,0 +1,305 @@
+#include "http/records/acl/decode_acl.hpp"
+
+#include "http/json/field_reader.hpp"
+#include "http/records/decode_parts.hpp"
+#include "protocol/base/ascii.hpp"
+#include "protocol/model/acl/acl_fields.hpp"
+
+namespace praetor::http {
+namespace {
+
+namespace bj = boost::json;
+
+// The types that an error names if the body is not an object.
+constexpr const char* token_type = "structs.ACLToken";
+constexpr const char* hashed_type = "object";
+constexpr const char* method_type = "structs.ACLAuthMethod";
+
+template <class Match>
+status read_strict(std::string_view body, std::string_view go_type,
+                   const json_place& place, Match match) {
+  return parts::read_body(
+      body, go_type, [&](const bj::value& value, decode_errors& errors) {
+        read_object(value, place, errors, unknown::refused, match);
+      });
+}
+
+// A list of structs in which no other fields may be.
+template <class Match>
+bool structs(json_field& f, std::string_view name, std::string_view go_type,
+             std::string_view element, Match match) {
+  if (!f.is(name))
+    return false;
+  return f.list(name, go_type, [&, place = f.inner(element)](auto& one) {
+    read_object(one, place, f.errors(), unknown::refused, match());
+  });
+}
+
+bool variables(json_field& f, std::string_view name,
+               std::optional<model::template_variables>& out) {
+  return parts::nested(
+      f, name, "structs", "ACLTemplatedPolicyVariables",
+      [&](const bj::value& value, const json_place& place,
+          decode_errors& errors) {
+        out.emplace();
+        read_object(value, place, errors, unknown::refused,
+                    [&](json_field& g) { return g.string("Name", out->name); });
+      });
+}
+
+// Adds the reason if the unknown field is one of Consul's.
+error with_acl_hint(error why) {
+  constexpr const char* namespaces =
+      "Namespaces are a Consul Enterprise feature";
+  constexpr std::pair<const char*, const char*> reasons[] = {
+      {"AuthMethodNamespace", namespaces},
+      {"NamespaceRules", namespaces},
+      {"TokenNameFormat", "praetor does not give names to login tokens"}};
+  for (auto [field, reason] : reasons)
+    if (why.text == unknown_field(field))
+      why.text += std::string(" - ") + reason;
+  return why;
+}
+
+using ids = std::vector<std::string>;
+
+struct acl_reader : field_reader<acl_reader> {
+  // Where the links of the record go, and its type in Go.
+  std::vector<model::acl_link>* policies = nullptr;
+  std::vector<model::acl_link>* roles = nullptr;
+  std::string go_type = {};
+
+  using field_reader::read;
+  bool read(std::string_view name, wall_ns& out);
+  bool read(std::string_view name, span& out);
+  bool read(std::string_view name, model::policy_links<ids>&) {
+    return read_list(name, "[]structs.", go_type + "PolicyLink", *policies);
+  }
+  bool read(std::string_view name, model::role_links<ids>&) {
+    return read_list(name, "[]structs.", go_type + "RoleLink", *roles);
+  }
+  bool read(std::string_view name, std::vector<model::service_identity>& out) {
+    return read_list(name, "[]*structs.", "ACLServiceIdentity", out);
+  }
+  bool read(std::string_view name, std::vector<model::node_identity>& out) {
+    return read_list(name, "[]*structs.", "ACLNodeIdentity", out);
+  }
+  bool read(std::string_view name, std::vector<model::templated_policy>& out) {
+    return read_list(name, "[]*structs.", "ACLTemplatedPolicy", out);
+  }
+  bool read(std::string_view name,
+            std::optional<model::template_variables>& out) {
+    return variables(f, name, out);
+  }
+
+  template <class T>
+  bool read_list(std::string_view name, const std::string& list,
+                 const std::string& element, std::vector<T>& out) {
+    return structs(f, name, list + element, element, [&] {
+      return [&one = out.emplace_back()](json_field& g) {
+        acl_reader inner{{g}};
+        describe(inner, one);
+        return inner.found;
+      };
+    });
+  }
+};
+
+bool acl_reader::read(std::string_view name, wall_ns& out) {
+  const bj::value* given = nullptr;
+  if (!f.later(name, given))
+    return false;
+  if (!given)
+    return true;
+  if (auto* text = given->if_string()) {
+    if (*text == no_time)
+      return true;
+    auto read = parse_rfc3339(*text);
+    if (read)
+      out = *read;
+    else
+      f.errors().end(read.failure().text);
+    return true;
+  }
+  f.errors().end("Time.UnmarshalJSON: input is not a JSON string");
+  return true;
+}
+
+bool acl_reader::read(std::string_view name, span& out) {
+  const bj::value* given = nullptr;
+  if (!f.later(name, given))
+    return false;
+  if (given)
+    if (auto ok = read_duration(*given, out); !ok)
+      f.errors().end(ok.failure().text);
+  return true;
+}
+
+// What clients send back with a token of the old interface.
+bool told_before(json_field& f) {
+  std::uint64_t index = 0;
+  std::string hash;
+  return f.integer("CreateIndex", index) || f.integer("ModifyIndex", index) ||
+         f.string("Hash", hash);
+}
+
+// A record without links. Clients send records back as they were told them;
+// what they cannot change is dropped.
+template <class Record>
+result<Record> read_record(std::string_view body, std::string_view go_type,
+                           const json_place& place) {
+  Record out;
+  auto ok = read_strict(body, go_type, place, [&](json_field& f) {
+    acl_reader reader{{f}};
+    describe(reader, out);
+    return reader.found;
+  });
+  if (!ok)
+    return with_acl_hint(ok.failure());
+  if constexpr (requires { out.hash; })
+    out.hash.clear();
+  out.created = out.modified = 0;
+  return out;
+}
+
+} // namespace
+
+result<token_request> read_acl_token(std::string_view body) {
+  token_request out;
+  auto& token = out.token;
+  auto ok = read_strict(body, token_type, {}, [&](json_field& f) {
+    acl_reader reader{{f}, &out.policies, &out.roles, "ACLToken"};
+    reader.field("ExpirationTTL", out.ttl, model::blank::left_out);
+    describe(reader, token);
+    return reader.found;
+  });
+  if (!ok)
+    return with_acl_hint(ok.failure());
+  token.hash.clear();
+  token.made = 0;
+  token.created = token.modified = 0;
+  return out;
+}
+
+result<model::acl_policy> read_acl_policy(std::string_view body) {
+  return read_record<model::acl_policy>(body, hashed_type, {});
+}
+
+result<role_request> read_acl_role(std::string_view body) {
+  role_request out;
+  auto& role = out.role;
+  auto ok = read_strict(body, hashed_type, {}, [&](json_field& f) {
+    acl_reader reader{{f}, &out.policies, nullptr, "ACLRole"};
+    describe(reader, role);
+    return reader.found;
+  });
+  if (!ok)
+    return with_acl_hint(ok.failure());
+  role.hash.clear();
+  role.created = role.modified = 0;
+  return out;
+}
+
+result<std::string> read_template_variable(std::string_view body) {
+  std::string out;
+  if (body.empty())
+    return out;
+  std::optional<model::template_variables> nested;
+  auto ok =
+      read_strict(body, "structs.ACLTemplatedPolicyVariables",
+                  {"ACLTemplatedPolicyVariables", {}}, [&](json_field& f) {
+                    return f.string("Name", out) ||
+                           variables(f, "TemplateVariables", nested);
+                  });
+  if (!ok)
+    return ok.failure();
+  return nested ? nested->name : out;
+}
+
+result<std::string> read_bootstrap_secret(std::string_view body) {
+  std::string secret;
+  if (trimmed(body).empty())
+    return secret;
+  auto ok = read_strict(
+      body, "api.BootstrapRequest", {"BootstrapRequest", {}},
+      [&](json_field& f) { return f.string("BootstrapSecret", secret); });
+  if (!ok)
+    return ok.failure();
+  return secret;
+}
+
+result<model::acl_binding_rule> read_binding_rule(std::string_view body) {
+  return read_record<model::acl_binding_rule>(body, "structs.ACLBindingRule",
+                                              {"ACLBindingRule", {}});
+}
+
+result<model::acl_auth_method> read_auth_method(std::string_view body) {
+  return read_record<model::acl_auth_method>(body, method_type, {});
+}
+
+result<model::acl_token> read_legacy_token(std::string_view body) {
+  model::acl_token out;
+  out.type = "client";
+  if (body.empty())
+    return out;
+  auto ok = read_strict(body, "structs.ACL", {"ACL", {}}, [&](json_field& f) {
+    return f.string("ID", out.secret) || f.string("Name", out.description) ||
+           f.string("Type", out.type) || f.string("Rules", out.rules) ||
+           told_before(f);
+  });
+  if (!ok)
+    return ok.failure();
+  return out;
+}
+
+result<login_request> read_login(std::string_view body) {
+  login_request out;
+  std::optional<std::map<std::string, std::string>> meta;
+  auto ok = read_strict(body, "structs.ACLLoginParams", {"ACLLoginParams", {}},
+                        [&](json_field& f) {
+                          return f.string("AuthMethod", out.auth_method) ||
+                                 f.string("BearerToken", out.bearer) ||
+                                 f.string_map("Meta", meta);
+                        });
+  if (!ok)
+    return with_acl_hint(ok.failure());
+  if (meta)
+    out.meta = *std::move(meta);
+  return out;
+}
+
+result<std::vector<acl::authorization>>
+read_authorizations(std::string_view body) {
+  constexpr const char* go_type = "[]structs.ACLAuthorizationRequest";
+  auto value = parse_json(body);
+  if (!value)
+    return value.failure();
+  std::vector<acl::authorization> out;
+  decode_errors errors;
+  if (auto* all = value->if_array())
+    for (auto& each : *all) {
+      auto& one = out.emplace_back();
+      read_object(each, {"ACLAuthorizationRequest", {}}, errors,
+                  unknown::refused, [&](json_field& f) {
+                    return f.string("Resource", one.resource) ||
+                           f.string("Segment", one.segment) ||
+                           f.string("Access", one.access);
+                  });
+    }
+  else if (!value->is_null())
+    errors.save(wrong_type(*value, "value", go_type));
+  if (errors.failed())
+    return fail(errc::bad_input, errors.text());
+  return out;
+}
+
+result<std::string> read_agent_token(std::string_view body) {
+  std::string out;
+  auto ok = read_strict(body, "api.AgentToken", {"AgentToken", {}},
+                        [&](json_field& f) { return f.string("Token", out); });
+  if (!ok)
+    return ok.failure();
+  return out;
+}
+
+} // namespace praetor::http

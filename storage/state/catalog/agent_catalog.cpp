@@ -1,0 +1,48 @@
+#include "storage/state/catalog/agent_catalog.hpp"
+
+#include "storage/state/catalog/member_catalog.hpp"
+
+namespace praetor::storage {
+
+agent::repairs repairs_of(const model::local_state& local,
+                          const model::node& self,
+                          const catalog_table& catalog) {
+  PRAETOR_ASSERT(self.name == local.node);
+  agent::repairs found;
+  auto& node = local.node;
+  auto known_node = catalog.node(node);
+  found.node = !known_node || !is_same(self, *known_node);
+  for (auto& [id, one] : local.services) {
+    auto& own = one.definition.service;
+    auto known = catalog.service(node, id);
+    if (known && own.enable_tag_override && known->tags != own.tags) {
+      found.tags[id] = known->tags;
+      auto shown = own;
+      shown.tags = known->tags;
+      if (is_same(std::move(shown), *known))
+        continue;
+    }
+    if (!known || !is_same(own, *known))
+      found.services.push_back(id);
+  }
+  for (auto& [id, one] : local.checks) {
+    auto known = catalog.check(node, id);
+    if (known && is_same(one.record, *known))
+      continue;
+    auto shown = one.record;
+    if (known)
+      shown.output = known->output;
+    bool is_output = known && is_same(std::move(shown), *known);
+    (is_output ? found.outputs : found.checks).push_back(id);
+  }
+  // The leader keeps these two of each member.
+  for (auto& one : catalog.services_of_node(node))
+    if (one->id != server_service && !local.services.contains(one->id))
+      found.unknown_services.push_back(one->id);
+  for (auto& one : catalog.checks_of_node(node))
+    if (one->id != alive_check && !local.checks.contains(one->id))
+      found.unknown_checks.push_back(one->id);
+  return found;
+}
+
+} // namespace praetor::storage

@@ -1,0 +1,313 @@
+// The read functions of the catalogue table.
+
+#include "storage/state/catalog/catalog_table.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace praetor::storage {
+
+using model::fold;
+
+namespace {
+
+template <class Value>
+Value value_at(const radix_tree<Value>& tree, const std::string& key) {
+  auto* found = tree.find(key);
+  return found ? *found : Value{};
+}
+
+template <class Value>
+std::vector<Value> all_below(const radix_tree<Value>& tree,
+                             const std::string& prefix) {
+  std::vector<Value> found;
+  tree.each(prefix, [&](const std::string&, const Value& one) {
+    found.push_back(one);
+    return true;
+  });
+  return found;
+}
+
+// Counts what is below the prefix until there is more than the limit.
+template <class Value>
+void count_below(const radix_tree<Value>& tree, const std::string& prefix,
+                 std::size_t limit, std::size_t& count) {
+  tree.each(prefix, [&](auto&, auto&) { return ++count <= limit; });
+}
+
+// `seen` has the tags of `to`, as views into the records of the table.
+void add_new_tags(const model::service& of, std::set<std::string_view>& seen,
+                  std::vector<std::string>& to) {
+  for (auto& tag : of.tags)
+    if (seen.insert(tag).second)
+      to.push_back(tag);
+}
+
+bool is_indexed_status(std::string_view state) {
+  return !state.empty() && state != model::check_status::passing;
+}
+
+} // namespace
+
+bool has_meta(const model::node& node,
+              const std::vector<std::pair<std::string, std::string>>& wanted);
+
+catalog_table::node_ptr catalog_table::node(std::string_view name) const {
+  return value_at(nodes_, fold(name));
+}
+
+catalog_table::node_ptr catalog_table::node_by_id(std::string_view id) const {
+  auto* name = node_ids_.find(fold(id));
+  return name ? value_at(nodes_, *name) : nullptr;
+}
+
+bool catalog_table::has_more_instances(std::string_view name,
+                                       std::size_t limit) const {
+  auto folded = joined({fold(name)});
+  std::size_t count = 0;
+  count_below(by_name_, folded, limit, count);
+  if (count <= limit)
+    count_below(by_connect_, folded, limit, count);
+  return count > limit;
+}
+
+bool catalog_table::has_more_on_node(std::string_view node,
+                                     std::size_t limit) const {
+  auto folded = joined({fold(node)});
+  std::size_t count = 0;
+  count_below(services_, folded, limit, count);
+  if (count <= limit)
+    count_below(checks_, folded, limit, count);
+  return count > limit;
+}
+
+bool catalog_table::has_more_sessions(std::string_view node,
+                                      std::size_t limit) const {
+  std::size_t count = 0;
+  count_below(node_sessions_, name_prefix(node), limit, count);
+  return count > limit;
+}
+
+bool catalog_table::has_more_in_state(std::string_view state,
+                                      std::size_t limit) const {
+  if (!is_indexed_status(state))
+    return checks_.size() > limit;
+  std::size_t count = 0;
+  count_below(failing_checks_, joined({state}), limit, count);
+  return count > limit;
+}
+
+model::usage_counts catalog_table::usage() const {
+  model::usage_counts found;
+  found.nodes = nodes_.size();
+  found.names = service_names_.size();
+  found.instances = services_.size();
+  found.billable = billable_;
+  mesh_kinds_.each(
+      [&](auto& kind, auto count) { found.mesh_instances[kind] = count; });
+  return found;
+}
+
+model::node_list catalog_table::nodes_at(std::string_view address) const {
+  return all_below(node_addresses_, address_prefix(address));
+}
+
+std::vector<catalog_table::service_ptr>
+catalog_table::instances_of_kind(std::string_view kind) const {
+  PRAETOR_ASSERT(!kind.empty());
+  return all_below(by_kind_, joined({kind}));
+}
+
+std::vector<catalog_table::service_ptr> catalog_table::proxies() const {
+  return all_below(by_kind_, "");
+}
+
+model::check_list catalog_table::failing_checks() const {
+  return all_below(failing_checks_, "");
+}
+
+model::check_list
+catalog_table::checks_of_instance(const model::service& instance) const {
+  if (instance.id.empty()) // only in a damaged snapshot
+    return {};
+  return all_below(service_checks_, joined({fold(instance.node), instance.id}));
+}
+
+catalog_table::service_ptr
+catalog_table::owner_of(const model::service& instance) const {
+  if (instance.kind != "connect-proxy")
+    return nullptr;
+  auto owner = service(instance.node, instance.proxy->destination_id);
+  return owner && owner->kind.empty() ? owner : nullptr;
+}
+
+catalog_table::node_ptr
+catalog_table::node_by_id_prefix(std::string_view prefix) const {
+  auto digits =
+      prefix.size() -
+      static_cast<std::size_t>(std::count(prefix.begin(), prefix.end(), '-'));
+  if (digits < 2 || digits % 2 != 0)
+    return nullptr;
+  node_ptr found;
+  std::size_t count = 0;
+  node_ids_.each(fold(prefix), [&](auto&, auto& name) {
+    found = value_at(nodes_, name);
+    PRAETOR_ASSERT(found);
+    return ++count < 2;
+  });
+  return count == 1 ? found : nullptr;
+}
+
+catalog_table::service_ptr catalog_table::service(std::string_view node,
+                                                  std::string_view id) const {
+  return value_at(services_, record_key({fold(node), id}));
+}
+
+catalog_table::check_ptr catalog_table::check(std::string_view node,
+                                              std::string_view id) const {
+  return value_at(checks_, record_key({fold(node), id}));
+}
+
+catalog_table::session_ptr catalog_table::session(std::string_view id) const {
+  return value_at(sessions_, std::string(id));
+}
+
+model::node_list catalog_table::nodes() const {
+  return all_below(nodes_, "");
+}
+
+std::vector<catalog_table::service_ptr>
+catalog_table::services_of_node(std::string_view node) const {
+  return all_below(services_, joined({fold(node)}));
+}
+
+std::vector<catalog_table::service_ptr>
+catalog_table::instances(std::string_view name) const {
+  return all_below(by_name_, joined({fold(name)}));
+}
+
+std::vector<catalog_table::service_ptr>
+catalog_table::connect_instances(std::string_view name) const {
+  return all_below(by_connect_, joined({fold(name)}));
+}
+
+model::check_list catalog_table::checks_of_node(std::string_view node) const {
+  return all_below(checks_, joined({fold(node)}));
+}
+
+model::check_list
+catalog_table::checks_of_service(std::string_view name) const {
+  return all_below(named_checks_, joined({fold(name)}));
+}
+
+model::check_list catalog_table::checks_in_state(std::string_view state) const {
+  if (is_indexed_status(state))
+    return all_below(failing_checks_, joined({state}));
+  model::check_list found;
+  checks_.each("", [&](const std::string&, const check_ptr& one) {
+    if (state.empty() || one->status == state)
+      found.push_back(one);
+    return true;
+  });
+  return found;
+}
+
+model::session_list catalog_table::sessions() const {
+  return all_below(sessions_, "");
+}
+
+model::session_list
+catalog_table::sessions_of_node(std::string_view node) const {
+  return all_below(node_sessions_, joined({fold(node)}));
+}
+
+std::vector<std::string> catalog_table::tags_of(const std::string& name,
+                                                std::size_t count) const {
+  std::vector<std::string> tags;
+  std::set<std::string_view> seen;
+  by_name_.each(joined({fold(name)}), [&](auto&, const service_ptr& one) {
+    if (one->name == name)
+      add_new_tags(*one, seen, tags);
+    return tags.size() < count;
+  });
+  return tags;
+}
+
+model::tags_by_service catalog_table::service_tags(
+    const std::vector<std::pair<std::string, std::string>>& node_meta) const {
+  model::tags_by_service found;
+  if (node_meta.empty()) {
+    census_.each([&](const std::string& name, std::size_t tags) {
+      found[name] = tags_of(name, tags);
+    });
+    return found;
+  }
+  std::map<std::string_view, std::set<std::string_view>> seen;
+  nodes_.each("", [&](const std::string& name, const node_ptr& owner) {
+    if (has_meta(*owner, node_meta))
+      for (auto& one : services_of_node(name))
+        add_new_tags(*one, seen[one->name], found[one->name]);
+    return true;
+  });
+  return found;
+}
+
+model::service_entry
+catalog_table::entry_of(const service_ptr& instance) const {
+  model::service_entry entry;
+  auto folded = fold(instance->node);
+  entry.node = value_at(nodes_, folded);
+  PRAETOR_ASSERT(entry.node);
+  entry.service = instance;
+  entry.checks = all_below(service_checks_, joined({folded, ""}));
+  auto own = all_below(service_checks_, joined({folded, instance->id}));
+  entry.checks.insert(entry.checks.end(), own.begin(), own.end());
+  return entry;
+}
+
+modify_index catalog_table::service_changed(std::string_view name,
+                                            bool with_checks) const {
+  auto folded = fold(name);
+  if (auto* changed = service_changed_.find(folded))
+    return *changed;
+  // A service without instances gets the index at which any service lost its
+  // last one. So the index does not go back when a service disappears, and
+  // blocking queries notice it.
+  if (indexes_.last_extinction > 0)
+    return indexes_.last_extinction;
+  auto newest = std::max(indexes_.nodes, indexes_.services);
+  return with_checks ? std::max(newest, indexes_.checks) : newest;
+}
+
+modify_index catalog_table::connect_changed(std::string_view name) const {
+  if (auto* changed = connect_changed_.find(fold(name)))
+    return *changed;
+  return std::max({indexes_.nodes, indexes_.services, indexes_.checks});
+}
+
+void catalog_table::check_invariants() const {
+  PRAETOR_ASSERT(services_.size() == by_name_.size());
+  PRAETOR_ASSERT(checks_.size() == service_checks_.size());
+  PRAETOR_ASSERT(named_checks_.size() <= checks_.size());
+  PRAETOR_ASSERT(sessions_.size() == node_sessions_.size());
+  PRAETOR_ASSERT(node_addresses_.size() == nodes_.size());
+  PRAETOR_ASSERT(node_ids_.size() <= nodes_.size());
+  services_.each("", [&](const std::string&, const service_ptr& one) {
+    PRAETOR_ASSERT(node(one->node));
+    PRAETOR_ASSERT(service_changed_.find(fold(one->name)));
+    PRAETOR_ASSERT(one->created <= one->modified);
+    return true;
+  });
+  checks_.each("", [&](const std::string&, const check_ptr& one) {
+    PRAETOR_ASSERT(node(one->node));
+    PRAETOR_ASSERT(one->service_id.empty() ||
+                   service(one->node, one->service_id));
+    return true;
+  });
+  coordinates_.each("", [&](const std::string&, const coordinate_ptr& one) {
+    PRAETOR_ASSERT(node(one->node));
+    return true;
+  });
+}
+
+} // namespace praetor::storage

@@ -1,0 +1,44 @@
+#pragma once
+
+// Counts what the instances of each service have in common. A sidecar counts as
+// part of the instance that it belongs to. Check statuses are left out, so that
+// the most frequent catalog write does not update the census.
+
+#include "protocol/model/query.hpp"
+#include "storage/state/catalog/name_counts.hpp"
+
+namespace praetor::storage {
+
+class instance_census {
+public:
+  struct service_counts {
+    name_counts kinds; // one for each instance
+    name_counts tags;
+    name_counts check_types;
+    name_counts sidecars;
+    name_counts create_indexes; // big-endian, of instances without a kind
+
+    /// The create index of the oldest instance without a kind.
+    std::optional<modify_index> first_created() const;
+  };
+
+  /// `owner` is set if the instance is its sidecar. A removal must have the
+  /// same arguments as the addition, apart from checks updated since.
+  void update(const model::service& instance, const model::service* owner,
+              const model::check_list& checks, count_change change);
+  /// For a check of an instance that is not a sidecar.
+  void update(const model::service& instance, const model::check& check,
+              count_change change);
+
+  /// By name, as it is written.
+  const radix_tree<service_counts>& services() const { return services_; }
+  std::size_t instances_on(std::string_view folded_node) const {
+    return nodes_.count(folded_node);
+  }
+
+private:
+  radix_tree<service_counts> services_;
+  name_counts nodes_;
+};
+
+} // namespace praetor::storage

@@ -1,0 +1,188 @@
+#include "storage/state/catalog/member_catalog.hpp"
+
+#include "protocol/model/migration/mirror_plan.hpp"
+
+#include <algorithm>
+#include <unordered_set>
+
+namespace praetor::storage {
+namespace {
+
+constexpr const char* alive_output = "Agent alive and reachable";
+constexpr const char* failed_output = "Agent not live or unreachable";
+
+model::check health_of(const member_view& member) {
+  model::check made;
+  made.id = alive_check;
+  made.name = "Serf Health Status";
+  bool alive = member.state == presence::alive;
+  made.status =
+      alive ? model::check_status::passing : model::check_status::critical;
+  made.output = alive ? alive_output : failed_output;
+  return made;
+}
+
+model::service service_of(const catalog_table& in, const member_view& member) {
+  model::service made;
+  made.id = made.name = server_service;
+  made.port = member.server_port;
+  auto meta = member.server_meta;
+  if (is_removed(in, member.name, member.id))
+    meta.emplace(removed_tag, member.id);
+  made.meta = std::move(meta);
+  return made;
+}
+
+bool shows_node(const catalog_table& in, const member_view& member) {
+  auto known = in.node(member.name);
+  return known && known->address == member.address && known->id == member.id;
+}
+
+// Whether the catalogue has another node by this name and takes it for alive.
+// Until that check is gone, nobody else gets the name.
+bool is_replaced(const catalog_table& in, const member_view& member) {
+  auto known = in.node(member.name);
+  auto health = in.check(member.name, alive_check);
+  return known && !known->id.empty() && !member.id.empty() &&
+         !model::equal_folded(known->id, member.id) && health &&
+         health->status == model::check_status::passing;
+}
+
+bool shows_health(const catalog_table& in, const member_view& member) {
+  auto known = in.check(member.name, alive_check);
+  auto wanted = health_of(member);
+  return known && known->status == wanted.status;
+}
+
+bool shows_service(const catalog_table& in, const member_view& member) {
+  if (!member.is_server)
+    return true;
+  auto known = in.service(member.name, server_service);
+  auto wanted = service_of(in, member);
+  return known && known->port == wanted.port && known->meta == wanted.meta;
+}
+
+model::command registered(const catalog_table& in, const member_view& member) {
+  model::catalog_register made;
+  // An entry that is already right stays as it is, because the node may have
+  // registered more details itself.
+  made.skip_node_update = shows_node(in, member);
+  made.node.name = member.name;
+  made.node.id = member.id;
+  made.node.address = member.address;
+  made.node.datacenter = member.datacenter;
+  if (member.state == presence::alive && member.is_server)
+    made.service = service_of(in, member);
+  made.checks.push_back(health_of(member));
+  return made;
+}
+
+// Whether the member has the ID of another node, which was registered without
+// an agent. Registering the member with that ID would delete the other node.
+bool has_external_id(const catalog_table& in, const member_view& member) {
+  auto owner = in.node_by_id(member.id);
+  return owner && !model::equal_folded(owner->name, member.name) &&
+         !in.check(owner->name, alive_check);
+}
+
+catalog_table::service_ptr live_server(const catalog_table& in,
+                                       const std::string& node) {
+  auto health = in.check(node, alive_check);
+  bool is_alive = health && health->status == model::check_status::passing;
+  return is_alive ? in.service(node, server_service) : nullptr;
+}
+
+// Whether the node is a live migration's copy of a host that runs Consul again.
+bool has_returned_to_consul(const catalog_table& in, const std::string& name) {
+  auto node = in.node(name);
+  return node && is_copy_from(model::mirror_side::consul, *node) &&
+         !in.check(name, alive_check);
+}
+
+} // namespace
+
+std::vector<model::command> to_show(const catalog_table& in,
+                                    const member_view& member) {
+  if (member.state != presence::alive &&
+      has_returned_to_consul(in, member.name))
+    return {};
+  if (!member.id.empty() && has_external_id(in, member)) {
+    auto without_id = member;
+    without_id.id.clear();
+    return to_show(in, without_id);
+  }
+  auto known = in.node(member.name);
+  switch (member.state) {
+  case presence::alive: {
+    if (shows_node(in, member) && shows_health(in, member) &&
+        shows_service(in, member))
+      return {};
+    std::vector<model::command> found;
+    if (is_replaced(in, member))
+      found.push_back(model::catalog_deregister{member.name, "", alive_check});
+    found.push_back(registered(in, member));
+    return found;
+  }
+  case presence::failed:
+    // A member that was never seen alive does not belong in the catalogue.
+    if (!known || shows_health(in, member))
+      return {};
+    return {registered(in, member)};
+  case presence::gone:
+    if (!known)
+      return {};
+    return {model::catalog_deregister{member.name, "", ""}};
+  }
+  return {};
+}
+
+std::vector<std::string>
+unlisted_nodes(const catalog_table& in,
+               const std::vector<std::string>& members) {
+  std::unordered_set<std::string_view> known(members.begin(), members.end());
+  std::vector<std::string> found;
+  in.each_node_from("", [&](const std::string& folded, auto&) {
+    if (!known.contains(folded))
+      if (auto check = in.check(folded, alive_check))
+        found.push_back(check->node);
+    return true;
+  });
+  return found;
+}
+
+std::optional<model::command> to_record_removal(const catalog_table& in,
+                                                const std::string& node,
+                                                const node_id& id) {
+  auto server = live_server(in, node);
+  if (!server)
+    return std::nullopt;
+  member_view member;
+  member.server_port = server->port;
+  member.server_meta = server->meta.value_or(model::string_map());
+  member.server_meta.erase(removed_tag);
+  if (!id.empty())
+    member.server_meta.emplace(removed_tag, id);
+  model::catalog_register command;
+  command.node = *in.node(node);
+  command.skip_node_update = true;
+  command.service = service_of(in, member);
+  return command;
+}
+
+bool is_removed(const catalog_table& in, const std::string& node,
+                const node_id& id) {
+  auto server = live_server(in, node);
+  if (!server || !server->meta)
+    return false;
+  auto found = server->meta->find(removed_tag);
+  return found != server->meta->end() && found->second == id;
+}
+
+bool has_strangers(const catalog_table& in) {
+  auto servers = in.instances(server_service);
+  return std::any_of(servers.begin(), servers.end(), [](auto& one) {
+    return one->meta && one->meta->contains(other_cluster_tag);
+  });
+}
+
+} // namespace praetor::storage

@@ -1,0 +1,64 @@
+// Servers of all releases must derive the same ACL records from the same log.
+
+#include "protocol/model/acl/acl_gate.hpp"
+#include "storage/state/acl/acl_checks.hpp"
+
+#include <doctest/doctest.h>
+
+namespace acl_gate_test {
+
+using namespace praetor;
+using namespace praetor::model;
+
+constexpr const char* record_id = "11111111-2222-4333-8444-555555555555";
+
+bool applies(storage::acl_table& table, const acl_change& change) {
+  change_set changes;
+  return static_cast<bool>(table.apply(table.changed() + 1, change, changes));
+}
+
+TEST_CASE("ACL writes that older releases reject apply only behind the gate") {
+  acl_auth_method_put method{
+      {.name = "m", .type = "jwt", .max_token_ttl = 2 * token_ttl_max}, ""};
+  acl_binding_rule_put rule{{.id = record_id,
+                             .auth_method = "m",
+                             .bind_type = template_bind_type,
+                             .bind_name = "builtin/dns"}};
+  acl_token_put token{.token = {.accessor = record_id, .secret = record_id},
+                      .ttl = 2 * token_ttl_max};
+  storage::acl_table table;
+  for (auto change :
+       {acl_change{method}, acl_change{rule}, acl_change{token}}) {
+    CHECK(!pass_acl_gate(change, false));
+    CHECK(!applies(table, change));
+    CHECK(pass_acl_gate(change, true));
+    CHECK(applies(table, change));
+  }
+}
+
+TEST_CASE("a closed gate admits only templates that became identities") {
+  acl_change change{acl_role_put{}};
+  auto& grants = *grants_of(change);
+  grants.templates = {{"builtin/service", template_variables{"web"}, {"dc2"}},
+                      {"builtin/node", template_variables{"db"}}};
+  templates_to_identities(grants, "dc1");
+  CHECK(grants == acl_grants{{}, {{"web", {"dc2"}}}, {{"db", "dc1"}}});
+  CHECK(pass_acl_gate(change, false));
+  grants.templates = {{"builtin/dns"}};
+  templates_to_identities(grants, "dc1");
+  CHECK(!pass_acl_gate(change, false));
+}
+
+TEST_CASE("a logged policy with mistakes is applied and can be written again") {
+  for (const char* rules : {R"(keys "" { policy = "read" })",
+                            R"({"key": {"a": [{"policy": []}]}})"}) {
+    storage::acl_table table;
+    acl_change change{
+        acl_policy_put{{.id = record_id, .name = "p", .rules = rules}}};
+    CHECK(!storage::check_acl_change(change, table));
+    CHECK(applies(table, change));
+    CHECK(storage::check_acl_change(change, table));
+  }
+}
+
+} // namespace acl_gate_test
