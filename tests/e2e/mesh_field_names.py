@@ -65,7 +65,7 @@ def intention_fields(structs):
 
 
 def registration_fields(structs):
-    text = source_of(RECORDS / "catalog" / "definition_fields.cpp")
+    text = source_of(RECORDS / "definitions" / "definition_fields.cpp")
     keys = source_of(RECORDS / "entries" / "config_keys.hpp")
     for owner in "proxy", "upstream":
         structs[f"{owner}_keys"] = dict.fromkeys(re.findall(
