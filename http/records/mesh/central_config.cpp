@@ -95,6 +95,34 @@ void merge_upstream(model::upstream& upstream, const xds::proxy_settings& proxy,
     upstream.config.json = canonical_json(config);
 }
 
+// Changes only Config and MeshGateway, and keeps the order of the members.
+void update_stored(model::stored_upstreams& stored,
+                   const std::vector<model::upstream>& merged) {
+  auto parsed = parse_json(stored.text);
+  auto* items = parsed ? parsed->if_array() : nullptr;
+  if (!items || items->size() != merged.size())
+    return;
+  stored.text.clear();
+  json_writer json(stored.text);
+  json.begin_array();
+  for (std::size_t i = 0; i < merged.size(); ++i) {
+    auto* members = (*items)[i].if_object();
+    if (!members)
+      continue;
+    if (auto& mode = merged[i].mesh_gateway.mode; !mode.empty())
+      (*members)["MeshGateway"].emplace_object()["Mode"] = mode;
+    if (auto config = parse_json(merged[i].config.json))
+      (*members)["Config"] = *std::move(config);
+    json.begin_object();
+    for (auto& [name, value] : *members) {
+      json.key_text(name);
+      write_value(json, value);
+    }
+    json.end_object();
+  }
+  json.end_array();
+}
+
 void merge_upstreams(model::stored_upstreams& stored,
                      const xds::proxy_settings& proxy,
                      const model::entry_source& entries,
@@ -114,7 +142,7 @@ void merge_upstreams(model::stored_upstreams& stored,
     }
   }
   if (upstreams != registered)
-    stored = to_stored(upstreams);
+    update_stored(stored, upstreams);
 }
 
 } // namespace
