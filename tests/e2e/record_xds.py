@@ -56,8 +56,8 @@ def without_pem(value):
     """PEM text varies in length, so the messages around it are decoded."""
     if isinstance(value, int) or b"-----BEGIN" not in value:
         return value
-    if value.startswith(b"-----BEGIN"):
-        return re.findall(rb"BEGIN ([A-Z ]+)", value)
+    if value.isascii():  # the length of PEM text in a message is not
+        return re.sub(rb"(?s)(BEGIN [A-Z ]+).*?-END", rb"\1", value)
     return [(number, without_pem(field)) for number, field in fields_of(value)]
 
 
