@@ -2,6 +2,7 @@
 
 #include "http/json/read.hpp"
 #include "http/routes/router.hpp"
+#include "tests/unit/http/routing.hpp"
 
 #include <doctest/doctest.h>
 
@@ -69,7 +70,7 @@ TEST_CASE("every operation of every route is described") {
   auto document = parse_json(openapi_document(false));
   REQUIRE(document);
   auto& paths = document->at("paths").as_object();
-  for (auto& one : all_rows())
+  for (auto& one : http::tests::all_rows())
     for (auto& each : one.operations) {
       if (each.method.empty())
         continue;
