@@ -77,7 +77,8 @@ struct datacenter_pair {
   std::string entries = "[]";
   std::string intentions = "[]";
   std::vector<caf::typed_response_promise<remote_reply>> waiting;
-  lone_server secondary{world, "dc2", way_to_primary()};
+  datacenters_actor router = way_to_primary();
+  lone_server secondary{world, "dc2", router};
 
   datacenters_actor way_to_primary() {
     return world.stand_in<datacenters_actor>(
@@ -232,8 +233,10 @@ TEST_CASE_FIXTURE(
   entries = R"([{"Kind":"mesh","Future":1},
     {"Kind":"service-defaults","Name":"a","Future":1},
     {"Kind":"service-defaults","Name":"added"}])";
-  for (auto& blocked : std::exchange(waiting, {}))
-    blocked.deliver(remote_reply());
+  world.inside(router, [&] {
+    for (auto& blocked : std::exchange(waiting, {}))
+      blocked.deliver(remote_reply());
+  });
   world.pass(5s);
   CHECK(replica().intentions().size() == 1);
   CHECK(replica().find(model::entry_kind::mesh, "mesh"));

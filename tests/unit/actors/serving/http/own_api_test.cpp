@@ -31,9 +31,10 @@ struct own_api_fixture : session_world::session_fixture {
 
 TEST_CASE_FIXTURE(own_api_fixture,
                   "own_api blocks, and cancels a replaced query") {
+  put("old");
   get("/v1/kv/k?index=1");
   get("/v1/kv/k?raw&index=1");
-  CHECK_FALSE(world.is_alive(open.at(0)));
+  CHECK_FALSE(world.is_alive(open.at(1)));
   CHECK(api.is_pending());
   put("value");
   REQUIRE(responses.size() == 1);
