@@ -9,11 +9,11 @@
 #include "http/node_context.hpp"
 #include "http/peering_action.hpp"
 #include "http/read_action.hpp"
+#include "http/replies.hpp"
 #include "http/transfer_step.hpp"
 #include "protocol/base/outlined_variant.hpp"
 #include "protocol/model/command.hpp"
 #include "protocol/model/key_restore.hpp"
-#include "http/replies.hpp"
 
 #include <functional>
 #include <memory>
