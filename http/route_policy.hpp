@@ -58,6 +58,7 @@ enum class trait : std::uint8_t {
   peer,          // accepts `?peer`
   max_stale,     // `?max_stale` and discovery_max_stale limit the age of reads
   any_token,     // may succeed with a token that does not exist
+  seen_default,  // proxies that block on it send `?seen-default`
   change_feed,   // may block without `?index`
   snapshot,      // may take several RPCs, with no timeout or error prefix
   download,      // responds with a snapshot in chunks

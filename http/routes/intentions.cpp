@@ -279,7 +279,7 @@ constexpr auto intentions_rows = std::to_array({
            {"DELETE", "Delete the intention between two services", "boolean",
             "source,destination,dc"}}),
     route("/v1/connect/intentions/match", intention_match,
-          preset::standard.with(cache_rule::subscribed),
+          preset::standard.with(cache_rule::subscribed, trait::seen_default),
           {{"GET", "List the intentions that match a source or a destination",
             "object", "by,name,peers,seen-default,dc"}}),
 });

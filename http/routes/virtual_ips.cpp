@@ -28,7 +28,7 @@ action internal_service_virtual_ip(const call& c) {
 constexpr auto virtual_ips_rows = std::to_array({
     route("/v1/internal/intention-upstreams/{service}",
           internal_intention_upstreams,
-          preset::standard.with(path_name::record),
+          preset::standard.with(path_name::record, trait::seen_default),
           {{"GET", "List the upstreams that intentions allow", "array",
             "+read"}}),
     route("/v1/internal/service-virtual-ip", internal_service_virtual_ip,

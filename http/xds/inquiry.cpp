@@ -1,11 +1,19 @@
 #include "http/xds/inquiry.hpp"
 
 #include "http/intention_policy.hpp"
+#include "http/route_policy.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace praetor::http::xds {
+namespace {
+
+const route_policy& policy_of_question(std::string_view target) {
+  return *find_route(target.substr(0, target.find('?'))).policy;
+}
+
+} // namespace
 
 follower::follower(std::string question, job_reporter report)
     : watch_(std::move(question),
@@ -16,8 +24,7 @@ follower::follower(std::string question, job_reporter report)
 
 std::string follower::target() const {
   auto target = watch_.target(question());
-  if (waits() && (target.starts_with("/v1/connect/intentions/match") ||
-                  target.starts_with("/v1/internal/intention-upstreams/")))
+  if (waits() && policy_of_question(question()).has(trait::seen_default))
     target += newest_->denies_by_default() ? "&seen-default=deny"
                                            : "&seen-default=allow";
   return target;
@@ -27,7 +34,7 @@ follower::step follower::take(const api_response& response) {
   step out;
   int status = response.status;
   if (status == 200 || status == 404) {
-    bool can_block = !question().starts_with("/v1/query/");
+    bool can_block = policy_of_question(question()).cache != cache_rule::polled;
     out.pause = watch_.on_success(can_block ? response.index : 0,
                                   response.content_hash());
   } else {

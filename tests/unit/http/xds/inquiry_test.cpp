@@ -27,6 +27,15 @@ TEST_CASE("a prepared query, which cannot be waited for, is repeated") {
   CHECK(!one.waits());
 }
 
+TEST_CASE("queries of intentions report the default policy that they saw") {
+  for (const auto* target : {"/v1/connect/intentions/match?name=a",
+                             "/v1/internal/intention-upstreams/a"}) {
+    follower intentions(target, ignore_report);
+    intentions.take({200, "x", 5});
+    CHECK(intentions.target().ends_with("&seen-default=allow"));
+  }
+}
+
 TEST_CASE("an answer holds while servers are away, but not once it is "
           "refused") {
   follower one("/v1/a", ignore_report);
