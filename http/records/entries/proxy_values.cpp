@@ -10,6 +10,7 @@
 #include "http/xds/rate_limits.hpp"
 #include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
+#include "http/xds/strict_json.hpp"
 #include "protocol/model/query.hpp"
 
 #include <charconv>
@@ -226,6 +227,18 @@ std::string central_upstream_fault(const model::upstream_settings& upstream) {
 } // namespace proxy_values
 
 std::string safeguards_fault(const xds::proxy_settings& proxy) {
+  // In a `Config`, no decoder has checked their fields.
+  const xds::strict_json untyped(proxy.config.value("EnvoyExtensions"),
+                                 "EnvoyExtensions");
+  for (const auto& extension : untyped.list()) {
+    for (const auto* name : {"Name", "ConsulVersion", "EnvoyVersion"})
+      extension[name].text();
+    extension["Required"].flag();
+    extension["Arguments"];
+    extension.reject_unknown_keys();
+  }
+  if (auto ok = untyped.outcome(); !ok)
+    return ok.failure().text;
   if (auto ok = xds::extensions::check_written(proxy.extensions); !ok)
     return ok.failure().text;
   return first_fault(
