@@ -1,5 +1,6 @@
 #include "protocol/model/migration/mirror_plan.hpp"
 
+#include "protocol/base/assert.hpp"
 #include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/later_json.hpp"
 #include "protocol/model/migration/migration.hpp"
@@ -194,10 +195,12 @@ void add_mirror_writes(mirror_plan& plan, const mirror_input& input,
     wanted.node.id = current.node.id;
   add_registrations(plan, target, current, wanted);
   for (const auto& [id, instance] : current.services) {
+    PRAETOR_ASSERT(!id.empty()); // that would deregister the node
     if (!wanted.services.contains(id))
       plan.writes.push_back({target, catalog_deregister{name, id, ""}});
   }
   for (const auto& [id, health] : current.checks) {
+    PRAETOR_ASSERT(!id.empty());
     if (!wanted.checks.contains(id) &&
         (health.service_id.empty() ||
          wanted.services.contains(health.service_id)))
