@@ -52,8 +52,13 @@ error write_overload(const serving_parts& with) {
 http::rendered_ptr admit_body(const serving_parts& with,
                               const http::request& request) {
   constexpr std::size_t cheap_body_bytes_max = 1024;
+  auto is_for_other_datacenter = [&] {
+    auto datacenter = request.query_value("dc");
+    return !datacenter.empty() && datacenter != with.node_context->datacenter;
+  };
   if (!with.admission || request.body.size() <= cheap_body_bytes_max ||
       request.policy().body != http::body_class::transaction ||
+      is_for_other_datacenter() ||
       !with.admission->writes.is_full(with.time->now()) || !knows_leader(with))
     return nullptr;
   return http::error_reply(503, write_overload(with).text);
