@@ -61,8 +61,9 @@ interest on_session(const read_query& query) {
 }
 
 interest on_catalog(const read_query& query) {
-  return query.is_topology() ? on<all_services, intentions, all_config>(query)
-                             : on<all_nodes, all_services, all_checks>(query);
+  return query.is_topology()
+             ? on<all_services, intentions, all_config, all_queries>(query)
+             : on<all_nodes, all_services, all_checks>(query);
 }
 
 interest on_entries(const read_query& query) {

@@ -142,7 +142,8 @@ modify_index checks_index(const state& from, const read_query& query) {
 
 modify_index dump_index(const state& from, const read_query& query) {
   return query.is_topology()
-             ? newest<services, intentions, entries>(from, query)
+             ? newest<services, intentions, entries, &query_table::changed>(
+                   from, query)
              : newest<nodes, services, checks>(from, query);
 }
 

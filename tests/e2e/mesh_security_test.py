@@ -266,5 +266,15 @@ def rejected_route(binary):
         until("it is open again", lambda: call(node, "web") == 200)
 
 
+@test("a new prepared query raises the index of the topology")
+def topology_index(binary):
+    node = Node(binary).start()
+    before = node.http("GET", "/v1/connect/topology").index
+    node.http("POST", "/v1/query",
+              {"Name": "db", "Service": {"Service": "db"}}).ok()
+    check(node.http("GET", "/v1/connect/topology").index >=
+          node.http("GET", "/v1/query").index > before, "a higher index")
+
+
 if __name__ == "__main__":
     main()
