@@ -40,6 +40,8 @@ def names_in_source():
                         or path.stem == "debug_config")
         if not has_settings and RECORDS_METRICS.search(text):
             names.update(NAME.findall(VARIABLE_PART.sub(".<>.", text)))
+    for path in (SOURCES / "protocol/model").glob("command*.[ch]pp"):
+        names.update(NAME.findall(path.read_text()))
     return {name for name in names if not NOT_A_METRIC.search(name)}
 
 
