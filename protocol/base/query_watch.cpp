@@ -23,9 +23,10 @@ span query_watch::on_success(modify_index index, std::string hash) {
   return blocks() ? timing_.interval : timing_.poll_interval;
 }
 
-span query_watch::on_failure(error cause) {
+span query_watch::on_failure(error cause, modify_index index) {
   constexpr std::uint64_t steps_max = 1000; // prevents an overflow
-  forget_index();
+  index_ = index;
+  hash_.clear();
   auto steps = static_cast<span::rep>(std::min(++job_.failures, steps_max));
   job_.retry_delay =
       std::min(timing_.retry * (timing_.is_quadratic ? steps * steps : steps),

@@ -48,7 +48,8 @@ public:
   /// Accepts a lower index too, because a snapshot may have been restored.
   span on_success(modify_index index, std::string hash = {});
   /// The next query does not block, so that a recovery is noticed at once.
-  span on_failure(error cause);
+  /// A response that cannot be decoded stays so until its `index` changes.
+  span on_failure(error cause, modify_index index = 0);
   /// Makes the next query return at once.
   void forget_index();
 

@@ -113,9 +113,11 @@ void on_primary_data(mesh_replicator_ptr self, replicated_data data,
                                    : std::nullopt);
   apply_primary_data(self, data, plan.changes);
   auto& watch = self->state.watches.at(data);
-  schedule_replication(self, data,
-                       plan.outcome ? watch.on_success(response.index)
-                                    : watch.on_failure(plan.outcome.failure()));
+  schedule_replication(
+      self, data,
+      plan.outcome ? watch.on_success(response.index)
+                   : watch.on_failure(plan.outcome.failure(),
+                                      response.is_ok() ? response.index : 0));
 }
 
 void replicate(mesh_replicator_ptr self, replicated_data data) {

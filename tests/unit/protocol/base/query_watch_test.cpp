@@ -43,6 +43,8 @@ TEST_CASE_FIXTURE(watch_fixture,
   CHECK(reports.back().is_new_error);
   CHECK(reports.back().name == "job");
   CHECK(reports.size() == 6);
+  watch.on_failure(bad_input("undecodable"), 9);
+  CHECK(watch.target("/a") == "/a?index=9");
 }
 
 } // namespace praetor::query_watch_test
