@@ -141,8 +141,8 @@ std::size_t token_rule_bytes(const accepted_jwts& tokens) {
   constexpr std::size_t segment_bytes = 4;
   std::size_t bytes = 0;
   for (auto& token : tokens) {
-    bytes +=
-        (condition_bytes + token.name.size()) * (1 + token.verify_claims.size());
+    bytes += (condition_bytes + token.name.size()) *
+             (1 + token.verify_claims.size());
     for (auto& [path, value] : token.verify_claims) {
       bytes += value.size();
       for (auto& segment : path)

@@ -45,10 +45,12 @@ message callout_cluster(const std::string& name, const callout_address& address,
              load_assignment(name, {&endpoints}));
 }
 
-message callout_retries(const strict_json& count, const strict_json& base_interval, const strict_json& max_interval) {
+message callout_retries(const strict_json& count,
+                        const strict_json& base_interval,
+                        const strict_json& max_interval) {
   auto max_ms = max_interval.milliseconds();
-  auto base_ms = base_interval.milliseconds(
-      max_ms > 0 && max_ms < 1000 ? max_ms : 1000);
+  auto base_ms =
+      base_interval.milliseconds(max_ms > 0 && max_ms < 1000 ? max_ms : 1000);
   auto intervals =
       message().duration_ms(envoy::backoff_strategy::base_interval, base_ms);
   if (max_ms >= base_ms)
@@ -57,8 +59,7 @@ message callout_retries(const strict_json& count, const strict_json& base_interv
     max_interval.reject("must not be less than BaseInterval");
   return message()
       .embed(envoy::core_retry_policy::retry_back_off, intervals)
-      .wrapper(envoy::core_retry_policy::num_retries,
-               count.number());
+      .wrapper(envoy::core_retry_policy::num_retries, count.number());
 }
 
 } // namespace praetor::http::xds

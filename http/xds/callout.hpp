@@ -25,6 +25,8 @@ protobuf::message callout_cluster(const std::string& name,
                                   std::uint64_t connect_ms);
 
 /// A config.core.v3.RetryPolicy.
-protobuf::message callout_retries(const strict_json& count, const strict_json& base_interval, const strict_json& max_interval);
+protobuf::message callout_retries(const strict_json& count,
+                                  const strict_json& base_interval,
+                                  const strict_json& max_interval);
 
 } // namespace praetor::http::xds

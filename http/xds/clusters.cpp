@@ -1,12 +1,12 @@
 // config.cluster.v3.Cluster: a set of instances, and how they are called.
 
+#include "http/json/members.hpp"
+#include "http/xds/chain_details.hpp"
 #include "http/xds/envoy/cluster.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/peering/peering.hpp"
 #include "http/xds/plan.hpp"
 #include "protocol/base/ip_address.hpp"
-#include "http/xds/chain_details.hpp"
-#include "http/json/members.hpp"
 
 #include <algorithm>
 
@@ -66,12 +66,15 @@ void add_limits(message& to, const settings& how) {
              message().embed(envoy::circuit_breakers::thresholds, limits));
 }
 
-void add_balancer(plan& to, message& cluster, const model::load_balancer_config& balancer) {
+void add_balancer(plan& to, message& cluster,
+                  const model::load_balancer_config& balancer) {
   auto policy = or_else(balancer.policy, "round_robin");
   message more;
   if (policy == "least_request") {
     if (auto count = or_empty(balancer.least_request).choice_count)
-      more.wrapper(envoy::least_request_lb_config::choice_count, std::clamp<std::uint64_t>(count, choice_count_min, UINT32_MAX));
+      more.wrapper(
+          envoy::least_request_lb_config::choice_count,
+          std::clamp<std::uint64_t>(count, choice_count_min, UINT32_MAX));
     cluster.varint(envoy::cluster::lb_policy, envoy::lb_policy::least_request)
         .embed(envoy::cluster::least_request_lb_config, more);
   } else if (policy == "ring_hash") {
@@ -159,7 +162,7 @@ void add_cluster(plan& to, const cluster& wanted) {
   made.merge(wanted.extra_fields);
   add_limits(made, wanted.how);
   if (wanted.balancer)
- add_balancer(to, made, *wanted.balancer);
+    add_balancer(to, made, *wanted.balancer);
   choose_protocol(made, wanted.protocol);
   to.add(kind::cluster, wanted.name, made);
 }
@@ -212,9 +215,12 @@ void add_clusters(plan& to, const upstream& of, const std::string& protocol) {
       continue;
     }
     auto& first = of.chain->targets.at(end->target);
-    cluster made{first.name, {}, protocol, to_milliseconds(end->connect_timeout), of.options.config};
-    made.balancer =
-        &or_empty(resolver_of(to.mesh, first).load_balancer);
+    cluster made{first.name,
+                 {},
+                 protocol,
+                 to_milliseconds(end->connect_timeout),
+                 of.options.config};
+    made.balancer = &or_empty(resolver_of(to.mesh, first).load_balancer);
     std::vector<std::string> uris;
     for (auto& one : ways) {
       made.places.push_back(&one.places);
@@ -223,7 +229,8 @@ void add_clusters(plan& to, const upstream& of, const std::string& protocol) {
     auto* peer = ways.front().peer;
     made.tls = mutual_tls_client(to.safeguards.outgoing, ways.front().sni, uris,
                                  peer ? add_peer_roots(to, *peer) : own_roots);
-    if (auto given = to.hatch(of.options.config, "envoy_cluster_json", "Cluster")) {
+    if (auto given =
+            to.hatch(of.options.config, "envoy_cluster_json", "Cluster")) {
       add_given_cluster(to, made, *std::move(given));
       continue;
     }

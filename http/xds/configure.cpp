@@ -1,9 +1,9 @@
 #include "http/xds/configure.hpp"
 
+#include "http/json/read.hpp"
 #include "http/xds/extensions/apply.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/plan.hpp"
-#include "http/json/read.hpp"
 
 #include <utility>
 
@@ -51,7 +51,8 @@ result<configuration> configure_proxy(mesh& all, const std::string& id) {
   return not_available_yet();
 }
 
-result<configuration> configure_proxy(mesh& all, const proxy_registration& proxy) {
+result<configuration> configure_proxy(mesh& all,
+                                      const proxy_registration& proxy) {
   auto* trust = all.trust();
   auto& kind = proxy.instance.kind;
   auto* planner = kind == "connect-proxy"         ? plan_sidecar
@@ -65,13 +66,17 @@ result<configuration> configure_proxy(mesh& all, const proxy_registration& proxy
                      (kind.empty() ? "not a proxy" : "of kind " + kind) +
                      "; only sidecar proxies and "
                      "gateways are supported");
-  auto& service = planner == plan_sidecar ? proxy.instance.proxy->destination_name : proxy.instance.name;
+  auto& service = planner == plan_sidecar
+                      ? proxy.instance.proxy->destination_name
+                      : proxy.instance.name;
   // Only a token that may write the service gets its certificate, and so any
   // configuration.
   auto* own = all.identity_of(service, mesh::need::vital);
   if (!own || !trust)
     return not_available_yet();
-  plan made{all, proxy, service, effective_settings(proxy.own, all.service_settings(service), all.global_settings())};
+  plan made{all, proxy, service,
+            effective_settings(proxy.own, all.service_settings(service),
+                               all.global_settings())};
   made.safeguards = read_safeguards(all.mesh_entry(), made.own);
   made.out.proof = identity_question(service);
   add_roots(made, *trust);

@@ -35,7 +35,8 @@ struct configuration {
 
 /// For a sidecar or a gateway, which need not be registered with an agent.
 /// `errc::unavailable`: something vital is not known yet.
-result<configuration> configure_proxy(mesh& all, const proxy_registration& proxy);
+result<configuration> configure_proxy(mesh& all,
+                                      const proxy_registration& proxy);
 /// For the proxy that has this ID at the local agent.
 result<configuration> configure_proxy(mesh& all, const std::string& id);
 

@@ -33,29 +33,37 @@ void listen_by_names(plan& to, message chains) {
 
 // The element for one service, or else for all; null if there is neither.
 template <class Named>
-const Named* listed_service(const std::vector<Named>& list, const std::string& name) {
+const Named* listed_service(const std::vector<Named>& list,
+                            const std::string& name) {
   for (auto& wanted : {name, std::string("*")})
-    if (auto found = std::ranges::find(list, wanted, &Named::name); found != list.end())
+    if (auto found = std::ranges::find(list, wanted, &Named::name);
+        found != list.end())
       return &*found;
   return nullptr;
 }
 
 // A service in our datacenter, and each of its subsets.
-std::vector<model::chain_target> destinations_of(plan& to, const std::string& service,
-                                         const model::service_resolver& resolver) {
+std::vector<model::chain_target>
+destinations_of(plan& to, const std::string& service,
+                const model::service_resolver& resolver) {
   auto& here = to.mesh.site.datacenter;
   auto name = to.mesh.sni_of(here, service);
-  std::vector<model::chain_target> out = {{.service = service, .datacenter = here, .name = name}};
+  std::vector<model::chain_target> out = {
+      {.service = service, .datacenter = here, .name = name}};
   if (is_server_name(name)) // or else no client can select a subset
     for (auto& [key, how] : resolver.subsets)
-      out.push_back({.service = service, .subset = key, .datacenter = here, .how = how, .name = key + "." + name});
+      out.push_back({.service = service,
+                     .subset = key,
+                     .datacenter = here,
+                     .how = how,
+                     .name = key + "." + name});
   return out;
 }
 
 // The endpoints of a linked service by cluster name, which is also the SNI.
-std::map<std::string, instances> terminated_clusters(plan& to,
-                                                     const std::string& service,
-                                                     const model::service_resolver& resolver) {
+std::map<std::string, instances>
+terminated_clusters(plan& to, const std::string& service,
+                    const model::service_resolver& resolver) {
   std::map<std::string, instances> clusters;
   for (auto& subset : destinations_of(to, service, resolver))
     if (to.mesh.budget.has_room(service))
@@ -63,7 +71,8 @@ std::map<std::string, instances> terminated_clusters(plan& to,
           service,
           cluster_bytes(clusters[subset.name] = to.mesh.instances_of(subset)));
   for (auto& [name, address, port] : external_addresses(
-           to.mesh, service, to.mesh.entry<model::service_defaults>(service).destination))
+           to.mesh, service,
+           to.mesh.entry<model::service_defaults>(service).destination))
     clusters[name] = {{address, port}};
   return clusters;
 }
@@ -112,20 +121,25 @@ message terminate(plan& to, const model::gateway_link& link,
   auto certificate = "leaf:" + service;
   add_certificate(to, certificate, *own);
   // The gateway's own limit overrides proxy-defaults, but not the service's.
-  auto header_limit = settings::owning(boost::json::object{{headers_kb_key, to.own.config.value(headers_kb_key)}});
+  auto header_limit = settings::owning(boost::json::object{
+      {headers_kb_key, to.own.config.value(headers_kb_key)}});
   auto& defaults = to.mesh.service_settings(service);
-  auto how = effective_settings(defaults, {header_limit}, to.mesh.global_settings());
+  auto how =
+      effective_settings(defaults, {header_limit}, to.mesh.global_settings());
   auto safeguards = read_safeguards(to.mesh.mesh_entry(), how);
   forbid_extensions(safeguards, defaults.extensions);
-  if (auto ok = check_linked_service({.ca_file = link.ca_file, .sni = link.sni}); !ok)
+  if (auto ok =
+          check_linked_service({.ca_file = link.ca_file, .sni = link.sni});
+      !ok)
     safeguards.inbound_fault = ok.failure().text;
   permissions =
       &enforceable(to, service, *permissions, safeguards.inbound_fault);
   auto& resolver = to.mesh.entry<model::service_resolver>(service);
   auto& gateway = to.mesh.entry<model::terminating_gateway>(to.service);
   auto* listed = listed_service(or_empty(gateway.services), service);
-  auto action = message().wrapper(envoy::route_action::auto_host_rewrite,
-                                  !listed || !listed->disable_auto_host_rewrite);
+  auto action =
+      message().wrapper(envoy::route_action::auto_host_rewrite,
+                        !listed || !listed->disable_auto_host_rewrite);
   add_hash_policies(action, or_empty(resolver.load_balancer).hash_policies);
   if (auto time = to_milliseconds(resolver.request_timeout))
     action.duration_ms(envoy::route_action::timeout, time);
@@ -141,11 +155,11 @@ message terminate(plan& to, const model::gateway_link& link,
     auto made = gateway_cluster(to, name, endpoints, resolver);
     made.protocol = how.protocol();
     made.extra_fields = remote_keepalive(to);
-    if (auto timeout = how.config.number("local_connect_timeout_ms").value_or(0);
+    if (auto timeout =
+            how.config.number("local_connect_timeout_ms").value_or(0);
         timeout != 0 && to_milliseconds(resolver.connect_timeout) == 0)
       made.connect_ms = timeout;
-    if (!link.ca_file.empty() &&
-        is_server_name(link.sni))
+    if (!link.ca_file.empty() && is_server_name(link.sni))
       made.tls = outside_tls_client(link);
     add_cluster(to, made);
     guarded_service guarded{
@@ -226,16 +240,17 @@ void plan_mesh_gateway(plan& to) {
   auto& resolvers = to.mesh.entries(model::entry_kind::service_resolver);
   for (auto& service : to.mesh.read("/v1/catalog/services", read_names)) {
     auto* entry = listed_service(resolvers, service);
-    auto& resolver = entry ? std::get<model::service_resolver>(entry->body) : no_resolver;
-      for (auto& one : destinations_of(to, service, resolver))
-        if (!to.mesh.budget.has_room(service))
-          break;
-        else if (auto& proxies = to.mesh.proxies_of(one);
-                 to.mesh.budget.spend(service, cluster_bytes(proxies)) &&
-                 !proxies.empty())
-          add_cluster(
-              to, passthrough_gateway_cluster(to, one.name, proxies, resolver));
-    }
+    auto& resolver =
+        entry ? std::get<model::service_resolver>(entry->body) : no_resolver;
+    for (auto& one : destinations_of(to, service, resolver))
+      if (!to.mesh.budget.has_room(service))
+        break;
+      else if (auto& proxies = to.mesh.proxies_of(one);
+               to.mesh.budget.spend(service, cluster_bytes(proxies)) &&
+               !proxies.empty())
+        add_cluster(
+            to, passthrough_gateway_cluster(to, one.name, proxies, resolver));
+  }
   // The name chooses the cluster, so a new service changes no listener.
   auto by_name =
       message()

@@ -15,7 +15,9 @@ namespace {
 
 // Round robin and ring hash are the policies that every gRPC library has.
 message grpc_balancing(const model::load_balancer_config& balancer) {
-  return balancer.is_hash_based() ? ring_hash_fields(or_empty(balancer.ring_hash)) : message();
+  return balancer.is_hash_based()
+             ? ring_hash_fields(or_empty(balancer.ring_hash))
+             : message();
 }
 
 struct grpc_target {

@@ -1,5 +1,6 @@
 // config.listener.v3.Listener, and the filters that its connections pass.
 
+#include "http/json/read.hpp"
 #include "http/xds/access.hpp"
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/listener.hpp"
@@ -13,7 +14,6 @@
 #include "http/xds/routes.hpp"
 #include "http/xds/stats.hpp"
 #include "protocol/model/expansion_limits.hpp"
-#include "http/json/read.hpp"
 
 namespace praetor::http::xds {
 
@@ -50,7 +50,9 @@ const model::access_logs_config& access_log_settings(plan& to) {
   if (!to.mesh.site.has_acls || merged.type != "file")
     return merged;
   auto& central = to.mesh.global_settings().access_logs;
-  if (merged.path == central.path && merged.text_format == central.text_format && merged.json_format == central.json_format)
+  if (merged.path == central.path &&
+      merged.text_format == central.text_format &&
+      merged.json_format == central.json_format)
     return merged;
   to.complain("Proxy.AccessLogs is ignored: with ACLs, only proxy-defaults can "
               "set the path and the format of a log file");
@@ -120,11 +122,12 @@ message request_chain(plan& to, const std::string& name, const message& hosts,
           message().string(envoy::upgrade_config::upgrade_type, "websocket"));
   if (auto log = access_log(to))
     manager.embed(envoy::http_connection_manager::access_log, *log);
-  if (auto size = headers_kb.value_or(
-          to.own.config.number(headers_kb_key).value_or(0)))
+  if (auto size =
+          headers_kb.value_or(to.own.config.number(headers_kb_key).value_or(0)))
     manager.wrapper(envoy::http_connection_manager::max_request_headers_kb,
                     std::min(size, request_headers_kb_max));
-  if (auto given = to.hatch(to.own.config, "envoy_listener_tracing_json", "Tracing"))
+  if (auto given =
+          to.hatch(to.own.config, "envoy_listener_tracing_json", "Tracing"))
     manager.embed(envoy::http_connection_manager::tracing, given->made);
   else if (!to.own.config.text("envoy_tracing_json").empty())
     // With 0 % sampling, Envoy continues only the traces that clients started.
@@ -230,7 +233,8 @@ message guard_requests(plan& to, const guarded_service& wanted) {
       .merge(limits->manager)
       .merge(normalization);
   return request_chain(to, wanted.name, virtual_host(wanted.name, {"*"}, host),
-                       manager, rules.bytes(), wanted.how.config.number(headers_kb_key));
+                       manager, rules.bytes(),
+                       wanted.how.config.number(headers_kb_key));
 }
 
 } // namespace
@@ -354,7 +358,8 @@ message guard_service(plan& to, const guarded_service& wanted) {
       has_instance_limits(wanted.how.rate_limits))
     to.complain("RateLimits: requires an HTTP protocol");
   message chain;
-  if (auto most = wanted.how.config.number("max_inbound_connections").value_or(0))
+  if (auto most =
+          wanted.how.config.number("max_inbound_connections").value_or(0))
     chain.embed(
         envoy::filter_chain::filters,
         filter("envoy.filters.network.connection_limit",

@@ -19,7 +19,8 @@ std::string entries_question(model::entry_kind kind) {
 
 std::string health_question(const char* path, const model::chain_target& of) {
   return path + encode_name(of.service) + "?dc=" + encode_query(of.datacenter) +
-         (of.how.filter.empty() ? "" : "&filter=" + encode_query(of.how.filter));
+         (of.how.filter.empty() ? ""
+                                : "&filter=" + encode_query(of.how.filter));
 }
 
 std::string intentions_question(const std::string& service) {
@@ -56,7 +57,8 @@ std::size_t cluster_bytes(const instances& endpoints) {
 }
 
 error not_available_yet() {
-  return fail(errc::unavailable, "the proxy's configuration is not available yet");
+  return fail(errc::unavailable,
+              "the proxy's configuration is not available yet");
 }
 
 bool way::is_up() const {
@@ -70,18 +72,23 @@ bool way::has_gateway() const {
 const proxy_registration* mesh::registration(const std::string& proxy) {
   // Merged defaults would outrank more specific settings in config entries.
   auto question = "/v1/agent/service/" + encode_name(proxy) + "?as-registered";
-  return known_.ask(question, need::vital).as<proxy_registration>(as_record, read_registration);
+  return known_.ask(question, need::vital)
+      .as<proxy_registration>(as_record, read_registration);
 }
 
-const std::vector<entry_response>& mesh::entries_in(const answer& response, model::entry_kind kind) {
-  return or_blank(response.as<std::vector<entry_response>>(as_record, [&](auto& body) { return read_entries(kind, body); }));
+const std::vector<entry_response>& mesh::entries_in(const answer& response,
+                                                    model::entry_kind kind) {
+  return or_blank(response.as<std::vector<entry_response>>(
+      as_record, [&](auto& body) { return read_entries(kind, body); }));
 }
 
-const std::vector<entry_response>& mesh::entries(model::entry_kind kind, need how) {
+const std::vector<entry_response>& mesh::entries(model::entry_kind kind,
+                                                 need how) {
   return entries_in(known_.ask(entries_question(kind), how), kind);
 }
 
-const entry_response* mesh::find(model::entry_kind kind, const std::string& name, need how) {
+const entry_response* mesh::find(model::entry_kind kind,
+                                 const std::string& name, need how) {
   if (name.empty()) // the API would list all entries
     return nullptr;
   auto question = entries_question(kind) + "/" + encode_name(name);
@@ -91,9 +98,11 @@ const entry_response* mesh::find(model::entry_kind kind, const std::string& name
 
 template <class Defaults>
 const proxy_settings& mesh::defaults(const std::string& name) {
-  auto question = entries_question(model::kind_of_body<Defaults>()) + "/" + encode_name(name);
+  auto question = entries_question(model::kind_of_body<Defaults>()) + "/" +
+                  encode_name(name);
   const answer& response = known_.ask(question, need::certain);
-  return or_blank(response.as<proxy_settings>(as_settings, [&](auto&) { return settings_in(entry<Defaults>(name)); }));
+  return or_blank(response.as<proxy_settings>(
+      as_settings, [&](auto&) { return settings_in(entry<Defaults>(name)); }));
 }
 
 const proxy_settings& mesh::service_settings(const std::string& service) {
@@ -109,7 +118,8 @@ const model::mesh_config& mesh::mesh_entry() {
 }
 
 const model::gateway_link_list& mesh::links_of(const std::string& gateway) {
-  return read("/v1/catalog/gateway-services/" + encode_name(gateway), read_links);
+  return read("/v1/catalog/gateway-services/" + encode_name(gateway),
+              read_links);
 }
 
 const authority* mesh::trust() {
@@ -154,8 +164,7 @@ const chain* mesh::chain_of(const std::string& service,
     add("override-protocol", protocol);
   if (auto timeout = overrides.config.number("connect_timeout_ms").value_or(0))
     add("override-connect-timeout", std::to_string(timeout) + "ms");
-  if (auto mode = overrides.gateway_mode;
-      model::is_gateway_mode(mode))
+  if (auto mode = overrides.gateway_mode; model::is_gateway_mode(mode))
     add("override-mesh-gateway", mode);
   return known_.ask(question).as<chain>(as_record, read_chain);
 }
@@ -172,10 +181,10 @@ const instances& mesh::places(const std::string& question,
 
 // Servers of earlier releases end the chain of a service that is redirected to
 // a peer at the local service of that name, which must not get the traffic.
-const instances& mesh::health(const char* path, const model::chain_target& where) {
+const instances& mesh::health(const char* path,
+                              const model::chain_target& where) {
   static const instances none;
-  auto& redirect =
-      entry<model::service_resolver>(where.service).redirect;
+  auto& redirect = entry<model::service_resolver>(where.service).redirect;
   if (where.peer.empty() && or_empty(redirect).peer.empty())
     return places(health_question(path, where), where);
   return none;
@@ -244,7 +253,8 @@ upstream mesh::upstream_of(const model::upstream& definition,
   return out;
 }
 
-std::vector<way> mesh::ways_of(const upstream& from, const model::chain_resolver& to,
+std::vector<way> mesh::ways_of(const upstream& from,
+                               const model::chain_resolver& to,
                                const proxy_settings& own) {
   auto ids = to.failover;
   ids.insert(ids.begin(), to.target);
@@ -265,8 +275,8 @@ std::vector<way> mesh::ways_of(const upstream& from, const model::chain_resolver
     budget.spend(from.name, cluster_bytes(one.places));
     if (where.peer.empty() ? where.datacenter == site.datacenter : !one.peer)
       continue;
-    auto mode =
-        or_else(from.options.gateway_mode, or_else(own.gateway_mode, where.mesh_gateway_mode));
+    auto mode = or_else(from.options.gateway_mode,
+                        or_else(own.gateway_mode, where.mesh_gateway_mode));
     if (!model::is_gateway_mode(mode))
       ignored_setting = "MeshGateway.Mode: must be none, local or remote";
     if (mode != "local" && (mode != "remote" || one.peer))

@@ -21,7 +21,7 @@ inline constexpr const char* local_host = "127.0.0.1";
 /// Where a proxy runs. A server can describe this for a proxy without an agent.
 struct proxy_site {
   std::string datacenter;
-  std::string address; // of the node, which may call exposed checks
+  std::string address;           // of the node, which may call exposed checks
   bool allows_by_default = true; // where no intention matches
   // For the version constraints of extensions; empty if unknown.
   std::string envoy_version = {};
@@ -41,7 +41,7 @@ struct upstream {
   upstream_options options;
   const xds::chain* chain = nullptr; // null: not known
   const instances* found = nullptr;  // by a prepared query
-  std::string peer = {}; // its DestinationPeer
+  std::string peer = {};             // its DestinationPeer
 };
 
 /// One destination of a resolver, as the proxy reaches it.
@@ -60,7 +60,8 @@ std::string identity_question(const std::string& service);
 std::string chain_question(const std::string& service);
 
 /// Null unless there is such a peer with a CA.
-const model::mesh_peer* trusted_peer(const model::mesh_peers& peers, const std::string& name);
+const model::mesh_peer* trusted_peer(const model::mesh_peers& peers,
+                                     const std::string& name);
 /// Whether an address from a peer is an IP address or a host name, and so not
 /// the path of a local socket.
 bool is_network_host(const std::string& address);
@@ -77,15 +78,19 @@ public:
 
   /// The decoded response; empty until there is one.
   template <class T>
-  const T& read(const std::string& question, result<T> (*decode)(std::string_view), need how = need::optional) {
+  const T& read(const std::string& question,
+                result<T> (*decode)(std::string_view),
+                need how = need::optional) {
     return or_blank(known_.ask(question, how).as<T>(as_record, decode));
   }
   /// A proxy of the local agent; null until there is a response.
   const proxy_registration* registration(const std::string& proxy);
 
-  const std::vector<entry_response>& entries(model::entry_kind kind, need how = need::optional);
+  const std::vector<entry_response>& entries(model::entry_kind kind,
+                                             need how = need::optional);
   /// Null if it does not exist, or is not known yet.
-  const entry_response* find(model::entry_kind kind, const std::string& name, need how = need::optional);
+  const entry_response* find(model::entry_kind kind, const std::string& name,
+                             need how = need::optional);
   /// Empty where `find` is null.
   template <class Body>
   const Body& entry(const std::string& name, need how = need::optional) {
@@ -121,15 +126,17 @@ public:
   std::string mark_endpoints_only(const model::chain_target& where);
 
   /// `own` are the proxy's settings.
-  upstream upstream_of(const model::upstream& definition, const proxy_settings& own);
+  upstream upstream_of(const model::upstream& definition,
+                       const proxy_settings& own);
   /// The first destination, then those that it fails over to, as far as the
   /// budget allows.
-  std::vector<way> ways_of(const upstream& from, const model::chain_resolver& to,
+  std::vector<way> ways_of(const upstream& from,
+                           const model::chain_resolver& to,
                            const proxy_settings& own);
 
   /// The peers and, unless `service` is empty, their entrances to it.
   const model::mesh_peers& peers_of(const std::string& service,
-                                     bool is_gateway = false);
+                                    bool is_gateway = false);
   /// Leads to the peer's mesh gateways. Without a usable export, it has no
   /// endpoints and no `peer`.
   way way_to_peer(const model::chain_target& where);
@@ -157,9 +164,11 @@ private:
   }
   template <class Defaults>
   const proxy_settings& defaults(const std::string& name);
-  static const std::vector<entry_response>& entries_in(const answer& response, model::entry_kind kind);
+  static const std::vector<entry_response>& entries_in(const answer& response,
+                                                       model::entry_kind kind);
   const instances& health(const char* path, const model::chain_target& where);
-  const instances& places(const std::string& question, const model::chain_target& of);
+  const instances& places(const std::string& question,
+                          const model::chain_target& of);
   const chain* chain_to_peer(const std::string& service,
                              const std::string& peer);
 

@@ -114,12 +114,17 @@ message load_assignment(const std::string& cluster,
 }
 
 message ring_hash_fields(const model::ring_hash_config& ring) {
-  constexpr std::uint64_t default_min = 1024; // of Envoy, and of gRPC (gRFC A42)
+  constexpr std::uint64_t default_min =
+      1024; // of Envoy, and of gRPC (gRFC A42)
   auto [min, max] = ring;
   max = max > 0 ? std::min(max, ring_size_max) : ring_size_max;
   min = std::min(min > 0 ? min : default_min, max);
-  return message().varint(envoy::cluster::lb_policy, envoy::lb_policy::ring_hash)
-      .embed(envoy::cluster::ring_hash_lb_config, message().wrapper(envoy::ring_hash_lb_config::minimum_ring_size, min).wrapper(envoy::ring_hash_lb_config::maximum_ring_size, max));
+  return message()
+      .varint(envoy::cluster::lb_policy, envoy::lb_policy::ring_hash)
+      .embed(envoy::cluster::ring_hash_lb_config,
+             message()
+                 .wrapper(envoy::ring_hash_lb_config::minimum_ring_size, min)
+                 .wrapper(envoy::ring_hash_lb_config::maximum_ring_size, max));
 }
 
 std::string regex_escaped(std::string_view text) {

@@ -18,7 +18,7 @@ struct plan {
   xds::mesh& mesh;
   const proxy_registration& registration;
   std::string service; // for which the proxy stands; of a gateway, its own name
-  proxy_settings own; // effective
+  proxy_settings own;  // effective
   xds::safeguards safeguards = {};
   configuration out = {};
   /// The bytes that decide who may use the listeners that are added next.
@@ -127,9 +127,10 @@ protobuf::message forward_requests(plan& to, const std::string& name,
                                    std::string_view protocol = {});
 /// For an API gateway, whose routes decide what is exposed: requests are
 /// normalized first. `headers_kb` may limit the size of their headers.
-protobuf::message forward_external_requests(plan& to, const std::string& name,
-                                            const protobuf::message& hosts,
-                                            std::optional<std::uint64_t> headers_kb);
+protobuf::message
+forward_external_requests(plan& to, const std::string& name,
+                          const protobuf::message& hosts,
+                          std::optional<std::uint64_t> headers_kb);
 /// Lets in whom intentions allow every connection, and leads nowhere yet.
 protobuf::message guard_connections(plan& to,
                                     const std::vector<permission>& permissions,

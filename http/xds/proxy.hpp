@@ -68,8 +68,8 @@ struct permission {
   /// none does, the default for the mesh.
   std::vector<request_rule> rules;
   accepted_jwts tokens = {}; // if any, a request needs one of them
-  bool requires_jwt = false;             // it or one of its rules has `tokens`
-  std::string peer = {};                 // of the source
+  bool requires_jwt = false; // it or one of its rules has `tokens`
+  std::string peer = {};     // of the source
 
   bool depends_on_request() const { return requires_jwt || !rules.empty(); }
 };

@@ -29,8 +29,10 @@ struct config_builder {
   boost::json::object config = {};
 
   template <class T>
-  void field(const char* name, const T& value, model::blank empty = model::blank::left_out) {
-    if (value != T{} || (std::is_integral_v<T> && empty == model::blank::shown && !omits_zeros))
+  void field(const char* name, const T& value,
+             model::blank empty = model::blank::left_out) {
+    if (value != T{} ||
+        (std::is_integral_v<T> && empty == model::blank::shown && !omits_zeros))
       store(value, config[config_key_of(name)]);
   }
 
@@ -41,7 +43,8 @@ struct config_builder {
         store(*value, json);
     } else if constexpr (std::is_same_v<T, model::counted_span>) {
       json = value.time.count();
-    } else if constexpr (std::is_integral_v<T> || std::is_same_v<T, std::string>) {
+    } else if constexpr (std::is_integral_v<T> ||
+                         std::is_same_v<T, std::string>) {
       json = value;
     } else {
       config_builder block{omits_zeros};
@@ -69,9 +72,12 @@ void set_config(proxy_settings& layer, const std::string& json) {
   layer.config = settings::parse(json);
   for (const auto& item : elements_of(layer.config.value("EnvoyExtensions"))) {
     const settings fields{&item};
-    layer.extensions.push_back({fields.text("Name"), fields.flag("Required"),
+    layer.extensions.push_back(
+        {fields.text("Name"),
+         fields.flag("Required"),
          {boost::json::serialize(fields.value("Arguments"))},
-         fields.text("ConsulVersion"), fields.text("EnvoyVersion")});
+         fields.text("ConsulVersion"),
+         fields.text("EnvoyVersion")});
   }
 }
 
@@ -93,8 +99,10 @@ void inherit(T& value, const T& fallback) {
 
 // The structured bindings make a field without a rule a compile error.
 
-void inherit(model::access_logs_config& logs, const model::access_logs_config& from) {
-  auto& [enabled, no_listener_logs, type, path, json_format, text_format] = logs;
+void inherit(model::access_logs_config& logs,
+             const model::access_logs_config& from) {
+  auto& [enabled, no_listener_logs, type, path, json_format, text_format] =
+      logs;
   inherit(enabled, from.enabled);
   inherit(no_listener_logs, from.disable_listener_logs);
   inherit(type, from.type);
@@ -105,14 +113,16 @@ void inherit(model::access_logs_config& logs, const model::access_logs_config& f
 
 void inherit(proxy_settings& proxy, const proxy_settings& from) {
   auto& [config, mode, transparent_proxy, mutual_tls_mode, gateway_mode, expose,
-         access_logs, extensions, rate_limits, upstream_defaults, upstream_overrides] = proxy;
+         access_logs, extensions, rate_limits, upstream_defaults,
+         upstream_overrides] = proxy;
   config.inherit(from.config);
   inherit(mode, from.mode);
   inherit(mutual_tls_mode, from.mutual_tls_mode);
   inherit(gateway_mode, from.gateway_mode);
   inherit(access_logs, from.access_logs);
   inherit(rate_limits, from.rate_limits);
-  extensions.insert(extensions.begin(), from.extensions.begin(), from.extensions.end());
+  extensions.insert(extensions.begin(), from.extensions.begin(),
+                    from.extensions.end());
   upstream_defaults.inherit(from.upstream_defaults);
   if (upstream_overrides.empty())
     upstream_overrides = from.upstream_overrides;
@@ -127,7 +137,8 @@ void inherit(proxy_settings& proxy, const proxy_settings& from) {
   auto& [checks, paths] = expose;
   inherit(checks, from.expose.checks);
   if (std::ranges::all_of(paths, &model::exposed_path::parsed_from_check))
-    paths.insert(paths.end(), from.expose.paths.begin(), from.expose.paths.end());
+    paths.insert(paths.end(), from.expose.paths.begin(),
+                 from.expose.paths.end());
 }
 
 } // namespace
@@ -163,7 +174,8 @@ proxy_settings settings_in(const model::service_defaults& entry) {
   layer.config = settings::owning(std::move(keys.config));
   layer.rate_limits = entry.rate_limits;
   if (entry.upstreams) {
-    layer.upstream_defaults = upstream_config_of(or_empty(entry.upstreams->defaults));
+    layer.upstream_defaults =
+        upstream_config_of(or_empty(entry.upstreams->defaults));
     layer.upstream_overrides = entry.upstreams->overrides;
   }
   return layer;
@@ -180,9 +192,11 @@ proxy_settings effective_settings(proxy_settings registered,
 upstream_options effective_settings(const model::upstream& upstream,
                                     const proxy_settings& proxy) {
   auto config = settings::parse(upstream.config.json);
-  auto mode = config.part("mesh_gateway").text("mode", upstream.mesh_gateway.mode);
+  auto mode =
+      config.part("mesh_gateway").text("mode", upstream.mesh_gateway.mode);
   for (const auto& central : proxy.upstream_overrides)
-    if (central.name == upstream.destination_name && central.peer == upstream.destination_peer)
+    if (central.name == upstream.destination_name &&
+        central.peer == upstream.destination_peer)
       config.inherit(upstream_config_of(central));
   config.inherit(proxy.upstream_defaults);
   inherit(mode, config.part("mesh_gateway").text("mode"));
@@ -195,9 +209,10 @@ settings limits_config(const model::upstream_limits& limits) {
 
 settings limits_config(const model::ingress_service& service,
                        const model::ingress_defaults& defaults) {
-  auto config = config_builder{.omits_zeros = true}.build(model::ingress_defaults{
-      service.max_connections, service.max_pending_requests,
-      service.max_concurrent_requests, service.passive_check});
+  auto config =
+      config_builder{.omits_zeros = true}.build(model::ingress_defaults{
+          service.max_connections, service.max_pending_requests,
+          service.max_concurrent_requests, service.passive_check});
   config.inherit(config_builder().build(defaults));
   return config;
 }
@@ -205,6 +220,7 @@ settings limits_config(const model::ingress_service& service,
 proxy_registration::proxy_registration(model::service service)
     : instance(std::move(service)), own(settings_in(*instance.proxy)),
       upstreams(instance.proxy->upstreams_json.decode()),
-      local_socket_path(instance.proxy->later_json.decode().local_socket_path) {}
+      local_socket_path(instance.proxy->later_json.decode().local_socket_path) {
+}
 
 } // namespace praetor::http::xds

@@ -46,13 +46,13 @@ message active_limiter(const Limit& limit, const strict_json& at) {
   return protobuf::pack_any(type_name(limiter_type), config.bytes());
 }
 
-message limited_paths(const model::route_rate_limit& limit, const strict_json& at) {
+message limited_paths(const model::route_rate_limit& limit,
+                      const strict_json& at) {
   auto exact = at.field("PathExact", limit.path_exact);
   auto prefix = at.field("PathPrefix", limit.path_prefix);
   auto expression = at.field("PathRegex", limit.path_regex);
   if (exact.is_set() + prefix.is_set() + expression.is_set() != 1)
-    at.reject(
-        "exactly one of PathExact, PathPrefix or PathRegex must be set");
+    at.reject("exactly one of PathExact, PathPrefix or PathRegex must be set");
   if (expression.is_set())
     return message().embed(envoy::route_match::safe_regex,
                            regex(expression.pattern()));
@@ -66,8 +66,9 @@ message limited_paths(const model::route_rate_limit& limit, const strict_json& a
 
 } // namespace
 
-result<instance_limits> read_instance_limits(const std::optional<model::service_rate_limits>& service,
-                                             const message& action) {
+result<instance_limits>
+read_instance_limits(const std::optional<model::service_rate_limits>& service,
+                     const message& action) {
   instance_limits limits;
   if (!service)
     return limits;
@@ -76,14 +77,17 @@ result<instance_limits> read_instance_limits(const std::optional<model::service_
   auto& level = service->instance_level;
   auto& routes = or_empty(level.routes);
   if (routes.size() > limited_routes_max)
-    return bad_input(path + ".Routes: must have at most " + std::to_string(limited_routes_max) + " items");
+    return bad_input(path + ".Routes: must have at most " +
+                     std::to_string(limited_routes_max) + " items");
   for (std::size_t i = 0; i < routes.size(); ++i)
-    limits.host.embed(envoy::virtual_host::routes,
-                      message()
-                          .embed(envoy::route::match, limited_paths(routes[i], at.item("Routes", i)))
-                          .embed(envoy::route::route, action)
-                          .map_entry(envoy::route::typed_per_filter_config,
-                                     limiter_name, active_limiter(routes[i], at.item("Routes", i))));
+    limits.host.embed(
+        envoy::virtual_host::routes,
+        message()
+            .embed(envoy::route::match,
+                   limited_paths(routes[i], at.item("Routes", i)))
+            .embed(envoy::route::route, action)
+            .map_entry(envoy::route::typed_per_filter_config, limiter_name,
+                       active_limiter(routes[i], at.item("Routes", i))));
   if (level.requests_per_second != 0 || level.requests_max_burst != 0)
     limits.host.map_entry(envoy::virtual_host::typed_per_filter_config,
                           limiter_name, active_limiter(level, at));
@@ -95,7 +99,8 @@ result<instance_limits> read_instance_limits(const std::optional<model::service_
   return limits;
 }
 
-bool has_instance_limits(const std::optional<model::service_rate_limits>& service) {
+bool has_instance_limits(
+    const std::optional<model::service_rate_limits>& service) {
   auto limits = read_instance_limits(service, {});
   return !limits || !limits->host.bytes().empty();
 }

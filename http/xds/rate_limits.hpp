@@ -3,9 +3,9 @@
 // RateLimits.InstanceLevel of `service-defaults`: token buckets for the HTTP
 // requests that one proxy passes to its service.
 
-#include "protocol/model/mesh/entries/proxy.hpp"
 #include "protocol/base/protobuf.hpp"
 #include "protocol/base/result.hpp"
+#include "protocol/model/mesh/entries/proxy.hpp"
 
 namespace praetor::http::xds {
 
@@ -16,8 +16,10 @@ struct instance_limits {
 };
 
 /// `action` is the RouteAction that leads to the service.
-result<instance_limits> read_instance_limits(const std::optional<model::service_rate_limits>& service,
-                                             const protobuf::message& action);
-bool has_instance_limits(const std::optional<model::service_rate_limits>& service);
+result<instance_limits>
+read_instance_limits(const std::optional<model::service_rate_limits>& service,
+                     const protobuf::message& action);
+bool has_instance_limits(
+    const std::optional<model::service_rate_limits>& service);
 
 } // namespace praetor::http::xds

@@ -1,9 +1,9 @@
 // Health responses are large and change often, so these decoders read only what
 // an endpoint needs.
 
-#include "http/xds/responses.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/read_json.hpp"
+#include "http/xds/responses.hpp"
 
 #include <algorithm>
 
@@ -47,8 +47,7 @@ instance read_instance(const json::value& entry, bool only_passing,
   auto& node = member_of(entry, "Node");
   auto& service = member_of(entry, "Service");
   instance out;
-  out.address =
-      or_else(text_of(service, "Address"), text_of(node, "Address"));
+  out.address = or_else(text_of(service, "Address"), text_of(node, "Address"));
   out.port = port_of(service, "Port");
   out.is_gateway = text_of(service, "Kind").ends_with("-gateway");
   out.is_dialed_directly =
@@ -117,12 +116,15 @@ result<std::vector<server_instance>> read_servers(std::string_view body) {
   for (auto& entry : elements_of(*entries)) {
     auto& node = member_of(entry, "Node");
     auto& meta = member_of(member_of(entry, "Service"), "Meta");
-    servers.push_back({read_instance(entry, false, false), text_of(node, "Node"), text_of(node, "Address"), text_of(meta, "grpc_tls_port")});
+    servers.push_back({read_instance(entry, false, false),
+                       text_of(node, "Node"), text_of(node, "Address"),
+                       text_of(meta, "grpc_tls_port")});
   }
   return servers;
 }
 
-result<std::vector<datacenter_gateways>> read_federation(std::string_view body) {
+result<std::vector<datacenter_gateways>>
+read_federation(std::string_view body) {
   std::vector<datacenter_gateways> datacenters;
   auto states = parse_json(body);
   if (!states || !states->is_object())

@@ -16,7 +16,8 @@ namespace {
 class response_value {
 public:
   explicit response_value(std::string_view json)
-      : json_(json == "null" ? "" : json), members_(model::json_members(json_)) {}
+      : json_(json == "null" ? "" : json),
+        members_(model::json_members(json_)) {}
 
   std::string raw() const { return std::string(json_); }
   bool is_object() const { return json_.starts_with('{'); }
@@ -30,7 +31,9 @@ public:
   }
   std::string text() const { return model::json_scalar(json_); }
   template <class T>
-  void read(T& value) const { model::json_reader::read(json_, value); }
+  void read(T& value) const {
+    model::json_reader::read(json_, value);
+  }
 
 private:
   std::string_view json_;
@@ -68,28 +71,33 @@ void decode_service(const response_value& json, model::service& service) {
   json["Port"].read(service.port);
   json["Meta"].read(service.meta);
   auto& addresses = service.tagged_addresses.emplace();
-  for (auto tagged = json["TaggedAddresses"]; const auto& [tag, text] : tagged.members()) {
+  for (auto tagged = json["TaggedAddresses"];
+       const auto& [tag, text] : tagged.members()) {
     response_value(text)["Address"].read(addresses[tag].address);
     response_value(text)["Port"].read(addresses[tag].port);
   }
   decode_proxy(json["Proxy"], *service.proxy.edit());
 }
 
-entry_response decode_entry(model::entry_kind kind, const response_value& json) {
+entry_response decode_entry(model::entry_kind kind,
+                            const response_value& json) {
   entry_response entry{json["Name"].text(), model::blank_body(kind), {}};
   std::visit([&](auto& body) { json.read(body); }, entry.body);
   for (const auto& item : json["Status"]["Conditions"].items()) {
-    entry.conditions.push_back({item["Type"].text(), item["Status"].text() == "True", item["Reason"].text(), item["Message"].text()});
+    entry.conditions.push_back({item["Type"].text(),
+                                item["Status"].text() == "True",
+                                item["Reason"].text(), item["Message"].text()});
     item["Resource"].read(entry.conditions.back().resource);
   }
   return entry;
 }
 
 permission decode_intention(const response_value& json) {
-  auto compiled = permission_of({.source = {.name = json["SourceName"].text()},
-                                 .action = json["Action"].text(),
-                                 .permissions_json = {json["Permissions"].raw()},
-                                 .token_json = {json["JWT"].raw()}});
+  auto compiled =
+      permission_of({.source = {.name = json["SourceName"].text()},
+                     .action = json["Action"].text(),
+                     .permissions_json = {json["Permissions"].raw()},
+                     .token_json = {json["JWT"].raw()}});
   compiled.peer = json["SourcePeer"].text();
   return compiled;
 }
@@ -135,7 +143,8 @@ void decode_chain(const response_value& response, chain& decoded) {
   json["CustomizationHash"].read(decoded.customization);
   for (auto nodes = json["Nodes"]; const auto& [key, text] : nodes.members())
     decode_node(response_value(text), decoded.nodes[key]);
-  for (auto targets = json["Targets"]; const auto& [id, text] : targets.members())
+  for (auto targets = json["Targets"];
+       const auto& [id, text] : targets.members())
     decode_target(response_value(text), decoded.targets[id]);
   // An upstream with overrides must not share the clusters of others.
   if (!decoded.customization.empty())
@@ -160,10 +169,12 @@ bool has_valid_references(const chain& in, const model::chain_node& node) {
   auto is_target = [&](auto& id) { return in.targets.contains(id); };
   auto has_next = [&](auto& step) { return in.nodes.contains(step.next); };
   if (const auto* end = std::get_if<model::chain_resolver>(&node.what))
-    return is_target(end->target) && std::ranges::all_of(end->failover, is_target);
+    return is_target(end->target) &&
+           std::ranges::all_of(end->failover, is_target);
   if (const auto* splits = std::get_if<model::chain_splits>(&node.what))
     return std::ranges::all_of(*splits, has_next);
-  return std::ranges::all_of(std::get<model::chain_routes>(node.what), has_next);
+  return std::ranges::all_of(std::get<model::chain_routes>(node.what),
+                             has_next);
 }
 
 void decode_links(const response_value& json, model::gateway_link_list& links) {
@@ -178,7 +189,8 @@ void decode_links(const response_value& json, model::gateway_link_list& links) {
   }
 }
 
-void decode_upstreams(const response_value& json, model::intention_upstream_list& upstreams) {
+void decode_upstreams(const response_value& json,
+                      model::intention_upstream_list& upstreams) {
   for (const auto& item : json.items()) {
     auto& service = upstreams.emplace_back();
     item["Name"].read(service.name);
@@ -201,18 +213,23 @@ void decode_peers(const response_value& json, model::mesh_peers& found) {
     item["ServerAddresses"].read(peer.server_addresses);
   }
   for (const auto& item : json["Entrances"].items())
-    found.entrances.insert({item["Peer"].text(), item["SNI"].text(), item["Service"].text(), item["Subset"].text(), item["Forwarded"].raw() == "true"});
+    found.entrances.insert({item["Peer"].text(), item["SNI"].text(),
+                            item["Service"].text(), item["Subset"].text(),
+                            item["Forwarded"].raw() == "true"});
   json["ExpectsGateways"].read(found.expects_gateways);
   json["Error"].read(found.fault);
 }
 
 } // namespace
 
-result<std::vector<entry_response>> read_entries(model::entry_kind kind, std::string_view body) {
-  return decode_response<std::vector<entry_response>>(body, [&](const auto& json, auto& entries) {
-    for (const auto& item : json.is_object() ? std::vector{json} : json.items())
-      entries.push_back(decode_entry(kind, item));
-  });
+result<std::vector<entry_response>> read_entries(model::entry_kind kind,
+                                                 std::string_view body) {
+  return decode_response<std::vector<entry_response>>(
+      body, [&](const auto& json, auto& entries) {
+        for (const auto& item :
+             json.is_object() ? std::vector{json} : json.items())
+          entries.push_back(decode_entry(kind, item));
+      });
 }
 
 result<proxy_registration> read_registration(std::string_view body) {
@@ -244,12 +261,15 @@ result<identity> read_identity(std::string_view body) {
   return leaf;
 }
 
-result<std::vector<permission>> read_permissions(std::string_view body, bool with_peers) {
-  return decode_response<std::vector<permission>>(body, [&](const auto& json, auto& intentions) {
+result<std::vector<permission>> read_permissions(std::string_view body,
+                                                 bool with_peers) {
+  return decode_response<std::vector<permission>>(body, [&](const auto& json,
+                                                            auto& intentions) {
     for (const auto& [service, matches] : json.members())
       for (const auto& item : response_value(matches).items())
         // Every certificate is of the default namespace.
-        if (auto space = item["SourceNS"].text(); space.empty() || space == "default" || space == "*")
+        if (auto space = item["SourceNS"].text();
+            space.empty() || space == "default" || space == "*")
           intentions.push_back(decode_intention(item));
     if (!with_peers)
       std::erase_if(intentions, [](auto& rule) { return !rule.peer.empty(); });
@@ -261,11 +281,16 @@ result<chain> read_chain(std::string_view body) {
   if (!decoded)
     return decoded;
   auto start = decoded->nodes.find(decoded->start);
-  if (start == decoded->nodes.end() || !std::ranges::all_of(decoded->nodes, [&](auto& node) { return has_valid_references(*decoded, node.second); }))
+  if (start == decoded->nodes.end() ||
+      !std::ranges::all_of(decoded->nodes, [&](auto& node) {
+        return has_valid_references(*decoded, node.second);
+      }))
     return fail(errc::corrupt, "the discovery chain has no target");
   if (auto* routes = std::get_if<model::chain_routes>(&start->second.what))
     for (std::size_t i = 0; i < routes->size(); ++i)
-      if (const auto& route = (*routes)[i].definition; !is_valid_match(pattern_of(route)) || has_header_delimiter(or_empty(route.destination).prefix_rewrite))
+      if (const auto& route = (*routes)[i].definition;
+          !is_valid_match(pattern_of(route)) ||
+          has_header_delimiter(or_empty(route.destination).prefix_rewrite))
         decoded->invalid_routes.insert(i);
   return decoded;
 }
@@ -274,8 +299,11 @@ result<chain> read_query(const std::string& name, std::string_view body) {
   return decode_response<chain>(body, [&](const auto& json, chain& direct) {
     auto datacenter = json["Datacenter"].text();
     auto peer = json["PeerName"].text();
-    direct = direct_chain({.service = json["Service"].text(), .datacenter = datacenter,
-         .name = name + ".default." + or_else(peer, datacenter) + ".query", .peer = peer});
+    direct = direct_chain(
+        {.service = json["Service"].text(),
+         .datacenter = datacenter,
+         .name = name + ".default." + or_else(peer, datacenter) + ".query",
+         .peer = peer});
   });
 }
 
@@ -284,7 +312,8 @@ result<model::gateway_link_list> read_links(std::string_view body) {
 }
 
 result<model::intention_upstream_list> read_upstreams(std::string_view body) {
-  return decode_response<model::intention_upstream_list>(body, decode_upstreams);
+  return decode_response<model::intention_upstream_list>(body,
+                                                         decode_upstreams);
 }
 
 result<model::mesh_peers> read_peers(std::string_view body) {
@@ -292,11 +321,12 @@ result<model::mesh_peers> read_peers(std::string_view body) {
 }
 
 result<std::vector<std::string>> read_names(std::string_view body) {
-  return decode_response<std::vector<std::string>>(body, [](const auto& json, auto& names) {
-    json.read(names);
-    for (const auto& [key, value] : json.members())
-      names.push_back(key);
-  });
+  return decode_response<std::vector<std::string>>(
+      body, [](const auto& json, auto& names) {
+        json.read(names);
+        for (const auto& [key, value] : json.members())
+          names.push_back(key);
+      });
 }
 
 } // namespace praetor::http::xds

@@ -1,12 +1,12 @@
 #include "http/xds/routes.hpp"
 
+#include "http/xds/chain_details.hpp"
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/parts.hpp"
 #include "protocol/base/assert.hpp"
 #include "protocol/model/expansion_limits.hpp"
-#include "http/xds/chain_details.hpp"
 
 namespace praetor::http::xds {
 
@@ -39,8 +39,8 @@ constexpr header_fields of_share = {
 
 // Changes that Envoy would reject, or that reveal secrets, are skipped.
 // `report` is set for routers and splitters, and receives the reason.
-void change_headers(message& to, const modifier_list& modifiers, int add, int remove,
-                    std::string* report) {
+void change_headers(message& to, const modifier_list& modifiers, int add,
+                    int remove, std::string* report) {
   std::size_t added = 0;
   auto is_usable = [&](std::string_view name, std::string_view value) {
     auto fault = header_change_fault(name, value);
@@ -56,10 +56,11 @@ void change_headers(message& to, const modifier_list& modifiers, int add, int re
   constexpr auto overwrite =
       envoy::header_append_action::overwrite_if_exists_or_add;
   for (auto [member, mode] :
-       {std::pair(&model::header_modifiers::add, append), std::pair(&model::header_modifiers::set, overwrite)}) {
+       {std::pair(&model::header_modifiers::add, append),
+        std::pair(&model::header_modifiers::set, overwrite)}) {
     std::map<std::string_view, std::string_view> headers;
     for (auto* changes : modifiers)
- headers.insert((changes->*member).begin(), (changes->*member).end());
+      headers.insert((changes->*member).begin(), (changes->*member).end());
     for (auto [name, value] : headers)
       if (is_usable(name, value))
         to.embed(add,
@@ -78,17 +79,16 @@ void change_headers(message& to, const modifier_list& modifiers, int add, int re
 
 void change_headers(message& to, const header_changes& how, header_fields in,
                     std::string* report = nullptr) {
-  change_headers(to, how.request, in.request_add,
-                 in.request_remove, report);
-  change_headers(to, how.response, in.response_add,
-                 in.response_remove, report);
+  change_headers(to, how.request, in.request_add, in.request_remove, report);
+  change_headers(to, how.response, in.response_add, in.response_remove, report);
 }
 
 // The split that a request or a response passes last decides.
 header_changes changes_along(const split_path& path) {
   header_changes changes;
   for (auto* split : path) {
-    changes.request.insert(changes.request.begin(), &or_empty(split->request_headers));
+    changes.request.insert(changes.request.begin(),
+                           &or_empty(split->request_headers));
     changes.response.push_back(&or_empty(split->response_headers));
   }
   return changes;
@@ -103,9 +103,7 @@ std::optional<std::uint64_t> route_timeout(span time) {
 
 // The action of a route: one cluster, or several by their weights.
 message action_to(mesh& all, const chain& in, const std::string& node) {
-  auto name_of = [&](auto* end) {
-    return in.targets.at(end->target).name;
-  };
+  auto name_of = [&](auto* end) { return in.targets.at(end->target).name; };
   if (auto* end = in.resolver_at(node))
     return message().string(envoy::route_action::cluster, name_of(end));
   auto shares = in.shares_of(node);
@@ -117,7 +115,8 @@ message action_to(mesh& all, const chain& in, const std::string& node) {
                    .string(envoy::cluster_weight::name, name_of(end))
                    .wrapper(envoy::cluster_weight::weight,
                             static_cast<std::uint64_t>(part * 10'000 + 0.5));
-    change_headers(one, changes_along(paths[i]), of_share, &all.ignored_setting);
+    change_headers(one, changes_along(paths[i]), of_share,
+                   &all.ignored_setting);
     clusters.embed(envoy::weighted_cluster::clusters, one);
     if (clusters.bytes().size() > model::limit_on::proxy_service_bytes.max)
       break; // `chain_routes` drops the route
@@ -155,8 +154,10 @@ message match_of(const request_pattern& what) {
 }
 
 // `entry` has the fields that the chain of an older server lacks.
-encoded_route route_to(mesh& all, const chain& in, const model::chain_route& step,
-                 std::string_view protocol, const model::service_route& entry) {
+encoded_route route_to(mesh& all, const chain& in,
+                       const model::chain_route& step,
+                       std::string_view protocol,
+                       const model::service_route& entry) {
   auto& target = or_empty(step.definition.destination);
   auto& details = or_empty(entry.destination);
   auto timeout = route_timeout(target.request_timeout);
@@ -169,21 +170,30 @@ encoded_route route_to(mesh& all, const chain& in, const model::chain_route& ste
     if (!policies || policies->empty())
       policies = &or_empty(resolver.load_balancer).hash_policies;
   }
-  auto action = action_to(all, in, step.next).string(envoy::route_action::prefix_rewrite, target.prefix_rewrite);
+  auto action =
+      action_to(all, in, step.next)
+          .string(envoy::route_action::prefix_rewrite, target.prefix_rewrite);
   add_timeout(action, protocol, timeout);
   if (auto idle = route_timeout(details.idle_timeout))
     action.duration_ms(envoy::route_action::idle_timeout, *idle);
   auto codes = target.retry_on_status_codes;
   std::erase(codes, 0U);
-  auto retries = retry_policy_of({target.retries, details.retry_on, codes, target.retry_on_connect_failure});
+  auto retries = retry_policy_of({target.retries, details.retry_on, codes,
+                                  target.retry_on_connect_failure});
   if (!retries.bytes().empty())
     action.embed(envoy::route_action::retry_policy, retries);
   if (policies)
     add_hash_policies(action, *policies);
-  encoded_route route{pattern_of(step.definition), !target.prefix_rewrite.empty(), {}};
-  route.match.path.ignores_case = or_empty(or_empty(entry.match).http).case_insensitive;
-  route.fields.embed(envoy::route::match, request_match(route.match)).embed(envoy::route::route, action);
-  change_headers(route.fields, {{&or_empty(details.request_headers)}, {&or_empty(details.response_headers)}}, of_route, &all.ignored_setting);
+  encoded_route route{
+      pattern_of(step.definition), !target.prefix_rewrite.empty(), {}};
+  route.match.path.ignores_case =
+      or_empty(or_empty(entry.match).http).case_insensitive;
+  route.fields.embed(envoy::route::match, request_match(route.match))
+      .embed(envoy::route::route, action);
+  change_headers(route.fields,
+                 {{&or_empty(details.request_headers)},
+                  {&or_empty(details.response_headers)}},
+                 of_route, &all.ignored_setting);
   return route;
 }
 
@@ -215,31 +225,29 @@ void add_timeout(message& action, std::string_view protocol,
     action.duration_ms(envoy::route_action::timeout, timeout_ms.value_or(0));
 }
 
-void add_hash_policies(message& action, const std::vector<model::hash_policy>& policies) {
+void add_hash_policies(message& action,
+                       const std::vector<model::hash_policy>& policies) {
   // Each route to the service has a copy of them.
   constexpr std::size_t policies_bytes_max = 32 << 10;
   const auto size_max = action.bytes().size() + policies_bytes_max;
   for (auto& [field, name, cookie_config, source_ip, terminal] : policies) {
- auto& cookie = or_empty(cookie_config);
- auto texts = name + cookie.path;
+    auto& cookie = or_empty(cookie_config);
+    auto texts = name + cookie.path;
     if (action.bytes().size() + texts.size() > size_max)
       break;
-if (
-        !source_ip && (name.empty() || has_header_delimiter(texts)))
+    if (!source_ip && (name.empty() || has_header_delimiter(texts)))
       continue;
     // A header, a cookie and a query parameter are named by the same field.
     static_assert(envoy::cookie_hash::name == envoy::header_hash::header_name);
     static_assert(envoy::query_parameter_hash::name ==
                   envoy::header_hash::header_name);
-    auto named = message().string(envoy::header_hash::header_name,
-                                  name);
+    auto named = message().string(envoy::header_hash::header_name, name);
     message one;
     if (source_ip) {
       one.embed(envoy::hash_policy::connection_properties,
                 message().boolean(envoy::connection_hash::source_ip, true));
     } else if (field == "cookie") {
-      if (auto time = to_milliseconds(cookie.ttl.time);
-          time || cookie.session)
+      if (auto time = to_milliseconds(cookie.ttl.time); time || cookie.session)
         named.duration_ms(envoy::cookie_hash::ttl, time);
       one.embed(envoy::hash_policy::cookie,
                 named.string(envoy::cookie_hash::path, cookie.path));
@@ -248,9 +256,8 @@ if (
                                            : envoy::hash_policy::header,
                 named);
     }
-    action.embed(
-        envoy::route_action::hash_policy,
-        one.boolean(envoy::hash_policy::terminal, terminal));
+    action.embed(envoy::route_action::hash_policy,
+                 one.boolean(envoy::hash_policy::terminal, terminal));
   }
 }
 
@@ -268,12 +275,13 @@ void change_route_headers(message& route, const header_changes& how) {
 }
 
 std::vector<encoded_route> chain_routes(mesh& all, const chain& by,
-                                                    std::string_view protocol) {
+                                        std::string_view protocol) {
   std::vector<encoded_route> encoded;
-  auto add = [&](const model::chain_route& step, const model::service_route& entry) {
+  auto add = [&](const model::chain_route& step,
+                 const model::service_route& entry) {
     if (!all.budget.has_room(by.service))
       return;
-encoded.push_back(route_to(all, by, step, protocol, entry));
+    encoded.push_back(route_to(all, by, step, protocol, entry));
     if (!all.budget.spend(by.service, encoded.back().fields.bytes().size()))
       encoded.clear();
   };

@@ -7,7 +7,8 @@
 
 namespace praetor::http::xds {
 
-/// Where several modifiers change one header in the same way, the first decides.
+/// Where several modifiers change one header in the same way, the first
+/// decides.
 using modifier_list = std::vector<const model::header_modifiers*>;
 struct header_changes {
   modifier_list request;
@@ -29,8 +30,8 @@ protobuf::message one_route(const request_pattern& what,
                             const protobuf::message& action);
 
 /// The routes of `upstream_routes`.
-std::vector<encoded_route>
-chain_routes(mesh& all, const chain& by, std::string_view protocol);
+std::vector<encoded_route> chain_routes(mesh& all, const chain& by,
+                                        std::string_view protocol);
 /// config.route.v3.RouteMatch.
 protobuf::message request_match(request_pattern pattern);
 /// config.route.v3.RetryPolicy.
@@ -49,6 +50,7 @@ protobuf::message virtual_host(const std::string& name,
 void add_timeout(protobuf::message& action, std::string_view protocol,
                  std::optional<std::uint64_t> timeout_ms);
 /// What a `LoadBalancer` hashes to choose an instance.
-void add_hash_policies(protobuf::message& action, const std::vector<model::hash_policy>& policies);
+void add_hash_policies(protobuf::message& action,
+                       const std::vector<model::hash_policy>& policies);
 
 } // namespace praetor::http::xds

@@ -1,9 +1,9 @@
 #include "http/xds/safeguards.hpp"
 
+#include "http/json/read.hpp"
 #include "http/xds/extensions/extension.hpp"
 #include "http/xds/from_json.hpp"
 #include "http/xds/parts.hpp"
-#include "http/json/read.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -51,7 +51,8 @@ result<unsigned> position_in(name_list names, const std::string& field,
 }
 
 // The first name is the default.
-result<unsigned> read_choice(const std::string& value, const char* field, name_list names) {
+result<unsigned> read_choice(const std::string& value, const char* field,
+                             name_list names) {
   return position_in(names, field, or_else(value, names.front()));
 }
 
@@ -116,17 +117,19 @@ result<tls_rules> read_tls_rules(const model::mesh_directional_tls& tls) {
 }
 
 result<tls_rules> read_tls_rules(const model::gateway_tls& tls) {
-  return read_tls_rules(model::mesh_directional_tls{tls.min_version, tls.max_version, tls.cipher_suites, {}});
+  return read_tls_rules(model::mesh_directional_tls{
+      tls.min_version, tls.max_version, tls.cipher_suites, {}});
 }
 
 result<request_rules> read_request_rules(const model::mesh_config& entry) {
   auto& http = or_empty(entry.http);
- auto& normalization = or_empty(http.incoming).normalization;
- auto& wanted = or_empty(normalization);
-  auto slashes =
-      read_choice(wanted.path_with_escaped_slashes_action, "PathWithEscapedSlashesAction", slash_actions);
+  auto& normalization = or_empty(http.incoming).normalization;
+  auto& wanted = or_empty(normalization);
+  auto slashes = read_choice(wanted.path_with_escaped_slashes_action,
+                             "PathWithEscapedSlashesAction", slash_actions);
   auto underscores =
-      read_choice(wanted.headers_with_underscores_action, "HeadersWithUnderscoresAction", underscore_actions);
+      read_choice(wanted.headers_with_underscores_action,
+                  "HeadersWithUnderscoresAction", underscore_actions);
   if (!slashes || !underscores)
     return bad_input("Incoming.RequestNormalization." +
                      (slashes ? underscores : slashes).failure().text);
@@ -140,7 +143,8 @@ result<request_rules> read_request_rules(const model::mesh_config& entry) {
   return rules;
 }
 
-status check_extensions(const std::vector<model::envoy_extension>& listed, bool outbound_only) {
+status check_extensions(const std::vector<model::envoy_extension>& listed,
+                        bool outbound_only) {
   for (auto& item : listed)
     if (is_mandatory(item) && (!outbound_only || is_outbound(item)))
       if (auto parsed = extensions::read_extension(item); !parsed)
@@ -149,10 +153,12 @@ status check_extensions(const std::vector<model::envoy_extension>& listed, bool 
   return {};
 }
 
-void forbid_extensions(safeguards& all, const std::vector<model::envoy_extension>& listed) {
+void forbid_extensions(safeguards& all,
+                       const std::vector<model::envoy_extension>& listed) {
   for (auto& extension : listed) {
     if (!is_mandatory(extension) ||
-        settings::parse(extension.arguments.json).text("ProxyType") == "api-gateway")
+        settings::parse(extension.arguments.json).text("ProxyType") ==
+            "api-gateway")
       continue;
     all.inbound_fault =
         "EnvoyExtensions: \"" + extension.name +
@@ -198,13 +204,13 @@ safeguards read_safeguards(const model::mesh_config& entry,
   if (auto ok = check_extensions(proxy.extensions, true); !ok)
     all.outbound_fault = ok.failure().text;
   auto& tls = or_empty(entry.tls);
-  take_rules(read_tls_rules(or_empty(tls.incoming)),
-             "mesh: TLS.Incoming.", all.incoming, all.inbound_fault);
-  take_rules(read_tls_rules(or_empty(tls.outgoing)),
-             "mesh: TLS.Outgoing.", all.outgoing, all.outbound_fault);
+  take_rules(read_tls_rules(or_empty(tls.incoming)), "mesh: TLS.Incoming.",
+             all.incoming, all.inbound_fault);
+  take_rules(read_tls_rules(or_empty(tls.outgoing)), "mesh: TLS.Outgoing.",
+             all.outgoing, all.outbound_fault);
   if (has_requests(proxy.protocol()))
-    take_rules(read_request_rules(entry), "mesh: HTTP.",
-               all.requests, all.inbound_fault);
+    take_rules(read_request_rules(entry), "mesh: HTTP.", all.requests,
+               all.inbound_fault);
   // As a client, Envoy offers no more than TLS 1.2 unless it is told to.
   if (all.outgoing.max == tls_version::automatic &&
       std::max(all.incoming.min, all.outgoing.min) == tls_version::v1_3)

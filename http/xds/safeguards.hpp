@@ -51,9 +51,11 @@ result<request_rules> read_request_rules(const model::mesh_config& entry);
 /// Fails if an extension is invalid or unsupported, and traffic must not bypass
 /// it: it is required, or an external authorizer. With `outbound_only`, only
 /// extensions of outbound listeners count.
-status check_extensions(const std::vector<model::envoy_extension>& listed, bool outbound_only = false);
+status check_extensions(const std::vector<model::envoy_extension>& listed,
+                        bool outbound_only = false);
 /// For a proxy that runs no extensions: sets the faults for valid ones too.
-void forbid_extensions(safeguards& all, const std::vector<model::envoy_extension>& listed);
+void forbid_extensions(safeguards& all,
+                       const std::vector<model::envoy_extension>& listed);
 /// Fails if the user's public listener, which may have filters that restrict
 /// access, cannot be sent to Envoy.
 status check_public_listener(const settings& config);
@@ -63,7 +65,6 @@ status check_linked_service(const model::linked_service& link);
 
 /// An upstream's LocalBindSocketMode; 0 if it has none.
 result<unsigned> read_socket_mode(const std::string& text);
-
 
 safeguards read_safeguards(const model::mesh_config& entry,
                            const proxy_settings& proxy);

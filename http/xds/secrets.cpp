@@ -171,7 +171,8 @@ message outside_tls_client(const model::gateway_link& link) {
     common.embed(
         envoy::common_tls_context::tls_certificates,
         message()
-            .embed(envoy::tls_certificate::certificate_chain, file(link.cert_file))
+            .embed(envoy::tls_certificate::certificate_chain,
+                   file(link.cert_file))
             .embed(envoy::tls_certificate::private_key, file(link.key_file)));
   return tls_socket(
       "UpstreamTlsContext",

@@ -1,12 +1,12 @@
 // The configuration of a gRPC client that has no proxy.
 
+#include "http/xds/chain_details.hpp"
 #include "http/xds/configure.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/grpc_clusters.hpp"
 #include "http/xds/parts.hpp"
 #include "http/xds/routes.hpp"
-#include "http/xds/chain_details.hpp"
 
 namespace praetor::http::xds {
 
@@ -51,7 +51,7 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
       out.proof = chain_question(name);
     auto routed = *by;
     for (auto* end : by->resolvers()) {
- if (!all.budget.has_room(name))
+      if (!all.budget.has_room(name))
         continue;
       auto& first = by->targets.at(end->target);
       std::vector<const instances*> places = {&all.instances_of(first)};
@@ -59,9 +59,9 @@ configuration configure_client(mesh& all, const std::set<std::string>& called) {
         if (all.budget.spend(name, cluster_bytes(*places.back())))
           places.push_back(&all.instances_of(by->targets.at(id)));
       all.budget.spend(name, cluster_bytes(*places.back()));
-      routed.targets.at(end->target).name = add_grpc_cluster(
-          out.resources, first.name, places,
-          or_empty(resolver_of(all, first).load_balancer));
+      routed.targets.at(end->target).name =
+          add_grpc_cluster(out.resources, first.name, places,
+                           or_empty(resolver_of(all, first).load_balancer));
     }
     add(kind::listener, name,
         listener_for(name, upstream_routes(all, routed, by->protocol)));

@@ -50,7 +50,8 @@ settings settings::parse(const std::string& json) {
 }
 
 void settings::inherit(const settings& defaults) {
-  places_.insert(places_.end(), defaults.places_.begin(), defaults.places_.end());
+  places_.insert(places_.end(), defaults.places_.begin(),
+                 defaults.places_.end());
 }
 
 const boost::json::value& settings::value(std::string_view key) const {

@@ -26,8 +26,8 @@ constexpr const char* local_cluster = "local_app";
 constexpr const char* public_name = "public_listener";
 
 std::string public_address(const plan& to) {
-  return to.own.config.text("bind_address",
-                     or_else(to.registration.instance.address, "0.0.0.0"));
+  return to.own.config.text(
+      "bind_address", or_else(to.registration.instance.address, "0.0.0.0"));
 }
 
 message with_balance(message listener, const settings& how, const char* key) {
@@ -56,7 +56,7 @@ void add_inbound(plan& to, const std::vector<permission>& intentions) {
     add_local_cluster(to, local_cluster, address, to_port(proxy.local_port),
                       to.own.protocol());
   guarded_service service{public_name, local_cluster, own_certificate,
-                          permissions, to.own,           to.safeguards.requests};
+                          permissions, to.own,        to.safeguards.requests};
   service.clients = local_clients(to, to.service);
   auto peer_chains = guard_peers(to, to.service, service);
   if (auto given = to.hatch(own, "envoy_public_listener_json", "Listener")) {
@@ -109,8 +109,7 @@ void add_exposed_paths(plan& to) {
     auto port = to_port(exposed.local_path_port);
     auto protocol = or_else(exposed.protocol, "http");
     auto cluster = "exposed_" + protocol + "_" + std::to_string(port);
-    add_local_cluster(to, cluster,
-                      or_else(address, local_host), port,
+    add_local_cluster(to, cluster, or_else(address, local_host), port,
                       protocol);
     auto& [routes, is_check] = by_port[to_port(exposed.listener_port)];
     routes.merge(
@@ -148,7 +147,8 @@ void add_outbound(plan& to, const model::upstream& definition) {
   if (!to.mesh.budget.has_room())
     return;
   auto filters = add_upstream(to, one);
-  if (auto given = to.hatch(one.options.config, "envoy_listener_json", "Listener")) {
+  if (auto given =
+          to.hatch(one.options.config, "envoy_listener_json", "Listener")) {
     auto name = settings{&given->given}.text("name", one.name);
     return to.add(kind::listener, name,
                   given->made.string(envoy::listener::name, name));
@@ -161,8 +161,8 @@ void add_outbound(plan& to, const model::upstream& definition) {
   if (port != 0 || !socket.empty())
     add_listener(
         to, one.name,
-        port == 0 ? socket : or_else(definition.local_bind_address, local_host), port,
-        direction::outbound,
+        port == 0 ? socket : or_else(definition.local_bind_address, local_host),
+        port, direction::outbound,
         with_balance(message().embed(envoy::listener::filter_chains, filters),
                      one.options.config, "balance_outbound_connections"),
         mode ? *mode : 0);
@@ -200,9 +200,12 @@ void plan_sidecar(plan& to) {
   add_exposed_paths(to);
   if (auto& fault = to.safeguards.outbound_fault; !fault.empty())
     return to.fail_closed(fault, "all upstreams are disabled");
-  if (auto socket = telemetry_socket(to.own.config, to.registration.instance.id);
+  if (auto socket =
+          telemetry_socket(to.own.config, to.registration.instance.id);
       !socket.empty())
-    add_outbound(to, {.destination_name = "consul-telemetry-collector", .local_bind_socket_path = socket, .config = {R"({"protocol":"grpc"})"}});
+    add_outbound(to, {.destination_name = "consul-telemetry-collector",
+                      .local_bind_socket_path = socket,
+                      .config = {R"({"protocol":"grpc"})"}});
   // Declared upstreams come last, so that their settings of a cluster prevail.
   if (is_transparent(to))
     add_outbound_listener(to);

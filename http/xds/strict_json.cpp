@@ -24,15 +24,19 @@ strict_json::strict_json() : value_(nullptr) {
   value_ = &findings_->fields.emplace_front();
 }
 
-strict_json strict_json::json_field(std::string_view name, boost::json::value json) const {
-  return child(findings_->fields.emplace_front(std::move(json)), member_path(path_, name));
+strict_json strict_json::json_field(std::string_view name,
+                                    boost::json::value json) const {
+  return child(findings_->fields.emplace_front(std::move(json)),
+               member_path(path_, name));
 }
 
-strict_json strict_json::field(std::string_view name, std::string_view text) const {
+strict_json strict_json::field(std::string_view name,
+                               std::string_view text) const {
   return json_field(name, boost::json::string(text));
 }
 
-strict_json strict_json::field(std::string_view name, std::int64_t number) const {
+strict_json strict_json::field(std::string_view name,
+                               std::int64_t number) const {
   return json_field(name, number);
 }
 

@@ -9,11 +9,11 @@
 
 #include <boost/json/value.hpp>
 
+#include <forward_list>
 #include <map>
 #include <memory>
 #include <set>
 #include <vector>
-#include <forward_list>
 
 namespace praetor::http::xds {
 

@@ -40,17 +40,17 @@ void add_targets(tunnel_listener& to, way by, double share) {
                           by.sni, by.uris.front()});
 }
 
-tunnel_listener outbound(mesh& all, const model::upstream& definition, const proxy_settings& own) {
- auto one = all.upstream_of(definition, own);
-  tunnel_listener out{one.name, or_else(definition.local_bind_address, local_host),
+tunnel_listener outbound(mesh& all, const model::upstream& definition,
+                         const proxy_settings& own) {
+  auto one = all.upstream_of(definition, own);
+  tunnel_listener out{one.name,
+                      or_else(definition.local_bind_address, local_host),
                       to_port(definition.local_bind_port)};
   if (!one.chain)
     return out;
-  out.omits_peer = std::ranges::any_of(one.chain->targets, [](auto& item) {
-    return !item.second.peer.empty();
-  });
-  for (auto [end, share] :
-       one.chain->shares_of(one.chain->start)) {
+  out.omits_peer = std::ranges::any_of(
+      one.chain->targets, [](auto& item) { return !item.second.peer.empty(); });
+  for (auto [end, share] : one.chain->shares_of(one.chain->start)) {
     auto ways = all.ways_of(one, *end, own);
     // This proxy trusts only the local CA.
     std::erase_if(ways, [](auto& path) { return path.peer != nullptr; });
@@ -88,7 +88,8 @@ result<tunnel_plan> plan_tunnels(mesh& all,
   auto* trust = all.trust();
   auto* identity = all.identity_of(service, mesh::need::vital);
   auto* permissions = all.permissions_of(service, mesh::need::vital);
-  auto own = effective_settings(registration->own, all.service_settings(service), all.global_settings());
+  auto own = effective_settings(
+      registration->own, all.service_settings(service), all.global_settings());
   auto safeguards = read_safeguards(all.mesh_entry(), own);
   forbid_extensions(safeguards, own.extensions);
   if (!trust || !identity || !permissions)

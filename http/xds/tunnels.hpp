@@ -42,8 +42,8 @@ struct tunnel_plan {
   bool admits(std::string_view uri) const;
 };
 
-/// `registration` is that of a sidecar, or null if it is not known yet. `errc::unavailable`: something vital is
-/// not known yet.
+/// `registration` is that of a sidecar, or null if it is not known yet.
+/// `errc::unavailable`: something vital is not known yet.
 result<tunnel_plan> plan_tunnels(mesh& all,
                                  const proxy_registration* registration);
 

@@ -47,7 +47,7 @@ std::string_view without_hash(std::string_view cluster) {
 std::vector<const chain*> chains_to(plan& to, const std::string& service) {
   std::vector<const chain*> chains;
   for (auto& listed : to.registration.upstreams)
- if (listed.destination_name == service)
+    if (listed.destination_name == service)
       chains.push_back(to.mesh.upstream_of(listed, to.own).chain);
   // A transparent proxy does not list its upstreams.
   if (chains.empty() && to.own.mode == "transparent")
@@ -92,8 +92,7 @@ void apply_patch(plan& to, const property_patch& patch, proxy_budget& budget) {
 
 result<std::string> upstream_cluster(plan& to, const std::string& service) {
   for (auto* compiled : chains_to(to, service))
-    for (auto [end, share] :
-         compiled->shares_of(compiled->start))
+    for (auto [end, share] : compiled->shares_of(compiled->start))
       for (auto& [name, content] : planned(to, kind::cluster))
         if (share > 0 &&
             without_hash(name) ==
@@ -178,8 +177,8 @@ void apply_all(plan& to) {
   // Separate from that of the services, which must not displace an authorizer.
   proxy_budget budget;
   auto global_count = to.mesh.global_settings().extensions.size();
- for (std::size_t i = 0; i < to.own.extensions.size(); ++i) {
- auto& item = to.own.extensions[i];
+  for (std::size_t i = 0; i < to.own.extensions.size(); ++i) {
+    auto& item = to.own.extensions[i];
     auto parsed = read_extension(item);
     // The safeguards have closed the proxy if traffic must not bypass it.
     if (!parsed) {

@@ -1,12 +1,12 @@
 #include "http/xds/extensions/extension.hpp"
 
+#include "http/json/read.hpp"
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/extensions.hpp"
 #include "http/xds/envoy/gateway.hpp"
 #include "http/xds/extensions/version_constraint.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/parts.hpp"
-#include "http/json/read.hpp"
 #include "protocol/base/api_version.hpp"
 
 namespace praetor::http::xds::extensions {
@@ -35,16 +35,21 @@ std::string read_constraint(const strict_json& field) {
   return constraint;
 }
 
-extension read_item(const model::envoy_extension& item, const strict_json& at, const std::string& cluster) {
+extension read_item(const model::envoy_extension& item, const strict_json& at,
+                    const std::string& cluster) {
   extension parsed;
   auto& name = parsed.name = at.field("Name", item.name).required().text();
   parsed.is_required = item.required;
-  parsed.envoy_constraint = read_constraint(at.field("EnvoyVersion", item.envoy_version));
-  auto applies = satisfies(api_version, read_constraint(at.field("ConsulVersion", item.consul_version)));
+  parsed.envoy_constraint =
+      read_constraint(at.field("EnvoyVersion", item.envoy_version));
+  auto applies = satisfies(
+      api_version,
+      read_constraint(at.field("ConsulVersion", item.consul_version)));
   parsed.is_for_other_release = applies && !*applies;
   parsed.cluster = cluster;
   auto json = parse_json(item.arguments.json);
- auto arguments = at.json_field("Arguments", json ? *std::move(json) : boost::json::value());
+  auto arguments = at.json_field("Arguments", json ? *std::move(json)
+                                                   : boost::json::value());
   if (name == "builtin/lua")
     read_lua(arguments, parsed);
   else if (name == "builtin/ext-authz")
@@ -80,8 +85,8 @@ status check_written(const std::vector<model::envoy_extension>& list) {
     return bad_input("EnvoyExtensions: must have at most " +
                      std::to_string(extensions_max) + " items");
   const strict_json items;
- for (std::size_t i = 0; i < list.size(); ++i)
- read_item(list[i], items.item("EnvoyExtensions", i), {});
+  for (std::size_t i = 0; i < list.size(); ++i)
+    read_item(list[i], items.item("EnvoyExtensions", i), {});
   items.reject_unknown_keys();
   return items.outcome();
 }

@@ -53,7 +53,9 @@ void read_otel_logging(const strict_json& arguments, extension& into) {
                   name.text());
   if (auto policy = config["RetryPolicy"]; policy.is_set())
     common.embed(envoy::grpc_access_log::grpc_stream_retry_policy,
-                 callout_retries(policy["NumRetries"], policy["RetryBackOff"]["BaseInterval"], policy["RetryBackOff"]["MaxInterval"]));
+                 callout_retries(policy["NumRetries"],
+                                 policy["RetryBackOff"]["BaseInterval"],
+                                 policy["RetryBackOff"]["MaxInterval"]));
   message log;
   log.embed(envoy::otel_access_log::common_config, common)
       .embed(envoy::otel_access_log::attributes,

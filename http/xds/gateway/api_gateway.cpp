@@ -36,27 +36,24 @@ using host_map = std::map<std::string, routed_host>;
 
 bool is_bound(const entry_response& route, const std::string& gateway,
               const gateway_port& port) {
-  return std::ranges::any_of(
-      route.conditions,
-      [&](const auto& condition) {
-        const auto& section = condition.resource.section_name;
-        return condition.type == "Bound" &&
-               condition.is_true &&
-               model::equal_folded(condition.resource.name, gateway) &&
-               (section.empty() || port.names.contains(section));
-      });
+  return std::ranges::any_of(route.conditions, [&](const auto& condition) {
+    const auto& section = condition.resource.section_name;
+    return condition.type == "Bound" && condition.is_true &&
+           model::equal_folded(condition.resource.name, gateway) &&
+           (section.empty() || port.names.contains(section));
+  });
 }
 
 // Fails if the route's certificate has no SDS cluster on this port.
 template <class Service>
-status add_services(plan& to, const std::vector<Service>& services, std::size_t match_count, const gateway_port& port,
-                routed_host& host) {
+status add_services(plan& to, const std::vector<Service>& services,
+                    std::size_t match_count, const gateway_port& port,
+                    routed_host& host) {
   constexpr std::size_t item_bytes = 16;
-  if (!to.mesh.budget.spend(
-          item_bytes * (1 + match_count + services.size())))
+  if (!to.mesh.budget.spend(item_bytes * (1 + match_count + services.size())))
     return bad_input(to.mesh.budget.fault());
   for (const auto& service : services) {
- host.services.emplace_back(&service.name, or_empty(service.limits));
+    host.services.emplace_back(&service.name, or_empty(service.limits));
     auto certificate = read_service_sds(service.tls, port.tls);
     if (!certificate)
       return certificate.failure();
@@ -70,32 +67,39 @@ status add_services(plan& to, const std::vector<Service>& services, std::size_t 
   return {};
 }
 
-status add_http_route(plan& to, const model::http_route& route, const gateway_port& port,
-                      host_map& hosts) {
+status add_http_route(plan& to, const model::http_route& route,
+                      const gateway_port& port, host_map& hosts) {
   // Skipping the route would hand its requests to less specific ones.
   if (auto ok = check_http_route(route); !ok)
     return ok;
-  for (const auto& domain : model::served_hosts(port.listener->hostname, or_empty(route.hostnames)))
+  for (const auto& domain :
+       model::served_hosts(port.listener->hostname, or_empty(route.hostnames)))
     for (const auto& rule : or_empty(route.rules)) {
       hosts[domain].rules.push_back(&rule);
-      if (auto ok = add_services(to, or_empty(rule.services), or_empty(rule.matches).size(), port, hosts[domain]); !ok)
+      if (auto ok =
+              add_services(to, or_empty(rule.services),
+                           or_empty(rule.matches).size(), port, hosts[domain]);
+          !ok)
         return ok;
     }
   return {};
 }
 
 result<host_map> hosts_of(plan& to, const gateway_port& port, bool is_http) {
-  auto kind = is_http ? model::entry_kind::http_route : model::entry_kind::tcp_route;
+  auto kind =
+      is_http ? model::entry_kind::http_route : model::entry_kind::tcp_route;
   host_map hosts;
-  for (const auto& route :
-       to.mesh.entries(kind, mesh::need::certain)) {
+  for (const auto& route : to.mesh.entries(kind, mesh::need::certain)) {
     if (!is_bound(route, to.service, port))
       continue;
     if (!is_http && !hosts.empty())
       return bad_input("more than one tcp-route is bound to the listener " +
                        port.listener->name);
     const auto* tcp = std::get_if<model::tcp_route>(&route.body);
- auto ok = tcp ? add_services(to, or_empty(tcp->services), 0, port, hosts["*"]) : add_http_route(to, std::get<model::http_route>(route.body), port, hosts);
+    auto ok =
+        tcp ? add_services(to, or_empty(tcp->services), 0, port, hosts["*"])
+            : add_http_route(to, std::get<model::http_route>(route.body), port,
+                             hosts);
     if (!ok)
       return named(std::string(name_of(kind)) + "/" + route.name, ok.failure());
   }
@@ -104,9 +108,8 @@ result<host_map> hosts_of(plan& to, const gateway_port& port, bool is_http) {
 
 message tcp_filters(plan& to, const host_map& hosts) {
   const auto& services = hosts.begin()->second.services;
-  const auto* target = services.empty()
-                           ? nullptr
-                           : to.mesh.chain_of(*services[0].first);
+  const auto* target =
+      services.empty() ? nullptr : to.mesh.chain_of(*services[0].first);
   return target != nullptr ? forward_to_chain(to, *target) : message();
 }
 
@@ -118,7 +121,8 @@ message http_filters(plan& to, const gateway_port& port, const host_map& hosts,
   for (const auto& [domain, host] : hosts)
     routes.merge(
         virtual_host(domain, {domain}, routes_of_rules(to.mesh, host.rules)));
-  return forward_external_requests(to, name, routes, port.listener->max_request_headers_kb);
+  return forward_external_requests(to, name, routes,
+                                   port.listener->max_request_headers_kb);
 }
 
 status serve_hosts(plan& to, const gateway_port& port, const host_map& hosts,
@@ -143,8 +147,7 @@ status serve_hosts(plan& to, const gateway_port& port, const host_map& hosts,
       public_hosts[domain].rules.clear();
   }
   auto filters = filters_for(public_hosts, name);
-  const auto& references =
-      or_empty(port.listener->tls.certificates);
+  const auto& references = or_empty(port.listener->tls.certificates);
   if (!references.empty()) {
     auto choices = add_listener_certificates(to, references);
     if (!choices)
@@ -167,19 +170,20 @@ status add_port(plan& to, const gateway_port& port,
     return hosts.failure();
   for (const auto& [domain, host] : *hosts)
     for (const auto& [service, own] : host.services)
- limits[*service].inherit(own == model::upstream_limits() ? settings() : limits_config(own));
+      limits[*service].inherit(
+          own == model::upstream_limits() ? settings() : limits_config(own));
   return hosts->empty() ? status() : serve_hosts(to, port, *hosts, is_http);
 }
 
-std::map<int, gateway_port> usable_ports(plan& to, const model::api_gateway& gateway) {
+std::map<int, gateway_port> usable_ports(plan& to,
+                                         const model::api_gateway& gateway) {
   std::map<int, gateway_port> ports;
   for (const auto& listener : or_empty(gateway.listeners)) {
     clear_port_routes(to, to_port(listener.port));
     auto tls = read_api_listener(gateway, listener);
     if (!tls) {
-      to.fail_closed(tls.failure().text, "the listener " +
-                                             listener.name +
-                                             " is closed");
+      to.fail_closed(tls.failure().text,
+                     "the listener " + listener.name + " is closed");
       continue;
     }
     auto& port = ports[to_port(listener.port)];
@@ -196,13 +200,13 @@ std::map<int, gateway_port> usable_ports(plan& to, const model::api_gateway& gat
 void plan_api_gateway(plan& to) {
   if (is_entrance_closed(to))
     return;
-  auto normalization =
-      read_request_rules(to.mesh.mesh_entry());
+  auto normalization = read_request_rules(to.mesh.mesh_entry());
   if (!normalization)
     return to.fail_closed("mesh: HTTP." + normalization.failure().text,
                           "the gateway's listeners are disabled");
   to.safeguards.requests = *normalization;
-  const auto* entry = to.mesh.find(model::entry_kind::api_gateway, to.service, mesh::need::certain);
+  const auto* entry = to.mesh.find(model::entry_kind::api_gateway, to.service,
+                                   mesh::need::certain);
   if (entry == nullptr)
     return;
   const auto& gateway = std::get<model::api_gateway>(entry->body);

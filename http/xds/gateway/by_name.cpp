@@ -16,14 +16,15 @@ message for_server_name(const std::string& name, message chain) {
 }
 
 cluster gateway_cluster(plan& to, const std::string& name,
-                        const instances& places, const model::service_resolver& resolver) {
+                        const instances& places,
+                        const model::service_resolver& resolver) {
   cluster wanted{name, {&places}};
   wanted.connect_ms = to_milliseconds(resolver.connect_timeout);
   if (wanted.connect_ms == 0)
     wanted.connect_ms = to.own.config.number("connect_timeout_ms").value_or(0);
   wanted.how = to.own.upstream_defaults;
- wanted.how.inherit(to.own.config.part("limits"));
- wanted.balancer = &or_empty(resolver.load_balancer);
+  wanted.how.inherit(to.own.config.part("limits"));
+  wanted.balancer = &or_empty(resolver.load_balancer);
   return wanted;
 }
 
@@ -32,7 +33,7 @@ cluster passthrough_gateway_cluster(plan& to, const std::string& name,
                                     const model::service_resolver& resolver) {
   auto wanted = gateway_cluster(to, name, places, resolver);
   if (wanted.balancer->is_hash_based())
- wanted.balancer = nullptr;
+    wanted.balancer = nullptr;
   return wanted;
 }
 

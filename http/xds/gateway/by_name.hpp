@@ -13,7 +13,8 @@ protobuf::message for_server_name(const std::string& name,
 /// A resolver's ConnectTimeout overrides the gateway's connect_timeout_ms. The
 /// limits are the UpstreamConfig.Defaults of the gateway's service-defaults.
 cluster gateway_cluster(plan& to, const std::string& name,
-                        const instances& places, const model::service_resolver& resolver = {});
+                        const instances& places,
+                        const model::service_resolver& resolver = {});
 /// Omits hash-based balancing, because the gateway cannot read the requests.
 cluster passthrough_gateway_cluster(plan& to, const std::string& name,
                                     const instances& places,

@@ -51,11 +51,11 @@ void add_certificate_entry(plan& to, const std::string& name,
   auto source = [&](const std::string& text) {
     return message().string(source_field, text);
   };
-  auto pair =
-      message()
-          .embed(envoy::tls_certificate::certificate_chain,
-                 source(entry.certificate))
-          .embed(envoy::tls_certificate::private_key, source(entry.private_key));
+  auto pair = message()
+                  .embed(envoy::tls_certificate::certificate_chain,
+                         source(entry.certificate))
+                  .embed(envoy::tls_certificate::private_key,
+                         source(entry.private_key));
   to.add(kind::secret, name,
          message()
              .string(envoy::secret::name, name)
@@ -64,11 +64,13 @@ void add_certificate_entry(plan& to, const std::string& name,
 
 } // namespace
 
-result<std::vector<certificate_choice>>
-add_listener_certificates(plan& to, const std::vector<model::resource_reference>& references) {
+result<std::vector<certificate_choice>> add_listener_certificates(
+    plan& to, const std::vector<model::resource_reference>& references) {
   std::map<std::string, std::string> pems; // by secret; empty for a file
   for (const auto& reference : references) {
-    auto kind = reference.kind == "file-system-certificate" ? model::entry_kind::file_system_certificate : model::entry_kind::inline_certificate;
+    auto kind = reference.kind == "file-system-certificate"
+                    ? model::entry_kind::file_system_certificate
+                    : model::entry_kind::inline_certificate;
     auto name = model::fold(reference.name);
     auto secret = std::string(name_of(kind)) + "/" + name;
     const auto* entry = to.mesh.find(kind, name);
@@ -78,9 +80,12 @@ add_listener_certificates(plan& to, const std::vector<model::resource_reference>
                        "mesh:read");
     const auto* pem = std::get_if<model::inline_certificate>(&entry->body);
     if (pem != nullptr)
-      add_certificate_entry(to, secret, *pem, envoy::data_source::inline_string);
+      add_certificate_entry(to, secret, *pem,
+                            envoy::data_source::inline_string);
     else
-      add_certificate_entry(to, secret, std::get<model::file_system_certificate>(entry->body), envoy::data_source::filename);
+      add_certificate_entry(
+          to, secret, std::get<model::file_system_certificate>(entry->body),
+          envoy::data_source::filename);
     pems[secret] = pem != nullptr ? pem->certificate : "";
   }
   std::vector<certificate_choice> choices;

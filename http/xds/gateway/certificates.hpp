@@ -14,7 +14,7 @@ struct certificate_choice {
 
 /// Adds a secret for each of a listener's `references`, and assigns hosts to
 /// them. Fails if an entry cannot be read.
-result<std::vector<certificate_choice>>
-add_listener_certificates(plan& to, const std::vector<model::resource_reference>& references);
+result<std::vector<certificate_choice>> add_listener_certificates(
+    plan& to, const std::vector<model::resource_reference>& references);
 
 } // namespace praetor::http::xds

@@ -24,16 +24,19 @@ void add_local_servers(mesh& source, federation_targets& targets) {
         source.site.domain);
   };
   targets.local_pattern = name_of("*");
-  for (const auto& server : source.read("/v1/health/service/consul", read_servers)) {
+  for (const auto& server :
+       source.read("/v1/health/service/consul", read_servers)) {
     targets.local_servers[name_of(server.node)].push_back(server.endpoint);
-    targets.local_servers[name_of(gossip::any_server)].push_back(server.endpoint);
+    targets.local_servers[name_of(gossip::any_server)].push_back(
+        server.endpoint);
   }
   keep_one_path_open(targets.local_servers);
 }
 
 // The local servers answer this query. A forwarded one would need this gateway.
 void add_stored_gateways(mesh& source, federation_targets& targets) {
-  for (const auto& [datacenter, all, exposing] : source.read("/v1/internal/federation-states/mesh-gateways", read_federation)) {
+  for (const auto& [datacenter, all, exposing] : source.read(
+           "/v1/internal/federation-states/mesh-gateways", read_federation)) {
     if (datacenter == source.site.datacenter)
       continue;
     targets.gateways[datacenter] = all;
@@ -50,7 +53,8 @@ federation_targets find_federation_targets(plan& gateway) {
   auto& source = gateway.mesh;
   federation_targets targets;
   const auto& meta = or_empty(gateway.registration.instance.meta);
- if (auto flag = meta.find(model::wan_federation_meta); flag != meta.end() && flag->second == "1") {
+  if (auto flag = meta.find(model::wan_federation_meta);
+      flag != meta.end() && flag->second == "1") {
     add_local_servers(source, targets);
     add_stored_gateways(source, targets);
     if (targets.local_servers.empty())
@@ -58,7 +62,8 @@ federation_targets find_federation_targets(plan& gateway) {
           "failed to expose the servers: the gateway's ACL token needs "
           "service:read on consul and node:read on the servers");
   }
-  for (const auto& datacenter : source.read("/v1/catalog/datacenters", read_names))
+  for (const auto& datacenter :
+       source.read("/v1/catalog/datacenters", read_names))
     if (datacenter != source.site.datacenter &&
         !targets.gateways.contains(datacenter))
       targets.gateways[datacenter] = source.gateways_of(datacenter);

@@ -27,8 +27,7 @@ text_pattern read_text_match(const std::string& type, const std::string& text) {
        {std::pair("exact", form::exact), std::pair("prefix", form::prefix),
         std::pair("suffix", form::suffix), std::pair("regex", form::regex)})
     // Envoy rejects an empty prefix, suffix or regular expression.
-    if (type == name &&
-        (how == form::exact || !text.empty()))
+    if (type == name && (how == form::exact || !text.empty()))
       return {how, text};
   return {};
 }
@@ -41,8 +40,7 @@ request_pattern read_match(const model::http_route_match& match) {
   for (const auto& [type, name, text] : or_empty(match.headers))
     pattern.headers.push_back({name, read_text_match(type, text)});
   for (const auto& [type, name, text] : or_empty(match.query))
-    pattern.parameters.push_back(
-        {name, read_text_match(type, text)});
+    pattern.parameters.push_back({name, read_text_match(type, text)});
   if (!match.method.empty())
     pattern.methods = {match.method};
   return pattern;
@@ -91,7 +89,8 @@ request_pattern both(request_pattern primary, const request_pattern& other) {
 // Merges header filters into the form that a service-router has. The service's
 // filters win.
 template <class Filters>
-model::header_modifiers merged_headers(const Filters& of_rule, const Filters& of_service) {
+model::header_modifiers merged_headers(const Filters& of_rule,
+                                       const Filters& of_service) {
   model::header_modifiers merged;
   for (const auto* filters : {&of_rule, &of_service})
     for (const auto& [add, remove, set] : or_empty(filters->headers)) {
@@ -106,20 +105,27 @@ model::header_modifiers merged_headers(const Filters& of_rule, const Filters& of
 
 // The filters override the settings of the service's router and resolver.
 std::string filtered_action(std::string action, const std::string& new_prefix,
-                            const model::http_filters& rule, const model::http_filters& service) {
+                            const model::http_filters& rule,
+                            const model::http_filters& service) {
   auto replace = [&](int field, const std::string& payload) {
     action = with_payloads(action, field, {payload}).bytes();
   };
   if (!new_prefix.empty())
     replace(envoy::route_action::prefix_rewrite, new_prefix);
-  if (const auto& retries = (service.retry_filter ? service : rule).retry_filter)
-    replace(envoy::route_action::retry_policy, retry_policy_of(*retries).bytes());
-  const auto& [request, idle] = or_empty((service.timeout_filter ? service : rule).timeout_filter);
-  for (auto [time, field] : {std::pair(request.time, envoy::route_action::timeout),
+  if (const auto& retries =
+          (service.retry_filter ? service : rule).retry_filter)
+    replace(envoy::route_action::retry_policy,
+            retry_policy_of(*retries).bytes());
+  const auto& [request, idle] =
+      or_empty((service.timeout_filter ? service : rule).timeout_filter);
+  for (auto [time, field] :
+       {std::pair(request.time, envoy::route_action::timeout),
         std::pair(idle.time, envoy::route_action::idle_timeout)})
     // A negative duration reads as 0 ms, which turns the timeout off.
     if (time != span{})
-      action = with_payloads(action, field, {}).duration_ms(field, to_milliseconds(time)).bytes();
+      action = with_payloads(action, field, {})
+                   .duration_ms(field, to_milliseconds(time))
+                   .bytes();
   return action;
 }
 
@@ -137,7 +143,9 @@ message joint_match(const request_pattern& outer, bool outer_rewrites,
 
 // `share` has further fields of each RouteMatch.
 message routes_to_service(mesh& all, const request_pattern& match,
-                          const model::http_route_rule& rule, const model::http_route_service& backend, const message& share) {
+                          const model::http_route_rule& rule,
+                          const model::http_route_service& backend,
+                          const message& share) {
   const auto& service = backend.name;
   const auto* target = service.empty() ? nullptr : all.chain_of(service);
   auto reject_all = [&] { // a less specific rule must not get its requests
@@ -154,15 +162,18 @@ message routes_to_service(mesh& all, const request_pattern& match,
   };
   if (target == nullptr || !all.budget.has_room(service))
     return reject_all();
-  auto new_prefix = or_else(or_empty(backend.filters.url_rewrite).path, or_empty(rule.filters.url_rewrite).path);
+  auto new_prefix = or_else(or_empty(backend.filters.url_rewrite).path,
+                            or_empty(rule.filters.url_rewrite).path);
   auto request = merged_headers(rule.filters, backend.filters);
-  auto response = merged_headers(rule.response_filters, backend.response_filters);
+  auto response =
+      merged_headers(rule.response_filters, backend.response_filters);
   message routes;
-  for (const auto& inner :
-       chain_routes(all, *target, target->protocol)) {
-    auto action = filtered_action(
-        payload_of(inner.fields.bytes(), envoy::route::route), new_prefix, rule.filters, backend.filters);
-    auto fields = with_payloads(inner.fields.bytes(), envoy::route::route, {action});
+  for (const auto& inner : chain_routes(all, *target, target->protocol)) {
+    auto action =
+        filtered_action(payload_of(inner.fields.bytes(), envoy::route::route),
+                        new_prefix, rule.filters, backend.filters);
+    auto fields =
+        with_payloads(inner.fields.bytes(), envoy::route::route, {action});
     fields = with_payloads(
         fields.bytes(), envoy::route::match,
         {joint_match(match, !new_prefix.empty(), inner).merge(share).bytes()});
@@ -220,7 +231,8 @@ message routes_of_match(mesh& all, const request_pattern& match,
 protobuf::message
 routes_of_rules(mesh& all,
                 const std::vector<const model::http_route_rule*>& rules) {
-  std::vector<std::pair<request_pattern, const model::http_route_rule*>> matches;
+  std::vector<std::pair<request_pattern, const model::http_route_rule*>>
+      matches;
   for (const auto* rule : rules) {
     const auto& listed = or_empty(rule->matches);
     if (listed.empty())

@@ -13,7 +13,9 @@ namespace {
 
 // The listener's element for a service, or else its wildcard; null if the entry
 // is newer than the list of linked services and has neither.
-const model::ingress_service* ingress_service_of(const model::ingress_listener& listener, const std::string& service) {
+const model::ingress_service*
+ingress_service_of(const model::ingress_listener& listener,
+                   const std::string& service) {
   const model::ingress_service* found = nullptr;
   for (const auto& listed : or_empty(listener.services))
     if (listed.name == service || (listed.name == "*" && found == nullptr))
@@ -60,28 +62,33 @@ void add_ingress_listener(plan& to, const model::ingress_gateway& gateway,
   std::set<std::string> taken;
   for (const auto& service : services) {
     const auto* listed = ingress_service_of(fields, service);
- const auto* target = to.mesh.chain_of(service);
- if (listed == nullptr || target == nullptr ||
+    const auto* target = to.mesh.chain_of(service);
+    if (listed == nullptr || target == nullptr ||
         has_requests(target->protocol) != has_requests(protocol))
       continue;
     if (!to.mesh.budget.has_room(service))
       continue;
     if (with_clusters.insert(service).second)
-      add_clusters(to, {service, {limits_config(*listed, or_empty(gateway.defaults))}, target}, target->protocol);
+      add_clusters(to,
+                   {service,
+                    {limits_config(*listed, or_empty(gateway.defaults))},
+                    target},
+                   target->protocol);
     if (!has_requests(protocol)) {
       listener.serve({"*"}, forward_to_chain(to, *target),
                      default_certificates(*tls));
       continue;
     }
     std::set<std::string> hosts;
- for (const auto& host : or_empty(listed->hosts))
- hosts.insert(model::fold(host));
+    for (const auto& host : or_empty(listed->hosts))
+      hosts.insert(model::fold(host));
     auto domains = ingress_domains(service, hosts, port, taken);
     if (domains.empty())
       continue;
     auto host = virtual_host(service, domains,
                              upstream_routes(to.mesh, *target, protocol),
-                             {{&or_empty(listed->request_headers)}, {&or_empty(listed->response_headers)}});
+                             {{&or_empty(listed->request_headers)},
+                              {&or_empty(listed->response_headers)}});
     if (!to.mesh.budget.spend(host.bytes().size()))
       break;
     auto certificate = *read_service_sds(listed->tls, *tls);
@@ -114,8 +121,7 @@ void plan_ingress_gateway(plan& to) {
   const auto& listeners = or_empty(gateway.listeners);
   std::set<std::string> with_clusters;
   std::for_each(listeners.rbegin(), listeners.rend(), [&](auto& listener) {
-    add_ingress_listener(to, gateway, listener,
-                         services_by_port[listener.port],
+    add_ingress_listener(to, gateway, listener, services_by_port[listener.port],
                          with_clusters);
   });
 }

@@ -23,7 +23,9 @@ struct listener_tls {
 };
 
 /// Also checks the SDS settings of the listener's services.
-result<listener_tls> read_ingress_listener(const model::ingress_gateway& gateway, const model::ingress_listener& listener);
+result<listener_tls>
+read_ingress_listener(const model::ingress_gateway& gateway,
+                      const model::ingress_listener& listener);
 /// Also fails if the listener requires a JWT, or if it shares its port with a
 /// listener that has other settings.
 result<listener_tls> read_api_listener(const model::api_gateway& gateway,
@@ -31,8 +33,9 @@ result<listener_tls> read_api_listener(const model::api_gateway& gateway,
 
 /// The certificate in a service's TLS.SDS; without a name if it has none. The
 /// cluster defaults to the listener's.
-result<secret_source> read_service_sds(const std::optional<model::gateway_service_tls>& tls,
-                                       const listener_tls& listener);
+result<secret_source>
+read_service_sds(const std::optional<model::gateway_service_tls>& tls,
+                 const listener_tls& listener);
 
 /// Whether Envoy accepts the characters in a domain or a server name.
 bool is_printable_host(std::string_view host);

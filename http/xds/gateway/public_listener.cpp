@@ -53,7 +53,8 @@ gateway_bindings(const plan& to) {
   const auto& gateway = to.registration.instance;
   bool binds_default = true;
   for (const std::string prefix : {"envoy_gateway_", "envoy_mesh_gateway_"}) {
-    binds_default = binds_default && !to.own.config.flag(prefix + "no_default_bind");
+    binds_default =
+        binds_default && !to.own.config.flag(prefix + "no_default_bind");
     const auto& listed = to.own.config.value(prefix + "bind_addresses");
     if (listed.is_object())
       for (const auto& member : listed.get_object()) {
@@ -62,7 +63,7 @@ gateway_bindings(const plan& to) {
       }
     if (to.own.config.flag(prefix + "bind_tagged_addresses"))
       for (const auto& [tag, tagged] : or_empty(gateway.tagged_addresses))
- add(tag, tagged.address, tagged.port);
+        add(tag, tagged.address, tagged.port);
   }
   if (binds_default)
     add("default", gateway.address, gateway.port);

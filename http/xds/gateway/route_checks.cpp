@@ -10,14 +10,13 @@ namespace praetor::http::xds {
 namespace route_checks {
 namespace {
 
-
-
 status within(const std::string& field, const status& checked) {
   return checked ? checked : bad_input(field + "." + checked.failure().text);
 }
 
 template <class Item>
-status check_items(const std::optional<std::vector<Item>>& list, const char* field, status (*check)(const Item&)) {
+status check_items(const std::optional<std::vector<Item>>& list,
+                   const char* field, status (*check)(const Item&)) {
   const auto& items = or_empty(list);
   for (std::size_t i = 0; i < items.size(); ++i)
     if (auto ok = check(items[i]); !ok)
@@ -50,12 +49,13 @@ status check_match(const model::http_route_match& match) {
     return ok;
   if (auto ok = check_items(match.query, "Query", check_condition); !ok)
     return ok;
-  return within("Path", check_condition({match.path.match, {}, match.path.value}));
+  return within("Path",
+                check_condition({match.path.match, {}, match.path.value}));
 }
 
 template <class Owner>
 status check_filters(const Owner& owner) {
- if (auto ok = check_no_gateway_jwt(owner.filters.jwt); !ok)
+  if (auto ok = check_no_gateway_jwt(owner.filters.jwt); !ok)
     return within("Filters", ok);
   return within("Filters.URLRewrite",
                 check_line(or_empty(owner.filters.url_rewrite).path, "Path"));
@@ -74,9 +74,10 @@ status check_rule(const model::http_route_rule& rule) {
 
 status check_http_route(const model::http_route& route) {
   for (const auto& host : or_empty(route.hostnames))
- if (!is_printable_host(host))
+    if (!is_printable_host(host))
       return bad_input("Hostnames: must be valid DNS hostnames");
-  return route_checks::check_items(route.rules, "Rules", route_checks::check_rule);
+  return route_checks::check_items(route.rules, "Rules",
+                                   route_checks::check_rule);
 }
 
 } // namespace praetor::http::xds

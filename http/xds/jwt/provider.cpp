@@ -10,8 +10,8 @@
 #include "http/xds/envoy/tls.hpp"
 #include "http/xds/jwt/requirement.hpp"
 #include "http/xds/plan.hpp"
-#include "protocol/base/ip_address.hpp"
 #include "http/xds/read_json.hpp"
+#include "protocol/base/ip_address.hpp"
 
 namespace praetor::http::xds::jwt {
 
@@ -31,29 +31,31 @@ std::string decoded(const strict_json& base64) {
   return bytes ? *bytes : "";
 }
 
-message trusted_ca(const model::jwks_certificates& certificates, const strict_json& at) {
- if (certificates.ca_provider)
- at.field("CaCertificateProviderInstance").reject("is not supported, because Envoy does not implement "
-                  "certificate providers; use TrustedCA");
+message trusted_ca(const model::jwks_certificates& certificates,
+                   const strict_json& at) {
+  if (certificates.ca_provider)
+    at.field("CaCertificateProviderInstance")
+        .reject("is not supported, because Envoy does not implement "
+                "certificate providers; use TrustedCA");
   auto& ca = or_empty(certificates.trusted_ca);
   message source;
   source.string(envoy::data_source::filename, ca.filename)
-      .string(envoy::data_source::environment_variable,
-              ca.environment_variable)
+      .string(envoy::data_source::environment_variable, ca.environment_variable)
       .string(envoy::data_source::inline_string, ca.inline_string)
-      .string(envoy::data_source::inline_bytes, decoded(at.field("TrustedCA.InlineBytes", ca.inline_bytes)));
+      .string(envoy::data_source::inline_bytes,
+              decoded(at.field("TrustedCA.InlineBytes", ca.inline_bytes)));
   if (source.bytes().empty())
     source.string(envoy::data_source::filename, public_ca_file);
   return source;
 }
 
 // A server that can supply keys can forge tokens, so it is always verified.
-message key_server_tls(const message& ca, const std::string& host, bool uses_sni) {
+message key_server_tls(const message& ca, const std::string& host,
+                       bool uses_sni) {
   auto ip = parse_ip_address(host);
   auto validation =
       message()
-          .embed(envoy::certificate_validation_context::trusted_ca,
-                 ca)
+          .embed(envoy::certificate_validation_context::trusted_ca, ca)
           .embed(envoy::certificate_validation_context::
                      match_typed_subject_alt_names,
                  ip ? subject_named(envoy::san_type::ip_address,
@@ -65,11 +67,12 @@ message key_server_tls(const message& ca, const std::string& host, bool uses_sni
       "UpstreamTlsContext",
       message()
           .embed(envoy::upstream_tls_context::common_tls_context, common)
-          .string(envoy::upstream_tls_context::sni,
-                  uses_sni ? host : ""));
+          .string(envoy::upstream_tls_context::sni, uses_sni ? host : ""));
 }
 
-message key_server_cluster(const std::string& name, const model::remote_jwks& remote, const strict_json& at) {
+message key_server_cluster(const std::string& name,
+                           const model::remote_jwks& remote,
+                           const strict_json& at) {
   auto uri = at.field("URI", remote.uri).header_text();
   bool has_tls = uri.starts_with("https://");
   std::optional<callout_address> address;
@@ -83,8 +86,9 @@ message key_server_cluster(const std::string& name, const model::remote_jwks& re
     return {};
   }
   auto& options = or_empty(remote.cluster);
- auto discovery = at.field("JWKSCluster.DiscoveryType", options.discovery_type);
- auto type = discovery.choice({"STRICT_DNS", "LOGICAL_DNS", "STATIC"});
+  auto discovery =
+      at.field("JWKSCluster.DiscoveryType", options.discovery_type);
+  auto type = discovery.choice({"STRICT_DNS", "LOGICAL_DNS", "STATIC"});
   if (type == "STATIC" && !parse_ip_address(address->host))
     discovery.reject("STATIC requires an IP address in URI");
   auto cluster = callout_cluster(
@@ -92,18 +96,24 @@ message key_server_cluster(const std::string& name, const model::remote_jwks& re
       type == "STATIC"        ? envoy::discovery_type::static_
       : type == "LOGICAL_DNS" ? envoy::discovery_type::logical_dns
                               : envoy::discovery_type::strict_dns,
-      at.field("JWKSCluster.ConnectTimeout", options.connect_timeout.time.count()).milliseconds(usual_connect_ms));
+      at.field("JWKSCluster.ConnectTimeout",
+               options.connect_timeout.time.count())
+          .milliseconds(usual_connect_ms));
   auto tls = at.field("JWKSCluster.TLSCertificates");
   if (has_tls)
-    cluster.embed(envoy::cluster::transport_socket,
-                  key_server_tls(trusted_ca(or_empty(options.certificates), tls), address->host, remote.use_sni));
+    cluster.embed(
+        envoy::cluster::transport_socket,
+        key_server_tls(trusted_ca(or_empty(options.certificates), tls),
+                       address->host, remote.use_sni));
   else if (options.certificates)
     tls.reject("requires an https:// URI");
   return cluster;
 }
 
-message remote_keys(const std::string& cluster, const model::remote_jwks& remote, const strict_json& at) {
-  auto timeout_ms = at.field("RequestTimeoutMs", remote.request_timeout_ms).number();
+message remote_keys(const std::string& cluster,
+                    const model::remote_jwks& remote, const strict_json& at) {
+  auto timeout_ms =
+      at.field("RequestTimeoutMs", remote.request_timeout_ms).number();
   auto uri = message()
                  .string(envoy::http_uri::uri, remote.uri)
                  .string(envoy::http_uri::cluster, cluster)
@@ -114,17 +124,24 @@ message remote_keys(const std::string& cluster, const model::remote_jwks& remote
       .embed(envoy::remote_jwks::async_fetch,
              message().boolean(envoy::jwks_async_fetch::fast_listener,
                                remote.fetch_asynchronously));
-  if (auto cache_ms = at.field("CacheDuration", remote.cache_duration.time.count()).milliseconds())
+  if (auto cache_ms =
+          at.field("CacheDuration", remote.cache_duration.time.count())
+              .milliseconds())
     keys.duration_ms(envoy::remote_jwks::cache_duration, cache_ms);
   if (auto& policy = remote.retry_policy) {
     auto& [base, max] = or_empty(policy->back_off);
     auto back_off = at.field("RetryPolicy.RetryPolicyBackOff");
-    keys.embed(envoy::remote_jwks::retry_policy, callout_retries(at.field("RetryPolicy.NumRetries", policy->num_retries), back_off.field("BaseInterval", base.time.count()), back_off.field("MaxInterval", max.time.count())));
+    keys.embed(
+        envoy::remote_jwks::retry_policy,
+        callout_retries(at.field("RetryPolicy.NumRetries", policy->num_retries),
+                        back_off.field("BaseInterval", base.time.count()),
+                        back_off.field("MaxInterval", max.time.count())));
   }
   return keys;
 }
 
-void add_local_keys(provider& translated, const model::local_jwks& local, const strict_json& at) {
+void add_local_keys(provider& translated, const model::local_jwks& local,
+                    const strict_json& at) {
   message source;
   if (!local.filename.empty()) {
     source.string(envoy::data_source::filename, local.filename);
@@ -138,15 +155,19 @@ void add_local_keys(provider& translated, const model::local_jwks& local, const 
   translated.config.embed(envoy::jwt_provider::local_jwks, source);
 }
 
-void add_location(message& config, const model::jwt_location& location, const strict_json& at) {
+void add_location(message& config, const model::jwt_location& location,
+                  const strict_json& at) {
   if (auto& header = location.header)
     config
         .embed(envoy::jwt_provider::from_headers,
                message()
                    .string(envoy::jwt_header::name,
-                           at.field("Header.Name", header->name).required().header_text())
+                           at.field("Header.Name", header->name)
+                               .required()
+                               .header_text())
                    .string(envoy::jwt_header::value_prefix,
-                           at.field("Header.ValuePrefix", header->value_prefix).header_text()))
+                           at.field("Header.ValuePrefix", header->value_prefix)
+                               .header_text()))
         .boolean(envoy::jwt_provider::forward, header->forward);
   config
       .string(envoy::jwt_provider::from_params,
@@ -168,25 +189,29 @@ result<provider> read_provider(const std::string& name,
       .varint(envoy::jwt_provider::clock_skew_seconds,
               at.field("ClockSkewSeconds", entry.clock_skew_seconds).number())
       .string(envoy::jwt_provider::forward_payload_header,
-              at.field("Forwarding.HeaderName", forwarding.header_name).header_text())
+              at.field("Forwarding.HeaderName", forwarding.header_name)
+                  .header_text())
       .boolean(envoy::jwt_provider::pad_forward_payload_header,
                forwarding.pad_forward_payload_header);
   for (auto& audience : entry.audiences)
     config.explicit_string(envoy::jwt_provider::audiences, audience);
   for (std::size_t i = 0; i < entry.locations.size(); ++i)
- add_location(config, entry.locations[i], at.item("Locations", i));
+    add_location(config, entry.locations[i], at.item("Locations", i));
   if (auto& cache = entry.cache_config)
-    config.embed(envoy::jwt_provider::jwt_cache_config,
-                 message().varint(envoy::jwt_cache_config::jwt_cache_size,
-                                  at.field("CacheConfig.Size", cache->size).number()));
+    config.embed(
+        envoy::jwt_provider::jwt_cache_config,
+        message().varint(envoy::jwt_cache_config::jwt_cache_size,
+                         at.field("CacheConfig.Size", cache->size).number()));
   if (auto& [local, remote] = or_empty(entry.key_set); remote) {
- auto in_remote = at.field("JSONWebKeySet.Remote");
+    auto in_remote = at.field("JSONWebKeySet.Remote");
     translated.cluster_name = "jwks_cluster_" + name;
-    translated.cluster = key_server_cluster(translated.cluster_name, *remote, in_remote);
+    translated.cluster =
+        key_server_cluster(translated.cluster_name, *remote, in_remote);
     config.embed(envoy::jwt_provider::remote_jwks,
                  remote_keys(translated.cluster_name, *remote, in_remote));
   } else {
-    add_local_keys(translated, or_empty(local), at.field("JSONWebKeySet.Local"));
+    add_local_keys(translated, or_empty(local),
+                   at.field("JSONWebKeySet.Local"));
   }
   if (auto ok = at.outcome(); !ok)
     return ok.failure();

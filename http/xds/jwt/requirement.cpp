@@ -49,7 +49,8 @@ result<provider> usable_provider(mesh& source, const std::string& name) {
   auto* entry = source.find(model::entry_kind::jwt_provider, name);
   if (!entry)
     return bad_input("the config entry does not exist");
-  auto translated = read_provider(name, std::get<model::jwt_provider>(entry->body));
+  auto translated =
+      read_provider(name, std::get<model::jwt_provider>(entry->body));
   if (translated && translated->lacks_keys)
     return bad_input("JSONWebKeySet.Local.JWKS: contains no keys");
   return translated;
@@ -98,7 +99,8 @@ status check_requirement(const model::jwt_requirement& field) {
       at.field("Name").reject("JWT provider name is required");
     for (std::size_t j = 0; j < claims.size(); ++j) {
       auto& path = claims[j].path;
-      auto gap = static_cast<std::size_t>(std::ranges::find(path, "") - path.begin());
+      auto gap =
+          static_cast<std::size_t>(std::ranges::find(path, "") - path.begin());
       if (path.empty())
         at.item("VerifyClaims", j).field("Path").required();
       else if (gap < path.size())

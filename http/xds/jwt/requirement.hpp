@@ -7,7 +7,6 @@
 #include "http/xds/proxy.hpp"
 #include "protocol/base/protobuf.hpp"
 
-
 namespace praetor::http::xds {
 struct plan;
 }
@@ -21,7 +20,8 @@ status check_requirement(const model::jwt_requirement& field);
 /// The metadata key of the payload that the provider has verified.
 std::string payload_key(const std::string& provider);
 /// RBAC permissions that all match if the request has such a token.
-std::vector<protobuf::message> conditions_of(const model::jwt_provider_reference& token);
+std::vector<protobuf::message>
+conditions_of(const model::jwt_provider_reference& token);
 
 /// The fields of an HttpConnectionManager that verify tokens for the
 /// intentions, if any. Adds the clusters of remote key sets.

@@ -1,5 +1,6 @@
 // What a mesh gateway does for cluster peering.
 
+#include "http/xds/chain_details.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/gateway/by_name.hpp"
 #include "http/xds/peering/peering.hpp"
@@ -7,7 +8,6 @@
 #include "protocol/health/wording.hpp"
 #include "protocol/model/peering/mesh_peers.hpp"
 #include "protocol/model/query.hpp"
-#include "http/xds/chain_details.hpp"
 
 #include <charconv>
 
@@ -45,9 +45,9 @@ message pass_export(plan& to, const chain& exported, const std::string& peer) {
     return {};
   const auto& target = exported.targets.at(end->target);
   auto name = "exported~" + target.name;
-  add_cluster(to, passthrough_gateway_cluster(
-                      to, name, proxies_for_peers(to, target),
-                      resolver_of(to.mesh, target)));
+  add_cluster(to, passthrough_gateway_cluster(to, name,
+                                              proxies_for_peers(to, target),
+                                              resolver_of(to.mesh, target)));
   return forward_connections(to, name,
                              "mesh_gateway_local_peered." + exported.service +
                                  ".default." + peer);
@@ -80,8 +80,7 @@ message route_export(plan& to, chain exported, const model::mesh_peer& peer) {
     target.name = "exported~" + sni;
     auto proxies = proxies_for_peers(to, target);
     auto wanted =
-        gateway_cluster(to, target.name, proxies,
-                        resolver_of(to.mesh, target));
+        gateway_cluster(to, target.name, proxies, resolver_of(to.mesh, target));
     wanted.protocol = exported.protocol;
     wanted.tls =
         mutual_tls_client(to.safeguards.outgoing, sni,
@@ -91,7 +90,8 @@ message route_export(plan& to, chain exported, const model::mesh_peer& peer) {
   }
   auto name =
       "mesh_gateway_local_peered." + exported.service + ".default." + peer.name;
-  const model::header_modifiers client{.set = {{client_certificate_header, client_identity_format}}};
+  const model::header_modifiers client{
+      .set = {{client_certificate_header, client_identity_format}}};
   auto host = virtual_host(
       name, {"*"}, upstream_routes(to.mesh, exported, exported.protocol),
       {.request = {&client}});
@@ -126,18 +126,16 @@ void add_exit(plan& to, const std::string& server_name, const std::string& name,
 // gateways and the same suffix in their server names.
 void add_imports(plan& to, const std::string& peer, named_chains& chains) {
   bool has_exit = false;
-  for (const auto& service :
-       to.mesh.imported_upstreams()) {
+  for (const auto& service : to.mesh.imported_upstreams()) {
     if (service.peer != peer)
       continue;
     // Following all services leaves no gap when the first one is withdrawn.
-    auto path = to.mesh.way_to_peer(
-        {.service = service.name, .peer = peer});
+    auto path = to.mesh.way_to_peer({.service = service.name, .peer = peer});
     if (has_exit || !path.peer)
       continue;
-    auto suffix =
-        path.sni.rfind(".default.default.",
-                       path.sni.rfind(".external." + path.peer->bundle.trust_domain));
+    auto suffix = path.sni.rfind(
+        ".default.default.",
+        path.sni.rfind(".external." + path.peer->bundle.trust_domain));
     has_exit = suffix != std::string::npos;
     if (has_exit)
       add_exit(to, "*" + path.sni.substr(suffix),
@@ -153,9 +151,10 @@ std::uint16_t port_or(const std::string& text, std::uint16_t port) {
 // Any server accepts a peering stream, and relays it to the leader.
 void add_local_servers(plan& to, named_chains& chains) {
   instances servers;
-  for (const auto& server : to.mesh.read("/v1/health/service/consul?passing", read_servers))
- servers.push_back({server.node_address, port_or(server.grpc_tls_port,
-                 default_peering_port)});
+  for (const auto& server :
+       to.mesh.read("/v1/health/service/consul?passing", read_servers))
+    servers.push_back({server.node_address,
+                       port_or(server.grpc_tls_port, default_peering_port)});
   if (servers.empty())
     to.complain("PeerThroughMeshGateways: found no servers; the gateway's ACL "
                 "token needs service:read on consul, and node:read");
@@ -177,12 +176,11 @@ void add_remote_servers(plan& to, const model::mesh_peer& peer,
     return;
   instances servers;
   for (const auto& address : peer.server_addresses)
-      if (auto parts = health::split_host_port(address);
-          parts && is_network_host(parts->host))
-        servers.push_back(
-            {parts->host, port_or(parts->port, default_peering_port)});
-  add_exit(to, name,
-           "mesh_gateway_remote_peering_servers." + peer.name,
+    if (auto parts = health::split_host_port(address);
+        parts && is_network_host(parts->host))
+      servers.push_back(
+          {parts->host, port_or(parts->port, default_peering_port)});
+  add_exit(to, name, "mesh_gateway_remote_peering_servers." + peer.name,
            servers, chains);
 }
 

@@ -35,11 +35,12 @@ std::vector<permission> intentions_of_peer(const std::vector<permission>& all,
 // extensions use, is in the peer's trust domain.
 std::string add_peer_roots(plan& to, const model::mesh_peer& peer) {
   auto name = "roots:" + peer.name;
-  auto domain = message()
-                    .string(envoy::spiffe_trust_domain::name, peer.bundle.trust_domain)
-                    .embed(envoy::spiffe_trust_domain::trust_bundle,
-                           message().string(envoy::data_source::inline_string,
-                                            peer.bundle.roots.front()));
+  auto domain =
+      message()
+          .string(envoy::spiffe_trust_domain::name, peer.bundle.trust_domain)
+          .embed(envoy::spiffe_trust_domain::trust_bundle,
+                 message().string(envoy::data_source::inline_string,
+                                  peer.bundle.roots.front()));
   auto validator =
       message()
           .string(envoy::typed_extension::name,

@@ -23,15 +23,19 @@ const settings& imported_config(mesh& all, const model::chain_target& where) {
 
 } // namespace
 
-const model::mesh_peer* trusted_peer(const model::mesh_peers& peers, const std::string& name) {
+const model::mesh_peer* trusted_peer(const model::mesh_peers& peers,
+                                     const std::string& name) {
   for (const auto& peer : peers.peers)
     if (equals_ignoring_case(peer.name, name) && !peer.bundle.roots.empty())
       return &peer;
   return nullptr;
 }
 
-const model::mesh_peers& mesh::peers_of(const std::string& service, bool is_gateway) {
-  return read("/v1/internal/mesh-peers/" + encode_name(service) + (is_gateway ? "?gateway" : ""), read_peers, need::certain);
+const model::mesh_peers& mesh::peers_of(const std::string& service,
+                                        bool is_gateway) {
+  return read("/v1/internal/mesh-peers/" + encode_name(service) +
+                  (is_gateway ? "?gateway" : ""),
+              read_peers, need::certain);
 }
 
 const model::intention_upstream_list& mesh::imported_upstreams() {
@@ -41,7 +45,11 @@ const model::intention_upstream_list& mesh::imported_upstreams() {
 const chain* mesh::chain_to_peer(const std::string& service,
                                  const std::string& peer) {
   const auto* ca = trusted_peer(peers_of(""), peer);
-  const model::chain_target target{.service = service, .name = service + ".default." + peer + ".external." + (ca ? ca->bundle.trust_domain : "unknown.consul"), .peer = peer};
+  const model::chain_target target{
+      .service = service,
+      .name = service + ".default." + peer + ".external." +
+              (ca ? ca->bundle.trust_domain : "unknown.consul"),
+      .peer = peer};
   auto protocol = imported_config(*this, target).text("protocol");
   auto& direct = peer_chains_.emplace_front(direct_chain(target));
   direct.service = service;
@@ -59,8 +67,7 @@ way mesh::way_to_peer(const model::chain_target& where) {
       !found.sni.ends_with(".external." + found.peer->bundle.trust_domain))
     return closed;
   auto prefix = "spiffe://" + found.peer->bundle.trust_domain + "/";
-  for (const auto& uri :
-       elements_of(config.value(model::peer_identities_key)))
+  for (const auto& uri : elements_of(config.value(model::peer_identities_key)))
     if (uri.is_string() && uri.get_string().starts_with(prefix))
       found.uris.emplace_back(uri.get_string());
   if (found.uris.empty())

@@ -2,8 +2,8 @@
 
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/from_json.hpp"
-#include "http/xds/sidecar/rbac_json.hpp"
 #include "http/xds/read_json.hpp"
+#include "http/xds/sidecar/rbac_json.hpp"
 
 namespace praetor::http::xds {
 namespace custom_listener {

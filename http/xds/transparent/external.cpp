@@ -9,9 +9,9 @@
 
 namespace praetor::http::xds {
 
-std::vector<external_address>
-external_addresses(mesh& view, const std::string& service,
-                   const std::optional<model::external_destination>& destination) {
+std::vector<external_address> external_addresses(
+    mesh& view, const std::string& service,
+    const std::optional<model::external_destination>& destination) {
   constexpr std::size_t sni_bytes_max = 255; // Envoy's limit
   constexpr std::string_view host_characters =
       "abcdefghijklmnopqrstuvwxyz0123456789-_.:";

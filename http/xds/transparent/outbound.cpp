@@ -13,7 +13,6 @@
 #include "protocol/base/ip_address.hpp"
 #include "protocol/model/mesh/virtual_ip.hpp"
 
-
 namespace praetor::http::xds {
 
 using protobuf::message;
@@ -61,7 +60,9 @@ message route_all_to(const std::string& cluster, std::string_view protocol,
 class outbound_listener_builder {
 public:
   explicit outbound_listener_builder(plan& to)
-      : plan_(to), has_passthrough_(!to.mesh.mesh_entry().transparent_proxy.mesh_destinations_only) {
+      : plan_(to),
+        has_passthrough_(
+            !to.mesh.mesh_entry().transparent_proxy.mesh_destinations_only) {
     // Passing on a connection to the listener itself would loop forever.
     claim(local_host, any_port, address_claim::reserved, {});
   }
@@ -86,7 +87,8 @@ private:
   void claim(const std::string& address, int port, address_claim reason,
              const message& filters);
   message client_tls(const std::string& sni, const std::string& service);
-  void add_instances(const upstream& source, const model::chain_resolver& target,
+  void add_instances(const upstream& source,
+                     const model::chain_resolver& target,
                      bool are_dialed_directly, const message& filters);
   void add_external(const upstream& source, const external_address& target,
                     const model::intention_upstream& listed);
@@ -127,33 +129,36 @@ message outbound_listener_builder::client_tls(const std::string& sni,
       {plan_.mesh.uri_of(plan_.mesh.site.datacenter, service)});
 }
 
-void outbound_listener_builder::add_service(const model::intention_upstream& service) {
+void outbound_listener_builder::add_service(
+    const model::intention_upstream& service) {
   if (!plan_.mesh.budget.has_room())
     return;
-  model::upstream definition{.destination_peer = service.peer, .destination_name = service.name};
+  model::upstream definition{.destination_peer = service.peer,
+                             .destination_name = service.name};
   // A declared upstream has the same settings at its port and its virtual IP.
   for (const auto& declared : plan_.registration.upstreams)
-    if (declared.destination_name == service.name && declared.datacenter.empty() && declared.destination_peer == service.peer && declared.destination_type != "prepared_query")
+    if (declared.destination_name == service.name &&
+        declared.datacenter.empty() &&
+        declared.destination_peer == service.peer &&
+        declared.destination_type != "prepared_query")
       definition = declared;
   auto source = plan_.mesh.upstream_of(definition, plan_.own);
-  auto external = external_addresses(plan_.mesh, service.name, service.destination);
+  auto external =
+      external_addresses(plan_.mesh, service.name, service.destination);
   for (const auto& target : external)
     add_external(source, target, service);
   if (!external.empty() || !source.chain)
     return;
   auto filters = add_upstream(plan_, source);
   for (const auto& address : service.virtual_ips)
- claim(address, any_port,
-            address_claim::virtual_ip, filters);
+    claim(address, any_port, address_claim::virtual_ip, filters);
   for (const auto* target : source.chain->resolvers())
-      add_instances(source, *target, service.is_dialed_directly,
-                    filters);
+    add_instances(source, *target, service.is_dialed_directly, filters);
 }
 
-void outbound_listener_builder::add_instances(const upstream& source,
-                                              const model::chain_resolver& target,
-                                              bool are_dialed_directly,
-                                              const message& filters) {
+void outbound_listener_builder::add_instances(
+    const upstream& source, const model::chain_resolver& target,
+    bool are_dialed_directly, const message& filters) {
   const auto& where = source.chain->targets.at(target.target);
   if (where.service != source.chain->service ||
       where.datacenter != plan_.mesh.site.datacenter)
@@ -183,17 +188,18 @@ void outbound_listener_builder::add_instances(const upstream& source,
   }
   if (needs_cluster)
     plan_.add(kind::cluster, name,
-              original_destination_cluster(name, to_milliseconds(target.connect_timeout))
+              original_destination_cluster(
+                  name, to_milliseconds(target.connect_timeout))
                   .embed(envoy::cluster::transport_socket,
                          client_tls(sni, where.service)));
 }
 
-void outbound_listener_builder::add_external(const upstream& source,
-                                             const external_address& target,
-                                             const model::intention_upstream& listed) {
+void outbound_listener_builder::add_external(
+    const upstream& source, const external_address& target,
+    const model::intention_upstream& listed) {
   const auto& [name, address, port] = target;
   const auto& service = listed.name;
- const auto& protocol = listed.protocol;
+  const auto& protocol = listed.protocol;
   auto gateways = plan_.mesh.proxies_of(
       {.service = service, .datacenter = plan_.mesh.site.datacenter});
   std::erase_if(gateways, [](auto& proxy) { return !proxy.is_gateway; });
@@ -313,12 +319,13 @@ message tls_inspector_for_port(int port) {
 
 void add_outbound_listener(plan& to) {
   outbound_listener_builder builder(to);
-  for (const auto& service : to.mesh.read("/v1/internal/intention-upstreams/" + encode_name(to.service), read_upstreams))
+  for (const auto& service : to.mesh.read("/v1/internal/intention-upstreams/" +
+                                              encode_name(to.service),
+                                          read_upstreams))
     builder.add_service(service);
   // Only a peer knows which of its services its intentions allow.
   if (!to.mesh.peers_of(to.service).peers.empty())
-    for (const auto& service :
-         to.mesh.imported_upstreams())
+    for (const auto& service : to.mesh.imported_upstreams())
       builder.add_service(service);
   builder.finish();
 }

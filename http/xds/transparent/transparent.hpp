@@ -43,8 +43,8 @@ struct external_address {
 
 /// Empty if the service has no `Destination`. Skips invalid addresses, which an
 /// earlier release may have stored.
-std::vector<external_address>
-external_addresses(mesh& view, const std::string& service,
-                   const std::optional<model::external_destination>& destination);
+std::vector<external_address> external_addresses(
+    mesh& view, const std::string& service,
+    const std::optional<model::external_destination>& destination);
 
 } // namespace praetor::http::xds

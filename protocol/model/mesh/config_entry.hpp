@@ -349,7 +349,8 @@ inline entry_kind kind_of(const config_entry& entry) {
 }
 template <class Body, std::size_t index = 0>
 constexpr entry_kind kind_of_body() {
-  if constexpr (std::is_same_v<Body, std::variant_alternative_t<index, entry_body>>)
+  if constexpr (std::is_same_v<Body,
+                               std::variant_alternative_t<index, entry_body>>)
     return static_cast<entry_kind>(index);
   else
     return kind_of_body<Body, index + 1>();

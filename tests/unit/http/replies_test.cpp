@@ -1,7 +1,7 @@
 #include "http/replies.hpp"
 
-#include "http/gzip.hpp"
 #include "http/action.hpp"
+#include "http/gzip.hpp"
 
 #include <doctest/doctest.h>
 

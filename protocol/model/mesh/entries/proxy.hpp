@@ -113,7 +113,9 @@ struct load_balancer_config {
   std::optional<ring_hash_config> ring_hash;
   std::optional<least_request_config> least_request;
   std::vector<hash_policy> hash_policies;
-  bool is_hash_based() const { return policy == "ring_hash" || policy == "maglev"; }
+  bool is_hash_based() const {
+    return policy == "ring_hash" || policy == "maglev";
+  }
   bool operator==(const load_balancer_config&) const = default;
 };
 
