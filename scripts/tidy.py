@@ -28,7 +28,7 @@ ROOMS = {
                "gossip", "agent", "proxies", "offline", "migration", "peering",
                "node", "sim", "lab", ""],
     "http": ["ui", "", "json", "xds", "pki", "auth", "records", "routes",
-             "client", "ca", "cloud", "cli"],
+             "client", "ca", "cloud", "doctor", "cli"],
     "storage": ["state", "disk", "consul"],
 }
 # Within protocol/: raft, gossip and health stand beside one another.

@@ -15,7 +15,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using http::member_of;
-using http::cli::text_of;
+using http::text_of;
 
 // These two are of real time.
 constexpr span agents_start_max = 60s;

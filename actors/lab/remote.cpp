@@ -87,7 +87,7 @@ std::string table_of_nodes(const std::string& json) {
   for (auto& one : http::items_of(all ? *all : nullptr)) {
     std::vector<std::string> row;
     for (auto& column : rows.front())
-      row.push_back(http::cli::text_of(one, column));
+      row.push_back(http::text_of(one, column));
     rows.push_back(std::move(row));
   }
   return http::columns(rows);

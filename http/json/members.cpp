@@ -25,4 +25,21 @@ std::vector<json::value> items_of(const json::value& value) {
   return {value.get_array().begin(), value.get_array().end()};
 }
 
+std::string text_of(const json::value& object, std::string_view name) {
+  const auto& v = member_of(object, name);
+  return v.is_string() ? std::string(v.get_string()) : std::string();
+}
+
+bool truth_of(const json::value& object, std::string_view name) {
+  const auto& v = member_of(object, name);
+  return v.is_bool() && v.get_bool();
+}
+
+std::uint64_t number_of(const json::value& object, std::string_view name) {
+  const auto& v = member_of(object, name);
+  if (v.is_uint64())
+    return v.get_uint64();
+  return v.is_int64() ? static_cast<std::uint64_t>(v.get_int64()) : 0;
+}
+
 } // namespace praetor::http

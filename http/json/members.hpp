@@ -19,4 +19,12 @@ const boost::json::value& member_of(const boost::json::value& object,
 /// The elements of an array, none of anything else.
 std::vector<boost::json::value> items_of(const boost::json::value& value);
 
+/// A member's text, or "" if it is absent or no text.
+std::string text_of(const boost::json::value& object, std::string_view name);
+/// Whether a member is there and true.
+bool truth_of(const boost::json::value& object, std::string_view name);
+/// A member's number; 0 if it is absent or no number.
+std::uint64_t number_of(const boost::json::value& object,
+                        std::string_view name);
+
 } // namespace praetor::http

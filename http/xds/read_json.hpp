@@ -16,23 +16,12 @@ elements_of(const boost::json::value& from) {
   return {all ? all->data() : nullptr, all ? all->size() : 0};
 }
 
-inline std::string text_of(const boost::json::value& from,
-                           std::string_view name) {
-  auto& found = member_of(from, name);
-  return found.is_string() ? std::string(found.get_string()) : std::string();
-}
-
 /// 0 if it is absent, none or less.
 inline std::uint64_t number_of(const boost::json::value& from,
                                std::string_view name) {
   auto& found = member_of(from, name);
   auto number = found.is_null() ? 0 : whole_number(found);
   return number > 0 ? static_cast<std::uint64_t>(number) : 0;
-}
-
-inline bool truth_of(const boost::json::value& from, std::string_view name) {
-  auto& found = member_of(from, name);
-  return found.is_bool() && found.get_bool();
 }
 
 } // namespace praetor::http::xds

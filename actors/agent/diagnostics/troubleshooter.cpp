@@ -3,7 +3,7 @@
 #include "actors/agent/diagnostics/dns_explanation.hpp"
 #include "actors/base/sender.hpp"
 #include "actors/serving/http/own_api.hpp"
-#include "http/cli/operator/doctor.hpp"
+#include "http/doctor/report.hpp"
 
 #include <algorithm>
 #include <list>
@@ -40,7 +40,7 @@ using troubleshooter_ptr =
 void continue_doctor(troubleshooter_ptr self,
                      const std::shared_ptr<doctor_run>& run) {
   std::set<std::string> missing;
-  auto report = http::cli::doctor_report(
+  auto report = http::doctor::doctor_report(
       [&](const std::string& path) -> result<http::client::response> {
         if (auto found = run->responses.find(path);
             found != run->responses.end())

@@ -2,7 +2,7 @@
 
 #include "http/cli/migrate/check.hpp"
 #include "http/cli/text.hpp"
-#include "protocol/base/duration.hpp"
+#include "http/doctor/migration.hpp"
 
 #include <boost/json.hpp>
 
@@ -13,84 +13,17 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
+using doctor::migration_path;
+
 constexpr auto migration_poll_interval = std::chrono::milliseconds(100);
 // Long enough for the election of another leader, which resumes the step.
 constexpr auto migration_outage_max = std::chrono::seconds(30);
-// A working copy confirms itself every few seconds.
-constexpr auto migration_lag_max = std::chrono::seconds(30);
-
-constexpr std::array<std::pair<const char*, const char*>, 3> migration_copies =
-    {{{"FromConsul", "Catalog from Consul"},
-      {"ToConsul", "Catalog to Consul"},
-      {"Replica", "ACLs and configuration"}}};
-
-std::vector<std::string> printable_items(const json::value& report,
-                                         const char* member) {
-  std::vector<std::string> texts;
-  for (const auto& item : items_of(member_of(report, member)))
-    if (item.is_string())
-      texts.push_back(printable(item.get_string()));
-  return texts;
-}
-
-// "2 (a, b)". The JSON format has the complete list.
-std::string summarize_hosts(const json::value& report, const char* member) {
-  constexpr std::size_t names_max = 10;
-  auto names = printable_items(report, member);
-  auto text = std::to_string(names.size());
-  for (std::size_t i = 0; i < names.size() && i <= names_max; ++i)
-    text += (i == 0 ? " (" : ", ") + (i < names_max ? names[i] : "...");
-  return names.empty() ? text : text + ")";
-}
-
-span duration_in(const json::value& object, const char* member) {
-  const auto* fraction = member_of(object, member).if_double();
-  std::chrono::duration<double> seconds(
-      fraction ? *fraction : static_cast<double>(number_of(object, member)));
-  return std::chrono::round<std::chrono::milliseconds>(seconds);
-}
-
-std::string describe_copy(const json::value& copy) {
-  auto text =
-      "synced " + format_duration(duration_in(copy, "LagSeconds")) + " ago";
-  if (auto errors = number_of(copy, "Errors"); errors > 0)
-    text += ", errors so far: " + std::to_string(errors);
-  auto failure = printable(text_of(copy, "Error"));
-  return failure.empty() ? text : text + ", failing: " + failure;
-}
-
-constexpr const char* split_keys_text =
-    "Hosts on Consul no longer share keys and locks with praetor";
-
-bool has_split_keys(const json::value& report) {
-  return text_of(report, "Phase") == "cut-over" &&
-         !items_of(member_of(report, "ConsulHosts")).empty();
-}
 
 int print_migration(call& c, const json::value& report) {
   c.report(report);
   if (text_of(report, "Phase") == "none")
     return c.say("No migration is in progress.");
-  std::vector<row> rows = {
-      {"Phase:", text_of(report, "Phase")},
-      {"Keys, sessions and ACLs:",
-       text_of(report, "Home") == "consul" ? "in Consul" : "in praetor"},
-      {"Hosts on Consul:", summarize_hosts(report, "ConsulHosts")},
-      {"Hosts on praetor:", summarize_hosts(report, "PraetorHosts")},
-      {"Consul servers:", summarize_hosts(report, "ConsulServers")},
-      {"praetor servers:", summarize_hosts(report, "PraetorServers")}};
-  for (const auto& [member, label] : migration_copies)
-    rows.push_back(
-        {std::string(label) + ":", describe_copy(member_of(report, member))});
-  if (auto pause = duration_in(report, "PauseSeconds"); pause > span{})
-    rows.push_back({"Last pause of writes:", format_duration(pause)});
-  if (auto failure = text_of(report, "Failure"); !failure.empty())
-    rows.push_back({"Last failure:", printable(failure)});
-  for (const auto& warning : printable_items(report, "Warnings"))
-    rows.push_back({"Warning:", warning});
-  if (has_split_keys(report))
-    rows.push_back({"Warning:", split_keys_text});
-  return c.say(columns(rows));
+  return c.say(columns(doctor::migration_rows(report)));
 }
 
 result<json::value> send_migration_step(const client::client& api,
@@ -258,42 +191,6 @@ constexpr auto migrate_table = std::to_array<command>({
 
 std::span<const command> migrate_commands() {
   return migrate_table;
-}
-
-std::vector<health::finding> migration_findings(const json::value& report) {
-  using health::severity;
-  auto phase = text_of(report, "Phase");
-  if (phase.empty() || phase == "none")
-    return {};
-  std::vector<health::finding> findings;
-  auto add = [&](severity level, std::string problem, const char* advice) {
-    findings.push_back({level, "migration", std::move(problem), advice});
-  };
-  const auto* see_status = "See: praetor migrate status";
-  auto hosts = summarize_hosts(report, "ConsulHosts");
-  add(severity::note,
-      "A migration from Consul is in the phase " + phase +
-          ". Hosts on Consul: " + hosts +
-          ", on praetor: " + summarize_hosts(report, "PraetorHosts"),
-      see_status);
-  if (has_split_keys(report))
-    add(severity::error, split_keys_text + (": " + hosts),
-        "Move them to praetor, or run: praetor migrate rollback");
-  for (const auto& [member, label] : migration_copies) {
-    const auto& copy = member_of(report, member);
-    if (!text_of(copy, "Error").empty() ||
-        duration_in(copy, "LagSeconds") > migration_lag_max)
-      add(severity::error, label + (": " + describe_copy(copy)),
-          "Check Consul's servers. To change their addresses or the token, "
-          "run 'praetor migrate start' again.");
-  }
-  if (auto failure = text_of(report, "Failure"); !failure.empty())
-    add(severity::warning,
-        "The last cut-over or rollback failed: " + printable(failure),
-        "Remove the cause and run the command again.");
-  for (const auto& warning : printable_items(report, "Warnings"))
-    add(severity::warning, warning, see_status);
-  return findings;
 }
 
 } // namespace praetor::http::cli

@@ -1,15 +1,13 @@
 // operator features: which features all servers know, and since when they are
 // used.
 
-#include "http/cli/operator/features.hpp"
+#include "http/doctor/features.hpp"
 
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/wall_time.hpp"
 
 #include <boost/json.hpp>
-
-#include <chrono>
 
 namespace praetor::http::cli {
 namespace json = boost::json;
@@ -24,37 +22,11 @@ std::string describe(const gossip::feature_use& use) {
   }
   if (use.from == gossip::known_ever)
     return "yes";
-  return (use.is_on(seconds_now()) ? "since " : "from ") +
+  return (use.is_on(doctor::seconds_now()) ? "since " : "from ") +
          format_time(use.from);
 }
 
 } // namespace
-
-std::int64_t seconds_now() {
-  return std::chrono::duration_cast<std::chrono::seconds>(
-             std::chrono::system_clock::now().time_since_epoch())
-      .count();
-}
-
-std::vector<known_feature> features_of(const json::value& members,
-                                       const json::value& autopilot) {
-  std::map<std::string, gossip::tag_map> servers;
-  for (const auto& one : items_of(members)) {
-    const auto& tags = member_of(one, "Tags");
-    if (text_of(tags, "role") != "consul" ||
-        number_of(one, "Status") == left_status)
-      continue;
-    auto& known = servers[text_of(one, "Name")];
-    for (const auto& tag : tags.get_object())
-      if (tag.value().is_string())
-        known.emplace(tag.key(), tag.value().get_string());
-  }
-  bool has_way_back = !truth_of(autopilot, "DisableUpgradeMigration");
-  std::vector<known_feature> found;
-  for (const auto& which : gossip::features)
-    found.push_back({which, use_of(which, servers, has_way_back)});
-  return found;
-}
 
 int operator_features(call& c) {
   auto api = c.begin([&] { return c.excess(0); });
@@ -63,17 +35,17 @@ int operator_features(call& c) {
   client::request ask;
   ask.path = "/v1/agent/members";
   auto members = fetch(*api, ask);
-  auto autopilot = fetch(*api, api->read(autopilot_path));
+  auto autopilot = fetch(*api, api->read(doctor::autopilot_path));
   for (const auto* one : {&members, &autopilot})
     if (!*one)
       return c.refuse("Error querying features: " + one->failure().text);
   std::vector<row> rows{{"Feature", "Used", "About"}};
   json::array all;
-  for (const auto& [which, use] : features_of(*members, *autopilot)) {
+  for (const auto& [which, use] : doctor::features_of(*members, *autopilot)) {
     rows.push_back({which.name, describe(use), which.about});
     all.push_back(
         {{"Name", which.name},
-         {"Used", use.is_on(seconds_now())},
+         {"Used", use.is_on(doctor::seconds_now())},
          {"From", use.without.empty() ? json::value(format_time(use.from))
                                       : json::value(nullptr)},
          {"Without", json::value_from(use.without)},

@@ -2,8 +2,8 @@
 
 #include "http/cli/acl/acl.hpp"
 #include "http/cli/commands.hpp"
-#include "http/cli/operator/features.hpp"
 #include "http/cli/text.hpp"
+#include "http/doctor/features.hpp"
 #include "protocol/base/duration.hpp"
 
 #include <boost/json.hpp>
@@ -292,7 +292,7 @@ int autopilot_get_config(call& c) {
   auto api = c.begin();
   if (!api)
     return api.exit_code();
-  auto got = fetch(*api, api->read(autopilot_path));
+  auto got = fetch(*api, api->read(doctor::autopilot_path));
   if (!got)
     return c.refuse("Error querying Autopilot configuration: " +
                     got.failure().text);
@@ -360,7 +360,7 @@ int autopilot_set_config(call& c) {
   auto api = c.begin();
   if (!api)
     return api.exit_code();
-  auto got = fetch(*api, api->read(autopilot_path));
+  auto got = fetch(*api, api->read(doctor::autopilot_path));
   if (!got || !got->is_object())
     return c.refuse(
         "Error querying Autopilot configuration: " +
@@ -376,7 +376,7 @@ int autopilot_set_config(call& c) {
     config["CleanupDeadServers"] = *cleanup;
   if (no_migration)
     config["DisableUpgradeMigration"] = *no_migration;
-  auto ask = api->write("PUT", autopilot_path);
+  auto ask = api->write("PUT", doctor::autopilot_path);
   // The write fails if somebody else changed the configuration meanwhile.
   ask.query.emplace_back("cas", std::to_string(number_of(*got, "ModifyIndex")));
   ask.body = compact(*got);

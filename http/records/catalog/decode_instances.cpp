@@ -16,15 +16,15 @@ model::string_map read_dns_map(const boost::json::value& json) {
   model::string_map map;
   if (auto* object = json.if_object())
     for (auto& member : *object)
-      map.emplace(member.key(), xds::text_of(json, member.key()));
+      map.emplace(member.key(), text_of(json, member.key()));
   return map;
 }
 
 std::shared_ptr<const model::node>
 read_dns_node(const boost::json::value& json) {
   auto node = std::make_shared<model::node>();
-  node->name = xds::text_of(json, "Node");
-  node->address = xds::text_of(json, "Address");
+  node->name = text_of(json, "Node");
+  node->address = text_of(json, "Address");
   node->tagged_addresses = read_dns_map(member_of(json, "TaggedAddresses"));
   node->meta = read_dns_map(member_of(json, "Meta"));
   return node;
@@ -33,7 +33,7 @@ read_dns_node(const boost::json::value& json) {
 std::shared_ptr<const model::service>
 read_dns_service(const boost::json::value& json) {
   auto service = std::make_shared<model::service>();
-  service->address = xds::text_of(json, "Address");
+  service->address = text_of(json, "Address");
   service->port = read_dns_number(json, "Port");
   for (auto& tag : xds::elements_of(member_of(json, "Tags")))
     if (tag.is_string())
@@ -42,7 +42,7 @@ read_dns_service(const boost::json::value& json) {
     auto& addresses = service->tagged_addresses.emplace();
     for (auto& member : *tagged)
       addresses[std::string(member.key())] = {
-          xds::text_of(member.value(), "Address"),
+          text_of(member.value(), "Address"),
           read_dns_number(member.value(), "Port")};
   }
   auto& weights = member_of(json, "Weights");
@@ -60,7 +60,7 @@ model::service_entry read_dns_entry(const boost::json::value& json) {
                              {}};
   for (auto& element : xds::elements_of(member_of(json, "Checks"))) {
     model::check check;
-    check.status = xds::text_of(element, "Status");
+    check.status = text_of(element, "Status");
     if (check.status != model::check_status::passing)
       entry.checks.push_back(std::make_shared<model::check>(std::move(check)));
   }

@@ -115,7 +115,7 @@ result<node_versions> read_node_versions(std::string_view body) {
     return list.failure();
   node_versions versions;
   for (const auto& json : *list)
-    versions[model::fold(xds::text_of(json, "Node"))] +=
+    versions[model::fold(text_of(json, "Node"))] +=
         std::to_string(xds::number_of(json, "ModifyIndex")) + ' ';
   return versions;
 }
@@ -169,13 +169,13 @@ result<consul_member_map> read_consul_members(std::string_view body) {
     return list.failure();
   consul_member_map members;
   for (const auto& json : *list) {
-    auto name = xds::text_of(json, "Name");
+    auto name = text_of(json, "Name");
     members[model::fold(name)] = {
         name,
-        {xds::text_of(json, "Addr"),
+        {text_of(json, "Addr"),
          static_cast<std::uint16_t>(xds::number_of(json, "Port"))},
         serf_member_status(xds::number_of(json, "Status")),
-        xds::text_of(member_of(json, "Tags"), "role") == "consul"};
+        text_of(member_of(json, "Tags"), "role") == "consul"};
   }
   return members;
 }

@@ -1,4 +1,4 @@
-#include "http/cli/operator/doctor.hpp"
+#include "http/doctor/report.hpp"
 
 #include "protocol/gossip/gateway_address.hpp"
 
@@ -42,7 +42,7 @@ struct failing_cluster {
   }
 
   std::string diagnose() {
-    auto report = http::cli::doctor_report(
+    auto report = http::doctor::doctor_report(
         [&](const std::string& path) { return get(path); });
     REQUIRE(report);
     return *report;

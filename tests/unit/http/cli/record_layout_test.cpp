@@ -37,7 +37,7 @@ TEST_CASE("durations are written as Go writes them, free settings sorted") {
   auto method = laid_out(
       auth_method_layout,
       json_of(R"({"MaxTokenTTL":"90m","Config":{"b":1.0,"a":["x"]}})"));
-  CHECK(text_of(method, "MaxTokenTTL") == "1h30m0s");
+  CHECK(http::text_of(method, "MaxTokenTTL") == "1h30m0s");
   CHECK(compact(member_of(method, "Config")) == R"({"a":["x"],"b":1})");
 }
 

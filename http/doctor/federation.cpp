@@ -1,14 +1,15 @@
-#include "http/cli/operator/doctor_federation.hpp"
+#include "http/doctor/federation.hpp"
 
-#include "http/cli/operator/features.hpp"
-#include "http/cli/text.hpp"
+#include "http/doctor/features.hpp"
+#include "http/json/members.hpp"
 #include "http/uri.hpp"
+#include "protocol/base/public_text.hpp"
 #include "protocol/gossip/gateway_address.hpp"
 #include "protocol/model/mesh/federation_state.hpp"
 
 #include <algorithm>
 
-namespace praetor::http::cli {
+namespace praetor::http::doctor {
 namespace {
 
 bool carries_server_traffic(const boost::json::value& gateway) {
@@ -56,4 +57,4 @@ gather_federation(const api_reader& api, const boost::json::value& members,
   return facts;
 }
 
-} // namespace praetor::http::cli
+} // namespace praetor::http::doctor

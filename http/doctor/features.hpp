@@ -3,12 +3,11 @@
 // What the servers of a cluster have decided about new features, from the tags
 // by which they decide it.
 
-#include "http/client/client.hpp"
 #include "protocol/gossip/features.hpp"
 
 #include <boost/json/value.hpp>
 
-namespace praetor::http::cli {
+namespace praetor::http::doctor {
 
 /// Serf's number for the status of a member that has left.
 inline constexpr std::uint64_t left_status = 3;
@@ -28,4 +27,4 @@ inline constexpr const char* autopilot_path =
 
 std::int64_t seconds_now();
 
-} // namespace praetor::http::cli
+} // namespace praetor::http::doctor
