@@ -30,18 +30,8 @@ struct peering_reply {
   std::string token; // from `generate_token`
 };
 
-/// What the current leader has seen of a peering's stream. 0 means never.
-struct peering_stream_status {
-  bool is_connected = false;
-  wall_ns last_heartbeat = 0;
-  wall_ns last_receive = 0;
-  wall_ns last_send = 0;
-  std::string last_error; // empty while the stream works
-  std::vector<std::string> mesh_export_errors;
-};
-
 struct peering_streams {
-  std::map<std::string, peering_stream_status> by_name;
+  std::map<std::string, http::peering_stream_status> by_name;
 };
 
 using peering_actor = caf::typed_actor<

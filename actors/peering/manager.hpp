@@ -110,7 +110,7 @@ private:
     write_handler on_written;
     connection_id link = 0; // of the stream, from the dial on
     std::unique_ptr<establishment> establishing;
-    peering_stream_status status;
+    http::peering_stream_status status;
     std::size_t failures = 0; // since the stream was last in sync
     instant next_dial;
     instant next_write; // of the observed state, after a failed write

@@ -1,6 +1,6 @@
 #include "actors/serving/peering/render.hpp"
 
-#include "http/json/field_writer.hpp"
+#include "http/records/peering/encode_peering.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/mesh/mesh_answer.hpp"
 #include "storage/state/peering/table.hpp"
@@ -8,78 +8,15 @@
 namespace praetor::actors {
 namespace {
 
-void write_stream_time(http::json_writer& json, const char* name,
-                       wall_ns time) {
-  json.key_text(name);
-  if (time == 0)
-    json.null();
-  else
-    json.string(format_rfc3339(time));
-}
-
-void write_stream_status(http::json_writer& json, const storage::state& state,
-                         const storage::peer_data& peer,
-                         const peering_streams& streams) {
-  const auto& record = *peer.peering;
-  auto found = streams.by_name.find(record.name);
-  auto stream =
-      found == streams.by_name.end() ? peering_stream_status{} : found->second;
-  // A new leader has received nothing from a peer that is down.
-  if (stream.last_receive == 0 && record.state != model::peering_state::active)
-    stream.last_receive = record.last_contact;
-  http::field_writer fields{json};
-  json.begin_object();
-  fields.field("ImportedServices", *peer.service_names, model::blank::shown);
-  fields.field("ExportedServices", listed_exports(state, record.name),
-               model::blank::shown);
-  write_stream_time(json, "LastHeartbeat", stream.last_heartbeat);
-  write_stream_time(json, "LastReceive", stream.last_receive);
-  write_stream_time(json, "LastSend", stream.last_send);
-  fields.field("LastError", stream.last_error, model::blank::left_out);
-  fields.field("MeshExportErrors", stream.mesh_export_errors,
-               model::blank::left_out);
-  json.end_object();
-}
-
-void write_peering(http::json_writer& json, const storage::state& state,
-                   const storage::peer_data& peer,
-                   const peering_streams& streams) {
-  using model::blank;
-  const auto& record = *peer.peering;
-  http::field_writer fields{json};
-  json.begin_object();
-  json.field("ID", record.id);
-  json.field("Name", record.name);
-  fields.field("Meta", record.meta, blank::left_out);
-  json.field("State", model::peering_state_name(record.state));
-  fields.field("PeerID", record.peer_id, blank::left_out);
-  fields.field("PeerCAPems",
-               peer.bundle ? peer.bundle->roots : record.peer_roots,
-               blank::left_out);
-  fields.field("PeerServerName", record.peer_server_name, blank::left_out);
-  fields.field("PeerServerAddresses", record.server_addresses, blank::left_out);
-  fields.field("ManualServerAddresses", record.manual_addresses,
-               blank::left_out);
-  json.key("StreamStatus");
-  write_stream_status(json, state, peer, streams);
-  json.field("CreateIndex", record.created);
-  json.field("ModifyIndex", record.modified);
-  json.key("Remote");
-  json.begin_object();
-  json.field("Partition", record.remote_datacenter.empty() ? "" : "default");
-  json.field("Datacenter", record.remote_datacenter);
-  json.end_object();
-  json.end_object();
-}
-
-void write_imported_services(http::json_writer& json,
-                             const storage::peer_data& peer) {
-  for (const auto& name : *peer.service_names) {
-    json.begin_object();
-    json.field("Service", name);
-    json.field("SourcePeer", peer.peering->name);
-    json.end_object();
-  }
+http::peering_view view_of_peering(const storage::state& state,
+                                   const storage::peer_data& peer,
+                                   const peering_streams& streams) {
+  const auto& name = peer.peering->name;
+  http::peering_view view{*peer.peering, peer.bundle, *peer.service_names,
+                          listed_exports(state, name)};
+  if (auto found = streams.by_name.find(name); found != streams.by_name.end())
+    view.stream = found->second;
+  return view;
 }
 
 } // namespace
@@ -110,12 +47,13 @@ http::rendered_ptr render_peerings(const http::read_action& read,
     json.begin_array();
     for (const auto& peer : storage::all_peers(state))
       if (read.form == http::read_form::imported_services)
-        write_imported_services(json, *peer);
+        http::write_imported_services(json, peer->peering->name,
+                                      *peer->service_names);
       else
-        write_peering(json, state, *peer, streams);
+        http::write_peering(json, view_of_peering(state, *peer, streams));
     json.end_array();
   } else if (auto peer = storage::find_peer(state, name)) {
-    write_peering(json, state, *peer, streams);
+    http::write_peering(json, view_of_peering(state, *peer, streams));
   } else {
     return http::with_index(
         http::error_reply(404, "Peering not found for \"" + name + "\""),

@@ -1,6 +1,6 @@
 #pragma once
 
-// The JSON of peerings and imported services.
+// Answers reads of peerings and imported services from the state.
 
 #include "actors/messages/peering_interfaces.hpp"
 #include "http/read_action.hpp"
