@@ -29,6 +29,7 @@
 #include "http/cli/completion.hpp"
 #include "http/routes/openapi.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/base/strings.hpp"
 #include "storage/state/restore/repairs.hpp"
 
 #include <algorithm>
@@ -63,13 +64,6 @@ void end_because(std::atomic<bool>& cause) {
   events.post(agent_event::leave_requested);
 }
 
-std::string joined(const std::vector<std::string>& parts) {
-  std::string text;
-  for (auto& one : parts)
-    text += (text.empty() ? "" : " ") + one;
-  return text;
-}
-
 const char* yes_or_no(bool yes) {
   return yes ? "true" : "false";
 }
@@ -90,12 +84,12 @@ void print_banner(const agent_config& c, const node& running,
       self.consul_version.empty() ? "" : "v", self.version.c_str(),
       running.id().c_str(), c.node_name.c_str(), c.datacenter.c_str(),
       c.server ? "<all>" : c.segment.c_str(), yes_or_no(c.server),
-      yes_or_no(c.bootstrap), joined(c.addresses.client).c_str(), c.ports.http,
-      c.ports.https, c.ports.grpc > 0 ? c.ports.grpc : c.ports.grpc_tls,
-      c.ports.dns, c.addresses.advertise.c_str(), c.ports.serf_lan,
-      c.ports.serf_wan, yes_or_no(running.encrypts_gossip()),
-      yes_or_no(c.tls.verify_outgoing), yes_or_no(c.tls.rpc.verify_incoming),
-      yes_or_no(c.tls.auto_encrypt_tls));
+      yes_or_no(c.bootstrap), join_with(c.addresses.client, " ").c_str(),
+      c.ports.http, c.ports.https,
+      c.ports.grpc > 0 ? c.ports.grpc : c.ports.grpc_tls, c.ports.dns,
+      c.addresses.advertise.c_str(), c.ports.serf_lan, c.ports.serf_wan,
+      yes_or_no(running.encrypts_gossip()), yes_or_no(c.tls.verify_outgoing),
+      yes_or_no(c.tls.rpc.verify_incoming), yes_or_no(c.tls.auto_encrypt_tls));
   std::fflush(stdout);
 }
 

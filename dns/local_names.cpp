@@ -1,6 +1,7 @@
 #include "dns/local_names.hpp"
 
 #include "dns/name.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -26,9 +27,7 @@ std::string_view without_final_dot(std::string_view name) {
 }
 
 std::string lower(std::string_view name) {
-  std::string out(without_final_dot(name));
-  std::transform(out.begin(), out.end(), out.begin(), to_lower);
-  return out;
+  return lower_case(without_final_dot(name));
 }
 
 /// Cuts the next line off, without what stands behind one of `marks`.

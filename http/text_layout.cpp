@@ -1,6 +1,7 @@
 #include "http/text_layout.hpp"
 
 #include "protocol/base/public_text.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 
@@ -41,10 +42,7 @@ std::size_t display_width(std::string_view text) {
 }
 
 std::string columns(const std::vector<row>& rows) {
-  std::string table;
-  for (const auto& line : aligned_lines(rows, 2))
-    table += (table.empty() ? "" : "\n") + line;
-  return table;
+  return join_with(aligned_lines(rows, 2), "\n");
 }
 
 std::string tabbed(const std::vector<row>& rows, std::size_t gap) {

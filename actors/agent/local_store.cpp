@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "protocol/base/bytes.hpp"
+#include "protocol/base/strings.hpp"
 #include "storage/disk/framed_file.hpp"
 
 #include <cstdio>
@@ -19,15 +20,6 @@ constexpr std::size_t readable_bytes_max = 64;
 constexpr std::string_view aside_suffix = ".new";
 
 constexpr const char* expiries_name = "expiries";
-
-// FNV-1a. Two ids that agree in it and in their readable part would share a
-// file, which `load` notices.
-std::uint64_t hash_of(std::string_view text) {
-  std::uint64_t hash = 14695981039346656037ull;
-  for (auto c : text)
-    hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211ull;
-  return hash;
-}
 
 // ASCII alone, whatever the locale says.
 bool is_plain(char c) {
@@ -81,8 +73,10 @@ std::string local_file_name(std::string_view id) {
     if (!is_plain(c))
       c = '_';
   char digits[18];
+  // Two ids that agree in the hash and in their readable part would share a
+  // file, which `load` notices.
   std::snprintf(digits, sizeof digits, "-%016llx",
-                static_cast<unsigned long long>(hash_of(id)));
+                static_cast<unsigned long long>(fnv1a(id)));
   return name + digits;
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/base/log_record.hpp"
 #include "actors/base/wall_clock.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/base_sink.h>
@@ -223,9 +224,7 @@ bool log_hub::empty() const {
 }
 
 int level_number(const std::string& name) {
-  auto upper = name;
-  std::transform(upper.begin(), upper.end(), upper.begin(),
-                 [](unsigned char c) { return std::toupper(c); });
+  auto upper = upper_case(name);
   if (upper == "TRACE")
     return spdlog::level::trace;
   if (upper == "DEBUG")

@@ -1,4 +1,5 @@
 #include "actors/base/syslog.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -36,10 +37,7 @@ std::string header_of(int priority) {
 } // namespace
 
 int syslog_facility_number(std::string_view name) {
-  std::string upper(name);
-  for (auto& c : upper)
-    if (c >= 'a' && c <= 'z')
-      c = static_cast<char>(c - 'a' + 'A');
+  auto upper = upper_case(name);
   for (std::size_t i = 0; i < facilities.size(); ++i)
     if (!upper.empty() && facilities[i] == upper)
       return static_cast<int>(i);

@@ -18,6 +18,7 @@
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/ip_network.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/health/check.hpp"
 #include "protocol/model/command.hpp"
@@ -34,7 +35,7 @@ namespace json = boost::json;
 namespace {
 
 bool is_datacenter_name(std::string_view name) {
-  return !name.empty() && consists_of(name, "-_") && fold_case(name) == name;
+  return !name.empty() && consists_of(name, "-_") && lower_case(name) == name;
 }
 
 status check_ranges(const std::string& name, int low, int high) {

@@ -3,6 +3,7 @@
 #include "actors/config/definitions.hpp"
 #include "actors/config/fallbacks.hpp"
 #include "actors/config/settings.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 
@@ -48,7 +49,7 @@ void read_rows(const section_rows& rows, section_reader& in,
 
 /// The hint gets a line of its own, because the line before it is Consul's.
 std::string hint_for(const std::string& path, const reading_log& log) {
-  auto name = fold_case(path.substr(path.rfind('.') + 1));
+  auto name = lower_case(path.substr(path.rfind('.') + 1));
   std::vector<const setting*> namesakes;
   for (auto* known : all_settings()) {
     if (known->key == path && !known->section().empty())

@@ -2,6 +2,7 @@
 
 #include "actors/config/reader.hpp"
 #include "http/json/text_file.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -34,7 +35,7 @@ error open_error(const std::string& path, int number) {
 std::string format_of(const std::string& name, const std::string& forced) {
   if (!forced.empty())
     return forced;
-  auto folded = fold_case(name); // Windows writes .JSON as well
+  auto folded = lower_case(name); // Windows writes .JSON as well
   if (folded.ends_with(".json"))
     return "json";
   return folded.ends_with(".hcl") ? "hcl" : "";

@@ -12,6 +12,7 @@
 #include "protocol/base/duration.hpp"
 #include "protocol/base/ip_network.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <algorithm>
@@ -54,13 +55,6 @@ std::string between_slashes(std::string_view path) {
 
 std::string without_blanks(std::string_view text) {
   return std::string(trimmed(text, " \t\r\n"));
-}
-
-std::string upper_case(std::string text) {
-  for (auto& c : text)
-    if (c >= 'a' && c <= 'z')
-      c = static_cast<char>(c - 'a' + 'A');
-  return text;
 }
 
 void derive_prefixes(config_draft& draft) {
@@ -123,15 +117,15 @@ void settle_definitions(agent_config& config) {
 void derive_settings(config_draft& draft) {
   auto& config = draft.config;
   config.node_name = without_blanks(config.node_name);
-  config.node_id = fold_case(without_blanks(config.node_id));
-  config.datacenter = fold_case(without_blanks(config.datacenter));
+  config.node_id = lower_case(without_blanks(config.node_id));
+  config.datacenter = lower_case(without_blanks(config.datacenter));
   config.primary_datacenter =
-      fold_case(without_blanks(config.primary_datacenter));
+      lower_case(without_blanks(config.primary_datacenter));
   if (!draft.acl_datacenter.empty()) {
     config.warnings.push_back("The 'acl_datacenter' field is deprecated. Use "
                               "the 'primary_datacenter' field instead.");
     if (config.primary_datacenter.empty())
-      config.primary_datacenter = fold_case(draft.acl_datacenter);
+      config.primary_datacenter = lower_case(draft.acl_datacenter);
     config.acl.enabled = true;
   }
   if (config.primary_datacenter.empty())

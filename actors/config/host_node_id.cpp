@@ -1,6 +1,7 @@
 #include "actors/config/host_node_id.hpp"
 
 #include "actors/config/reader.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/base/uuid.hpp"
 #include "storage/disk/posix_disk.hpp"
 
@@ -24,13 +25,13 @@ std::string first_line(const std::string& path) {
 } // namespace
 
 std::string host_id(const std::string& root) {
-  auto id = fold_case(first_line(root + "/sys/class/dmi/id/product_uuid"));
+  auto id = lower_case(first_line(root + "/sys/class/dmi/id/product_uuid"));
   if (!id.empty())
     return id;
   id = first_line(root + "/etc/machine-id");
   if (id.size() == uuid_digits)
     return to_uuid(id);
-  return fold_case(first_line(root + "/proc/sys/kernel/random/boot_id"));
+  return lower_case(first_line(root + "/proc/sys/kernel/random/boot_id"));
 }
 
 std::string host_node_id(const std::string& root) {

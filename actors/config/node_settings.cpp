@@ -9,6 +9,7 @@
 #include "http/records/mesh/encode_stored.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/router.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 
@@ -30,8 +31,8 @@ dns::settings make_dns_settings(const agent_config& config,
                                 const std::string& node_name) {
   dns::settings rules;
   // Answers spell the domain in small letters, whatever the file says.
-  rules.domain = fold_case(without_final_dot(config.domain));
-  rules.alt_domain = fold_case(without_final_dot(config.alt_domain));
+  rules.domain = lower_case(without_final_dot(config.domain));
+  rules.alt_domain = lower_case(without_final_dot(config.alt_domain));
   rules.datacenter = config.datacenter;
   rules.node_name = node_name;
   rules.node_ttl = config.dns.node_ttl;

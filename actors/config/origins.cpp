@@ -3,6 +3,7 @@
 #include "actors/config/settings.hpp"
 #include "http/cloud/discover.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/hcl/hcl_lexer.hpp"
 
 #include <algorithm>
@@ -56,7 +57,7 @@ std::map<std::string, std::size_t> key_lines(std::string_view text) {
     case hcl_token::identifier:
     case hcl_token::text:
       if (has_value || key.empty()) {
-        key = has_value ? "" : fold_case(word->value);
+        key = has_value ? "" : lower_case(word->value);
         line = word->line;
         has_value = false;
       }

@@ -4,6 +4,7 @@
 #include "actors/config/reader.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <algorithm>
@@ -49,7 +50,7 @@ std::string otlp_obstacle(const variable_source& value,
                           const otel_variable& endpoint,
                           const otel_variable& headers) {
   // A list of exporters has the syntax of headers without values.
-  auto exporters = headers_of(fold_case(value("OTEL_TRACES_EXPORTER")));
+  auto exporters = headers_of(lower_case(value("OTEL_TRACES_EXPORTER")));
   if (!exporters.empty() && !exporters.contains("otlp"))
     return "OTEL_TRACES_EXPORTER does not list otlp";
   auto protocol = otlp_variable(value, "PROTOCOL");

@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/base/suggestion.hpp"
 
 #include <algorithm>
@@ -47,14 +48,6 @@ const char* describe_type(const json::value& value) {
 
 } // namespace
 
-std::string fold_case(std::string_view text) {
-  std::string folded(text);
-  for (auto& c : folded)
-    if (c >= 'A' && c <= 'Z')
-      c = static_cast<char>(c - 'A' + 'a');
-  return folded;
-}
-
 std::string list_errors(const std::vector<std::string>& errors) {
   PRAETOR_ASSERT(!errors.empty());
   auto text = errors.size() == 1
@@ -71,7 +64,7 @@ section_reader::section_reader(const json::object& object, std::string path,
   entries_.reserve(object.size());
   for (auto& pair : object) {
     std::string_view key(pair.key().data(), pair.key().size());
-    entries_.push_back({key, fold_case(key), &pair.value()});
+    entries_.push_back({key, lower_case(key), &pair.value()});
   }
 }
 

@@ -135,9 +135,6 @@ private:
   std::vector<std::string_view> absent_keys_;
 };
 
-/// Letters A to Z made small; anything else as it is.
-std::string fold_case(std::string_view text);
-
 /// "1 error occurred:\n\t* x\n\n", "2 errors occurred:...": the form in which
 /// lists of errors are shown.
 std::string list_errors(const std::vector<std::string>& errors);

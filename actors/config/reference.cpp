@@ -2,6 +2,7 @@
 
 #include "actors/config/settings.hpp"
 #include "http/text_layout.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/base/suggestion.hpp"
 
 #include <algorithm>
@@ -80,7 +81,7 @@ result<std::string> explain_settings(std::string_view word) {
         "the setting name is too long: " + std::to_string(word.size()) +
         " bytes (limit " + std::to_string(word_max) + ")");
   auto all = sorted_settings();
-  auto folded = fold_case(word);
+  auto folded = lower_case(word);
   auto found = word.empty() ? all : named_by(all, folded);
   if (found.empty())
     return bad_input("Unknown setting \"" + std::string(word) +

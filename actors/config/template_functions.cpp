@@ -4,6 +4,7 @@
 #include "actors/config/rfc_networks.hpp"
 #include "actors/config/template_attributes.hpp"
 #include "http/pattern.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -27,17 +28,6 @@ result<std::int64_t> whole_number(std::string_view text,
     return bad_input(what + ": \"" + std::string(text) +
                      "\" is not an integer");
   return x;
-}
-
-std::vector<std::string> split(std::string_view text, char between) {
-  std::vector<std::string> parts;
-  for (;;) {
-    auto end = std::min(text.find(between), text.size());
-    parts.emplace_back(text.substr(0, end));
-    if (end == text.size())
-      return parts;
-    text.remove_prefix(end + 1);
-  }
 }
 
 bool is_private(const template_address& one) {
@@ -97,7 +87,7 @@ predicate flag_test(const std::string& flag) {
 
 result<predicate> one_test(const std::string& by, const std::string& value) {
   if (by == "flag" || by == "flags") {
-    if (auto test = flag_test(fold_case(value)))
+    if (auto test = flag_test(lower_case(value)))
       return test;
     return bad_input("unknown interface flag: \"" + value + "\"");
   }
@@ -119,7 +109,7 @@ result<predicate> one_test(const std::string& by, const std::string& value) {
       return is_in_rfc(one.at, number);
     });
   }
-  auto type = fold_case(value);
+  auto type = lower_case(value);
   if (type != "ip" && type != "ipv4" && type != "ipv6" && type != "unix")
     return bad_input("unsupported type \"" + value + "\"");
   return predicate([type](auto& one) {
@@ -148,14 +138,14 @@ result<predicate> single_test(const std::string& by, const std::string& value) {
 }
 
 result<predicate> make_test(const arguments& given) {
-  auto by = fold_case(given[0]);
+  auto by = lower_case(given[0]);
   if (by == "name" || by == "address" || by == "port" || by == "size")
     return single_test(by, given[1]);
   if (by != "flag" && by != "flags" && by != "network" && by != "rfc" &&
       by != "rfcs" && by != "type")
     return bad_input("invalid selector \"" + given[0] + "\"");
   std::vector<predicate> tests; // "up|broadcast": one of them is enough
-  for (auto& value : split(given[1], '|')) {
+  for (auto& value : split_on(given[1], '|')) {
     auto test = one_test(by, value);
     if (!test)
       return test;
@@ -211,7 +201,7 @@ result<template_value> sorted(const arguments& given, template_list all) {
     int sign;
   };
   std::vector<clause> clauses;
-  for (auto text : split(fold_case(given[0]), ',')) {
+  for (auto text : split_on(lower_case(given[0]), ',')) {
     std::erase(text, ' ');
     int sign = text.starts_with('-') ? -1 : 1;
     if (text.starts_with('-') || text.starts_with('+'))
@@ -233,7 +223,7 @@ result<template_value> sorted(const arguments& given, template_list all) {
 }
 
 result<template_value> unique(const arguments& given, template_list all) {
-  auto by = fold_case(given[0]);
+  auto by = lower_case(given[0]);
   if (by != "address" && by != "name")
     return bad_input("unsupported unique constraint \"" + given[0] + "\"");
   auto last = std::unique(all.begin(), all.end(), [&](auto& a, auto& b) {
@@ -270,7 +260,7 @@ result<template_value> offset(const arguments& given, template_list all) {
 
 result<template_value> math(const arguments& given, template_list all) {
   for (auto& one : all)
-    if (auto done = calculate(fold_case(given[0]), given[1], one.at); !done)
+    if (auto done = calculate(lower_case(given[0]), given[1], one.at); !done)
       return done.failure();
   return template_value(std::move(all));
 }
@@ -278,7 +268,7 @@ result<template_value> math(const arguments& given, template_list all) {
 result<template_value> joined(const arguments& given, template_list all) {
   std::string text;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    auto value = attribute(fold_case(given[0]), all[i]);
+    auto value = attribute(lower_case(given[0]), all[i]);
     if (!value)
       return value.failure();
     text += (i > 0 ? given[1] : "") + *value;

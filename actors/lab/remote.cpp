@@ -7,6 +7,7 @@
 #include "http/cli/text.hpp"
 #include "http/client/client.hpp"
 #include "http/json/members.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <istream>
 #include <iterator>
@@ -60,10 +61,7 @@ struct remote_wishes {
 std::string story_of(const std::vector<std::string>& words, std::istream& in) {
   if (words == std::vector<std::string>{"-"})
     return {std::istreambuf_iterator<char>(in), {}};
-  std::string line;
-  for (auto& one : words)
-    line += (line.empty() ? "" : " ") + one;
-  return line;
+  return join_with(words, " ");
 }
 
 http::client::request watch_request_of(const remote_wishes& chosen,

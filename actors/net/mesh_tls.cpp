@@ -1,6 +1,7 @@
 #include "actors/net/mesh_tls.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <openssl/err.h>
 
@@ -17,9 +18,7 @@ int openssl_version(tls_version version) {
 }
 
 bool set_mesh_ciphers(SSL_CTX& tls, const std::vector<std::string>& ciphers) {
-  std::string list;
-  for (auto& cipher : ciphers)
-    list += (list.empty() ? "" : ":") + cipher;
+  auto list = join_with(ciphers, ":");
   return list.empty() || SSL_CTX_set_cipher_list(&tls, list.c_str()) == 1;
 }
 

@@ -1,5 +1,6 @@
 #include "http/cli/child.hpp"
 
+#include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 #include "protocol/model/query.hpp"
 
@@ -14,13 +15,6 @@
 
 namespace praetor::http::cli {
 namespace {
-
-std::string line_of(const std::vector<std::string>& words) {
-  std::string out;
-  for (const auto& word : words)
-    out += (out.empty() ? "" : " ") + word;
-  return out;
-}
 
 /// Opens the child's standard input. Data goes through an unnamed file and not
 /// through a pipe, so that a child that does not read it blocks nobody.
@@ -87,7 +81,7 @@ result<child> child::start(const child_options& options) {
   if (options.shell) {
     const char* shell = std::getenv("SHELL");
     words = {shell != nullptr && *shell != '\0' ? shell : "/bin/sh", "-c",
-             line_of(options.words)};
+             join_with(options.words, " ")};
   }
   if (auto ok = check_program(words[0]); !ok)
     return ok.failure();

@@ -2,6 +2,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
@@ -138,10 +139,8 @@ int leave(call& c) {
   if (auto code = c.parse())
     return *code;
   if (!c.arguments().empty()) {
-    std::string extra;
-    for (const auto& word : c.arguments())
-      extra += (extra.empty() ? "" : " ") + word;
-    return c.misuse("Error found unexpected args: [" + extra + "]");
+    return c.misuse("Error found unexpected args: [" +
+                    join_with(c.arguments(), " ") + "]");
   }
   auto* api = c.connect();
   if (api == nullptr)

@@ -6,6 +6,7 @@
 #include "http/cli/session.hpp"
 #include "http/cli/text.hpp"
 #include "http/pattern.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <boost/json.hpp>
 
@@ -75,10 +76,7 @@ json::value job_of(const call& c, const exec_options& options) {
     std::string script(std::istreambuf_iterator<char>(c.to.in), {});
     out["Script"] = encode_base64(script);
   } else if (options.shell) {
-    std::string line;
-    for (const auto& word : words)
-      line += (line.empty() ? "" : " ") + word;
-    out["Command"] = line;
+    out["Command"] = join_with(words, " ");
   } else {
     out["Args"] = json::array(words.begin(), words.end());
   }

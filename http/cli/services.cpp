@@ -4,6 +4,7 @@
 #include "http/cli/service_file.hpp"
 #include "http/cli/text.hpp"
 #include "http/pattern.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter.hpp"
 
 #include <boost/json.hpp>
@@ -123,10 +124,8 @@ model::exported_service exported_record(const json::value& service) {
 std::string exports_table(const json::array& services) {
   std::vector<row> rows{{"Service", "Consumer Peers"}};
   for (const auto& one : services) {
-    std::string peers;
-    for (auto& name : consumers_of(one, "Peers"))
-      peers += (peers.empty() ? "" : ", ") + name;
-    rows.push_back({text_of(one, "Service"), peers});
+    rows.push_back(
+        {text_of(one, "Service"), join_with(consumers_of(one, "Peers"), ", ")});
   }
   return columns(rows);
 }

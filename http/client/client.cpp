@@ -4,6 +4,7 @@
 #include "http/options.hpp"
 #include "http/record_path.hpp"
 #include "protocol/base/public_text.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <algorithm>
@@ -49,9 +50,7 @@ std::size_t on_header(char* data, std::size_t size, std::size_t count,
   auto colon = line.find(':');
   if (colon == std::string::npos)
     return line.size();
-  std::string name = line.substr(0, colon);
-  for (auto& c : name)
-    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  auto name = lower_case(line.substr(0, colon));
   auto first = line.find_first_not_of(" \t", colon + 1);
   auto last = line.find_last_not_of(" \t\r\n");
   if (first != std::string::npos && last != std::string::npos && first <= last)

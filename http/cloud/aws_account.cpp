@@ -3,6 +3,7 @@
 #include "http/cloud/documents.hpp"
 #include "http/records/operator/snapshot_archive.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/base/wall_time.hpp"
 
@@ -169,9 +170,7 @@ result<aws_account> find_aws_account(const join_arguments& args,
 
 std::string aws_endpoint(const std::string& service, const std::string& region,
                          const external_io& io) {
-  std::string variable = "AWS_ENDPOINT_URL_";
-  for (char c : service)
-    variable += is_lower(c) ? static_cast<char>(c - 'a' + 'A') : c;
+  auto variable = "AWS_ENDPOINT_URL_" + upper_case(service);
   auto* domain = region.starts_with("cn-") ? ".amazonaws.com.cn"
                  : io.variable("AWS_USE_DUALSTACK_ENDPOINT") == "true"
                      ? ".api.aws"

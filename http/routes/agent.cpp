@@ -7,6 +7,7 @@
 #include "http/routes/acl_row.hpp"
 #include "http/routes/routes.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/local_state.hpp"
 #include "protocol/model/metadata.hpp"
@@ -156,11 +157,7 @@ action agent_monitor(const call& c) {
   std::string level(c.from.query_value("loglevel"));
   if (level.empty())
     level = "INFO";
-  auto upper = level;
-  for (auto& letter : upper)
-    letter = letter >= 'a' && letter <= 'z'
-                 ? static_cast<char>(letter - 'a' + 'A')
-                 : letter;
+  auto upper = upper_case(level);
   for (auto known : {"TRACE", "DEBUG", "INFO", "WARN", "ERR", "ERROR"})
     if (upper == known)
       return monitor_action{upper, c.from.has_query("logjson")};

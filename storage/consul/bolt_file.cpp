@@ -1,6 +1,7 @@
 #include "storage/consul/bolt_file.hpp"
 
 #include "protocol/base/bytes.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -29,14 +30,6 @@ error corrupt(std::string why) {
   return fail(errc::corrupt, std::move(why));
 }
 
-// FNV-1a, which guards the meta pages.
-std::uint64_t checksum(std::string_view bytes) {
-  std::uint64_t hash = 14695981039346656037ull;
-  for (auto c : bytes)
-    hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211ull;
-  return hash;
-}
-
 struct meta {
   std::uint64_t page_bytes = 0;
   std::uint64_t root = 0;
@@ -58,7 +51,7 @@ std::optional<meta> read_meta(std::string_view bytes) {
   in.u64(); // list of free pages
   in.u64(); // number of pages
   out.commit = in.u64();
-  bool whole = in.u64() == checksum(bytes.substr(0, meta_bytes - 8));
+  bool whole = in.u64() == fnv1a(bytes.substr(0, meta_bytes - 8));
   bool fits = out.page_bytes >= page_bytes_min &&
               out.page_bytes <= page_bytes_max &&
               (out.page_bytes & (out.page_bytes - 1)) == 0;

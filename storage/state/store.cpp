@@ -1,5 +1,6 @@
 #include "storage/state/store.hpp"
 
+#include "protocol/base/strings.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/model/command_traits.hpp"
 #include "storage/state/history/remember.hpp"
@@ -251,9 +252,7 @@ state::~state() = default;
 std::size_t shard_of(std::string_view key, std::size_t shard_count) {
   PRAETOR_ASSERT(shard_count > 0);
   // FNV-1a, 64 bits: the same on every node and in every build.
-  std::uint64_t hash = 14695981039346656037ull;
-  for (auto c : key)
-    hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211ull;
+  auto hash = fnv1a(key);
   // Keys that are used together often differ only in their last bytes, which
   // hardly reach the middle of the hash. So its low half takes part, too.
   hash ^= hash >> 32;

@@ -1,6 +1,7 @@
 #include "http/cli/acl/acl_grants.hpp"
 
 #include "http/cli/text.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
@@ -11,16 +12,6 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
-std::vector<std::string> split(const std::string& text, char at) {
-  std::vector<std::string> out;
-  std::size_t start = 0;
-  for (std::size_t end = 0; end != std::string::npos; start = end + 1) {
-    end = text.find(at, start);
-    out.push_back(text.substr(start, end - start));
-  }
-  return out;
-}
-
 error malformed(const char* flag, const std::string& text) {
   return fail(errc::bad_input, std::string("Malformed -") + flag +
                                    " argument: " + health::quote(text));
@@ -29,12 +20,12 @@ error malformed(const char* flag, const std::string& text) {
 result<json::array> service_identities(const std::vector<std::string>& texts) {
   json::array out;
   for (const auto& text : texts) {
-    auto parts = split(text, ':');
+    auto parts = split_on(text, ':');
     if (parts.size() > 2)
       return malformed("service-identity", text);
     json::object one{{"ServiceName", parts[0]}};
     if (parts.size() == 2) {
-      auto where = split(parts[1], ',');
+      auto where = split_on(parts[1], ',');
       one["Datacenters"] = json::array(where.begin(), where.end());
     }
     out.emplace_back(std::move(one));
@@ -45,7 +36,7 @@ result<json::array> service_identities(const std::vector<std::string>& texts) {
 result<json::array> node_identities(const std::vector<std::string>& texts) {
   json::array out;
   for (const auto& text : texts) {
-    auto parts = split(text, ':');
+    auto parts = split_on(text, ':');
     if (parts.size() != 2)
       return malformed("node-identity", text);
     out.emplace_back(

@@ -5,6 +5,7 @@
 #include "http/gzip.hpp"
 #include "http/tar.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <boost/json.hpp>
 
@@ -263,13 +264,6 @@ struct collector {
   }
 };
 
-std::string joined(const std::vector<std::string>& words) {
-  std::string out;
-  for (const auto& word : words)
-    out += (out.empty() ? "" : ", ") + word;
-  return out;
-}
-
 void announce(const collector& work) {
   const auto& o = work.options;
   auto output = o.output + (o.archive ? ".tar.gz" : "");
@@ -278,7 +272,7 @@ void announce(const collector& work) {
   work.c.say("          Interval: '" + format_duration(o.interval) + "'");
   work.c.say("          Duration: '" + format_duration(o.duration) + "'");
   work.c.say("            Output: '" + output + "'");
-  work.c.say("           Capture: '" + joined(o.capture) + "'");
+  work.c.say("           Capture: '" + join_with(o.capture, ", ") + "'");
 }
 
 } // namespace

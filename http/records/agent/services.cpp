@@ -3,6 +3,7 @@
 #include "http/json/write.hpp"
 #include "http/pattern.hpp"
 #include "http/replies.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter.hpp"
 
 #include <cstdio>
@@ -18,12 +19,9 @@ bool may_read_check(acl_list_filter& acls, const model::check& check) {
 }
 
 std::string fnv1a_hex(std::string_view text) {
-  std::uint64_t hash = 14695981039346656037ull;
-  for (auto byte : text)
-    hash = (hash ^ static_cast<unsigned char>(byte)) * 1099511628211ull;
   char digits[17];
   std::snprintf(digits, sizeof digits, "%llx",
-                static_cast<unsigned long long>(hash));
+                static_cast<unsigned long long>(fnv1a(text)));
   return digits;
 }
 

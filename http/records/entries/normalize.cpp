@@ -2,6 +2,7 @@
 
 #include "http/records/entries/rules.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/query.hpp"
 
 namespace praetor::http::entries {
@@ -79,13 +80,6 @@ struct input_normalizer {
 };
 
 } // namespace
-
-std::string upper_case(std::string text) {
-  for (auto& c : text)
-    if (is_lower(c))
-      c = static_cast<char>(c - 'a' + 'A');
-  return text;
-}
 
 void normalize_input(model::config_entry& entry) {
   model::normalize(entry);

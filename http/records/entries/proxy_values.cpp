@@ -11,6 +11,7 @@
 #include "http/xds/read_json.hpp"
 #include "http/xds/safeguards.hpp"
 #include "http/xds/strict_json.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/query.hpp"
 
 #include <charconv>

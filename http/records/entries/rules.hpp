@@ -58,7 +58,6 @@ std::string secret_fault(const model::string_map& headers,
 std::string secret_fault(const std::optional<model::header_modifiers>& request,
                          const std::optional<model::header_modifiers>& response,
                          bool runs_in_callers);
-std::string upper_case(std::string text);
 
 template <class Result>
 std::string failure_text(const Result& outcome) {

@@ -3,6 +3,7 @@
 #include "http/json/lenient_read.hpp"
 #include "http/records/entries/rules.hpp"
 #include "http/records/mesh/encode_stored.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/stored_fields.hpp"
 
@@ -86,7 +87,7 @@ stored_permissions(std::vector<model::intention_permission> permissions,
   for (std::size_t i = 0; i < permissions.size() && fault.empty(); ++i) {
     if (auto& http = permissions[i].http)
       for (auto& method : http->methods)
-        method = entries::upper_case(method);
+        method = upper_case(method);
     fault = fault_of(permissions[i], place + std::to_string(i) + "]");
   }
   return to_stored(permissions);

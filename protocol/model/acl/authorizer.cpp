@@ -1,6 +1,7 @@
 #include "protocol/model/acl/authorizer.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/acl/rule_layers.hpp"
 #include "protocol/model/query.hpp"
 

@@ -6,6 +6,7 @@
 
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 
 #include <algorithm>
@@ -378,12 +379,7 @@ private:
     return out;
   }
 
-  std::string joined_errors() const {
-    std::string out;
-    for (auto& one : errors_)
-      out += (out.empty() ? "" : "\n") + one;
-    return out;
-  }
+  std::string joined_errors() const { return join_with(errors_, "\n"); }
 
   std::string_view text_;
   std::size_t at_ = 0;

@@ -1,6 +1,7 @@
 #include "protocol/model/mesh/chain_graph.hpp"
 
 #include "protocol/base/assert.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 
 #include <algorithm>
@@ -171,10 +172,7 @@ std::size_t hash_policy_bytes(const config_entry_ptr& resolver) {
 
 std::string joined_steps(const std::vector<std::string>& steps) {
   PRAETOR_ASSERT(steps.size() > 1);
-  std::string text;
-  for (const auto& step : steps)
-    text += (text.empty() ? "" : " -> ") + step;
-  return text;
+  return join_with(steps, " -> ");
 }
 
 error chain_too_large(const std::string& service,
