@@ -1,6 +1,7 @@
 #include "dns/address.hpp"
 
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 
@@ -14,13 +15,7 @@ std::optional<ip_address> parse_address(std::string_view text) {
 }
 
 std::string format_hex(const ip_address& address) {
-  constexpr char digits[] = "0123456789abcdef";
-  std::string out(2 * address.size, '0');
-  for (std::size_t i = 0; i < address.size; ++i) {
-    out[2 * i] = digits[address.bytes[i] >> 4];
-    out[2 * i + 1] = digits[address.bytes[i] & 0xF];
-  }
-  return out;
+  return to_hex(address.view());
 }
 
 std::optional<ip_address> parse_reverse(std::string_view name) {

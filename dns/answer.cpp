@@ -1,6 +1,7 @@
 #include "dns/answer.hpp"
 
 #include "dns/responder.hpp"
+#include "protocol/base/ascii.hpp"
 
 namespace praetor::dns {
 namespace {

@@ -1,5 +1,6 @@
 #include "dns/drawer.hpp"
 
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/bytes.hpp"
 #include "protocol/model/query.hpp"
 
@@ -18,7 +19,7 @@ constexpr std::size_t wasted_draws_max = 8;
 
 bool has_tag(const model::service& service, std::string_view tag) {
   for (auto& one : service.tags)
-    if (equal_ignoring_case(one, tag))
+    if (equals_ignoring_case(one, tag))
       return true;
   return false;
 }

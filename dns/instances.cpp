@@ -5,6 +5,7 @@
 #include "dns/responder.hpp"
 
 #include "dns/drawer.hpp"
+#include "protocol/base/ascii.hpp"
 #include "protocol/model/stored_types.hpp"
 
 #include <algorithm>
@@ -98,7 +99,7 @@ place place_of(const model::service_entry& entry, std::uint16_t type,
     // A service whose address is the name that is asked for would lead to
     // itself.
     std::string wire;
-    if (!append_name(wire, own) || !equal_ignoring_case(wire, owner)) {
+    if (!append_name(wire, own) || !equals_ignoring_case(wire, owner)) {
       out.host = own;
       return out;
     }
@@ -121,7 +122,7 @@ std::optional<int> srv_port(const model::service& service,
   if (set.port_name.empty())
     return port_of(service, set.from.use_wan);
   for (const auto& port : service.later_json.decode().ports)
-    if (equal_ignoring_case(port.name, set.port_name))
+    if (equals_ignoring_case(port.name, set.port_name))
       return port.number;
   return std::nullopt;
 }

@@ -59,14 +59,14 @@ void responder::look_up(const asked& what, const pursuit& asking, part& out) {
 origin responder::origin_of(std::string_view datacenter) const {
   if (datacenter.empty())
     return {rules_.datacenter, false};
-  bool is_other = !equal_ignoring_case(datacenter, rules_.datacenter);
+  bool is_other = !equals_ignoring_case(datacenter, rules_.datacenter);
   return {datacenter, is_other && rules_.translate_wan_addrs};
 }
 
 const catalogue_view* responder::catalogue_of(std::string_view datacenter,
                                               part& out) {
   const catalogue_view* view = nullptr;
-  if (datacenter.empty() || equal_ignoring_case(datacenter, rules_.datacenter))
+  if (datacenter.empty() || equals_ignoring_case(datacenter, rules_.datacenter))
     view = &view_;
   else if (more_.elsewhere && more_.datacenter == datacenter)
     view = more_.elsewhere;
@@ -160,7 +160,7 @@ void responder::look_up_prepared(const asked& what, const pursuit& asking,
   if (asking.is_nested)
     return;
   bool is_local = what.datacenter.empty() ||
-                  equal_ignoring_case(what.datacenter, rules_.datacenter);
+                  equals_ignoring_case(what.datacenter, rules_.datacenter);
   if (!is_local && !view_.has_datacenter(what.datacenter)) {
     unknown_name(out);
     return;
@@ -199,7 +199,7 @@ void responder::look_up_prepared(const asked& what, const pursuit& asking,
 void responder::look_up_virtual_ip(const asked& what, const pursuit& asking,
                                    part& out) {
   bool is_remote = !what.datacenter.empty() &&
-                   !equal_ignoring_case(what.datacenter, rules_.datacenter);
+                   !equals_ignoring_case(what.datacenter, rules_.datacenter);
   if (!what.port_name.empty() || (is_remote && !what.is_ambiguous))
     return unknown_name(out);
   const auto& peer = is_remote ? what.datacenter : what.peer;

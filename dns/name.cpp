@@ -153,15 +153,6 @@ void append_text(std::string& out, std::string_view wire) {
   }
 }
 
-bool equal_ignoring_case(std::string_view a, std::string_view b) {
-  if (a.size() != b.size())
-    return false;
-  for (std::size_t i = 0; i < a.size(); ++i)
-    if (to_lower(a[i]) != to_lower(b[i]))
-      return false;
-  return true;
-}
-
 void name_writer::write(std::string_view wire, bool may_point) {
   PRAETOR_ASSERT(!wire.empty() && wire.size() <= name_size_max);
   if (!compress_) {

@@ -46,12 +46,6 @@ struct wire_name {
 /// labels; a root label ends it.
 void append_text(std::string& out, std::string_view wire);
 
-/// ASCII only: names are compared without regard to letter case.
-inline char to_lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
-}
-bool equal_ignoring_case(std::string_view a, std::string_view b);
-
 /// Writes names into a message and points at what is there already (RFC 1035,
 /// section 4.1.4). Suffixes match byte for byte: pointing at the same name in
 /// another letter case would change the echo.

@@ -1,6 +1,7 @@
 #include "dns/query.hpp"
 
 #include "dns/message.hpp"
+#include "protocol/base/ascii.hpp"
 
 #include <optional>
 
@@ -53,7 +54,7 @@ std::optional<std::size_t> labels_before(const label_list& labels,
   while (!zone.empty()) {
     auto dot = zone.rfind('.');
     auto last = dot == zone.npos ? zone : zone.substr(dot + 1);
-    if (left == 0 || !equal_ignoring_case(labels.label(left - 1), last))
+    if (left == 0 || !equals_ignoring_case(labels.label(left - 1), last))
       return std::nullopt;
     --left;
     zone = dot == zone.npos ? std::string_view{} : zone.substr(0, dot);
@@ -205,7 +206,7 @@ bool is_ours(std::string_view text, const zones& ours) {
     zone = without_last_dot(zone);
     return !zone.empty() && text.size() > zone.size() &&
            text[text.size() - zone.size() - 1] == '.' &&
-           equal_ignoring_case(text.substr(text.size() - zone.size()), zone);
+           equals_ignoring_case(text.substr(text.size() - zone.size()), zone);
   };
   return ends_with(ours.domain) || ends_with(ours.alt_domain);
 }

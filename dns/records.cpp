@@ -1,5 +1,6 @@
 #include "dns/records.hpp"
 
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <algorithm>
@@ -75,7 +76,7 @@ void append_doubling(std::string& out, std::string_view text, bool is_key) {
 bool is_plain_key(std::string_view key) {
   constexpr std::string_view prefix = "rfc1035-";
   return key.size() >= prefix.size() &&
-         equal_ignoring_case(key.substr(0, prefix.size()), prefix);
+         equals_ignoring_case(key.substr(0, prefix.size()), prefix);
 }
 
 /// Leaves the first `count` answers and the additional records that say where

@@ -1,6 +1,7 @@
 #include "dns/recursion.hpp"
 
 #include "dns/name.hpp"
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/assert.hpp"
 
 #include <algorithm>
@@ -77,7 +78,7 @@ bool is_reply_to(std::string_view packet, std::string_view query) {
   return read_question(query, asked, kind) &&
          read_question(packet, repeated, repeated_kind) &&
          kind == repeated_kind &&
-         equal_ignoring_case(asked.view(), repeated.view());
+         equals_ignoring_case(asked.view(), repeated.view());
 }
 
 bool is_settled(std::string_view reply) {

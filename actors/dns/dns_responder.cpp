@@ -11,6 +11,7 @@
 #include "dns/name.hpp"
 #include "dns/recursion.hpp"
 #include "http/pattern.hpp"
+#include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -73,7 +74,7 @@ bool dns_view::has_datacenter(std::string_view name) const {
   was_asked_ = true; // an agent without a state knows only its own
   auto all = memory_.source().gossip.datacenters();
   return std::any_of(all->begin(), all->end(), [&](auto& one) {
-    return dns::equal_ignoring_case(one, name);
+    return equals_ignoring_case(one, name);
   });
 }
 
@@ -260,8 +261,7 @@ void execute(dns_responder_ptr self, const pending_ptr& job,
 
 // A query that another datacenter forwarded is not forwarded to a third one.
 bool is_foreign(const pending& job, const dns_responder_state& state) {
-  return !dns::equal_ignoring_case(job.rules->datacenter,
-                                   state.rules->datacenter);
+  return !equals_ignoring_case(job.rules->datacenter, state.rules->datacenter);
 }
 
 // The whole packet is answered there, by the rules of here. A packet that
@@ -270,7 +270,7 @@ void ask_datacenter(dns_responder_ptr self, const pending_ptr& job,
                     const dns::outcome& found) {
   auto& state = self->state;
   auto& where = found.datacenter;
-  if (dns::equal_ignoring_case(where, state.rules->datacenter)) {
+  if (equals_ignoring_case(where, state.rules->datacenter)) {
     if (found.what == dns::outcome::kind::prepared)
       return execute(self, job, found.names[0]);
     job->more.elsewhere = &job->view.catalogue();

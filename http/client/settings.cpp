@@ -1,6 +1,7 @@
 #include "http/client/settings.hpp"
 
 #include "http/json/text_file.hpp"
+#include "http/options.hpp"
 #include "http/pki/certificates.hpp"
 #include "protocol/base/ascii.hpp"
 
@@ -15,7 +16,7 @@ bool boolean_variable(const environment& env, const std::string& name,
   auto text = look_up(env, name);
   if (!text || text->empty())
     return otherwise;
-  auto value = parse_boolean(*text);
+  auto value = parse_bool(*text);
   if (!value)
     out.warnings.push_back("could not parse CONSUL_" + name + ": \"" + *text +
                            "\" is not a boolean");
@@ -112,16 +113,6 @@ std::optional<std::string> look_up(const environment& env,
                                    const std::string& name) {
   auto ours = env("PRAETOR_" + name);
   return ours ? ours : env("CONSUL_" + name);
-}
-
-std::optional<bool> parse_boolean(std::string_view text) {
-  for (auto yes : {"1", "t", "T", "true", "TRUE", "True"})
-    if (text == yes)
-      return true;
-  for (auto no : {"0", "f", "F", "false", "FALSE", "False"})
-    if (text == no)
-      return false;
-  return std::nullopt;
 }
 
 result<std::string> read_text(const std::string& name) {

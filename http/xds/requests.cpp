@@ -5,6 +5,7 @@
 #include "http/xds/envoy/extensions.hpp"
 #include "http/xds/message_edit.hpp"
 #include "protocol/base/blake2b.hpp"
+#include "protocol/base/uuid.hpp"
 
 #include <algorithm>
 
@@ -171,13 +172,7 @@ result<request> read_request(dialect spoken, std::string_view bytes) {
 }
 
 std::string short_digest(std::string_view bytes) {
-  constexpr const char* digits = "0123456789abcdef";
-  std::string digest;
-  for (unsigned char byte : blake2b_256(bytes).substr(0, 8)) {
-    digest += digits[byte >> 4];
-    digest += digits[byte & 15];
-  }
-  return digest;
+  return to_hex(blake2b_256(bytes).substr(0, 8));
 }
 
 resource make_resource(const message& what, std::string_view guard) {

@@ -5,6 +5,7 @@
 #include "dns/address.hpp"
 #include "dns/answer.hpp"
 #include "dns/name.hpp"
+#include "protocol/base/ascii.hpp"
 
 #include <map>
 #include <memory>
