@@ -88,6 +88,16 @@ public:
     }
   }
 
+  /// The values of all keys with that prefix, in key order.
+  std::vector<Value> values(std::string_view prefix) const {
+    std::vector<Value> found;
+    each(prefix, [&](const std::string&, const Value& value) {
+      found.push_back(value);
+      return true;
+    });
+    return found;
+  }
+
   /// Visits the keys with that prefix, in order, until the visitor returns
   /// false. Those with the separator after the prefix end with it, and are
   /// visited once, however many they are.

@@ -9,17 +9,6 @@ using model::fold;
 
 namespace {
 
-std::vector<catalog_table::coordinate_ptr>
-all_below(const radix_tree<catalog_table::coordinate_ptr>& tree,
-          std::string_view prefix) {
-  std::vector<catalog_table::coordinate_ptr> found;
-  tree.each(prefix, [&](const std::string&, auto& one) {
-    found.push_back(one);
-    return true;
-  });
-  return found;
-}
-
 std::string key_of(const model::node_coordinate& one) {
   return record_key({fold(one.node), fold(one.segment)});
 }
@@ -27,12 +16,12 @@ std::string key_of(const model::node_coordinate& one) {
 } // namespace
 
 std::vector<catalog_table::coordinate_ptr> catalog_table::coordinates() const {
-  return all_below(coordinates_, "");
+  return coordinates_.values("");
 }
 
 std::vector<catalog_table::coordinate_ptr>
 catalog_table::coordinates_of_node(std::string_view node) const {
-  return all_below(coordinates_, joined({fold(node)}));
+  return coordinates_.values(joined({fold(node)}));
 }
 
 void catalog_table::apply(modify_index at,

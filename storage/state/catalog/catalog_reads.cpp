@@ -17,17 +17,6 @@ Value value_at(const radix_tree<Value>& tree, const std::string& key) {
   return found ? *found : Value{};
 }
 
-template <class Value>
-std::vector<Value> all_below(const radix_tree<Value>& tree,
-                             const std::string& prefix) {
-  std::vector<Value> found;
-  tree.each(prefix, [&](const std::string&, const Value& one) {
-    found.push_back(one);
-    return true;
-  });
-  return found;
-}
-
 // Counts what is below the prefix until there is more than the limit.
 template <class Value>
 void count_below(const radix_tree<Value>& tree, const std::string& prefix,
@@ -109,28 +98,28 @@ model::usage_counts catalog_table::usage() const {
 }
 
 model::node_list catalog_table::nodes_at(std::string_view address) const {
-  return all_below(node_addresses_, address_prefix(address));
+  return node_addresses_.values(address_prefix(address));
 }
 
 std::vector<catalog_table::service_ptr>
 catalog_table::instances_of_kind(std::string_view kind) const {
   PRAETOR_ASSERT(!kind.empty());
-  return all_below(by_kind_, joined({kind}));
+  return by_kind_.values(joined({kind}));
 }
 
 std::vector<catalog_table::service_ptr> catalog_table::proxies() const {
-  return all_below(by_kind_, "");
+  return by_kind_.values("");
 }
 
 model::check_list catalog_table::failing_checks() const {
-  return all_below(failing_checks_, "");
+  return failing_checks_.values("");
 }
 
 model::check_list
 catalog_table::checks_of_instance(const model::service& instance) const {
   if (instance.id.empty()) // only in a damaged snapshot
     return {};
-  return all_below(service_checks_, joined({fold(instance.node), instance.id}));
+  return service_checks_.values(joined({fold(instance.node), instance.id}));
 }
 
 catalog_table::service_ptr
@@ -173,36 +162,36 @@ catalog_table::session_ptr catalog_table::session(std::string_view id) const {
 }
 
 model::node_list catalog_table::nodes() const {
-  return all_below(nodes_, "");
+  return nodes_.values("");
 }
 
 std::vector<catalog_table::service_ptr>
 catalog_table::services_of_node(std::string_view node) const {
-  return all_below(services_, joined({fold(node)}));
+  return services_.values(joined({fold(node)}));
 }
 
 std::vector<catalog_table::service_ptr>
 catalog_table::instances(std::string_view name) const {
-  return all_below(by_name_, joined({fold(name)}));
+  return by_name_.values(joined({fold(name)}));
 }
 
 std::vector<catalog_table::service_ptr>
 catalog_table::connect_instances(std::string_view name) const {
-  return all_below(by_connect_, joined({fold(name)}));
+  return by_connect_.values(joined({fold(name)}));
 }
 
 model::check_list catalog_table::checks_of_node(std::string_view node) const {
-  return all_below(checks_, joined({fold(node)}));
+  return checks_.values(joined({fold(node)}));
 }
 
 model::check_list
 catalog_table::checks_of_service(std::string_view name) const {
-  return all_below(named_checks_, joined({fold(name)}));
+  return named_checks_.values(joined({fold(name)}));
 }
 
 model::check_list catalog_table::checks_in_state(std::string_view state) const {
   if (is_indexed_status(state))
-    return all_below(failing_checks_, joined({state}));
+    return failing_checks_.values(joined({state}));
   model::check_list found;
   checks_.each("", [&](const std::string&, const check_ptr& one) {
     if (state.empty() || one->status == state)
@@ -213,12 +202,12 @@ model::check_list catalog_table::checks_in_state(std::string_view state) const {
 }
 
 model::session_list catalog_table::sessions() const {
-  return all_below(sessions_, "");
+  return sessions_.values("");
 }
 
 model::session_list
 catalog_table::sessions_of_node(std::string_view node) const {
-  return all_below(node_sessions_, joined({fold(node)}));
+  return node_sessions_.values(joined({fold(node)}));
 }
 
 std::vector<std::string> catalog_table::tags_of(const std::string& name,
@@ -259,8 +248,8 @@ catalog_table::entry_of(const service_ptr& instance) const {
   entry.node = value_at(nodes_, folded);
   PRAETOR_ASSERT(entry.node);
   entry.service = instance;
-  entry.checks = all_below(service_checks_, joined({folded, ""}));
-  auto own = all_below(service_checks_, joined({folded, instance->id}));
+  entry.checks = service_checks_.values(joined({folded, ""}));
+  auto own = service_checks_.values(joined({folded, instance->id}));
   entry.checks.insert(entry.checks.end(), own.begin(), own.end());
   return entry;
 }

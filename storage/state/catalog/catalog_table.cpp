@@ -22,21 +22,6 @@ bool has_unique_id(const model::node& node) {
   return !node.id.empty() && peer_of(node).empty();
 }
 
-namespace {
-
-template <class Value>
-std::vector<Value> all_below(const radix_tree<Value>& tree,
-                             std::string_view prefix) {
-  std::vector<Value> found;
-  tree.each(prefix, [&](const std::string&, const Value& one) {
-    found.push_back(one);
-    return true;
-  });
-  return found;
-}
-
-} // namespace
-
 // One command being applied: the table, the index, and what has changed.
 struct catalog_table::transition {
   catalog_table& table;
@@ -294,7 +279,7 @@ void catalog_table::transition::remove_service(const std::string& folded_node,
   auto old = table.service(folded_node, id);
   if (!old)
     return;
-  for (auto& one : all_below(table.service_checks_, joined({folded_node, id})))
+  for (auto& one : table.service_checks_.values(joined({folded_node, id})))
     remove_check(folded_node, one->id);
   table.store(old, nullptr);
   table.indexes_.services = at;

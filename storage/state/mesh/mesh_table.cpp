@@ -323,21 +323,11 @@ model::config_entry_ptr mesh_table::find(model::entry_kind kind,
 }
 
 model::config_entry_list mesh_table::list(model::entry_kind kind) const {
-  model::config_entry_list found;
-  entries_.each(key_of(kind, ""), [&](auto&, auto& one) {
-    found.push_back(one);
-    return true;
-  });
-  return found;
+  return entries_.values(key_of(kind, ""));
 }
 
 model::config_entry_list mesh_table::entries() const {
-  model::config_entry_list found;
-  entries_.each("", [&](auto&, auto& one) {
-    found.push_back(one);
-    return true;
-  });
-  return found;
+  return entries_.values("");
 }
 
 model::intention_ptr mesh_table::intention(std::string_view id) const {

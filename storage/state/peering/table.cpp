@@ -110,12 +110,7 @@ peer_data_ptr find_peer_by_id(const state& from, std::string_view id) {
 }
 
 std::vector<peer_data_ptr> all_peers(const state& from) {
-  std::vector<peer_data_ptr> peers;
-  peerings_of(from).peers.each("", [&](auto&, auto& peer) {
-    peers.push_back(peer);
-    return true;
-  });
-  return peers;
+  return peerings_of(from).peers.values("");
 }
 
 const catalog_table& catalog_of(const state& from, std::string_view peer) {

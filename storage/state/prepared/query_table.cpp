@@ -22,12 +22,7 @@ query_table::query_ptr query_table::get(std::string_view id) const {
 }
 
 model::prepared_list query_table::all() const {
-  model::prepared_list out;
-  by_id_.each("", [&](auto&, auto& one) {
-    out.push_back(one);
-    return true;
-  });
-  return out;
+  return by_id_.values("");
 }
 
 query_table::query_ptr query_table::named(const radix_tree<std::string>& index,
@@ -165,11 +160,7 @@ status query_table::remove(modify_index at, const std::string& id,
 
 void query_table::end_session(modify_index at, const std::string& session,
                               model::change_set& changes) {
-  std::vector<std::string> bound;
-  by_session_.each(session_key(session, ""), [&](auto&, auto& id) {
-    bound.push_back(id);
-    return true;
-  });
+  auto bound = by_session_.values(session_key(session, ""));
   for (auto& id : bound) {
     auto ok = remove(at, id, changes);
     PRAETOR_ASSERT(ok);
