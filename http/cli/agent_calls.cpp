@@ -13,19 +13,12 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
-client::request plain(const char* method, std::string path) {
-  client::request out;
-  out.method = method;
-  out.path = std::move(path);
-  return out;
-}
-
 /// Prints the node and the services that are under maintenance.
 int show_maintenance(call& c, client::client& api) {
-  auto self = fetch(api, plain("GET", "/v1/agent/self"));
+  auto self = fetch(api, {"GET", "/v1/agent/self"});
   if (!self)
     return c.refuse("Error querying Consul agent: " + self.failure().text);
-  auto checks = fetch(api, plain("GET", "/v1/agent/checks"));
+  auto checks = fetch(api, {"GET", "/v1/agent/checks"});
   if (!checks)
     return c.refuse("Error getting checks: " + checks.failure().text);
   if (!checks->is_object())
@@ -66,8 +59,9 @@ struct maintenance {
 };
 
 int set_maintenance(call& c, client::client& api, const maintenance& m) {
-  auto ask = plain("PUT", m.service.empty() ? "/v1/agent/maintenance"
-                                            : "/v1/agent/service/maintenance/");
+  client::request ask{"PUT", m.service.empty()
+                                 ? "/v1/agent/maintenance"
+                                 : "/v1/agent/service/maintenance/"};
   ask.id = m.service;
   ask.query.emplace_back("enable", m.enable ? "true" : "false");
   if (m.enable)
@@ -91,22 +85,6 @@ struct filters {
   std::string service;
   std::string tag;
 };
-
-/// The reason why the agent would refuse the filters, or "".
-std::string problem_of(const filters& f) {
-  if (!f.tag.empty() && f.service.empty())
-    return "Cannot provide tag filter without service filter.";
-  struct named {
-    const char* what;
-    const std::string& text;
-  };
-  for (const auto& item : {named{"node", f.node}, named{"service", f.service},
-                           named{"tag", f.tag}})
-    if (auto pattern = compile_pattern(item.text); !pattern)
-      return "Failed to compile " + std::string(item.what) +
-             " filter regexp: " + pattern.failure().text;
-  return "";
-}
 
 struct keyring_options {
   std::string install;
@@ -144,7 +122,7 @@ int list_keys(call& c, client::client& api, const keyring_options& options) {
   if (!c.wants_json())
     c.say(options.list ? "==> Gathering installed encryption keys..."
                        : "==> Gathering installed primary encryption keys...");
-  auto ask = plain("GET", "/v1/operator/keyring");
+  client::request ask{"GET", "/v1/operator/keyring"};
   if (options.local_only)
     ask.query.emplace_back("local-only", "true");
   if (options.relay_factor != 0)
@@ -168,7 +146,7 @@ int change_keys(call& c, client::client& api, const keyring_options& options) {
         !options.install.empty() ? "==> Installing new gossip encryption key..."
         : !options.use.empty() ? "==> Changing primary gossip encryption key..."
                                : "==> Removing gossip encryption key...");
-  auto ask = plain(method, "/v1/operator/keyring");
+  client::request ask{method, "/v1/operator/keyring"};
   if (options.relay_factor != 0)
     ask.query.emplace_back("relay-factor",
                            std::to_string(options.relay_factor));
@@ -213,14 +191,15 @@ int event(call& c) {
     return *code;
   if (name.empty())
     return c.misuse("Event name must be specified");
-  if (auto problem = problem_of(only); !problem.empty())
+  if (auto problem = event_filter_error(only.node, only.service, only.tag);
+      !problem.empty())
     return c.refuse(problem);
   if (c.arguments().size() > 1)
     return c.misuse("Too many command line arguments.");
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
-  if (auto self = api->call_ok(plain("GET", "/v1/agent/self")); !self)
+  if (auto self = api->call_ok({"GET", "/v1/agent/self"}); !self)
     return c.refuse("Error querying Consul agent: " + self.failure().text);
   auto ask = api->write("PUT", "/v1/event/fire/" + name);
   if (!only.node.empty())
@@ -295,7 +274,7 @@ int monitor(call& c) {
   auto api = c.begin();
   if (!api)
     return api.exit_code();
-  auto ask = plain("GET", "/v1/agent/monitor");
+  client::request ask{"GET", "/v1/agent/monitor"};
   ask.query.emplace_back("loglevel", level);
   if (as_json)
     ask.query.emplace_back("logjson", "true");
@@ -312,6 +291,23 @@ int monitor(call& c) {
   c.say("\nRemote side ended the monitor! This usually means that the\n"
         "remote side has exited or crashed.");
   return 1;
+}
+
+std::string event_filter_error(const std::string& node,
+                               const std::string& service,
+                               const std::string& tag) {
+  if (!tag.empty() && service.empty())
+    return "Cannot provide tag filter without service filter.";
+  struct named {
+    const char* what;
+    const std::string& text;
+  };
+  for (const auto& item :
+       {named{"node", node}, named{"service", service}, named{"tag", tag}})
+    if (auto pattern = compile_pattern(item.text); !pattern)
+      return "Failed to compile " + std::string(item.what) +
+             " filter regexp: " + pattern.failure().text;
+  return "";
 }
 
 } // namespace praetor::http::cli

@@ -95,9 +95,7 @@ int catalog_datacenters(call& c) {
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
-  client::request ask;
-  ask.path = "/v1/catalog/datacenters";
-  auto got = fetch(*api, ask);
+  auto got = fetch(*api, {.path = "/v1/catalog/datacenters"});
   if (!got)
     return c.refuse("Error listing datacenters: " + got.failure().text);
   c.report(*got);

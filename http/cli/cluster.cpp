@@ -14,13 +14,6 @@ namespace praetor::http::cli {
 namespace json = boost::json;
 namespace {
 
-client::request put(std::string path) {
-  client::request out;
-  out.method = "PUT";
-  out.path = std::move(path);
-  return out;
-}
-
 /// The members of an object in the order of their names.
 std::map<std::string, json::value> sorted(const json::value& object) {
   std::map<std::string, json::value> out;
@@ -38,12 +31,6 @@ std::pair<std::string, std::string> split_version(const std::string& text) {
   return {text.substr(0, dash), text.substr(dash + 1)};
 }
 
-client::request get(std::string path) {
-  client::request out;
-  out.path = std::move(path);
-  return out;
-}
-
 /// "host:port" of a member's Raft peer.
 std::string raft_address(const json::value& member) {
   return health::join_host_port(text_of(member, "Addr"),
@@ -52,8 +39,8 @@ std::string raft_address(const json::value& member) {
 
 /// Joining merges the members of two clusters, and never their data.
 void warn_of_other_clusters(call& c, const client::client& api) {
-  auto members = fetch(api, get("/v1/agent/members"));
-  auto peers = fetch(api, get("/v1/status/peers"));
+  auto members = fetch(api, {"GET", "/v1/agent/members"});
+  auto peers = fetch(api, {"GET", "/v1/status/peers"});
   // Without them nobody can tell; the servers' logs do.
   if (!members || !peers)
     return;
@@ -80,9 +67,7 @@ int info(call& c) {
   auto api = c.begin();
   if (!api)
     return api.exit_code();
-  client::request ask;
-  ask.path = "/v1/agent/self";
-  auto got = api->call_ok(ask);
+  auto got = api->call_ok({.path = "/v1/agent/self"});
   if (!got)
     return c.refuse("Error querying agent: " + got.failure().text);
   auto self = parse_json(got->body);
@@ -117,7 +102,7 @@ int join(call& c) {
     return 1;
   std::size_t joined = 0;
   for (const auto& address : c.arguments()) {
-    auto ask = put("/v1/agent/join/" + address);
+    client::request ask{"PUT", "/v1/agent/join/" + address};
     if (wan)
       ask.query.emplace_back("wan", "1");
     auto done = api->call_ok(ask);
@@ -145,7 +130,7 @@ int leave(call& c) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
-  auto done = api->call_ok(put("/v1/agent/leave"));
+  auto done = api->call_ok({"PUT", "/v1/agent/leave"});
   if (!done)
     return c.refuse("Error leaving: " + done.failure().text);
   return c.say("Graceful leave complete");
@@ -165,7 +150,7 @@ int force_leave(call& c) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
-  auto ask = put("/v1/agent/force-leave/" + c.arguments()[0]);
+  client::request ask{"PUT", "/v1/agent/force-leave/" + c.arguments()[0]};
   if (prune)
     ask.query.emplace_back("prune", "1");
   if (wan)
@@ -180,7 +165,7 @@ int reload(call& c) {
   auto api = c.begin();
   if (!api)
     return api.exit_code();
-  auto done = api->call_ok(put("/v1/agent/reload"));
+  auto done = api->call_ok({"PUT", "/v1/agent/reload"});
   if (!done)
     return c.refuse("Error reloading: " + done.failure().text);
   if (auto& keys = done->headers["x-praetor-restart-required"]; !keys.empty())

@@ -123,4 +123,9 @@ int intention_get(call&);
 int intention_list(call&);
 int intention_match(call&);
 
+/// The reason why the agent would refuse the filters, or "".
+std::string event_filter_error(const std::string& node,
+                               const std::string& service,
+                               const std::string& tag);
+
 } // namespace praetor::http::cli

@@ -53,20 +53,7 @@ struct exec_options {
                 "event. Defaults to 200ms.");
   }
 
-  std::string problem() const {
-    if (!tag.empty() && service.empty())
-      return "Cannot provide tag filter without service filter.";
-    struct named {
-      const char* what;
-      const std::string& text;
-    };
-    for (const auto& item :
-         {named{"node", node}, named{"service", service}, named{"tag", tag}})
-      if (auto pattern = compile_pattern(item.text); !pattern)
-        return "Failed to compile " + std::string(item.what) +
-               " filter regexp: " + pattern.failure().text;
-    return "";
-  }
+  std::string problem() const { return event_filter_error(node, service, tag); }
 };
 
 json::value job_of(const call& c, const exec_options& options) {
@@ -297,9 +284,7 @@ int exec(call& c) {
   if (api == nullptr)
     return 1;
   stop_requested(); // from here on a signal ends the work in good order
-  client::request self;
-  self.path = "/v1/agent/self";
-  if (auto there = api->call_ok(self); !there)
+  if (auto there = api->call_ok({.path = "/v1/agent/self"}); !there)
     return c.refuse("Error querying Consul agent: " + there.failure().text);
   return run_job(c, *api, options);
 }

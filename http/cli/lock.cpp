@@ -262,9 +262,7 @@ int lock(call& c) {
   // the lock would work unguarded.
   stop_requested();
   stop_on_hangup();
-  client::request self;
-  self.path = "/v1/agent/self";
-  if (auto there = api->call_ok(self); !there)
+  if (auto there = api->call_ok({.path = "/v1/agent/self"}); !there)
     return c.refuse("Error querying Consul agent: " + there.failure().text);
   runner r{c, *api, options, prefix, {words.begin() + 1, words.end()}};
   int code = run_locked(r, session_name);

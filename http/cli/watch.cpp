@@ -153,9 +153,7 @@ int watch(call& c) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
-  client::request self;
-  self.path = "/v1/agent/self";
-  if (auto there = api->call_ok(self); !there)
+  if (auto there = api->call_ok({.path = "/v1/agent/self"}); !there)
     return c.refuse("Error querying Consul agent: " + there.failure().text);
   if (c.arguments().empty()) {
     auto now = read_watch_data(w, query_watched(*api, w, 0));

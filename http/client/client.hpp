@@ -22,12 +22,12 @@ namespace praetor::http::client {
 
 struct request {
   std::string method = "GET";
-  std::string path; // decoded; the client escapes it
-  std::string id;   // goes after the path, with its slashes escaped
-  std::vector<std::pair<std::string, std::string>> query;
-  std::string body;
+  std::string path = {}; // decoded; the client escapes it
+  std::string id = {};   // goes after the path, with its slashes escaped
+  std::vector<std::pair<std::string, std::string>> query = {};
+  std::string body = {};
   /// Takes the body of a 200 as it arrives; false ends the call.
-  std::function<bool(std::string_view)> sink;
+  std::function<bool(std::string_view)> sink = {};
   /// Once true, the call ends early with errc::unavailable.
   const std::atomic<bool>* stop = nullptr;
   /// If not empty, the encoded path and query, instead of the fields above.

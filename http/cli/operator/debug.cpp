@@ -304,9 +304,7 @@ int debug(call& c) {
   const std::string failed = "==> Capture validation failed: ";
   if (auto problem = options.problem(); !problem.empty())
     return c.refuse(failed + problem);
-  client::request ask;
-  ask.path = "/v1/agent/self";
-  auto self = api->call_ok(ask);
+  auto self = api->call_ok({.path = "/v1/agent/self"});
   if (!self)
     return c.refuse(failed +
                     "error querying target agent: " + self.failure().text +

@@ -32,9 +32,7 @@ int operator_features(call& c) {
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
-  client::request ask;
-  ask.path = "/v1/agent/members";
-  auto members = fetch(*api, ask);
+  auto members = fetch(*api, {.path = "/v1/agent/members"});
   auto autopilot = fetch(*api, api->read(doctor::autopilot_path));
   for (const auto* one : {&members, &autopilot})
     if (!*one)

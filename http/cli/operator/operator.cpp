@@ -157,9 +157,7 @@ split_wan(const std::string& name) {
 
 result<std::optional<coordinate>> find_lan(client::client& api,
                                            const std::string& name) {
-  client::request ask;
-  ask.path = "/v1/coordinate/nodes";
-  auto nodes = fetch(api, ask);
+  auto nodes = fetch(api, {.path = "/v1/coordinate/nodes"});
   if (!nodes)
     return nodes.failure();
   for (const auto& node : items_of(*nodes))
@@ -170,9 +168,7 @@ result<std::optional<coordinate>> find_lan(client::client& api,
 
 result<std::optional<coordinate>>
 find_wan(client::client& api, const std::pair<std::string, std::string>& who) {
-  client::request ask;
-  ask.path = "/v1/coordinate/datacenters";
-  auto places = fetch(api, ask);
+  auto places = fetch(api, {.path = "/v1/coordinate/datacenters"});
   if (!places)
     return places.failure();
   for (const auto& place : items_of(*places))
@@ -186,9 +182,7 @@ find_wan(client::client& api, const std::pair<std::string, std::string>& who) {
 
 /// The agent's own name, with its datacenter for WAN.
 result<std::string> own_name(client::client& api, bool wan) {
-  client::request ask;
-  ask.path = "/v1/agent/self";
-  auto self = fetch(api, ask);
+  auto self = fetch(api, {.path = "/v1/agent/self"});
   if (!self)
     return self.failure();
   const auto& config = member_of(*self, "Config");

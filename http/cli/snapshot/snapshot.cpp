@@ -26,9 +26,7 @@ result<std::string> file_name_field(const client::client& api,
   }
   if (field == "dc" && !api.how().datacenter.empty())
     return api.how().datacenter;
-  client::request request;
-  request.path = "/v1/agent/self";
-  auto agent = fetch(api, request);
+  auto agent = fetch(api, {.path = "/v1/agent/self"});
   if (!agent)
     return agent.failure();
   if (field != "status")
