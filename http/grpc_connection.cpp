@@ -146,7 +146,6 @@ struct grpc_connection::hooks {
 
 namespace {
 
-using options_ptr = std::unique_ptr<nghttp2_option, void (*)(nghttp2_option*)>;
 using callbacks_ptr = std::unique_ptr<nghttp2_session_callbacks,
                                       void (*)(nghttp2_session_callbacks*)>;
 

@@ -43,7 +43,6 @@ struct node_context {
   /// Who asks is of another datacenter and wants the addresses that it can
   /// reach: those tagged "wan".
   bool shows_wan_addresses = false;
-  bool scripts_enabled = false;
   bool prometheus = false; // metrics are kept for it
   /// Makes the id of a new session; handed in, since routes have no chance of
   /// their own.

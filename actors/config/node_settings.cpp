@@ -131,7 +131,6 @@ http::node_context make_node_context(const agent_config& config) {
   made.allowed_hosts = config.http.allowed_hosts;
   made.translate_wan_addresses = config.translate_wan_addresses;
   made.prometheus = config.telemetry.prometheus_retention_time > span{};
-  made.scripts_enabled = config.checks_policy.enable_scripts;
   made.make_id = make_uuid;
   made.wall_time = wall_now;
   made.acl = config.acl.enabled;
