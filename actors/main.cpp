@@ -9,7 +9,6 @@
 #include "actors/base/spare_blocks.hpp"
 #include "actors/base/version.hpp"
 #include "actors/config/config.hpp"
-#include "actors/config/runnable.hpp"
 #include "actors/config/template.hpp"
 #include "actors/config/validate.hpp"
 #include "actors/lab/agent_process.hpp"

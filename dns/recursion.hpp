@@ -3,7 +3,6 @@
 // Messages between this node and other name servers: our queries, what we read
 // of their replies, and the error that a client gets when no server answers.
 
-#include "dns/address.hpp"
 #include "dns/message.hpp"
 
 #include <cstdint>

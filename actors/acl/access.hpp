@@ -11,7 +11,6 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/config.hpp"
 #include "protocol/model/acl/permitted.hpp"
-#include "storage/state/acl/acl_access.hpp"
 #include "storage/state/acl/token_version.hpp"
 
 #include <caf/actor_control_block.hpp>

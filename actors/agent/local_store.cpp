@@ -1,7 +1,6 @@
 #include "actors/agent/local_store.hpp"
 
 #include "actors/base/log_line.hpp"
-#include "protocol/base/bytes.hpp"
 #include "protocol/base/strings.hpp"
 #include "storage/disk/framed_file.hpp"
 

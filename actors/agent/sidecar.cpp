@@ -1,9 +1,7 @@
 #include "actors/agent/sidecar.hpp"
 
-#include "http/records/decode.hpp"
 #include "http/records/mesh/proxies.hpp"
 #include "protocol/model/mesh/sidecar.hpp"
-#include "protocol/model/metadata.hpp"
 
 namespace praetor::actors {
 

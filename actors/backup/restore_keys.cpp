@@ -1,6 +1,5 @@
 #include "actors/backup/restore_keys.hpp"
 
-#include "actors/writes/submit.hpp"
 #include "http/records/operator/render_restore.hpp"
 #include "http/replies.hpp"
 #include "storage/state/kv/key_restorer.hpp"

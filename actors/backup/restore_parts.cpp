@@ -2,7 +2,6 @@
 
 #include "actors/backup/state_archive.hpp"
 #include "actors/base/log_line.hpp"
-#include "actors/writes/submit.hpp"
 #include "http/json/write.hpp"
 #include "http/replies.hpp"
 #include "storage/state/restore/partial_restore.hpp"

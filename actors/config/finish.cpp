@@ -13,7 +13,6 @@
 #include "protocol/base/ip_network.hpp"
 #include "protocol/base/public_text.hpp"
 #include "protocol/base/strings.hpp"
-#include "protocol/health/wording.hpp"
 
 #include <algorithm>
 #include <array>

@@ -3,7 +3,6 @@
 #include "actors/base/random.hpp"
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
-#include "actors/config/reader.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/json/hcl.hpp"
 #include "http/records/mesh/encode_stored.hpp"

@@ -1,7 +1,6 @@
 #include "actors/config/otel_variables.hpp"
 
 #include "actors/config/config.hpp"
-#include "actors/config/reader.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/strings.hpp"

@@ -1,6 +1,5 @@
 #include "actors/config/template_functions.hpp"
 
-#include "actors/config/reader.hpp"
 #include "actors/config/rfc_networks.hpp"
 #include "actors/config/template_attributes.hpp"
 #include "http/pattern.hpp"

@@ -5,7 +5,6 @@
 #include "actors/transport/reply_parts.hpp"
 #include "dns/recursion.hpp"
 #include "http/record_path.hpp"
-#include "http/uri.hpp"
 
 namespace praetor::actors {
 namespace {

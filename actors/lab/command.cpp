@@ -1,6 +1,5 @@
 #include "actors/lab/command.hpp"
 
-#include "actors/base/log.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/lab/control.hpp"
 #include "http/cli/flags.hpp"

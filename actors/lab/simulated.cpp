@@ -3,7 +3,6 @@
 
 #include "actors/agent/probes.hpp"
 #include "actors/base/wall_clock.hpp"
-#include "actors/config/node_settings.hpp"
 #include "actors/lab/cluster.hpp"
 #include "actors/lab/front.hpp"
 #include "actors/sim/scenario/simulated_testbed.hpp"

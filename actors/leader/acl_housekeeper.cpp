@@ -1,6 +1,5 @@
 #include "actors/leader/acl_housekeeper.hpp"
 
-#include "actors/base/random.hpp"
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "storage/state/migration/record.hpp"
 

@@ -12,7 +12,6 @@
 #include "actors/messages/read_interfaces.hpp"
 #include "actors/messages/remote.hpp"
 #include "actors/messages/server_list.hpp"
-#include "actors/messages/shared_state.hpp"
 #include "actors/messages/snapshot_rules.hpp"
 #include "actors/messages/state_interfaces.hpp"
 #include "actors/messages/watcher_list.hpp"

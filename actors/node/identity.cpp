@@ -4,7 +4,6 @@
 #include "actors/base/own_disk.hpp"
 #include "actors/base/random.hpp"
 #include "actors/config/host_node_id.hpp"
-#include "protocol/base/uuid.hpp"
 
 namespace praetor::actors {
 

@@ -4,7 +4,6 @@
 #include "storage/disk/hard_state.hpp"
 #include "storage/disk/posix_disk.hpp"
 #include "storage/disk/snapshot_state.hpp"
-#include "storage/state/codec.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::actors {

@@ -3,7 +3,6 @@
 #include "actors/config/host_node_id.hpp"
 #include "actors/raft/peers_file.hpp"
 #include "protocol/base/bytes.hpp"
-#include "protocol/base/uuid.hpp"
 #include "storage/disk/hard_state.hpp"
 #include "storage/disk/history/history_store.hpp"
 #include "storage/disk/memory_disk.hpp"

@@ -2,7 +2,6 @@
 // committed, how the disk keeps up, and how far the followers are. And, for
 // traces, when single writes passed which step.
 
-#include "actors/metrics/metrics.hpp"
 #include "actors/raft/peer.hpp"
 
 namespace praetor::actors {

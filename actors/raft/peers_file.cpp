@@ -1,9 +1,7 @@
 #include "actors/raft/peers_file.hpp"
 
 #include "actors/config/node_settings.hpp"
-#include "storage/disk/snapshot_file.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
-#include "storage/state/codec.hpp"
 
 #include <boost/json.hpp>
 

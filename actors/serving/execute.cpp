@@ -3,7 +3,6 @@
 
 #include "actors/serving/execute.hpp"
 
-#include "actors/serving/execution.hpp"
 #include "actors/serving/peering/requests.hpp"
 
 namespace praetor::actors {

@@ -5,7 +5,6 @@
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/execute.hpp"
 #include "actors/serving/request_times.hpp"
-#include "http/replies.hpp"
 
 namespace praetor::actors {
 

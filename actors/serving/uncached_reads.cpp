@@ -3,7 +3,6 @@
 #include "actors/serving/cache/encode_read.hpp"
 #include "actors/serving/execution.hpp"
 #include "http/pattern.hpp"
-#include "protocol/model/peering/peering.hpp"
 #include "storage/state/kv/tree_reads.hpp"
 #include "storage/state/prepared/query_run.hpp"
 #include "storage/state/read_cost.hpp"

@@ -5,7 +5,6 @@
 #include "actors/serving/rpc/rpc_server.hpp"
 #include "actors/serving/rpc/server_client.hpp"
 #include "actors/sim/faults/interceptor.hpp"
-#include "protocol/base/bytes.hpp"
 #include "storage/disk/wal_format.hpp"
 
 #include <caf/exit_reason.hpp>

@@ -13,7 +13,6 @@
 #include "actors/runtime/loop.hpp"
 #include "actors/transport/carrier.hpp"
 #include "protocol/base/ids.hpp"
-#include "protocol/base/prng.hpp"
 #include "protocol/base/result.hpp"
 
 #include <atomic>

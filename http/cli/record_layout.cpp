@@ -1,6 +1,5 @@
 #include "http/cli/record_layout.hpp"
 
-#include "http/cli/text.hpp"
 #include "http/message.hpp"
 #include "protocol/base/duration.hpp"
 

@@ -6,7 +6,6 @@
 #include "http/records/decode.hpp"
 #include "http/routes/acl_row.hpp"
 #include "http/routes/routes.hpp"
-#include "protocol/base/duration.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/model/limit_checks.hpp"
 #include "protocol/model/local_state.hpp"

@@ -1,6 +1,5 @@
 // /v1/catalog/
 
-#include "http/json/write.hpp"
 #include "http/records/decode.hpp"
 #include "http/records/mesh/proxies.hpp"
 #include "http/routes/metadata.hpp"

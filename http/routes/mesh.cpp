@@ -7,7 +7,6 @@
 #include "http/routes/reads.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/duration.hpp"
-#include "protocol/model/mesh/discovery_chain.hpp"
 #include "protocol/model/mesh/mesh_rights.hpp"
 
 #include <algorithm>

@@ -3,7 +3,6 @@
 // What the handlers of all API areas use.
 
 #include "http/options.hpp"
-#include "http/replies.hpp"
 #include "http/routes/table.hpp"
 
 namespace praetor::http::routes {

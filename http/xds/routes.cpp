@@ -5,7 +5,6 @@
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/parts.hpp"
-#include "protocol/base/assert.hpp"
 #include "protocol/model/expansion_limits.hpp"
 
 namespace praetor::http::xds {

@@ -6,7 +6,6 @@
 #include "http/xds/envoy/core.hpp"
 #include "http/xds/envoy/listener.hpp"
 #include "http/xds/envoy/route.hpp"
-#include "http/xds/from_json.hpp"
 #include "http/xds/gateway/public_listener.hpp"
 #include "http/xds/peering/peering.hpp"
 #include "http/xds/plan.hpp"

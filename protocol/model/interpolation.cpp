@@ -1,7 +1,6 @@
 #include "protocol/model/interpolation.hpp"
 
 #include "protocol/base/ascii.hpp"
-#include "protocol/base/assert.hpp"
 #include "protocol/model/interpolation_node.hpp"
 
 #include <charconv>

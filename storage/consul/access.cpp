@@ -1,7 +1,6 @@
 // Access control in a snapshot of Consul's.
 
 #include "protocol/base/blake2b.hpp"
-#include "protocol/base/bytes.hpp"
 #include "protocol/base/uuid.hpp"
 #include "storage/consul/map_fields.hpp"
 

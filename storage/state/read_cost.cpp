@@ -3,7 +3,6 @@
 #include "protocol/model/list_page.hpp"
 #include "storage/state/history/changes.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
-#include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::storage::many {
 namespace {

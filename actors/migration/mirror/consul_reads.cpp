@@ -5,7 +5,6 @@
 #include "actors/migration/mirror/mirror_state.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "http/record_path.hpp"
-#include "http/uri.hpp"
 
 namespace praetor::actors::mirror {
 namespace {

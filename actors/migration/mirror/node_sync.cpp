@@ -4,7 +4,6 @@
 #include "actors/migration/mirror/mirror_state.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/record_path.hpp"
-#include "http/uri.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::actors::mirror {

@@ -4,7 +4,6 @@
 #include "http/record_path.hpp"
 #include "http/records/mesh/decode_mesh.hpp"
 #include "http/records/mesh/encode_mesh.hpp"
-#include "http/uri.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
 namespace praetor::actors {

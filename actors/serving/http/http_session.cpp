@@ -5,7 +5,6 @@
 
 #include "actors/serving/http/http_session.hpp"
 
-#include "actors/acl/agent_access.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/serving/admission.hpp"

@@ -5,7 +5,6 @@
 
 #include "actors/serving/http/audit_trail.hpp"
 #include "http/message.hpp"
-#include "http/rendered.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -2,7 +2,6 @@
 
 #include "http/cli/acl/acl_grants.hpp"
 #include "http/cli/commands.hpp"
-#include "http/cli/text.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>

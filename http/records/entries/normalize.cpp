@@ -1,7 +1,6 @@
 // The defaults and spellings of config entries.
 
 #include "http/records/entries/rules.hpp"
-#include "protocol/base/ascii.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/model/query.hpp"
 

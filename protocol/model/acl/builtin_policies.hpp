@@ -3,7 +3,6 @@
 // The policies that every cluster has, and how changes are marked which the
 // first release would refuse.
 
-#include "protocol/base/result.hpp"
 #include "protocol/model/acl/acl.hpp"
 
 namespace praetor::model {

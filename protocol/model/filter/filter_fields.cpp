@@ -2,7 +2,6 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/model/filter/filter_json.hpp"
-#include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/peering/peering.hpp"
 #include "protocol/model/stored_types.hpp"
 

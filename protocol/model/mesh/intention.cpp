@@ -1,7 +1,6 @@
 #include "protocol/model/mesh/intention.hpp"
 
 #include "protocol/base/blake2b.hpp"
-#include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/local_state.hpp"
 #include "protocol/model/mesh/config_entry.hpp"
 #include "protocol/model/query.hpp"

@@ -4,7 +4,6 @@
 // intentions match, the most exact one counts.
 
 #include "protocol/base/ids.hpp"
-#include "protocol/base/result.hpp"
 #include "protocol/model/records.hpp"
 
 #include <memory>

@@ -4,7 +4,6 @@
 
 #include "protocol/model/mesh/mesh_change.hpp"
 
-#include "protocol/base/assert.hpp"
 #include "protocol/model/later_fields.hpp"
 #include "protocol/model/mesh/entries/entry_codec.hpp"
 

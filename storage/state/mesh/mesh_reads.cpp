@@ -2,7 +2,6 @@
 
 #include "protocol/model/expansion_limits.hpp"
 #include "storage/state/mesh/mesh_links.hpp"
-#include "storage/state/peering/mesh_exports.hpp"
 #include "storage/state/peering/table.hpp"
 #include "storage/state/virtual_ips/reads.hpp"
 
