@@ -495,7 +495,7 @@ bool takes_long(const state& from, const model::read_query& query,
   const read_budget budget{from, catalog_of(from, query.peer), query,
                            quick_records_max * factor,
                            quick_bytes_max * factor};
-  if (has_delta(from, query)) {
+  if (query.delta_after && has_delta(from, query)) {
     const bool is_far = many::changes_after(budget, *query.delta_after);
     if (is_far || query.kind == model::query_kind::kv_list)
       return is_far;
