@@ -266,6 +266,7 @@ TEST_CASE_FIXTURE(world, "a cut-over survives a fault at every step") {
 }
 
 TEST_CASE_FIXTURE(world, "a rollback survives a fault at every step") {
+  clients.push_back({"entry", 4});
   move_to(migration_phase::cut_over);
   move_under_faults(migration_phase::coexisting);
 }
@@ -275,6 +276,14 @@ TEST_CASE_FIXTURE(world, "a cut-over after a rollback survives faults") {
   move_to(migration_phase::cut_over);
   move_to(migration_phase::coexisting);
   move_under_faults(migration_phase::cut_over, 11);
+}
+
+TEST_CASE_FIXTURE(world, "a direct write to an entry prevents a rollback") {
+  move_to(migration_phase::cut_over);
+  write(consul.state, client{.name = "entry", .value = "direct"}.command());
+  goal = migration_phase::coexisting;
+  attempt();
+  CHECK(local.migration->failure.starts_with("Clients wrote directly"));
 }
 
 } // namespace migration_simulation

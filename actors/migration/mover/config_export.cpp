@@ -76,7 +76,7 @@ config_differences(const storage::state& local, const storage::state& consul) {
   for (const auto& [path, document] : local_documents)
     if (const auto& other = consul_documents[path]; document.json != other.json)
       differences.push_back(
-          {path, document.json, document.modified, other.modified});
+          {path, document.json, other.json, document.modified, other.modified});
   return differences;
 }
 

@@ -12,6 +12,7 @@ namespace praetor::actors {
 struct config_difference {
   std::string path;              // "KIND/NAME"
   std::string local_json;        // empty: only Consul has the entry
+  std::string consul_json;       // empty: only praetor has it
   modify_index local_index = 0;  // 0: absent
   modify_index consul_index = 0; // 0: absent
 };

@@ -3,6 +3,7 @@
 #include "actors/backup/consul_tools.hpp"
 #include "actors/migration/mover/config_export.hpp"
 #include "http/records/mesh/decode_mesh.hpp"
+#include "protocol/base/blake2b.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/migration/difference.hpp"
 
@@ -10,6 +11,11 @@ namespace praetor::actors {
 namespace {
 
 constexpr span rollback_pause_max = std::chrono::minutes(2);
+
+bool was_exported(const model::migration& record, const std::string& json) {
+  return record.own_acls &&
+         std::ranges::count(*record.own_acls, blake2b_256(json)) > 0;
+}
 
 // Reports all risks together, because one flag accepts them all.
 status check_rollback(const mover_round& round,
@@ -74,9 +80,15 @@ std::vector<std::string> rollback_warnings(const storage::state& local,
 result<std::vector<std::string>>
 prepare_rollback(mover_round& round, const storage::consul_state& consul) {
   auto allowed = check_rollback(round, consul);
+  // If this rollback fails, its exports must not count as direct writes.
+  auto record = round.record();
+  for (const auto& entry : config_differences(round.local(), consul.made))
+    if (record.own_acls && !entry.local_json.empty() &&
+        !was_exported(record, entry.local_json))
+      record.own_acls->push_back(blake2b_256(entry.local_json));
   // Proves that this server is still the leader before it writes to Consul.
   if (allowed)
-    allowed = round.store(round.record());
+    allowed = round.store(record);
   if (!allowed)
     return allowed.failure();
   auto losses = export_configuration(round, consul);
@@ -189,7 +201,8 @@ std::string describe_direct_writes(const mover_round& round,
   auto labels =
       direct_writes(local, with_own_acls(round, consul.made), equal_at);
   for (const auto& entry : config_differences(local, consul.made))
-    if (entry.consul_index > equal_at ||
+    if ((entry.consul_index > equal_at &&
+         !was_exported(*local.migration, entry.consul_json)) ||
         (entry.consul_index == 0 && entry.local_index <= equal_at))
       labels.push_back("config entry " + entry.path);
   if (labels.empty())

@@ -45,7 +45,9 @@ struct migration {
   /// What the last rollback could not take back.
   std::vector<std::string> warnings;
   /// The IDs of the tokens, policies and roles that only this cluster has. It
-  /// has no value until Consul's ACLs are first copied.
+  /// has no value until Consul's ACLs are first copied. A rollback adds digests
+  /// of the config entries that it exports, because the format is fixed and
+  /// every release ignores unknown IDs.
   std::optional<std::vector<std::string>> own_acls;
   /// The index of the last archive that an unfinished rollback sent to Consul.
   modify_index pending_restore = 0;
