@@ -123,7 +123,6 @@ template <class T, class Record>
 concept is_a = std::same_as<std::remove_const_t<T>, Record>;
 
 inline constexpr auto as_text = [](auto& a, auto& x) { a.text(x); };
-inline constexpr auto as_text_map = [](auto& a, auto& x) { a.map(x, as_text); };
 
 // Without its time to live, which only some commands have.
 template <class Archive, is_a<kv_operation> T>

@@ -112,18 +112,13 @@ void fields(Archive& a, T& x) {
 template <class Archive, is_a<catalog_register> T>
 void fields(Archive& a, T& x) {
   auto& [node, skip, service, checks] = x;
-  fields(a, node);
-  a.flag(skip);
-  a.maybe(service, as_fields);
-  a.list(checks, as_fields);
+  in_order(a, node, skip, service, checks);
 }
 
 template <class Archive, is_a<catalog_deregister> T>
 void fields(Archive& a, T& x) {
   auto& [node, service_id, check_id] = x;
-  a.text(node);
-  a.text(service_id);
-  a.text(check_id);
+  in_order(a, node, service_id, check_id);
 }
 
 template <class Archive, is_a<session_create> T>
@@ -154,17 +149,13 @@ void fields(Archive& a, T& x) {
 template <class Archive, is_a<query_put> T>
 void fields(Archive& a, T& x) {
   auto& [query, must_exist] = x;
-  fields(a, query);
-  a.flag(must_exist);
+  in_order(a, query, must_exist);
 }
 
 template <class Archive, is_a<restore_part> T>
 void fields(Archive& a, T& x) {
   auto& [id, number, last, bytes] = x;
-  a.text(id);
-  a.number(number);
-  a.flag(last);
-  a.text(bytes);
+  in_order(a, id, number, last, bytes);
 }
 
 template <class Archive, is_a<coordinate_update> T>
@@ -182,16 +173,10 @@ void fields(Archive& a, T& x) {
 template <class Archive, is_a<keys_restore> T>
 void fields(Archive& a, T& x) {
   auto& [name, is_tree, keeps_locked, is_whole, seen, there, gone] = x;
-  a.text(name);
-  a.flag(is_tree);
-  a.flag(keeps_locked);
-  a.flag(is_whole);
-  a.number(seen);
+  in_order(a, name, is_tree, keeps_locked, is_whole, seen);
   a.list(there, [](auto& to, auto& one) {
     auto& [key, value, flags] = one;
-    to.text(key);
-    to.text(value);
-    to.number(flags);
+    in_order(to, key, value, flags);
   });
   a.list(gone, as_text);
 }
@@ -200,8 +185,7 @@ template <class Archive, is_a<migration_command> T>
 void fields(Archive& a, T& x) {
   auto& [verb, expected, payload] = x;
   a.small(verb, migration_command::verb_of::copy);
-  a.number(expected);
-  a.text(payload);
+  in_order(a, expected, payload);
 }
 
 // -- commands with a second format --------------------------------------------

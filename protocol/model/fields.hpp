@@ -149,5 +149,11 @@ void fields(Archive& a, T& x) {
   plain<Archive>{a}.value(x);
 }
 
+/// Writes or reads fields that have no names. Their types decide the format.
+template <class Archive, class... Field>
+void in_order(Archive& a, Field&... each) {
+  (plain<Archive>{a}.value(each), ...);
+}
+
 } // namespace archive
 } // namespace praetor::model

@@ -1,14 +1,13 @@
 #include "protocol/model/local_codec.hpp"
 
 #include "protocol/base/assert.hpp"
-#include "protocol/model/archive.hpp"
+#include "protocol/model/fields.hpp"
 #include "protocol/model/packed_definition.hpp"
 #include "protocol/model/record_fields.hpp"
 
 namespace praetor::model {
 namespace {
 
-using archive::as_text;
 using archive::fields;
 using archive::is_a;
 using archive::reader;
@@ -26,33 +25,11 @@ void fields(Archive& a, T& x) {
          server_name, tcp, tcp_tls, udp, grpc, grpc_tls, h2ping, h2ping_tls,
          docker, shell, os_service, ttl, interval, timeout, deregister_after,
          successes, warnings, failures, output_size] = x;
-  for (auto* text : {&id, &name, &notes, &service_id, &token, &status,
-                     &alias_node, &alias_service})
-    a.text(*text);
-  a.list(args, as_text);
-  a.text(http);
-  a.text(method);
-  a.map(header, [](auto& b, auto& values) { b.list(values, as_text); });
-  a.text(body);
-  a.flag(no_redirects);
-  a.flag(skip_verify);
-  a.text(server_name);
-  a.text(tcp);
-  a.flag(tcp_tls);
-  a.text(udp);
-  a.text(grpc);
-  a.flag(grpc_tls);
-  a.text(h2ping);
-  a.flag(h2ping_tls);
-  a.text(docker);
-  a.text(shell);
-  a.text(os_service);
-  for (auto* time : {&ttl, &interval, &timeout, &deregister_after})
-    a.time(*time);
-  a.integer(successes);
-  a.integer(warnings);
-  a.integer(failures);
-  a.integer(output_size);
+  in_order(a, id, name, notes, service_id, token, status, alias_node,
+           alias_service, args, http, method, header, body, no_redirects,
+           skip_verify, server_name, tcp, tcp_tls, udp, grpc, grpc_tls, h2ping,
+           h2ping_tls, docker, shell, os_service, ttl, interval, timeout,
+           deregister_after, successes, warnings, failures, output_size);
 }
 
 template <class Archive, is_a<service_definition> T>
@@ -60,17 +37,14 @@ void fields(Archive& a, T& x) {
   auto& [service, checks, token, sidecar] = x;
   fields(a, service);
   a.list(checks, [](auto& b, auto& check) { fields(b, check); });
-  a.text(token);
-  a.text(sidecar);
+  in_order(a, token, sidecar);
 }
 
 template <class Archive, is_a<kept_check> T>
 void fields(Archive& a, T& x) {
   auto& [definition, type, status, output] = x;
   fields(a, definition);
-  a.text(type);
-  a.text(status);
-  a.text(output);
+  in_order(a, type, status, output);
 }
 
 template <class Archive, is_a<kept_expiries> T>

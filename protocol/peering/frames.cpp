@@ -9,32 +9,31 @@ namespace praetor::peering {
 template <class V, model::is_a<hello> T>
 void describe(V& v, T& x) {
   auto& [peering_id, stream_secret, token_secret, datacenter] = x;
-  model::describe_unnamed(v, peering_id, stream_secret, token_secret,
-                          datacenter);
+  in_order(v.a, peering_id, stream_secret, token_secret, datacenter);
 }
 
 template <class V, model::is_a<goodbye> T>
 void describe(V& v, T& x) {
   auto& [reason, is_denied, is_deleted] = x;
-  model::describe_unnamed(v, reason, is_denied, is_deleted);
+  in_order(v.a, reason, is_denied, is_deleted);
 }
 
 template <class V, model::is_a<inventory_item> T>
 void describe(V& v, T& x) {
   auto& [key, digest] = x;
-  model::describe_unnamed(v, key, digest);
+  in_order(v.a, key, digest);
 }
 
 template <class V, model::is_a<inventory> T>
 void describe(V& v, T& x) {
   auto& [items, is_last] = x;
-  model::describe_unnamed(v, items, is_last);
+  in_order(v.a, items, is_last);
 }
 
 template <class V, model::is_a<update> T>
 void describe(V& v, T& x) {
   auto& [batch, addresses, is_complete] = x;
-  model::describe_unnamed(v, batch, addresses, is_complete);
+  in_order(v.a, batch, addresses, is_complete);
 }
 
 namespace {

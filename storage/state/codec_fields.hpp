@@ -2,7 +2,7 @@
 
 // Records of a state's stream that are no records of the state (FORMATS.md).
 
-#include "protocol/model/archive.hpp"
+#include "protocol/model/fields.hpp"
 #include "storage/state/catalog/catalog_table.hpp"
 
 namespace praetor::storage {
@@ -33,13 +33,11 @@ void fields(Archive& a, T& x) {
   auto& [version, applied, keys_changed, catalog, queries, ahead, restored] = x;
   auto& [nodes, services, checks, sessions, last_extinction, coordinates] =
       catalog;
-  for (auto* one : {&version, &applied, &keys_changed, &nodes, &services,
-                    &checks, &sessions, &last_extinction})
-    a.number(*one);
+  in_order(a, version, applied, keys_changed, nodes, services, checks, sessions,
+           last_extinction);
   if (version < 2)
     return;
-  for (auto* one : {&queries, &ahead, &restored})
-    a.number(*one);
+  in_order(a, queries, ahead, restored);
   if (version >= 3)
     a.number(coordinates);
 }
@@ -53,8 +51,7 @@ struct part_fields {
 template <class Archive, archive::is_a<part_fields> T>
 void fields(Archive& a, T& x) {
   auto& [id, bytes] = x;
-  a.text(id);
-  a.text(bytes);
+  in_order(a, id, bytes);
 }
 
 /// A name and an index, for tombstones and for the indexes of services.
@@ -66,8 +63,7 @@ struct named_index {
 template <class Archive, archive::is_a<named_index> T>
 void fields(Archive& a, T& x) {
   auto& [name, at] = x;
-  a.text(name);
-  a.number(at);
+  in_order(a, name, at);
 }
 
 /// The end of a key or of a session.
@@ -80,10 +76,7 @@ template <class Archive, archive::is_a<named_limit> T>
 void fields(Archive& a, T& x) {
   auto& [name, limit] = x;
   auto& [ttl, end, renewed] = limit;
-  a.text(name);
-  a.time(ttl);
-  a.wide(end);
-  a.number(renewed);
+  in_order(a, name, ttl, end, renewed);
 }
 
 } // namespace praetor::storage

@@ -33,9 +33,7 @@ constexpr auto as_federation_state = [](auto& archive, auto& state) {
   auto& [datacenter, gateways, updated_at, created, modified] = state;
   archive.text(datacenter);
   archive.list(gateways, as_gateway_entry);
-  archive.wide(updated_at);
-  archive.number(created);
-  archive.number(modified);
+  in_order(archive, updated_at, created, modified);
 };
 
 std::string encode_gateway_entries(const entry_list& gateways) {

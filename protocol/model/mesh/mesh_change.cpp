@@ -13,7 +13,6 @@ namespace praetor::model {
 namespace {
 
 using archive::as_text;
-using archive::as_text_map;
 using archive::is_a;
 using archive::reader;
 using archive::writer;
@@ -44,17 +43,13 @@ void fields(Archive& a, T& x) {
   auto& [name, body, meta, created, modified, linked] = x;
   a.text(name);
   body_fields(a, body);
-  as_text_map(a, meta);
-  a.number(created);
-  a.number(modified);
-  a.number(linked);
+  in_order(a, meta, created, modified, linked);
 }
 
 template <class Archive, is_a<intention_end> T>
 void fields(Archive& a, T& x) {
   auto& [name_space, name] = x;
-  a.text(name_space);
-  a.text(name);
+  in_order(a, name_space, name);
 }
 
 template <class Archive, is_a<intention> T>
@@ -62,36 +57,21 @@ void fields(Archive& a, T& x) {
   auto& [id, description, source, destination, type, action, address, port,
          meta, created_at, updated_at, created, modified, permissions, token] =
       x;
-  a.text(id);
-  a.text(description);
+  in_order(a, id, description);
   fields(a, source);
   fields(a, destination);
-  for (auto* one : {&type, &action, &address})
-    a.text(*one);
-  a.integer(port);
+  in_order(a, type, action, address, port);
   archive::plain<Archive> map{a};
   later::field(map, meta, permissions.text, token.text);
-  a.text(created_at);
-  a.text(updated_at);
-  a.number(created);
-  a.number(modified);
+  in_order(a, created_at, updated_at, created, modified);
 }
 
 template <class Archive, is_a<mesh_root> T>
 void fields(Archive& a, T& x) {
   auto& [id, name, serial, key_id, not_before, not_after, certificate, key,
          intermediates, active, key_type, key_bits, created, modified] = x;
-  a.text(id);
-  a.text(name);
-  a.number(serial);
-  for (auto* one : {&key_id, &not_before, &not_after, &certificate, &key})
-    a.text(*one);
-  a.list(intermediates, as_text);
-  a.flag(active);
-  a.text(key_type);
-  a.integer(key_bits);
-  a.number(created);
-  a.number(modified);
+  in_order(a, id, name, serial, key_id, not_before, not_after, certificate, key,
+           intermediates, active, key_type, key_bits, created, modified);
 }
 
 constexpr auto as_root = [](auto& a, auto& x) { fields(a, x); };
@@ -100,12 +80,7 @@ template <class Archive, is_a<mesh_authority> T>
 void fields(Archive& a, T& x) {
   auto& [cluster_id, provider, config, no_crossing, created, modified, roots,
          roots_changed] = x;
-  a.text(cluster_id);
-  a.text(provider);
-  a.text(config);
-  a.flag(no_crossing);
-  a.number(created);
-  a.number(modified);
+  in_order(a, cluster_id, provider, config, no_crossing, created, modified);
   a.list(roots, as_root);
   a.number(roots_changed);
 }
@@ -114,8 +89,7 @@ template <class Archive, is_a<config_put> T>
 void fields(Archive& a, T& x) {
   auto& [entry, conditional, index] = x;
   fields(a, entry);
-  a.flag(conditional);
-  a.number(index);
+  in_order(a, conditional, index);
 }
 
 template <class Archive, is_a<config_remove> T>
@@ -129,8 +103,7 @@ template <class Archive, is_a<config_remove_if> T>
 void fields(Archive& a, T& x) {
   auto& [kind, name, index] = x;
   a.small(kind, entry_kind_last);
-  a.text(name);
-  a.number(index);
+  in_order(a, name, index);
 }
 
 template <class Archive, is_a<intention_put> T>
@@ -149,10 +122,7 @@ void fields(Archive& a, T& x) {
 template <class Archive, is_a<authority_set> T>
 void fields(Archive& a, T& x) {
   auto& [cluster_id, provider, config, no_crossing, root, index] = x;
-  a.text(cluster_id);
-  a.text(provider);
-  a.text(config);
-  a.flag(no_crossing);
+  in_order(a, cluster_id, provider, config, no_crossing);
   a.list(root, as_root);
   a.number(index);
 }
@@ -170,8 +140,7 @@ void fields(Archive& a, T& x) {
   fields(a, destination);
   a.maybe(source, each);
   a.list(all, each);
-  a.flag(conditional);
-  a.number(index);
+  in_order(a, conditional, index);
 }
 
 template <class Archive, is_a<virtual_ips_enable> T>
@@ -180,15 +149,13 @@ void fields(Archive&, T&) {}
 template <class Archive, is_a<manual_virtual_ips_set> T>
 void fields(Archive& a, T& x) {
   auto& [service, addresses] = x;
-  a.text(service);
-  a.list(addresses, as_text);
+  in_order(a, service, addresses);
 }
 
 template <class Archive, is_a<federation_states_set> T>
 void fields(Archive& a, T& x) {
   auto& [encoded_states, index] = x;
-  a.text(encoded_states);
-  a.number(index);
+  in_order(a, encoded_states, index);
 }
 
 // Reads the alternative at the position `kind`.

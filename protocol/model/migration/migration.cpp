@@ -1,6 +1,6 @@
 #include "protocol/model/migration/migration.hpp"
 
-#include "protocol/model/archive.hpp"
+#include "protocol/model/fields.hpp"
 
 #include <array>
 
@@ -12,19 +12,10 @@ void migration_fields(Archive& a, T& record) {
   auto& [consul, phase, failure, consul_index, pause, force, warnings, own_acls,
          pending_restore, key_list_floor, epoch, created, modified] = record;
   auto& [addresses, token, ca_pem, cert_pem, key_pem, server_name] = consul;
-  a.list(addresses, archive::as_text);
-  for (auto* text : {&token, &ca_pem, &cert_pem, &key_pem, &server_name})
-    a.text(*text);
+  in_order(a, addresses, token, ca_pem, cert_pem, key_pem, server_name);
   a.small(phase, migration_phase::rolling_back);
-  a.text(failure);
-  a.time(pause);
-  a.flag(force);
-  a.list(warnings, archive::as_text);
-  a.maybe(own_acls,
-          [](auto& to, auto& ids) { to.list(ids, archive::as_text); });
-  for (auto* number : {&consul_index, &pending_restore, &key_list_floor, &epoch,
-                       &created, &modified})
-    a.number(*number);
+  in_order(a, failure, pause, force, warnings, own_acls, consul_index,
+           pending_restore, key_list_floor, epoch, created, modified);
 }
 
 } // namespace

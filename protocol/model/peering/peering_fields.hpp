@@ -7,26 +7,21 @@
 
 namespace praetor::model {
 
-template <class V, class... Field>
-void describe_unnamed(V& v, Field&... each) {
-  (v.value(each), ...);
-}
-
 template <class V, is_a<peering> T>
 void describe(V& v, T& x) {
   auto& [id, name, meta, state, secrets, datacenter, last_contact, peer_id,
          roots, server_name, addresses, manual, created, modified] = x;
   auto& [establishment, pending, active] = secrets;
   v.a.small(state, peering_state_last);
-  describe_unnamed(v, id, name, meta, establishment, pending, active,
-                   datacenter, last_contact, peer_id, roots, server_name,
-                   addresses, manual, created, modified);
+  in_order(v.a, id, name, meta, establishment, pending, active, datacenter,
+           last_contact, peer_id, roots, server_name, addresses, manual,
+           created, modified);
 }
 
 template <class V, is_a<trust_bundle> T>
 void describe(V& v, T& x) {
   auto& [trust_domain, roots] = x;
-  describe_unnamed(v, trust_domain, roots);
+  in_order(v.a, trust_domain, roots);
 }
 
 template <class V, is_a<peering_put> T>
@@ -44,19 +39,19 @@ void describe(V& v, T& x) {
 template <class V, is_a<imported_instance> T>
 void describe(V& v, T& x) {
   auto& [node, service, check] = x;
-  describe_unnamed(v, node, service, check);
+  in_order(v.a, node, service, check);
 }
 
 template <class V, is_a<imported_instance_key> T>
 void describe(V& v, T& x) {
   auto& [node, service_id] = x;
-  describe_unnamed(v, node, service_id);
+  in_order(v.a, node, service_id);
 }
 
 template <class V, is_a<peering_import> T>
 void describe(V& v, T& x) {
   auto& [peering_id, upserts, removals, bundle, service_names] = x;
-  describe_unnamed(v, peering_id, upserts, removals, bundle, service_names);
+  in_order(v.a, peering_id, upserts, removals, bundle, service_names);
 }
 
 } // namespace praetor::model

@@ -24,9 +24,7 @@ enum class acl_part : std::uint8_t {
 template <class Archive, archive::is_a<acl_table::table_indexes> T>
 void fields(Archive& a, T& x) {
   auto& [tokens, policies, roles, binding_rules, auth_methods, bootstrap] = x;
-  for (auto* one :
-       {&tokens, &policies, &roles, &binding_rules, &auth_methods, &bootstrap})
-    a.number(*one);
+  in_order(a, tokens, policies, roles, binding_rules, auth_methods, bootstrap);
 }
 
 template <class Record>

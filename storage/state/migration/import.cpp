@@ -1,6 +1,7 @@
 #include "storage/state/migration/import.hpp"
 
 #include "protocol/model/change_types.hpp"
+#include "protocol/model/fields.hpp"
 #include "protocol/model/migration/migration.hpp"
 #include "storage/state/history/change_records.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
@@ -34,12 +35,10 @@ template <class Archive, model::archive::is_a<import_batch> T>
 void import_fields(Archive& a, T& batch) {
   auto& [floor, records, tombstones, keys_changed, bootstrap, authority,
          migration] = batch;
-  for (auto* index : {&floor, &keys_changed, &bootstrap})
-    a.number(*index);
+  in_order(a, floor, keys_changed, bootstrap);
   a.list(records, [](auto& to, auto& record) { import_fields(to, record); });
   a.map(tombstones, [](auto& to, auto& index) { to.number(index); });
-  a.text(authority);
-  a.text(migration);
+  in_order(a, authority, migration);
 }
 
 // Records pass the same checks as those of a snapshot. All tables but that of

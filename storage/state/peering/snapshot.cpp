@@ -26,16 +26,14 @@ template <class... Field>
 std::string encode_peering_record(peering_part part, const Field&... each) {
   return model::archive::written([&](model::archive::writer& writer) {
     writer.small(part, peering_part::check);
-    model::archive::plain<model::archive::writer> visitor{writer};
-    model::describe_unnamed(visitor, each...);
+    in_order(writer, each...);
   });
 }
 
 // Reads the rest of a record; false if it does not consist of these fields.
 template <class... Field>
 bool decode_peering_fields(model::archive::reader& reader, Field&... each) {
-  model::archive::plain<model::archive::reader> visitor{reader};
-  model::describe_unnamed(visitor, each...);
+  in_order(reader, each...);
   return !reader.failed() && reader.in.at_end();
 }
 

@@ -1,7 +1,7 @@
 #include "storage/state/virtual_ips/table.hpp"
 
 #include "protocol/base/ip_address.hpp"
-#include "protocol/model/archive.hpp"
+#include "protocol/model/fields.hpp"
 
 #include <algorithm>
 #include <set>
@@ -15,10 +15,7 @@ constexpr std::uint64_t virtual_ip_count = (1U << 28U) - 2;
 template <class Archive, class Record>
 void virtual_ip_fields(Archive& archive, Record& record) {
   auto& [service, automatic, manual, modified] = record;
-  archive.text(service);
-  archive.text(automatic);
-  archive.list(manual, model::archive::as_text);
-  archive.number(modified);
+  in_order(archive, service, automatic, manual, modified);
 }
 
 bool is_automatic_address(const std::string& text) {
@@ -142,8 +139,7 @@ virtual_ip_table::set_manual(modify_index at,
 std::string virtual_ip_table::encode_counters() const {
   PRAETOR_ASSERT(is_enabled());
   return model::archive::written([&](model::archive::writer& archive) {
-    archive.number(changed_);
-    archive.number(assigned_count_);
+    in_order(archive, changed_, assigned_count_);
   });
 }
 
@@ -158,8 +154,7 @@ status virtual_ip_table::restore_counters(std::string_view bytes,
                                           modify_index newest) {
   bool is_repeated = is_enabled();
   model::archive::reader archive{byte_reader(bytes)};
-  archive.number(changed_);
-  archive.number(assigned_count_);
+  in_order(archive, changed_, assigned_count_);
   if (is_repeated || archive.failed() || !archive.in.at_end() ||
       !is_enabled() || changed_ > newest)
     return fail(errc::corrupt,
