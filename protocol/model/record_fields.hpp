@@ -224,4 +224,20 @@ void describe(V& v, T& x) {
   v.field("Coord", place, blank::shown);
 }
 
+template <class V, is_a<autopilot_config> T>
+void describe(V& v, T& x) {
+  auto& [cleanup, contact, trailing, quorum, stabilization, zone, no_migration,
+         upgrade, created, modified] = x;
+  v.field("CleanupDeadServers", cleanup, blank::shown);
+  v.field("LastContactThreshold", contact, blank::shown);
+  v.field("MaxTrailingLogs", trailing, blank::shown);
+  v.field("MinQuorum", quorum, blank::shown);
+  v.field("ServerStabilizationTime", stabilization, blank::shown);
+  v.field("RedundancyZoneTag", zone, blank::shown);
+  v.field("DisableUpgradeMigration", no_migration, blank::shown);
+  v.field("UpgradeVersionTag", upgrade, blank::shown);
+  v.field("CreateIndex", created, blank::shown);
+  v.field("ModifyIndex", modified, blank::shown);
+}
+
 } // namespace praetor::model

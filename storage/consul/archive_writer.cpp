@@ -43,7 +43,8 @@ public:
     add_acl();
     add_keys();
     add_all(consul_kind::prepared_query, from_.queries.all());
-    then([this] { add_autopilot(); });
+    if (from_.autopilot)
+      then([this] { add(consul_kind::autopilot, *from_.autopilot); });
     add_mesh();
     if (auto peers = all_peers(from_); !peers.empty())
       out_.left_out["peerings"] = peers.size();
@@ -243,25 +244,6 @@ private:
         return add(consul_kind::tombstone, record);
       });
     }
-  }
-
-  void add_autopilot() {
-    if (!from_.autopilot)
-      return;
-    auto& [cleans_up, contact, trailing, quorum, stabilization, zone, stays,
-           version, created, modified] = *from_.autopilot;
-    map_writer record(tools_);
-    record.add("CleanupDeadServers", cleans_up);
-    record.add("LastContactThreshold", contact);
-    record.add("MaxTrailingLogs", trailing);
-    record.add("MinQuorum", quorum);
-    record.add("ServerStabilizationTime", stabilization);
-    record.add("RedundancyZoneTag", zone);
-    record.add("DisableUpgradeMigration", stays);
-    record.add("UpgradeVersionTag", version);
-    record.add("CreateIndex", created);
-    record.add("ModifyIndex", modified);
-    add(consul_kind::autopilot, record);
   }
 
   // -- the service mesh ------------------------------------------------------

@@ -283,17 +283,7 @@ model::prepared_query consul_query(const value& from) {
 }
 
 model::autopilot_config consul_autopilot(const value& from) {
-  model::autopilot_config out;
-  out.cleanup_dead_servers = from.flag("CleanupDeadServers");
-  out.last_contact_threshold = time(from, "LastContactThreshold");
-  out.max_trailing_logs = from.number("MaxTrailingLogs");
-  out.min_quorum = from.number("MinQuorum");
-  out.server_stabilization_time = time(from, "ServerStabilizationTime");
-  out.redundancy_zone_tag = from.text("RedundancyZoneTag");
-  out.disable_upgrade_migration = from.flag("DisableUpgradeMigration");
-  out.upgrade_version_tag = from.text("UpgradeVersionTag");
-  take_indexes(out, from);
-  return out;
+  return consul_record<model::autopilot_config>(from);
 }
 
 std::optional<model::node_coordinate> consul_coordinate(const value& from) {
