@@ -334,12 +334,12 @@ private:
     if (auto ok = restore_all(coordinates_); !ok)
       return ok;
     for (auto& one : keys_) {
-      auto& shard = made.shards[shard_of(one.key, made.shards.size())];
+      auto& shard = made.shard_for(one.key);
       if (auto ok = shard.restore(std::move(one)); !ok)
         return ok;
     }
     for (auto& [key, index] : tombstones_) {
-      auto& shard = made.shards[shard_of(key, made.shards.size())];
+      auto& shard = made.shard_for(key);
       // A key that came back needs none: its own index is newer.
       if (!shard.get(key))
         if (auto ok = shard.restore_tombstone(key, index); !ok)

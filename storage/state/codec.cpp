@@ -403,8 +403,7 @@ status state_decoder::take_index(state_record kind, std::string_view body) {
   if (kind == state_record::connect_index)
     return made_.catalog.restore_connect_index(name, at);
   PRAETOR_ASSERT(kind == state_record::tombstone);
-  return made_.shards[shard_of(name, made_.shards.size())].restore_tombstone(
-      name, at);
+  return made_.shard_for(name).restore_tombstone(name, at);
 }
 
 status state_decoder::take_limit(state_record kind, std::string_view body) {
@@ -414,8 +413,7 @@ status state_decoder::take_limit(state_record kind, std::string_view body) {
   auto& [name, limit] = *read;
   auto newest = newest_index(made_);
   if (kind == state_record::key_limit)
-    return made_.shards[shard_of(name, made_.shards.size())].restore_limit(
-        name, limit, newest);
+    return made_.shard_for(name).restore_limit(name, limit, newest);
   if (!made_.catalog.session(name))
     return fail(errc::corrupt,
                 "state: an expiry time refers to an unknown session");
@@ -428,7 +426,7 @@ status state_decoder::take_record(std::string_view body) {
   if (!read)
     return read.failure();
   if constexpr (std::is_same_v<Record, model::kv_entry>) {
-    auto& shard = made_.shards[shard_of(read->key, made_.shards.size())];
+    auto& shard = made_.shard_for(read->key);
     return shard.restore(*std::move(read));
   } else if constexpr (std::is_same_v<Record, model::prepared_query>) {
     return made_.queries.restore(*std::move(read));

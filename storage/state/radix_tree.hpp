@@ -46,6 +46,12 @@ public:
     }
   }
 
+  /// A copy of the value at the key, or an empty value.
+  Value get(std::string_view key) const {
+    auto* found = find(key);
+    return found ? *found : Value{};
+  }
+
   /// Sets the value at the key; true if the key is new. The stamp of a key
   /// never falls.
   bool put(std::string_view key, Value value) {

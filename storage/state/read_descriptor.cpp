@@ -95,12 +95,8 @@ modify_index local_index(const state& from, const read_query& query) {
                   std::max(row_of(query.kind).index(from, query), defaults));
 }
 
-const kv_table& key_shard(const state& from, const read_query& query) {
-  return from.shards[shard_of(query.name, from.shards.size())];
-}
-
 modify_index key_index(const state& from, const read_query& query) {
-  auto entry = key_shard(from, query).get(query.name);
+  auto entry = from.shard_for(query.name).get(query.name);
   PRAETOR_ASSERT(!entry || entry->modified <= newest_index(from));
   return entry ? entry->modified : kv_changed(from);
 }
@@ -167,7 +163,7 @@ modify_index by_index(const state& from, const read_query& query) {
 
 // A renewal changes the expiry time in the response, but no index.
 modify_index key_version(const state& from, const read_query& query) {
-  const auto* limit = key_shard(from, query).limits().find(query.name);
+  const auto* limit = from.shard_for(query.name).limits().find(query.name);
   return at_least(from,
                   std::max(key_index(from, query), limit ? limit->renewed : 0));
 }
@@ -269,7 +265,7 @@ model::intention_upstream_list find_upstreams(const state& from,
 }
 
 read_answer read_key(const state& from, const read_query& query) {
-  const auto& shard = key_shard(from, query);
+  const auto& shard = from.shard_for(query.name);
   auto entry = shard.get(query.name);
   read_answer answer;
   answer.index = at_least(from, entry ? entry->modified : kv_changed(from));

@@ -35,9 +35,8 @@ public:
       return;
     }
     bool lives = on_.catalog.session(operation.session) != nullptr;
-    out_ =
-        apply_to_shard(on_.shards[shard_of(operation.key, on_.shards.size())],
-                       at_, operation, lives, changes_);
+    out_ = apply_to_shard(on_.shard_for(operation.key), at_, operation, lives,
+                          changes_);
   }
 
   void operator()(const model::keys_restore& command) {

@@ -28,6 +28,8 @@ class mesh_table;
 class restore_decoder;
 struct peering_table;
 
+std::size_t shard_of(std::string_view key, std::size_t shard_count);
+
 struct state {
   explicit state(std::size_t shard_count = kv_shards_default);
   // Defined once, so that users do not instantiate the code of every member.
@@ -36,6 +38,13 @@ struct state {
   state& operator=(const state& other);
   state& operator=(state&& other) noexcept;
   ~state();
+
+  kv_table& shard_for(std::string_view key) {
+    return shards[shard_of(key, shards.size())];
+  }
+  const kv_table& shard_for(std::string_view key) const {
+    return shards[shard_of(key, shards.size())];
+  }
 
   /// A restore whose parts have not all arrived yet.
   struct restore {
@@ -91,8 +100,6 @@ inline constexpr std::size_t restore_bytes_max = std::size_t{256} << 20;
 
 /// One part of it, small enough that its log entry does not delay others.
 inline constexpr std::size_t restore_part_bytes_max = std::size_t{1} << 20;
-
-std::size_t shard_of(std::string_view key, std::size_t shard_count);
 
 /// The shard of a command that touches only one. That shard's actor may apply
 /// it while others work. Nothing if the command needs the whole state.

@@ -70,7 +70,7 @@ public:
   }
 
   status operator()(const model::kv_operation& operation) {
-    auto& shard = on_.shards[shard_of(operation.key, on_.shards.size())];
+    auto& shard = on_.shard_for(operation.key);
     switch (operation.verb) {
     case model::kv_verb::get:
     case model::kv_verb::get_or_empty:
@@ -177,8 +177,7 @@ private:
           add_result(*entry);
       return {};
     }
-    auto found = on_.shards[shard_of(operation.key, on_.shards.size())].get(
-        operation.key);
+    auto found = on_.shard_for(operation.key).get(operation.key);
     if (found) {
       add_result(*found);
       return {};

@@ -17,8 +17,8 @@ class acl_records_of {
 public:
   using ptr = std::shared_ptr<const Record>;
 
-  ptr get(std::string_view key) const { return find(by_key_, key); }
-  ptr get_other(std::string_view other) const { return find(by_other_, other); }
+  ptr get(std::string_view key) const { return by_key_.get(key); }
+  ptr get_other(std::string_view other) const { return by_other_.get(other); }
   std::size_t size() const { return by_key_.size(); }
   const radix_tree<ptr>& records() const { return by_key_; }
 
@@ -31,10 +31,6 @@ public:
     by_key_.erase(key);
     if (!other.empty())
       by_other_.erase(other);
-  }
-  template <class Visitor>
-  void each_from(std::string_view from, Visitor&& visit) const {
-    by_key_.each_from(from, visit);
   }
   /// The records for which the test holds, sorted by key.
   template <class Test>
@@ -49,11 +45,6 @@ public:
   }
 
 private:
-  static ptr find(const radix_tree<ptr>& in, std::string_view text) {
-    auto* found = in.find(text);
-    return found ? *found : nullptr;
-  }
-
   radix_tree<ptr> by_key_;
   radix_tree<ptr> by_other_;
 };
@@ -185,11 +176,11 @@ void acl_table::each_record_from(std::string_view from, Visitor&& visit) const {
                         return goes_on;
                       });
   };
-  some('a', tokens_);
-  some('b', policies_);
-  some('c', roles_);
-  some('d', auth_methods_);
-  some('e', binding_rules_);
+  some('a', tokens());
+  some('b', policies());
+  some('c', roles());
+  some('d', auth_methods());
+  some('e', binding_rules());
 }
 
 } // namespace praetor::storage

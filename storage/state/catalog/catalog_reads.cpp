@@ -11,12 +11,6 @@ using model::fold;
 
 namespace {
 
-template <class Value>
-Value value_at(const radix_tree<Value>& tree, const std::string& key) {
-  auto* found = tree.find(key);
-  return found ? *found : Value{};
-}
-
 // Counts what is below the prefix until there is more than the limit.
 template <class Value>
 void count_below(const radix_tree<Value>& tree, const std::string& prefix,
@@ -42,12 +36,12 @@ bool has_meta(const model::node& node,
               const std::vector<std::pair<std::string, std::string>>& wanted);
 
 catalog_table::node_ptr catalog_table::node(std::string_view name) const {
-  return value_at(nodes_, fold(name));
+  return nodes_.get(fold(name));
 }
 
 catalog_table::node_ptr catalog_table::node_by_id(std::string_view id) const {
   auto* name = node_ids_.find(fold(id));
-  return name ? value_at(nodes_, *name) : nullptr;
+  return name ? nodes_.get(*name) : nullptr;
 }
 
 bool catalog_table::has_more_instances(std::string_view name,
@@ -140,7 +134,7 @@ catalog_table::node_by_id_prefix(std::string_view prefix) const {
   node_ptr found;
   std::size_t count = 0;
   node_ids_.each(fold(prefix), [&](auto&, auto& name) {
-    found = value_at(nodes_, name);
+    found = nodes_.get(name);
     PRAETOR_ASSERT(found);
     return ++count < 2;
   });
@@ -149,16 +143,16 @@ catalog_table::node_by_id_prefix(std::string_view prefix) const {
 
 catalog_table::service_ptr catalog_table::service(std::string_view node,
                                                   std::string_view id) const {
-  return value_at(services_, record_key({fold(node), id}));
+  return services_.get(record_key({fold(node), id}));
 }
 
 catalog_table::check_ptr catalog_table::check(std::string_view node,
                                               std::string_view id) const {
-  return value_at(checks_, record_key({fold(node), id}));
+  return checks_.get(record_key({fold(node), id}));
 }
 
 catalog_table::session_ptr catalog_table::session(std::string_view id) const {
-  return value_at(sessions_, std::string(id));
+  return sessions_.get(id);
 }
 
 model::node_list catalog_table::nodes() const {
@@ -245,7 +239,7 @@ model::service_entry
 catalog_table::entry_of(const service_ptr& instance) const {
   model::service_entry entry;
   auto folded = fold(instance->node);
-  entry.node = value_at(nodes_, folded);
+  entry.node = nodes_.get(folded);
   PRAETOR_ASSERT(entry.node);
   entry.service = instance;
   entry.checks = service_checks_.values(joined({folded, ""}));

@@ -226,7 +226,7 @@ model::read_answer history(const state& from, const std::string& key) {
 std::optional<kv_table::entry_ptr>
 key_at(const state& from, const std::string& key, modify_index at) {
   auto& journal = from.journal;
-  auto found = from.shards[shard_of(key, from.shards.size())].get(key);
+  auto found = from.shard_for(key).get(key);
   if (at < journal.begins_after()) {
     if (found && found->modified <= at)
       return found;

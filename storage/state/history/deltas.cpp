@@ -117,7 +117,7 @@ model::read_answer changed_keys(const state& from,
   auto delta = std::make_shared<model::list_delta>();
   for (auto& [key, one] : last) {
     delta->touched.push_back(std::move(one));
-    auto& shard = from.shards[shard_of(key, from.shards.size())];
+    auto& shard = from.shard_for(key);
     auto entry = shard.get(key);
     if (!entry)
       continue;

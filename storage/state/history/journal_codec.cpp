@@ -66,7 +66,7 @@ record_names names_of(const Record& x) {
 std::shared_ptr<const void> find(const state& in, change_kind kind,
                                  const record_names& names) {
   if (kind == change_kind::key)
-    return in.shards[shard_of(names.first, in.shards.size())].get(names.first);
+    return in.shard_for(names.first).get(names.first);
   std::string first(names.first);
   std::string second(names.second);
   auto& mesh = mesh_of(in);

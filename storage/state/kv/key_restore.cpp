@@ -5,10 +5,6 @@
 namespace praetor::storage {
 namespace {
 
-const kv_table& shard_with(const state& on, std::string_view key) {
-  return on.shards[shard_of(key, on.shards.size())];
-}
-
 /// The keys there are now, by name.
 model::kv_list keys_now(const state& on, const model::keys_restore& what) {
   if (what.is_tree) {
@@ -16,7 +12,7 @@ model::kv_list keys_now(const state& on, const model::keys_restore& what) {
         evaluate(on, {.kind = model::query_kind::kv_list, .name = what.name});
     return std::get<model::kv_list>(std::move(found.records));
   }
-  auto found = shard_with(on, what.name).get(what.name);
+  auto found = on.shard_for(what.name).get(what.name);
   return found ? model::kv_list{std::move(found)} : model::kv_list();
 }
 
@@ -41,12 +37,12 @@ struct step {
 std::vector<step> steps_of(const state& on, const model::keys_restore& what) {
   std::vector<step> steps;
   for (auto& [key, value, flags] : what.there) {
-    auto old = shard_with(on, key).get(key);
+    auto old = on.shard_for(key).get(key);
     if (!old || !has_contents(*old, value, flags))
       steps.push_back({{model::kv_verb::set, key, value, flags}, old});
   }
   for (auto& key : what.gone)
-    if (auto old = shard_with(on, key).get(key))
+    if (auto old = on.shard_for(key).get(key))
       steps.push_back({removal_of(key), old});
   if (what.is_whole) {
     std::vector<std::string_view> stay;
@@ -146,8 +142,7 @@ void restore_keys(state& on, modify_index at, const model::keys_restore& what,
     if (is_locked(one))
       continue;
     auto& key = one.operation.key;
-    auto done = on.shards[shard_of(key, on.shards.size())].apply(
-        at, one.operation, false, changes);
+    auto done = on.shard_for(key).apply(at, one.operation, false, changes);
     PRAETOR_ASSERT(done && *done);
   }
 }

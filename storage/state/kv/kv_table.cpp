@@ -22,8 +22,7 @@ bool writes_key(model::kv_verb verb) {
 } // namespace
 
 kv_table::entry_ptr kv_table::get(std::string_view key) const {
-  auto* found = entries_.find(key);
-  return found ? *found : nullptr;
+  return entries_.get(key);
 }
 
 result<bool> kv_table::apply(modify_index at,

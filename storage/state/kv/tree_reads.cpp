@@ -85,8 +85,7 @@ public:
       written_bytes_ = std::max(written_bytes_, step.value.size() * 4 / 3);
       return;
     }
-    auto entry =
-        from_.shards[shard_of(step.key, from_.shards.size())].get(step.key);
+    auto entry = from_.shard_for(step.key).get(step.key);
     budget_.spend(std::max(
         written_bytes_, is_visible(entry) ? entry->value.size() * 4 / 3 : 0));
   }

@@ -318,8 +318,7 @@ struct mesh_table::step {
 
 model::config_entry_ptr mesh_table::find(model::entry_kind kind,
                                          std::string_view name) const {
-  auto* found = entries_.find(key_of(kind, name));
-  return found ? *found : nullptr;
+  return entries_.get(key_of(kind, name));
 }
 
 model::config_entry_list mesh_table::list(model::entry_kind kind) const {
@@ -331,8 +330,7 @@ model::config_entry_list mesh_table::entries() const {
 }
 
 model::intention_ptr mesh_table::intention(std::string_view id) const {
-  auto* found = intentions_.find(fold(id));
-  return found ? *found : nullptr;
+  return intentions_.get(fold(id));
 }
 
 model::intention_list mesh_table::intentions() const {

@@ -162,24 +162,21 @@ import_batch configuration_difference(const state& local, const state& consul) {
 import_batch key_difference(const state& local, const state& consul) {
   import_batch batch;
   batch.keys_changed = kv_changed(consul);
-  auto shard_in = [](const state& side, const std::string& key) -> auto& {
-    return side.shards[shard_of(key, side.shards.size())];
-  };
   for (const auto& shard : local.shards)
     shard.each_from("", [&](const auto& key, const auto& old) {
-      if (!shard_in(consul, key).get(key))
+      if (!consul.shard_for(key).get(key))
         batch.records.push_back(record_change(change_kind::key, old, nullptr));
       return true;
     });
   for (const auto& shard : consul.shards) {
     shard.each_from("", [&](const auto& key, const auto& next) {
       PRAETOR_ASSERT(next->modified <= batch.keys_changed);
-      if (auto old = shard_in(local, key).get(key); !old || *old != *next)
+      if (auto old = local.shard_for(key).get(key); !old || *old != *next)
         batch.records.push_back(record_change(change_kind::key, old, next));
       return true;
     });
     shard.each_tombstone_from("", [&](const auto& key, modify_index index) {
-      if (shard_in(local, key).newest_tombstone(key) < index)
+      if (local.shard_for(key).newest_tombstone(key) < index)
         batch.tombstones[key] = index;
       return true;
     });

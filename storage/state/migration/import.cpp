@@ -62,7 +62,8 @@ public:
         return stored;
     }
     for (const auto& [key, index] : batch.tombstones)
-      if (auto stored = shard(key).replace_tombstone(key, index); !stored)
+      if (auto stored = on_.shard_for(key).replace_tombstone(key, index);
+          !stored)
         return stored;
     if (batch.acl_bootstrap != 0)
       set_acl_index(&acl_indexes::bootstrap, batch.acl_bootstrap);
@@ -73,10 +74,6 @@ public:
 
 private:
   using acl_indexes = acl_table::table_indexes;
-
-  kv_table& shard(const std::string& key) {
-    return on_.shards[shard_of(key, on_.shards.size())];
-  }
 
   mesh_table& mesh() {
     if (!mesh_) {
@@ -137,7 +134,7 @@ private:
   }
 
   status replace(const model::kv_entry& entry, bool exists) {
-    auto& table = shard(entry.key);
+    auto& table = on_.shard_for(entry.key);
     table.erase(entry.key);
     return exists ? table.restore(entry) : status();
   }

@@ -98,8 +98,7 @@ const peering_table& peerings_of(const state& from) {
 }
 
 peer_data_ptr find_peer(const state& from, std::string_view name) {
-  const auto* peer = peerings_of(from).peers.find(model::fold(name));
-  return peer ? *peer : nullptr;
+  return peerings_of(from).peers.get(model::fold(name));
 }
 
 peer_data_ptr find_peer_by_id(const state& from, std::string_view id) {

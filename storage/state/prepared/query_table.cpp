@@ -17,8 +17,7 @@ std::string session_key(std::string_view session, std::string_view id) {
 } // namespace
 
 query_table::query_ptr query_table::get(std::string_view id) const {
-  auto* found = by_id_.find(fold(id));
-  return found ? *found : nullptr;
+  return by_id_.get(fold(id));
 }
 
 model::prepared_list query_table::all() const {

@@ -84,10 +84,6 @@ private:
   std::size_t batch_bytes_ = 0;
 };
 
-kv_table::entry_ptr key_in(const state& of, std::string_view key) {
-  return of.shards[shard_of(key, of.shards.size())].get(key);
-}
-
 template <class Visitor>
 void each_key(const state& of, const std::string& prefix, Visitor visit) {
   for (auto& shard : of.shards)
@@ -98,7 +94,7 @@ void each_key(const state& of, const std::string& prefix, Visitor visit) {
 }
 
 bool ends(const state& in, const std::string& key) {
-  return in.shards[shard_of(key, in.shards.size())].limits().find(key);
+  return in.shard_for(key).limits().find(key);
 }
 
 // A lock is not restored: its session has ended, or the key is still locked.
@@ -106,7 +102,7 @@ bool ends(const state& in, const std::string& key) {
 // one on either side is skipped.
 void planner::keys(const std::string& prefix) {
   each_key(now_, prefix, [&](const model::kv_entry& one) {
-    if (ends(now_, one.key) || key_in(old_, one.key))
+    if (ends(now_, one.key) || old_.shard_for(one.key).get(one.key))
       return;
     ++plan_.removed;
     add({model::kv_verb::remove, one.key});
@@ -114,7 +110,7 @@ void planner::keys(const std::string& prefix) {
   each_key(old_, prefix, [&](const model::kv_entry& one) {
     if (ends(old_, one.key) || ends(now_, one.key))
       return;
-    auto here = key_in(now_, one.key);
+    auto here = now_.shard_for(one.key).get(one.key);
     if (here && here->value == one.value && here->flags == one.flags) {
       ++plan_.unchanged;
       return;

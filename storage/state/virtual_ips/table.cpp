@@ -35,14 +35,12 @@ bool are_manual_addresses(const std::vector<std::string>& addresses) {
 
 virtual_ip_table::record_ptr
 virtual_ip_table::find(std::string_view service) const {
-  const auto* record = records_.find(model::fold(service));
-  return record ? *record : nullptr;
+  return records_.get(model::fold(service));
 }
 
 virtual_ip_table::record_ptr
 virtual_ip_table::owner_of(const std::string& address) const {
-  const auto* record = owners_.find(address);
-  return record ? *record : nullptr;
+  return owners_.get(address);
 }
 
 void virtual_ip_table::enable(modify_index at, model::change_set& changes) {
