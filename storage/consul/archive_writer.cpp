@@ -384,7 +384,7 @@ private:
     add_index("sessions", catalog.sessions);
     add_index("coordinates", catalog.coordinates);
     add_index("service_last_extinction", catalog.last_extinction);
-    from_.catalog.each_service_index_from("", [&](auto& name, auto at) {
+    from_.catalog.service_indexes().each_from("", [&](auto& name, auto at) {
       add_index("service." + name, at);
       return true;
     });

@@ -25,6 +25,21 @@ result<T> decode(std::string_view body) {
   return made;
 }
 
+// A record contains its key; an index or a time limit follows it.
+constexpr auto write_table_row = []<class Value>(archive::writer& out,
+                                                 const std::string& key,
+                                                 const Value& value) {
+  if constexpr (std::is_same_v<Value, modify_index>) {
+    const named_index row{key, value};
+    fields(out, row);
+  } else if constexpr (std::is_same_v<Value, model::time_limit>) {
+    const named_limit row{key, value};
+    fields(out, row);
+  } else {
+    fields(out, *value);
+  }
+};
+
 } // namespace
 
 bool state_encoder::is_full() const {
@@ -69,11 +84,11 @@ void state_encoder::add(state_record kind, Write write) {
 
 // Continues the current stage until the chunk is full or the stage complete.
 template <class Tree, class Write>
-void state_encoder::add_some(state_record kind, Tree tree, Write write) {
+void state_encoder::add_some(Tree tree, Write write) {
   auto from = std::exchange(from_, {});
   bool through = true;
   tree(from, [&](const std::string& key, auto& value) {
-    add(kind, [&](archive::writer& out) { write(out, key, value); });
+    add(*stage_, [&](archive::writer& out) { write(out, key, value); });
     through = !is_full();
     if (!through)
       from_ = next_after(key);
@@ -134,53 +149,9 @@ void state_encoder::add_migration() {
   advance();
 }
 
-void state_encoder::add_catalog() {
-  auto& catalog = what_.catalog;
-  auto kind = *stage_;
-  auto record = [](auto& out, auto&, auto& value) { fields(out, *value); };
-  auto index = [](auto& out, auto& key, modify_index at) {
-    const named_index pair{key, at};
-    fields(out, pair);
-  };
-  switch (kind) {
-  case state_record::service_index:
-    return add_some(
-        kind, [&](auto& f, auto v) { catalog.each_service_index_from(f, v); },
-        index);
-  case state_record::connect_index:
-    return add_some(
-        kind, [&](auto& f, auto v) { catalog.each_connect_index_from(f, v); },
-        index);
-  case state_record::node:
-    return add_some(
-        kind, [&](auto& f, auto v) { catalog.each_node_from(f, v); }, record);
-  case state_record::service:
-    return add_some(
-        kind, [&](auto& f, auto v) { catalog.each_service_from(f, v); },
-        record);
-  case state_record::check:
-    return add_some(
-        kind, [&](auto& f, auto v) { catalog.each_check_from(f, v); }, record);
-  case state_record::session:
-    return add_some(
-        kind, [&](auto& f, auto v) { catalog.each_session_from(f, v); },
-        record);
-  case state_record::coordinate:
-    return add_some(
-        kind, [&](auto& f, auto v) { catalog.each_coordinate_from(f, v); },
-        record);
-  default:
-    PRAETOR_ASSERT(!"not of the catalogue");
-  }
-}
-
-void state_encoder::add_limits(const limit_table& from) {
-  add_some(
-      *stage_, [&](auto& f, auto v) { from.each_from(f, v); },
-      [](auto& out, auto& name, auto& limit) {
-        const named_limit one{name, limit};
-        fields(out, one);
-      });
+template <class Table>
+void state_encoder::add_table(const Table& table) {
+  add_some([&](auto& f, auto v) { table.each_from(f, v); }, write_table_row);
 }
 
 void state_encoder::add_parts() {
@@ -209,39 +180,43 @@ void state_encoder::continue_stage() {
   case state_record::begin:
     return add_begin();
   case state_record::kv_entry:
-    return add_some(
-        *stage_, [&](auto& f, auto v) { what_.shards[shard_].each_from(f, v); },
-        [](auto& out, auto&, auto& value) { fields(out, *value); });
+    return add_table(what_.shards[shard_]);
   case state_record::key_limit:
-    return add_limits(what_.shards[shard_].limits());
+    return add_table(what_.shards[shard_].limits());
   case state_record::session_limit:
-    return add_limits(what_.session_limits);
+    return add_table(what_.session_limits);
   case state_record::tombstone:
     return add_some(
-        *stage_,
         [&](auto& f, auto v) {
           what_.shards[shard_].each_tombstone_from(f, v);
         },
-        [](auto& out, auto& key, modify_index at) {
-          const named_index pair{key, at};
-          fields(out, pair);
-        });
+        write_table_row);
+  case state_record::service_index:
+    return add_table(what_.catalog.service_indexes());
+  case state_record::connect_index:
+    return add_table(what_.catalog.connect_indexes());
+  case state_record::node:
+    return add_table(what_.catalog.node_records());
+  case state_record::service:
+    return add_table(what_.catalog.service_records());
+  case state_record::check:
+    return add_table(what_.catalog.check_records());
+  case state_record::session:
+    return add_table(what_.catalog.session_records());
+  case state_record::coordinate:
+    return add_table(what_.catalog.coordinate_records());
   case state_record::prepared_query:
-    return add_some(
-        *stage_, [&](auto& f, auto v) { what_.queries.each_from(f, v); },
-        [](auto& out, auto&, auto& value) { fields(out, *value); });
+    return add_table(what_.queries);
   case state_record::acl:
-    return add_some(
-        *stage_, [&](auto& f, auto v) { what_.acl.each_record_from(f, v); },
-        [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
+    return add_some([&](auto& f, auto v) { what_.acl.each_record_from(f, v); },
+                    [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
   case state_record::peering:
     return add_some(
-        *stage_,
         [&](auto& f, auto v) { each_peering_record_from(what_, f, v); },
         [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
   case state_record::mesh:
     return add_some(
-        *stage_, [&](auto& f, auto v) { each_mesh_record_from(what_, f, v); },
+        [&](auto& f, auto v) { each_mesh_record_from(what_, f, v); },
         [](auto& out, auto&, auto& bytes) { out.text(bytes); });
   case state_record::journal:
     return add_journal();
@@ -257,8 +232,6 @@ void state_encoder::continue_stage() {
     advance();
     break;
   }
-  default:
-    add_catalog();
   }
 }
 

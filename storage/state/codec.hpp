@@ -85,10 +85,10 @@ private:
   template <class Write>
   void add(state_record kind, Write write);
   template <class Tree, class Write>
-  void add_some(state_record kind, Tree tree, Write write);
+  void add_some(Tree tree, Write write);
   void add_begin();
-  void add_catalog();
-  void add_limits(const limit_table& from);
+  template <class Table>
+  void add_table(const Table& table);
   void add_parts();
   void add_journal();
   void add_autopilot();

@@ -114,10 +114,7 @@ bool node_sessions(const read_budget& read) {
 }
 
 bool coordinates(const read_budget& read) {
-  std::size_t count = 0;
-  read.catalog.each_coordinate_from(
-      "", [&](auto&, auto&) { return ++count <= read.records; });
-  return count > read.records;
+  return read.catalog.coordinate_records().size() > read.records;
 }
 
 bool in_catalog(const read_budget& read) {

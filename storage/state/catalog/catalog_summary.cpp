@@ -37,7 +37,7 @@ catalog_summary::catalog_summary(const catalog_table& catalog,
       census_(catalog.instance_counts()) {
   if (who_ || is_wanted) {
     std::vector<const model::service*> visible;
-    catalog.each_node_from("", [&](auto& name, auto& node) {
+    catalog.node_records().each_from("", [&](auto& name, auto& node) {
       for (const auto& instance : catalog.services_of_node(name)) {
         const bool is_denied =
             who_ &&
@@ -167,7 +167,7 @@ catalog_summary::nodes(const std::string& near, bool with_services) const {
       distances.is_known() &&
       (!who_ || may_see_result(*who_, *catalog_.node(near)));
   std::vector<model::node_summary> rows;
-  catalog_.each_node_from("", [&](auto& name, auto& node) {
+  catalog_.node_records().each_from("", [&](auto& name, auto& node) {
     if (who_ && !may_see_result(*who_, *node))
       return true;
     auto& row = rows.emplace_back();

@@ -162,36 +162,19 @@ public:
   };
 
   const table_indexes& indexes() const { return indexes_; }
-  /// Visit (key, record or index), starting with the first key that is not
+  const auto& node_records() const { return nodes_; }
+  const auto& check_records() const { return checks_; }
+  const auto& session_records() const { return sessions_; }
+  const auto& coordinate_records() const { return coordinates_; }
+  const auto& service_indexes() const { return service_changed_; }
+  const auto& connect_indexes() const { return connect_changed_; }
+  const auto& service_records() const { return services_; }
+  /// Visit (key, record), starting with the first key that is not
   /// before `from`, until the visitor returns false. The key serves only to
   /// continue.
   template <class Visitor>
-  void each_node_from(std::string_view from, Visitor&& visit) const {
-    nodes_.each_from(from, visit);
-  }
-  template <class Visitor>
   void each_service_from(std::string_view from, Visitor&& visit) const {
     services_.each_from(from, visit);
-  }
-  template <class Visitor>
-  void each_check_from(std::string_view from, Visitor&& visit) const {
-    checks_.each_from(from, visit);
-  }
-  template <class Visitor>
-  void each_session_from(std::string_view from, Visitor&& visit) const {
-    sessions_.each_from(from, visit);
-  }
-  template <class Visitor>
-  void each_coordinate_from(std::string_view from, Visitor&& visit) const {
-    coordinates_.each_from(from, visit);
-  }
-  template <class Visitor>
-  void each_service_index_from(std::string_view from, Visitor&& visit) const {
-    service_changed_.each_from(from, visit);
-  }
-  template <class Visitor>
-  void each_connect_index_from(std::string_view from, Visitor&& visit) const {
-    connect_changed_.each_from(from, visit);
   }
 
   /// Fill an empty catalogue, in this order, because records must come after

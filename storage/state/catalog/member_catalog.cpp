@@ -141,7 +141,7 @@ unlisted_nodes(const catalog_table& in,
                const std::vector<std::string>& members) {
   std::unordered_set<std::string_view> known(members.begin(), members.end());
   std::vector<std::string> found;
-  in.each_node_from("", [&](const std::string& folded, auto&) {
+  in.node_records().each_from("", [&](const std::string& folded, auto&) {
     if (!known.contains(folded))
       if (auto check = in.check(folded, alive_check))
         found.push_back(check->node);

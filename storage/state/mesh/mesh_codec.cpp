@@ -102,14 +102,16 @@ void each_mesh_record_from(const state& of, std::string_view from,
   if (begins(mesh_part::indexes) && rest(mesh_part::indexes).empty())
     give(mesh_part::indexes, "", indexes_of(mesh));
   if (begins(mesh_part::entries))
-    mesh.each_entry_from(rest(mesh_part::entries), [&](auto& key, auto& one) {
-      return give(mesh_part::entries, key, model::encode_entry(*one));
-    });
+    mesh.entry_records().each_from(
+        rest(mesh_part::entries), [&](auto& key, auto& one) {
+          return give(mesh_part::entries, key, model::encode_entry(*one));
+        });
   if (begins(mesh_part::intentions))
-    mesh.each_intention_from(rest(mesh_part::intentions), [&](auto& key,
-                                                              auto& one) {
-      return give(mesh_part::intentions, key, model::encode_intention(*one));
-    });
+    mesh.intention_records().each_from(
+        rest(mesh_part::intentions), [&](auto& key, auto& one) {
+          return give(mesh_part::intentions, key,
+                      model::encode_intention(*one));
+        });
   if (begins(mesh_part::authority) && rest(mesh_part::authority).empty() &&
       mesh.authority())
     give(mesh_part::authority, "", model::encode_authority(*mesh.authority()));

@@ -61,14 +61,6 @@ public:
                            const table_indexes&) = default;
   };
   const table_indexes& indexes() const { return indexes_; }
-  template <class Visitor>
-  void each_entry_from(std::string_view from, Visitor&& visit) const {
-    entries_.each_from(from, visit);
-  }
-  template <class Visitor>
-  void each_intention_from(std::string_view from, Visitor&& visit) const {
-    intentions_.each_from(from, visit);
-  }
   void restore(const table_indexes& indexes) { indexes_ = indexes; }
   /// `errc::corrupt` for a record that no table can contain.
   status restore(model::config_entry record);

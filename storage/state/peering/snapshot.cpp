@@ -72,15 +72,15 @@ bool each_record_of_peer(const peer_data& peer, std::string_view from,
                visit(prefix + key, encode_peering_record(part, name, *record));
   };
   if (enter(peering_part::service_index))
-    peer.catalog.each_service_index_from(first_key, visit_index);
+    peer.catalog.service_indexes().each_from(first_key, visit_index);
   if (enter(peering_part::connect_index))
-    peer.catalog.each_connect_index_from(first_key, visit_index);
+    peer.catalog.connect_indexes().each_from(first_key, visit_index);
   if (enter(peering_part::node))
-    peer.catalog.each_node_from(first_key, visit_record);
+    peer.catalog.node_records().each_from(first_key, visit_record);
   if (enter(peering_part::service))
     peer.catalog.each_service_from(first_key, visit_record);
   if (enter(peering_part::check))
-    peer.catalog.each_check_from(first_key, visit_record);
+    peer.catalog.check_records().each_from(first_key, visit_record);
   return continues;
 }
 

@@ -16,15 +16,6 @@ void log_repair(const std::string& repair) {
     repair_logger()(repair);
 }
 
-bool has_service_index(const catalog_table& catalog, const std::string& name) {
-  bool is_found = false;
-  catalog.each_service_index_from(name, [&](const std::string& first, auto) {
-    is_found = first == name;
-    return false;
-  });
-  return is_found;
-}
-
 } // namespace
 
 void set_repair_logger(void (*logger)(const std::string&)) {
@@ -33,7 +24,7 @@ void set_repair_logger(void (*logger)(const std::string&)) {
 
 status state_repairer::restore(catalog_table& into, model::service record) {
   if (has_zero_byte({record.node, record.id, record.name}) &&
-      !has_service_index(into, model::fold(record.name))) {
+      !into.service_indexes().find(model::fold(record.name))) {
     if (auto ok = into.restore_service_index(model::fold(record.name),
                                              into.services_changed());
         !ok)

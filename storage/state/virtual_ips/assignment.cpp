@@ -88,12 +88,8 @@ struct virtual_ip_candidates {
 
 bool needs_virtual_ips(const state& current) {
   const auto& mesh = mesh_of(current);
-  bool is_needed = mesh.entries_changed() > 0 || mesh.intentions_changed() > 0;
-  current.catalog.each_connect_index_from("", [&](auto&, auto&) {
-    is_needed = true;
-    return false;
-  });
-  return is_needed;
+  return mesh.entries_changed() > 0 || mesh.intentions_changed() > 0 ||
+         !current.catalog.connect_indexes().empty();
 }
 
 virtual_ip_assigner::virtual_ip_assigner(const state& before)

@@ -68,7 +68,7 @@ model::intention_upstream_list intention_upstreams(const mesh_table& mesh,
                                                    bool allows_by_default) {
   model::intention_end caller{model::default_namespace, source};
   model::intention_list rules;
-  mesh.each_intention_from("", [&](auto&, auto& rule) {
+  mesh.intention_records().each_from("", [&](auto&, auto& rule) {
     if (matches(rule->source, caller))
       rules.push_back(rule);
     return true;
