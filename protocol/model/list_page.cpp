@@ -37,7 +37,7 @@ status check_page_choice(const std::string& parameter, std::string_view value,
   auto text = "?" + parameter + " must be one of";
   for (auto choice : choices)
     text.append(choice == choices.front() ? ": " : ", ").append(choice);
-  return fail(errc::bad_input, text);
+  return bad_input(text);
 }
 
 // The values of the health option that select the row.
@@ -199,9 +199,8 @@ list_page<Row> page_of_rows(std::vector<Row> rows, const read_query& query,
 
 status check_page_options(const read_query& query) {
   if (query.page->search.size() > page_search_bytes_max)
-    return fail(errc::bad_input, "?search must not exceed " +
-                                     std::to_string(page_search_bytes_max) +
-                                     " bytes");
+    return bad_input("?search must not exceed " +
+                     std::to_string(page_search_bytes_max) + " bytes");
   if (auto ok = check_page_choice("sort", sort_column(query),
                                   sort_choices(query.kind));
       !ok)

@@ -21,10 +21,6 @@ constexpr std::string_view redacted_token = "<hidden>";
 constexpr const char* targets_marker = "\1";
 constexpr char target_separator = '\2';
 
-error refuse(std::string text) {
-  return fail(errc::bad_input, std::move(text));
-}
-
 // Is called with each text of a query that may hold "${...}" and the name that
 // errors give it; the first failure ends the visit.
 using visitor = std::function<status(const std::string& path, std::string&)>;
@@ -76,15 +72,15 @@ status visit_texts(service_query& wanted, const visitor& visit) {
 
 error about(const char* what, const std::string& text, const std::string& path,
             const error& why) {
-  return refuse(std::string(what) + " '" + text + "' in Service" + path + ": " +
-                why.text);
+  return bad_input(std::string(what) + " '" + text + "' in Service" + path +
+                   ": " + why.text);
 }
 
 result<text_pattern_ptr> compile_regexp(const std::string& pattern,
                                         pattern_compiler compile) {
   auto made = pattern_budget(compile).compile(pattern);
   if (!made)
-    return refuse("Bad Regexp: " + made.failure().text);
+    return bad_input("Bad Regexp: " + made.failure().text);
   return made;
 }
 
@@ -93,53 +89,57 @@ result<text_pattern_ptr> compile_regexp(const std::string& pattern,
 status check_query(const prepared_query& query) {
   // A query without a name can only end with its session.
   if (query.name.empty() && !is_template(query) && query.session.empty())
-    return refuse("Must be bound to a session");
+    return bad_input("Must be bound to a session");
   if (query.token == redacted_token)
-    return refuse("Bad Token '" + query.token +
-                  "', it looks like a query definition with a redacted token "
-                  "was submitted");
+    return bad_input(
+        "Bad Token '" + query.token +
+        "', it looks like a query definition with a redacted token "
+        "was submitted");
   auto& wanted = query.wanted;
   if (wanted.service.empty())
-    return refuse("Must provide a Service name to query");
+    return bad_input("Must provide a Service name to query");
   if (wanted.failover.nearest_n < 0)
-    return refuse("Bad NearestN '" + std::to_string(wanted.failover.nearest_n) +
-                  "', must be >= 0");
+    return bad_input("Bad NearestN '" +
+                     std::to_string(wanted.failover.nearest_n) +
+                     "', must be >= 0");
   if (wanted.node_meta)
     if (auto why = metadata_fault(*wanted.node_meta, reserved_prefix);
         !why.empty())
-      return refuse(std::move(why));
+      return bad_input(std::move(why));
   if (query.dns_ttl.empty())
     return {};
   auto ttl = parse_duration(query.dns_ttl);
   if (!ttl)
-    return refuse("Bad DNS TTL '" + query.dns_ttl + "': " + ttl.failure().text);
+    return bad_input("Bad DNS TTL '" + query.dns_ttl +
+                     "': " + ttl.failure().text);
   if (*ttl < span{})
-    return refuse("DNS TTL '" + std::to_string(ttl->count()) +
-                  "', must be >=0");
+    return bad_input("DNS TTL '" + std::to_string(ttl->count()) +
+                     "', must be >=0");
   return {};
 }
 
 status check_targets(const service_query& wanted) {
   if (wanted.service.find(target_separator) != std::string::npos)
-    return refuse("Service cannot contain control characters");
+    return bad_input("Service cannot contain control characters");
   if (!wanted.peer.empty()) {
     if (wanted.service.empty())
-      return refuse("Must provide a Service name to query");
+      return bad_input("Must provide a Service name to query");
     if (auto ok = check_peer_name(wanted.peer); !ok)
-      return refuse("Bad Peer: " + ok.failure().text);
+      return bad_input("Bad Peer: " + ok.failure().text);
   }
   auto& failover = wanted.failover;
   if (!failover.targets.empty() &&
       (failover.nearest_n != 0 ||
        (failover.datacenters && !failover.datacenters->empty())))
-    return refuse("Targets cannot be populated with NearestN or Datacenters");
+    return bad_input(
+        "Targets cannot be populated with NearestN or Datacenters");
   for (auto& target : failover.targets) {
     auto names = target.peer + target.datacenter;
     if (names.find_first_of("\1\2") != names.npos)
-      return refuse("Failover.Targets cannot contain control characters");
+      return bad_input("Failover.Targets cannot contain control characters");
     // Earlier releases would evaluate the packed text, and might reject it.
     if (!target.peer.empty() && names.find('$') != names.npos)
-      return refuse("Failover.Targets with a Peer cannot use interpolation");
+      return bad_input("Failover.Targets with a Peer cannot use interpolation");
   }
   return {};
 }
@@ -252,7 +252,7 @@ status check_template(const prepared_query& query, pattern_compiler compile) {
   if (!is_template(query))
     return {};
   if (query.pattern.type != template_by_prefix)
-    return refuse("Bad Template.Type '" + query.pattern.type + "'");
+    return bad_input("Bad Template.Type '" + query.pattern.type + "'");
   auto copy = query.wanted;
   auto ok = visit_texts(copy, [](auto& path, auto& text) -> status {
     if (auto parsed = interpolation::parse(text); !parsed)

@@ -14,8 +14,8 @@ constexpr std::uint8_t content_version = 1;
 status check_filter(const char* what, const std::string& pattern,
                     pattern_budget& patterns) {
   if (auto made = patterns.compile(pattern); !made)
-    return fail(errc::bad_input, "Invalid " + std::string(what) +
-                                     " filter: " + made.failure().text);
+    return bad_input("Invalid " + std::string(what) +
+                     " filter: " + made.failure().text);
   return {};
 }
 
@@ -45,12 +45,11 @@ std::size_t content_bytes(const user_event& event) {
 }
 
 error too_large(const char* subject, const char* when) {
-  return fail(errc::bad_input, "1 error occurred:\n\t* error broadcasting "
-                               "event to segment \"\": " +
-                                   std::string(subject) +
-                                   "user event exceeds configured limit of " +
-                                   std::to_string(event_bytes_max) + " bytes " +
-                                   when + " encoding\n\n");
+  return bad_input(
+      "1 error occurred:\n\t* error broadcasting "
+      "event to segment \"\": " +
+      std::string(subject) + "user event exceeds configured limit of " +
+      std::to_string(event_bytes_max) + " bytes " + when + " encoding\n\n");
 }
 
 std::uint64_t hex_number(std::string_view digits) {
@@ -65,8 +64,7 @@ std::uint64_t hex_number(std::string_view digits) {
 
 status check_filters(const user_event& event, pattern_compiler compile) {
   if (!event.tag_filter.empty() && event.service_filter.empty())
-    return fail(errc::bad_input,
-                "Cannot provide tag filter without service filter");
+    return bad_input("Cannot provide tag filter without service filter");
   pattern_budget patterns(compile);
   if (auto ok = check_filter("node", event.node_filter, patterns); !ok)
     return ok;

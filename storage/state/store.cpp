@@ -128,7 +128,7 @@ public:
     auto& given = command.query;
     if (auto& id = given.session; !id.empty()) {
       if (auto fault = uuid_fault(id); !fault.empty())
-        return refuse(fail(errc::bad_input, "invalid session: " + fault));
+        return refuse(bad_input("invalid session: " + fault));
       if (!on_.catalog.session(id))
         return refuse(fail(errc::not_found, "invalid session \"" + id + "\""));
     }

@@ -66,7 +66,7 @@ public:
   }
 
   status operator()(const model::impossible_operation& operation) {
-    return fail(errc::bad_input, operation.why);
+    return bad_input(operation.why);
   }
 
   status operator()(const model::kv_operation& operation) {

@@ -36,7 +36,7 @@ result<field_shape> shape_of(const std::vector<std::string>& path,
   PRAETOR_ASSERT(!path.empty());
   bool is_value = path[0] == "value";
   auto invalid = [](const std::string& what) {
-    return fail(errc::bad_input, "Selector " + quoted(what) + " is not valid");
+    return bad_input("Selector " + quoted(what) + " is not valid");
   };
   if (path[0] == account_root && (!who || who->is_service_account)) {
     if (path.size() == 1)
@@ -115,8 +115,8 @@ status selector_status(std::string_view text, const acl_identity* who,
                        pattern_compiler compile) {
   pattern_budget patterns(compile);
   if (auto by = parse_selector(text, who, patterns); !by)
-    return fail(errc::bad_input, "invalid Binding Rule: Selector is invalid: " +
-                                     by.failure().text);
+    return bad_input("invalid Binding Rule: Selector is invalid: " +
+                     by.failure().text);
   return {};
 }
 
@@ -231,15 +231,14 @@ status check_template_binding(const acl_binding_rule& rule,
   auto link = template_for(rule, blank);
   auto rules = link ? render_template(*link) : link.failure();
   if (!rules)
-    return fail(errc::bad_input,
-                "Invalid Binding Rule: invalid BindName or BindVars: " +
-                    rules.failure().text);
+    return bad_input("Invalid Binding Rule: invalid BindName or BindVars: " +
+                     rules.failure().text);
   return {};
 }
 
 status check_binding(const acl_binding_rule& rule, const acl_identity& blank) {
   auto refuse = [](const std::string& why) {
-    return fail(errc::bad_input, "Invalid Binding Rule: " + why);
+    return bad_input("Invalid Binding Rule: " + why);
   };
   if (auto ok = selector_status(rule.selector, &blank, nullptr); !ok)
     return ok;
@@ -277,21 +276,20 @@ result<bound_rights> bind(const std::vector<acl_binding_rule_ptr>& rules,
     if (type == template_bind_type) {
       auto link = template_for(*rule, who);
       if (!link)
-        return fail(errc::bad_input,
-                    "failed to interpolate BindVars: " + link.failure().text);
+        return bad_input("failed to interpolate BindVars: " +
+                         link.failure().text);
       out.templates.push_back(*std::move(link));
       continue;
     }
     auto name = name_for(rule->bind_name, who);
     if (!name)
-      return fail(errc::bad_input,
-                  "cannot compute " + quoted(type) +
-                      " bind name for bind target: " + name.failure().text);
+      return bad_input("cannot compute " + quoted(type) +
+                       " bind name for bind target: " + name.failure().text);
     if (!may_be_bound(type, *name))
-      return fail(errc::bad_input, "computed " + quoted(type) +
-                                       " bind name for bind target is "
-                                       "invalid: " +
-                                       quoted(*name));
+      return bad_input("computed " + quoted(type) +
+                       " bind name for bind target is "
+                       "invalid: " +
+                       quoted(*name));
     if (type == "service")
       out.services.push_back({*name, {}});
     else if (type == "node")

@@ -57,17 +57,16 @@ status check_template_variable(const templated_policy& link) {
   auto value = variable_of(link);
   auto subject = "templated policy " + model::quoted(link.name);
   if (value.empty())
-    return fail(errc::bad_input, subject + " requires the variable \"name\"");
+    return bad_input(subject + " requires the variable \"name\"");
   bool is_identity =
       link.name == service_template || link.name == node_template;
   if (is_identity ? is_identity_name(value)
                   : is_acl_name(value, template_variable_max))
     return {};
-  return fail(errc::bad_input,
-              subject + " has an invalid name. Only " +
-                  (is_identity ? "lowercase " : "") +
-                  "alphanumeric characters, '-' and '_' are allowed, up to " +
-                  std::to_string(template_variable_max));
+  return bad_input(subject + " has an invalid name. Only " +
+                   (is_identity ? "lowercase " : "") +
+                   "alphanumeric characters, '-' and '_' are allowed, up to " +
+                   std::to_string(template_variable_max));
 }
 
 } // namespace
@@ -93,8 +92,7 @@ std::string variable_of(const templated_policy& link) {
 result<std::string> render_template(const templated_policy& link) {
   const auto* source = find_policy_template(link.name);
   if (!source)
-    return fail(errc::bad_input,
-                "unknown templated policy " + model::quoted(link.name));
+    return bad_input("unknown templated policy " + model::quoted(link.name));
   std::string rules(source->rules);
   if (!source->has_variable())
     return rules;

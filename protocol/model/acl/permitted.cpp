@@ -48,25 +48,15 @@ bool may_see(const authorizer& who, const prepared_query& query) {
          (has_guard(query) && reads(who, resource::query, query.name));
 }
 
-bool reads_acls(const authorizer& who) {
-  return who.allows(resource::acl, access::read);
-}
-bool reads_cluster(const authorizer& who) {
-  return who.allows(resource::operators, access::read);
-}
-
-template <class Record, class... Kinds>
-constexpr bool is_record_of = (std::is_same_v<Record, Kinds> || ...);
-
 template <class Record>
 bool may_see_version(const authorizer& who, const Record& record,
                      const read_rules& rules) {
-  if constexpr (is_record_of<Record, acl_token, acl_policy, acl_role,
-                             acl_binding_rule, acl_auth_method>)
-    return reads_acls(who);
-  else if constexpr (is_record_of<Record, autopilot_config, raft_server>)
-    return reads_cluster(who);
-  else if constexpr (is_record_of<Record, kv_entry>)
+  if constexpr (among<Record, acl_token, acl_policy, acl_role, acl_binding_rule,
+                      acl_auth_method>)
+    return who.allows(resource::acl, access::read);
+  else if constexpr (among<Record, autopilot_config, raft_server>)
+    return who.allows(resource::operators, access::read);
+  else if constexpr (among<Record, kv_entry>)
     return may_see(who, record) &&
            (!rules.lists_need_rights || who.allows_listing_of(record.key));
   else

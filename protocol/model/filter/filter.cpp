@@ -86,9 +86,8 @@ status set_value(filter_comparison& made, field_shape shape,
     converted = truth.has_value();
   }
   if (!converted)
-    return fail(errc::bad_input, "Failed to coerce value " + quoted(value) +
-                                     " for selector " + quoted(selector) +
-                                     ": " + why.text);
+    return bad_input("Failed to coerce value " + quoted(value) +
+                     " for selector " + quoted(selector) + ": " + why.text);
   if (!patterns.can_compile() || (made.what != filter_operator::matches &&
                                   made.what != filter_operator::not_matches))
     return {};
@@ -107,9 +106,9 @@ result<filter_comparison> compare(const filter_match& match, field_shape shape,
                                   pattern_budget& patterns) {
   auto selector = dotted(match.selector, match.selector.size());
   if (!allows(shape, match.what))
-    return fail(errc::bad_input, std::string("Invalid match operator ") +
-                                     quoted(name_of(match.what)) +
-                                     " for selector " + quoted(selector));
+    return bad_input(std::string("Invalid match operator ") +
+                     quoted(name_of(match.what)) + " for selector " +
+                     quoted(selector));
   filter_comparison made;
   made.what = match.what;
   if (auto ok = set_value(made, shape, match.value, selector, patterns); !ok)

@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/local_state.hpp"
 
@@ -22,27 +23,12 @@ constexpr std::size_t meta_pairs_max = 64;
 constexpr std::size_t meta_key_bytes_max = 128;
 constexpr std::size_t meta_value_bytes_max = 512;
 
-std::string folded(std::string text, char first, char last, int shift) {
-  for (auto& c : text)
-    if (c >= first && c <= last)
-      c = static_cast<char>(c + shift);
-  return text;
-}
-std::string lower(std::string text) {
-  return folded(std::move(text), 'A', 'Z', 'a' - 'A');
-}
-std::string upper(std::string text) {
-  return folded(std::move(text), 'a', 'z', 'A' - 'a');
-}
-
-error bad(std::string text) {
-  return fail(errc::bad_input, std::move(text));
-}
-
 struct normalizer {
   std::string& name;
 
-  void operator()(service_defaults& x) const { x.protocol = lower(x.protocol); }
+  void operator()(service_defaults& x) const {
+    x.protocol = lower_case(x.protocol);
+  }
   void operator()(proxy_defaults&) const { name = global_defaults; }
   void operator()(service_router& x) const {
     if (!x.routes)
@@ -50,7 +36,7 @@ struct normalizer {
     for (auto& route : *x.routes) {
       if (route.match && route.match->http)
         for (auto& method : route.match->http->methods)
-          method = upper(method);
+          method = upper_case(method);
     }
   }
   void operator()(mesh_config&) const { name = mesh_settings; }
@@ -58,7 +44,7 @@ struct normalizer {
     if (!x.listeners)
       return;
     for (auto& one : *x.listeners)
-      one.protocol = one.protocol.empty() ? "tcp" : lower(one.protocol);
+      one.protocol = one.protocol.empty() ? "tcp" : lower_case(one.protocol);
   }
   template <class Other>
   void operator()(Other&) const {}
@@ -165,11 +151,9 @@ std::string fault_of_services(const ingress_listener& x, bool has_tls,
                               bool is_strict) {
   auto on = " (listener on port " + std::to_string(x.port) + ")";
   std::set<std::string> hosts;
-  static const std::vector<ingress_service> nothing;
-  static const std::vector<std::string> no_hosts;
-  auto& services = x.services ? *x.services : nothing;
+  auto& services = or_empty(x.services);
   for (auto& one : services) {
-    auto& named = one.hosts ? *one.hosts : no_hosts;
+    auto& named = or_empty(one.hosts);
     if (x.protocol == "tcp" && one.name == any_service)
       return "Wildcard service name is only valid for protocol = 'http'" + on;
     if (x.protocol == "tcp" && !named.empty())
@@ -329,9 +313,7 @@ struct checker {
 
   std::string operator()(const ingress_gateway& x) const {
     std::set<int> ports;
-    if (!x.listeners)
-      return {};
-    for (auto& one : *x.listeners) {
+    for (auto& one : or_empty(x.listeners)) {
       if (!ports.insert(one.port).second)
         return "port " + std::to_string(one.port) +
                " declared on two listeners";
@@ -348,9 +330,7 @@ struct checker {
 
   std::string operator()(const terminating_gateway& x) const {
     std::set<std::string> seen;
-    if (!x.services)
-      return {};
-    for (auto& one : *x.services) {
+    for (auto& one : or_empty(x.services)) {
       if (one.name.empty())
         return "Service name cannot be blank.";
       if (!seen.insert(one.name).second)
@@ -381,9 +361,9 @@ status check_with(const config_entry& entry, const checker& rules) {
   std::vector<std::string> faults;
   check_meta(entry.meta, faults);
   if (!faults.empty())
-    return bad(joined_faults(faults));
+    return bad_input(joined_faults(faults));
   auto fault = std::visit(rules, entry.body);
-  return fault.empty() ? status() : status(bad(std::move(fault)));
+  return fault.empty() ? status() : status(bad_input(std::move(fault)));
 }
 
 template <std::size_t... places>

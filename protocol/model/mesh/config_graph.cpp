@@ -73,11 +73,9 @@ status check_listeners(const config_entry& gateway,
                        const std::map<std::string, std::string>& protocols) {
   PRAETOR_ASSERT(kind_of(gateway) == entry_kind::ingress_gateway);
   auto& listeners = std::get<ingress_gateway>(gateway.body).listeners;
-  for (std::size_t i = 0; listeners && i < listeners->size(); ++i) {
-    auto& listener = (*listeners)[i];
-    for (std::size_t n = 0; listener.services && n < listener.services->size();
-         ++n) {
-      auto& service = (*listener.services)[n].name;
+  for (auto& listener : or_empty(listeners)) {
+    for (auto& exposed : or_empty(listener.services)) {
+      auto& service = exposed.name;
       if (service == any_service)
         continue;
       PRAETOR_ASSERT(protocols.contains(service));
@@ -101,10 +99,9 @@ struct relations {
       found.insert(name);
   }
   void operator()(const service_router& x) const {
-    if (x.routes)
-      for (auto& one : *x.routes)
-        if (one.destination)
-          add(one.destination->service);
+    for (auto& one : or_empty(x.routes))
+      if (one.destination)
+        add(one.destination->service);
   }
   void operator()(const service_splitter& x) const {
     for (auto& one : x.splits)
@@ -121,11 +118,9 @@ struct relations {
     }
   }
   void operator()(const ingress_gateway& x) const {
-    if (x.listeners)
-      for (auto& listener : *x.listeners)
-        if (listener.services)
-          for (auto& one : *listener.services)
-            add(one.name);
+    for (auto& listener : or_empty(x.listeners))
+      for (auto& one : or_empty(listener.services))
+        add(one.name);
   }
   template <class Other>
   void operator()(const Other&) const {}

@@ -128,8 +128,7 @@ private:
       return ok.failure();
     chain_routes all;
     auto& body = std::get<service_router>(router->body);
-    for (std::size_t i = 0; body.routes && i < body.routes->size(); ++i) {
-      auto& route = (*body.routes)[i];
+    for (auto& route : or_empty(body.routes)) {
       auto next = follow(route);
       if (!next)
         return next;
@@ -152,8 +151,7 @@ private:
   }
 
   result<std::string> follow(const service_route& route) {
-    static const route_destination own;
-    auto& to = route.destination ? *route.destination : own;
+    auto& to = or_empty(route.destination);
     auto where =
         place_of(or_else(to.service, asked_.service), to.subset, to.name_space);
     return to.subset.empty() ? split_or_resolve(where) : resolve(where);

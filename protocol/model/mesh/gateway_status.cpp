@@ -11,11 +11,6 @@ namespace praetor::model {
 namespace gateway_status {
 namespace {
 
-template <class T>
-std::span<const T> each(const std::optional<std::vector<T>>& list) {
-  return list ? std::span<const T>(*list) : std::span<const T>();
-}
-
 // What binding needs of an http-route or a tcp-route.
 struct route_summary {
   std::string name;
@@ -57,17 +52,17 @@ route_summary summarize(const config_entry& entry,
   route.name = entry.name;
   if (const auto* http = std::get_if<http_route>(&entry.body)) {
     route.protocol = "http";
-    route.parents = each(http->parents);
+    route.parents = or_empty(http->parents);
     route.hostnames = http->hostnames.value_or(route.hostnames);
-    for (const auto& rule : each(http->rules))
-      for (const auto& service : each(rule.services))
+    for (const auto& rule : or_empty(http->rules))
+      for (const auto& service : or_empty(rule.services))
         route.add(service);
   } else {
     PRAETOR_ASSERT(kind_of(entry) == entry_kind::tcp_route);
     const auto& tcp = std::get<tcp_route>(entry.body);
     route.protocol = "tcp";
-    route.parents = each(tcp.parents);
-    for (const auto& service : each(tcp.services))
+    route.parents = or_empty(tcp.parents);
+    for (const auto& service : or_empty(tcp.services))
       route.add(service);
   }
   route.acceptance = accept_route(route, entries);
@@ -76,7 +71,7 @@ route_summary summarize(const config_entry& entry,
 
 const resource_reference* missing_certificate(const api_listener& listener,
                                               const entry_source& entries) {
-  for (const auto& certificate : each(listener.tls.certificates)) {
+  for (const auto& certificate : or_empty(listener.tls.certificates)) {
     auto kind = certificate.kind == name_of(entry_kind::file_system_certificate)
                     ? entry_kind::file_system_certificate
                     : entry_kind::inline_certificate;
@@ -87,7 +82,7 @@ const resource_reference* missing_certificate(const api_listener& listener,
 }
 
 bool is_accepted(const api_gateway& gateway, const entry_source& entries) {
-  return std::ranges::none_of(each(gateway.listeners), [&](auto& listener) {
+  return std::ranges::none_of(or_empty(gateway.listeners), [&](auto& listener) {
     return missing_certificate(listener, entries) != nullptr;
   });
 }
@@ -136,7 +131,7 @@ route_binding bind_route(const route_summary& route,
   route_binding bound{
       {"Bound", true, "Bound", "successfully bound route", parent}};
   auto cause = "listener \"" + parent.section_name + "\" does not exist";
-  for (const auto& listener : each(gateway->listeners)) {
+  for (const auto& listener : or_empty(gateway->listeners)) {
     if (!parent.section_name.empty() && parent.section_name != listener.name)
       continue;
     if (auto fault = mismatch_of(route, *gateway, listener); !fault.empty())
@@ -170,7 +165,7 @@ condition_list of_gateway(const config_entry& entry,
   if (!is_accepted(gateway, entries))
     conditions.front() = {"Accepted", false, "InvalidCertificates",
                           "gateway references invalid certificates"};
-  for (const auto& listener : each(gateway.listeners)) {
+  for (const auto& listener : or_empty(gateway.listeners)) {
     const resource_reference self{"api-gateway", entry.name, listener.name};
     if (tcp_ports.count(listener.port) > 1)
       conditions.push_back(

@@ -398,7 +398,7 @@ result<token_rules> rules_of(const acl_table& table, const std::string& secret,
                              const std::string& datacenter, wall_ns now,
                              std::string_view stored_in) {
   if (is_root_name(secret))
-    return fail(errc::bad_input, "Cannot resolve root ACL");
+    return bad_input("Cannot resolve root ACL");
   auto token =
       table.token_of_secret(secret.empty() ? model::anonymous_secret : secret);
   if (!token && secret.empty())

@@ -57,28 +57,27 @@ status take_identities(model::acl_grants& grants, const std::string& of,
       "an invalid name. Only alphanumeric characters, '-' and '_' are allowed";
   for (auto& one : grants.services) {
     if (one.service.empty())
-      return refuse_change(
-          "Service identity is missing the service name field on "
-          "this " +
-          of);
+      return bad_input("Service identity is missing the service name field on "
+                       "this " +
+                       of);
     if (is_local && !one.datacenters.empty())
-      return refuse_change(
+      return bad_input(
           "Service identity " + in_quotes(one.service) +
           " cannot specify a list of datacenters on a local token");
     if (!model::is_identity_name(one.service))
-      return refuse_change("Service identity " + in_quotes(one.service) +
-                           " has " + invalid);
+      return bad_input("Service identity " + in_quotes(one.service) + " has " +
+                       invalid);
   }
   tidy(grants.services);
   for (auto& one : grants.nodes) {
     if (one.node.empty())
-      return refuse_change(
-          "Node identity is missing the node name field on this " + of);
+      return bad_input("Node identity is missing the node name field on this " +
+                       of);
     if (one.datacenter.empty())
-      return refuse_change(
+      return bad_input(
           "Node identity is missing the datacenter field on this " + of);
     if (!model::is_identity_name(one.node))
-      return refuse_change(std::string("Node identity has ") + invalid);
+      return bad_input(std::string("Node identity has ") + invalid);
   }
   tidy(grants.nodes);
   return {};
@@ -102,13 +101,13 @@ status acl_changer::operator()(const model::acl_remove& asked) {
     return remove_policy(asked.id);
   case kind::role:
     if (auto fault = lookup_fault(asked.id, "role"); !fault.empty())
-      return refuse_change(fault);
+      return bad_input(fault);
     if (auto found = on_.role(asked.id))
       erase(*found);
     return {};
   case kind::binding_rule:
     if (auto fault = lookup_fault(asked.id, "binding rule"); !fault.empty())
-      return refuse_change(fault);
+      return bad_input(fault);
     if (auto found = on_.binding_rule(asked.id))
       erase(*found);
     return {};
@@ -128,72 +127,70 @@ status acl_changer::operator()(const model::acl_remove& asked) {
 status acl_changer::operator()(const model::acl_policy_put& asked) {
   auto made = asked.policy;
   if (made.name.empty())
-    return refuse_change("Invalid Policy: no Name is set");
+    return bad_input("Invalid Policy: no Name is set");
   if (made.modified == model::by_later_rules) {
     if (auto fault = model::policy_name_fault(made); !fault.empty())
-      return refuse_change("Invalid Policy: " + fault);
+      return bad_input("Invalid Policy: " + fault);
   } else if (!model::is_acl_name(made.name, model::acl_policy_name_max)) {
-    return refuse_change(std::string("Invalid Policy: ") + bad_name_text);
+    return bad_input(std::string("Invalid Policy: ") + bad_name_text);
   }
   auto namesake = on_.policy_named(made.name);
   if (asked.must_exist) {
     if (!is_uuid(made.id))
-      return refuse_change("Policy ID invalid UUID");
+      return bad_input("Policy ID invalid UUID");
     auto old = on_.policy(made.id);
     if (!old)
-      return refuse_change("cannot find policy " + made.id);
+      return bad_input("cannot find policy " + made.id);
     if (namesake && namesake != old)
-      return refuse_change("Invalid Policy: A policy with name " +
-                           in_quotes(made.name) + " already exists");
+      return bad_input("Invalid Policy: A policy with name " +
+                       in_quotes(made.name) + " already exists");
     if (auto ok = check_builtin(made, *old); !ok)
       return ok;
     made.created = old->created;
   } else if (namesake) {
-    return refuse_change("Invalid Policy: A Policy with Name " +
-                         in_quotes(made.name) + " already exists");
+    return bad_input("Invalid Policy: A Policy with Name " +
+                     in_quotes(made.name) + " already exists");
   }
   if (auto rules = model::parse_acl_rules(made.rules); !rules)
     return rules.failure();
-  made.hash = hash_of(made);
-  set(std::move(made), on_.indexes_.policies);
+  set(std::move(made));
   return {};
 }
 
 status acl_changer::operator()(const model::acl_role_put& asked) {
   auto made = asked.role;
   if (made.name.empty())
-    return refuse_change("Invalid Role: no Name is set");
+    return bad_input("Invalid Role: no Name is set");
   if (!model::is_acl_name(made.name, model::acl_role_name_max))
-    return refuse_change(std::string("Invalid Role: ") + bad_name_text);
+    return bad_input(std::string("Invalid Role: ") + bad_name_text);
   auto namesake = on_.role_named(made.name);
   if (asked.must_exist) {
     if (!is_uuid(made.id))
-      return refuse_change("Role ID invalid UUID");
+      return bad_input("Role ID invalid UUID");
     auto old = on_.role(made.id);
     if (!old)
-      return refuse_change("cannot find role " + made.id);
+      return bad_input("cannot find role " + made.id);
     if (namesake && namesake != old)
-      return refuse_change("Invalid Role: A role with name " +
-                           in_quotes(made.name) + " already exists");
+      return bad_input("Invalid Role: A role with name " +
+                       in_quotes(made.name) + " already exists");
     made.created = old->created;
   } else if (namesake) {
-    return refuse_change("Invalid Role: A Role with Name " +
-                         in_quotes(made.name) + " already exists");
+    return bad_input("Invalid Role: A Role with Name " + in_quotes(made.name) +
+                     " already exists");
   }
   made.grants.policies.clear();
   for (auto& one : asked.policies) {
     auto found =
         one.id.empty() ? on_.policy_named(one.name) : on_.policy(one.id);
     if (!found)
-      return refuse_change(
-          one.id.empty() ? "No such ACL policy with name " + in_quotes(one.name)
-                         : "No such policy with ID: " + one.id);
+      return bad_input(one.id.empty() ? "No such ACL policy with name " +
+                                            in_quotes(one.name)
+                                      : "No such policy with ID: " + one.id);
     add_once(made.grants.policies, found->id);
   }
   if (auto ok = take_identities(made.grants, "role", false); !ok)
     return ok;
-  made.hash = hash_of(made);
-  set(std::move(made), on_.indexes_.roles);
+  set(std::move(made));
   return {};
 }
 
@@ -201,26 +198,25 @@ status acl_changer::operator()(const model::acl_binding_rule_put& asked) {
   auto made = asked.rule;
   if (asked.must_exist) {
     if (!is_uuid(made.id))
-      return refuse_change("Binding Rule ID invalid UUID");
+      return bad_input("Binding Rule ID invalid UUID");
     auto old = on_.binding_rule(made.id);
     if (!old)
-      return refuse_change("cannot find binding rule " + made.id);
+      return bad_input("cannot find binding rule " + made.id);
     if (made.auth_method.empty())
       made.auth_method = old->auth_method;
     else if (made.auth_method != old->auth_method)
-      return refuse_change(
-          "the AuthMethod field of an Binding Rule is immutable");
+      return bad_input("the AuthMethod field of an Binding Rule is immutable");
     made.created = old->created;
   }
   if (made.auth_method.empty())
-    return refuse_change("Invalid Binding Rule: no AuthMethod is set");
+    return bad_input("Invalid Binding Rule: no AuthMethod is set");
   auto method = on_.auth_method(made.auth_method);
   if (!method)
-    return refuse_change("cannot find auth method with name " +
-                         in_quotes(made.auth_method));
+    return bad_input("cannot find auth method with name " +
+                     in_quotes(made.auth_method));
   bool is_later = made.modified == model::by_later_rules;
   if (!is_later && made.bind_type == "policy")
-    return refuse_change("Invalid Binding Rule: unknown BindType \"policy\"");
+    return bad_input("Invalid Binding Rule: unknown BindType \"policy\"");
   auto blank = method->type == "kubernetes" && !is_later
                    ? model::acl_identity()
                    : model::blank_identity(*method);
@@ -229,14 +225,14 @@ status acl_changer::operator()(const model::acl_binding_rule_put& asked) {
                       made.bind_type == model::template_bind_type;
   if (auto ok = is_validated ? status() : check_binding(made, blank); !ok)
     return ok;
-  set(std::move(made), on_.indexes_.binding_rules);
+  set(std::move(made));
   return {};
 }
 
 status acl_changer::operator()(const model::acl_auth_method_put& asked) {
   auto made = asked.method;
   auto invalid = [](const std::string& why) {
-    return refuse_change("Invalid Auth Method: " + why);
+    return bad_input("Invalid Auth Method: " + why);
   };
   if (made.name.empty())
     return invalid("no Name is set");
@@ -246,25 +242,25 @@ status acl_changer::operator()(const model::acl_auth_method_put& asked) {
     if (made.type.empty())
       made.type = old->type;
     else if (made.type != old->type)
-      return refuse_change("the Type field of an Auth Method is immutable");
+      return bad_input("the Type field of an Auth Method is immutable");
     made.created = old->created;
   }
   if (made.type != "jwt" && made.type != "kubernetes")
     return invalid("Type should be one of: [jwt kubernetes]");
   auto ttl = made.max_token_ttl;
   if (auto limit = model::token_ttl_limit(made.modified); ttl > limit)
-    return refuse_change("MaxTokenTTL " + format_duration(ttl) +
-                         " cannot be more than " + format_duration(limit));
+    return bad_input("MaxTokenTTL " + format_duration(ttl) +
+                     " cannot be more than " + format_duration(limit));
   if (ttl != span{} && ttl < model::token_ttl_min)
-    return refuse_change("MaxTokenTTL " + format_duration(ttl) +
-                         " cannot be less than " +
-                         format_duration(model::token_ttl_min));
+    return bad_input("MaxTokenTTL " + format_duration(ttl) +
+                     " cannot be less than " +
+                     format_duration(model::token_ttl_min));
   auto& locality = made.token_locality;
   if (!locality.empty() && locality != "local" && locality != "global")
     return invalid("TokenLocality should be one of 'local' or 'global'");
   if (!asked.fault.empty())
     return invalid(asked.fault);
-  set(std::move(made), on_.indexes_.auth_methods);
+  set(std::move(made));
   return {};
 }
 
@@ -277,8 +273,7 @@ status acl_changer::operator()(const model::acl_begin& asked) {
       made.description = policy->description;
       made.created = policy->created;
     }
-    made.hash = hash_of(made);
-    set(std::move(made), on_.indexes_.policies);
+    set(std::move(made));
   }
   if (!asked.master_secret.empty() &&
       !on_.token_of_secret(asked.master_secret)) {
@@ -318,18 +313,18 @@ status acl_changer::check_builtin(const model::acl_policy& made,
     return {};
   auto rest = " the builtin " + builtin->name + " policy is not permitted";
   if (!made.datacenters.empty())
-    return refuse_change("Changing the Datacenters of" + rest);
+    return bad_input("Changing the Datacenters of" + rest);
   if (made.rules != old.rules)
-    return refuse_change("Changing the Rules for" + rest);
+    return bad_input("Changing the Rules for" + rest);
   return {};
 }
 
 status acl_changer::remove_policy(const std::string& id) {
   if (auto fault = lookup_fault(id, "policy"); !fault.empty())
-    return refuse_change(fault);
+    return bad_input(fault);
   if (auto builtin = model::builtin_policy(id))
-    return refuse_change("Delete operation not permitted on the builtin " +
-                         builtin->name + " policy");
+    return bad_input("Delete operation not permitted on the builtin " +
+                     builtin->name + " policy");
   if (auto found = on_.policy(id))
     erase(*found);
   return {};

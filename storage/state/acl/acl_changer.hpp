@@ -13,10 +13,6 @@ namespace praetor::storage {
 using model::acl_link;
 using model::acl_token_put;
 
-inline error refuse_change(std::string text) {
-  return fail(errc::bad_input, std::move(text));
-}
-
 inline std::string in_quotes(const std::string& text) {
   return "\"" + text + "\"";
 }
@@ -62,18 +58,16 @@ public:
 
 private:
   template <class Record>
-  void set(Record made, modify_index& changed) {
+  void set(Record made) {
+    if constexpr (requires { made.hash; })
+      made.hash = hash_of(made);
     if (made.created == 0)
       made.created = at_;
     made.modified = at_;
-    PRAETOR_ASSERT(changed <= at_);
-    changed = at_;
+    PRAETOR_ASSERT(index_of(made) <= at_);
+    index_of(made) = at_;
     changed_ = true;
     on_.put(std::make_shared<const Record>(std::move(made)));
-  }
-  void set(model::acl_token made) {
-    made.hash = hash_of(made);
-    set(std::move(made), on_.indexes_.tokens);
   }
 
   modify_index& index_of(const model::acl_token&) const {

@@ -19,8 +19,7 @@ struct acl_proposal_check {
       return {};
     if (table.token_of_secret(put.token.secret) ||
         table.token(put.token.secret))
-      return fail(
-          errc::bad_input,
+      return bad_input(
           "Invalid BootstrapSecret: a token with that ID already exists");
     return {};
   }
@@ -39,21 +38,19 @@ struct acl_proposal_check {
     if (rule.bind_type != model::template_bind_type) {
       if (variable.empty())
         return {};
-      return fail(errc::bad_input,
-                  "Invalid Binding Rule: BindVars cannot be set when bind type "
-                  "is not templated-policy");
+      return bad_input(
+          "Invalid Binding Rule: BindVars cannot be set when bind type "
+          "is not templated-policy");
     }
     if (variable.find(model::later::mark) != std::string::npos)
-      return fail(
-          errc::bad_input,
+      return bad_input(
           "Invalid Binding Rule: BindVars contains a control character");
     auto stored = table.binding_rule(rule.id);
     const auto& name = stored ? stored->auth_method : rule.auth_method;
     auto method = table.auth_method(name);
     PRAETOR_ASSERT(method || !stored);
     if (!method)
-      return fail(errc::bad_input,
-                  "cannot find auth method with name \"" + name + "\"");
+      return bad_input("cannot find auth method with name \"" + name + "\"");
     return check_template_binding(rule, blank_identity(*method));
   }
 
@@ -61,13 +58,12 @@ struct acl_proposal_check {
     const auto& type = put.method.type;
     if (type != "aws-iam" && type != "oidc")
       return {};
-    return fail(
-        errc::bad_input,
+    return bad_input(
         "Invalid Auth Method: Type should be one of: [jwt kubernetes]: " +
-            type +
-            (type == "oidc" ? " is a Consul Enterprise feature"
-                            : " is not supported, because praetor cannot "
-                              "verify AWS identities"));
+        type +
+        (type == "oidc" ? " is a Consul Enterprise feature"
+                        : " is not supported, because praetor cannot "
+                          "verify AWS identities"));
   }
 
   // Unlike in Consul, deleting a missing record succeeds: with status 404,

@@ -8,15 +8,6 @@
 namespace praetor::storage {
 namespace {
 
-bool is_reserved(const std::string& id) {
-  return id.starts_with(model::reserved_id_prefix);
-}
-
-error reserved() {
-  return refuse_change("Invalid Token: UUIDs with the prefix " +
-                       in_quotes(model::reserved_id_prefix) + " are reserved");
-}
-
 // Resolves links, given by id or name, to the ids of existing records.
 template <class Find, class FindNamed>
 status link_all(const std::vector<acl_link>& given, const std::string& what,
@@ -25,13 +16,13 @@ status link_all(const std::vector<acl_link>& given, const std::string& what,
   for (auto& one : given) {
     if (auto fault = one.id.empty() ? "" : lookup_fault(one.id, what);
         !fault.empty())
-      return refuse_change("Error looking up " + what + " for id " +
-                           in_quotes(one.id) + ": " + fault);
+      return bad_input("Error looking up " + what + " for id " +
+                       in_quotes(one.id) + ": " + fault);
     auto found = one.id.empty() ? find_named(one.name) : find(one.id);
     if (!found)
-      return refuse_change("No such ACL " + what + " with " +
-                           (one.id.empty() ? "name " + in_quotes(one.name)
-                                           : "ID " + in_quotes(one.id)));
+      return bad_input("No such ACL " + what + " with " +
+                       (one.id.empty() ? "name " + in_quotes(one.name)
+                                       : "ID " + in_quotes(one.id)));
     add_once(out, found->id);
   }
   return {};
@@ -67,7 +58,7 @@ status acl_changer::operator()(const acl_token_put& asked) {
   if (!ok)
     return ok;
   if (!made.rules.empty())
-    return refuse_change("Rules cannot be specified for this token");
+    return bad_input("Rules cannot be specified for this token");
   bool has_rights = !made.roles.empty() || made.grants != model::acl_grants();
   if (asked.how == kind::login && !has_rights)
     return fail(errc::denied,
@@ -83,11 +74,12 @@ status acl_changer::check_id(const std::string& id,
                              const char* field) {
   std::string name = field;
   if (!is_uuid(id))
-    return refuse_change("Invalid Token: " + name + " is not a valid UUID");
+    return bad_input("Invalid Token: " + name + " is not a valid UUID");
   if (same || other)
-    return refuse_change("Invalid Token: " + name + " is already in use");
-  if (is_reserved(id))
-    return reserved();
+    return bad_input("Invalid Token: " + name + " is already in use");
+  if (id.starts_with(model::reserved_id_prefix))
+    return bad_input("Invalid Token: UUIDs with the prefix " +
+                     in_quotes(model::reserved_id_prefix) + " are reserved");
   return {};
 }
 
@@ -96,7 +88,7 @@ status acl_changer::check_new(const acl_token_put& asked,
   auto& accessor = made.accessor;
   auto& secret = made.secret;
   if (auto fault = lookup_fault(accessor, "token"); !fault.empty())
-    return refuse_change("Failed acl token lookup by accessor: " + fault);
+    return bad_input("Failed acl token lookup by accessor: " + fault);
   if (auto ok = check_id(accessor, on_.token(accessor),
                          on_.token_of_secret(accessor), "AccessorID");
       !ok)
@@ -107,35 +99,34 @@ status acl_changer::check_new(const acl_token_put& asked,
     return ok;
   bool is_login = asked.how == acl_token_put::kind::login;
   if (!is_login && !made.auth_method.empty())
-    return refuse_change("AuthMethod field is disallowed outside of Login");
+    return bad_input("AuthMethod field is disallowed outside of Login");
   made.made = asked.now;
   return set_end(asked.ttl, made);
 }
 
 status acl_changer::set_end(span ttl, model::acl_token& made) {
   if (ttl < span{})
-    return refuse_change("Token Expiration TTL '" + format_duration(ttl) +
-                         "' should be > 0");
+    return bad_input("Token Expiration TTL '" + format_duration(ttl) +
+                     "' should be > 0");
   if (ttl > span{} && made.expires != 0)
-    return refuse_change(
-        "Token Expiration TTL and Expiration Time cannot both be "
-        "set");
+    return bad_input("Token Expiration TTL and Expiration Time cannot both be "
+                     "set");
   if (ttl > span{} &&
       __builtin_add_overflow(made.made, ttl.count(), &made.expires))
-    return refuse_change("ExpirationTime cannot be after the year 2261");
+    return bad_input("ExpirationTime cannot be after the year 2261");
   if (made.expires == 0)
     return {};
   PRAETOR_ASSERT(ttl >= span{});
   if (made.expires < made.made)
-    return refuse_change("ExpirationTime cannot be before CreateTime");
+    return bad_input("ExpirationTime cannot be before CreateTime");
   span left{made.expires - made.made};
   auto was = " in the future (was " + format_duration(left) + ")";
   if (auto limit = model::token_ttl_limit(made.modified); left > limit)
-    return refuse_change("ExpirationTime cannot be more than " +
-                         format_duration(limit) + was);
+    return bad_input("ExpirationTime cannot be more than " +
+                     format_duration(limit) + was);
   if (left < model::token_ttl_min)
-    return refuse_change("ExpirationTime cannot be less than " +
-                         format_duration(model::token_ttl_min) + was);
+    return bad_input("ExpirationTime cannot be less than " +
+                     format_duration(model::token_ttl_min) + was);
   return {};
 }
 
@@ -143,19 +134,19 @@ status acl_changer::check_update(const acl_token_put& asked,
                                  model::acl_token& made) {
   auto& id = made.accessor;
   if (auto fault = lookup_fault(id, "token"); !fault.empty())
-    return refuse_change("Failed acl token lookup by accessor: " + fault);
+    return bad_input("Failed acl token lookup by accessor: " + fault);
   auto old = on_.token(id);
   if (!old || (old->expires > 0 && old->expires <= asked.now))
-    return refuse_change("Cannot find token " + in_quotes(id));
+    return bad_input("Cannot find token " + in_quotes(id));
   if (!made.secret.empty() && made.secret != old->secret)
-    return refuse_change("Changing a tokens SecretID is not permitted");
+    return bad_input("Changing a tokens SecretID is not permitted");
   if (made.local != old->local)
-    return refuse_change("cannot toggle local mode of " + id);
+    return bad_input("cannot toggle local mode of " + id);
   if (!made.auth_method.empty() && made.auth_method != old->auth_method)
-    return refuse_change("Cannot change AuthMethod of " + id);
+    return bad_input("Cannot change AuthMethod of " + id);
   bool keeps_end = made.expires == 0 || made.expires == old->expires;
   if (asked.ttl != span{} || !keeps_end)
-    return refuse_change("Cannot change expiration time of " + id);
+    return bad_input("Cannot change expiration time of " + id);
   id = old->accessor;
   made.secret = old->secret;
   made.auth_method = old->auth_method;
@@ -168,14 +159,14 @@ status acl_changer::check_update(const acl_token_put& asked,
 status acl_changer::copy_source(const acl_token_put& asked,
                                 model::acl_token& made) {
   if (auto fault = lookup_fault(asked.source, "token"); !fault.empty())
-    return refuse_change(fault);
+    return bad_input(fault);
   auto from = on_.token(asked.source);
   if (!from || (from->expires > 0 && from->expires <= asked.now))
     return fail(errc::denied, "ACL not found");
   if (!from->auth_method.empty())
-    return refuse_change("Cannot clone a token created from an auth method");
+    return bad_input("Cannot clone a token created from an auth method");
   if (!from->rules.empty())
-    return refuse_change("Cannot clone a legacy ACL with this endpoint");
+    return bad_input("Cannot clone a legacy ACL with this endpoint");
   made.grants = from->grants;
   made.roles = from->roles;
   made.local = from->local;
@@ -214,12 +205,12 @@ status acl_changer::bootstrap(const acl_token_put& asked) {
                               "allowed (reset index: " +
                                   std::to_string(done) + ")");
   if (done != 0 && asked.reset_index != done)
-    return refuse_change("Invalid bootstrap reset index (specified " +
-                         std::to_string(asked.reset_index) +
-                         ", reset index: " + std::to_string(done) + ")");
+    return bad_input("Invalid bootstrap reset index (specified " +
+                     std::to_string(asked.reset_index) +
+                     ", reset index: " + std::to_string(done) + ")");
   auto made = asked.token;
   if (on_.token(made.accessor) || on_.token_of_secret(made.secret))
-    return refuse_change("Invalid Token: AccessorID is already in use");
+    return bad_input("Invalid Token: AccessorID is already in use");
   made.description = "Bootstrap Token (Global Management)";
   give_all(made, asked.now);
   PRAETOR_ASSERT(done < at_);
@@ -239,24 +230,22 @@ status acl_changer::put_legacy(const acl_token_put& asked) {
     made.description = from->description;
   }
   if (made.type != "client" && made.type != "management")
-    return refuse_change("Invalid ACL Type");
+    return bad_input("Invalid ACL Type");
   if (is_root_name(made.secret))
     return fail(errc::denied, "Permission denied: Cannot modify root ACL");
   auto old = on_.token_of_secret(made.secret);
   if (old && !old->grants.policies.empty())
-    return refuse_change(
-        "Cannot use legacy endpoint to modify a non-legacy token");
+    return bad_input("Cannot use legacy endpoint to modify a non-legacy token");
   if (auto rules =
           model::parse_acl_rules(made.rules, model::rule_syntax::legacy);
       !rules)
-    return refuse_change("ACL rule compilation failed: " +
-                         rules.failure().text);
+    return bad_input("ACL rule compilation failed: " + rules.failure().text);
   if (old) {
     made.accessor = old->accessor;
     made.made = old->made;
     made.created = old->created;
   } else if (on_.token(made.accessor)) {
-    return refuse_change("Invalid Token: AccessorID is already in use");
+    return bad_input("Invalid Token: AccessorID is already in use");
   } else {
     made.made = asked.now;
   }
@@ -266,16 +255,15 @@ status acl_changer::put_legacy(const acl_token_put& asked) {
 
 status acl_changer::remove_token(const model::acl_remove& asked) {
   if (!is_uuid(asked.id))
-    return refuse_change("Accessor ID is missing or an invalid UUID");
+    return bad_input("Accessor ID is missing or an invalid UUID");
   if (asked.id == model::anonymous_token_id)
-    return refuse_change(
-        "Delete operation not permitted on the anonymous token");
+    return bad_input("Delete operation not permitted on the anonymous token");
   auto found = on_.token(asked.id);
   if (!found)
     return {};
   if (found->secret == asked.secret)
-    return refuse_change("Deletion of the request's authorization token is not "
-                         "permitted");
+    return bad_input("Deletion of the request's authorization token is not "
+                     "permitted");
   erase(*found);
   return {};
 }

@@ -161,8 +161,7 @@ status catalog_table::transition::put_service(const std::string& folded_node,
   if (!node)
     return fail(errc::not_found, "Missing node registration");
   if (given.id.empty())
-    return fail(errc::bad_input,
-                "failed inserting service: object missing primary index");
+    return bad_input("failed inserting service: object missing primary index");
   auto record = std::make_shared<model::service>(given);
   record->node = (*node)->name;
   auto old = table.service(folded_node, given.id);
@@ -236,8 +235,7 @@ status catalog_table::transition::put_check(const std::string& folded_node,
     record->service_tags = owner->tags;
   }
   if (given.id.empty())
-    return fail(errc::bad_input,
-                "failed inserting check: object missing primary index");
+    return bad_input("failed inserting check: object missing primary index");
   auto old = table.check(folded_node, given.id);
   if (old && is_same(*record, *old))
     return {};

@@ -56,9 +56,9 @@ status key_restorer::look_back(const state& now) {
     return fail(errc::not_found,
                 "the change history is disabled: journal.enabled is false");
   if (asked_.at > newest)
-    return fail(errc::bad_input, "index " + std::to_string(asked_.at) +
-                                     " is greater than the current index " +
-                                     std::to_string(newest));
+    return bad_input("index " + std::to_string(asked_.at) +
+                     " is greater than the current index " +
+                     std::to_string(newest));
   auto then = keys_then(now, asked_.what, asked_.at);
   if (!then)
     return fail(errc::not_found,
@@ -118,9 +118,8 @@ key_restorer::next(const state& now) {
   if (then_.empty() && differing.gone.empty() &&
       is_allowed(now, all_keys(asked_.what, then_)) &&
       !has_changed_after(now.journal, asked_.what, asked_.at))
-    return refusal(
-        fail(errc::bad_input, subject() + " did not exist at index " +
-                                  std::to_string(asked_.at) + " or later"));
+    return refusal(bad_input(subject() + " did not exist at index " +
+                             std::to_string(asked_.at) + " or later"));
   if (asked_.is_dry_run || tried.results.empty())
     return tried;
   if (auto command = command_for(now, differing))

@@ -79,18 +79,16 @@ result<bool> kv_table::carry_out(modify_index at,
     return set(at, operation, changes);
   case model::kv_verb::lock:
     if (operation.session.empty())
-      return fail(errc::bad_input, "missing session");
+      return bad_input("missing session");
     if (operation.session.size() != session_id_bytes)
-      return fail(errc::bad_input,
-                  "failed session lookup: index error: UUID must be 36 "
-                  "characters");
+      return bad_input("failed session lookup: index error: UUID must be 36 "
+                       "characters");
     if (!session_lives)
-      return fail(errc::bad_input,
-                  "invalid session \"" + operation.session + "\"");
+      return bad_input("invalid session \"" + operation.session + "\"");
     return lock(at, operation, changes);
   case model::kv_verb::unlock:
     if (operation.session.empty())
-      return fail(errc::bad_input, "missing session");
+      return bad_input("missing session");
     return unlock(at, operation, changes);
   case model::kv_verb::remove_cas:
     if (found && (*found)->modified != operation.index)
@@ -114,7 +112,7 @@ result<bool> kv_table::carry_out(modify_index at,
   case model::kv_verb::check_not_exists:
     break;
   }
-  return fail(errc::bad_input, "the operation only reads");
+  return bad_input("the operation only reads");
 }
 
 void kv_table::put(modify_index at, model::kv_entry&& entry,

@@ -133,10 +133,9 @@ status check_gateway_routes(const model::config_entry& entry) {
     budget.spend(entry.name.size(), count_or_one(route->parents));
   if (const auto* route = std::get_if<model::http_route>(&entry.body)) {
     budget.spend(entry.name.size(), count_or_one(route->parents));
-    if (route->rules)
-      for (const auto& rule : *route->rules)
-        budget.spend(envoy_route_bytes * count_or_one(route->hostnames),
-                     count_or_one(rule.matches) * count_or_one(rule.services));
+    for (const auto& rule : model::or_empty(route->rules))
+      budget.spend(envoy_route_bytes * count_or_one(route->hostnames),
+                   count_or_one(rule.matches) * count_or_one(rule.services));
   }
   return budget.check(name_of(kind_of(entry)));
 }

@@ -24,18 +24,16 @@ std::vector<service_mention> mentions_in(const model::config_entry& gateway) {
   std::vector<service_mention> mentions;
   if (const auto* body =
           std::get_if<model::terminating_gateway>(&gateway.body)) {
-    if (body->services)
-      for (const auto& service : *body->services)
-        mentions.push_back({&service.name, &service});
+    for (const auto& service : model::or_empty(body->services))
+      mentions.push_back({&service.name, &service});
     return mentions;
   }
   PRAETOR_ASSERT(kind_of(gateway) == entry_kind::ingress_gateway);
   if (const auto& listeners =
           std::get<model::ingress_gateway>(gateway.body).listeners)
     for (const auto& listener : *listeners)
-      if (listener.services)
-        for (const auto& service : *listener.services)
-          mentions.push_back({&service.name, nullptr, &listener, &service});
+      for (const auto& service : model::or_empty(listener.services))
+        mentions.push_back({&service.name, nullptr, &listener, &service});
   return mentions;
 }
 

@@ -34,9 +34,9 @@ bool is_gateway(model::entry_kind kind) {
 }
 
 error lookup_failure(std::string text) {
-  return fail(errc::bad_input, "Intention lookup failed: failed intention "
-                               "lookup: " +
-                                   std::move(text));
+  return bad_input("Intention lookup failed: failed intention "
+                   "lookup: " +
+                   std::move(text));
 }
 
 // A part of a key in the index of intentions. A hash has a fixed length, so no
@@ -146,9 +146,9 @@ struct mesh_table::step {
                   "Cannot modify non-existent intention: '" + id + "'");
     normalize(*made);
     if (auto fault = fault_of(*made); !fault.empty())
-      return fail(errc::bad_input, fault);
+      return bad_input(fault);
     if (id.empty())
-      return fail(errc::bad_input, "Missing Intention ID");
+      return bad_input("Missing Intention ID");
     for (auto& same : on.intentions_for(made->destination, made->source))
       if (same != old)
         return fail(errc::conflict,
@@ -205,14 +205,14 @@ struct mesh_table::step {
         made->created = old->second->created;
         made->created_at = old->second->created_at;
       } else if (made->id.empty() || on.intention(made->id)) {
-        return fail(errc::bad_input, "an intention has no unique ID");
+        return bad_input("an intention has no unique ID");
       }
       if (auto fault = fault_in_set(command, *made); !fault.empty())
-        return fail(errc::bad_input, fault);
+        return bad_input(fault);
       if (!sources.insert(names_of(made->source)).second ||
           !ids.insert(fold(made->id)).second)
-        return fail(errc::bad_input, "source \"" + made->source.name +
-                                         "\" is defined more than once");
+        return bad_input("source \"" + made->source.name +
+                         "\" is defined more than once");
       next.push_back(std::move(made));
     }
     if (has_permissions(next))

@@ -48,12 +48,12 @@ result<prepared_query>
 query_table::resolve(std::string_view name_or_id,
                      model::pattern_compiler compile) const {
   if (name_or_id.empty())
-    return fail(errc::bad_input, "Missing Query ID");
+    return bad_input("Missing Query ID");
   if (is_uuid(name_or_id))
     if (auto found = get(name_or_id)) {
       if (is_template(*found))
-        return fail(errc::bad_input, "prepared query templates can only be "
-                                     "resolved up by name, not by ID");
+        return bad_input("prepared query templates can only be "
+                         "resolved up by name, not by ID");
       return *found;
     }
   auto folded = fold(name_or_id);

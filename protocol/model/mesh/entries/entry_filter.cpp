@@ -1,5 +1,6 @@
 #include "protocol/model/mesh/entries/entry_filter.hpp"
 
+#include "protocol/base/strings.hpp"
 #include "protocol/model/filter/filter_fields.hpp"
 #include "protocol/model/filter/filter_grammar.hpp"
 #include "protocol/model/filter/filter_text.hpp"
@@ -96,9 +97,7 @@ result<filter_comparison> compare_entry_field(const filter_match& match,
   selector.select(config_entry{});
   if (selector.shape)
     return compare(match, *selector.shape, patterns);
-  std::string path;
-  for (auto& name : match.selector)
-    path.append(path.empty() ? "" : ".").append(name);
+  auto path = join_with(match.selector, ".");
   return bad_input("Selector " + quoted(path) + " is not valid");
 }
 
