@@ -1,6 +1,8 @@
 #include "protocol/model/change.hpp"
 
+#include "protocol/base/strings.hpp"
 #include "protocol/model/change_types.hpp"
+#include "protocol/model/command.hpp"
 #include "protocol/model/peering/peering.hpp"
 
 #include <algorithm>
@@ -17,50 +19,26 @@ constexpr std::array kind_names = {
 static_assert(kind_names.size() ==
               static_cast<std::size_t>(change_kind_last) + 1);
 
-std::string name_of(const kv_entry& x) {
-  return x.key;
-}
-std::string name_of(const node& x) {
-  return x.name;
-}
-std::string name_of(const service& x) {
-  return x.node + "/" + x.id;
-}
-std::string name_of(const check& x) {
-  return x.node + "/" + x.id;
-}
-std::string name_of(const session& x) {
-  return x.id;
-}
-std::string name_of(const prepared_query& x) {
-  return x.name.empty() ? x.id : x.name;
-}
-std::string name_of(const config_entry& x) {
-  return std::string(name_of(kind_of(x))) + "/" + x.name;
-}
-std::string name_of(const intention& x) {
-  return x.source.name + " -> " + x.destination.name;
-}
-std::string name_of(const acl_token& x) {
-  return x.accessor;
-}
-std::string name_of(const acl_policy& x) {
-  return x.name;
-}
-std::string name_of(const acl_role& x) {
-  return x.name;
-}
-std::string name_of(const acl_binding_rule& x) {
-  return x.id;
-}
-std::string name_of(const acl_auth_method& x) {
-  return x.name;
-}
-std::string name_of(const raft_server& x) {
-  return x.name.empty() ? x.id : x.name;
-}
-std::string name_of(const autopilot_config&) {
-  return "";
+template <class Record>
+std::string record_name(const Record& x) {
+  if constexpr (among<Record, kv_entry>)
+    return x.key;
+  else if constexpr (among<Record, service, check>)
+    return x.node + "/" + x.id;
+  else if constexpr (among<Record, session, acl_binding_rule>)
+    return x.id;
+  else if constexpr (among<Record, prepared_query, raft_server>)
+    return x.name.empty() ? x.id : x.name;
+  else if constexpr (among<Record, config_entry>)
+    return std::string(name_of(kind_of(x))) + "/" + x.name;
+  else if constexpr (among<Record, intention>)
+    return x.source.name + " -> " + x.destination.name;
+  else if constexpr (among<Record, acl_token>)
+    return x.accessor;
+  else if constexpr (among<Record, autopilot_config>)
+    return "";
+  else
+    return x.name;
 }
 
 std::string_view peer_of_change(const change& update) {
@@ -90,10 +68,7 @@ std::optional<change_kind> change_kind_named(std::string_view name) {
 }
 
 std::string change_kinds() {
-  std::string out;
-  for (auto* name : kind_names)
-    out += (out.empty() ? "" : ", ") + std::string(name);
-  return out;
+  return join_with({kind_names.begin(), kind_names.end()}, ", ");
 }
 
 change_filter filter_of(const read_query& query) {
@@ -162,7 +137,7 @@ std::string name_of(const change& one) {
   if (one.kind == change_kind::restore)
     return "";
   return with_type(one.kind, [&](auto type) {
-    return name_of(one.any<typename decltype(type)::type>());
+    return record_name(one.any<typename decltype(type)::type>());
   });
 }
 

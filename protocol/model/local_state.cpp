@@ -378,8 +378,10 @@ local_state::set_definitions(std::vector<service_definition> wanted_services,
   auto before = *this;
   probe_changes changes;
   auto add = [&](result<probe_changes> more) -> status {
-    if (!more)
+    if (!more) {
+      *this = before;
       return more.failure();
+    }
     changes.start.insert(changes.start.end(), more->start.begin(),
                          more->start.end());
     changes.stop.insert(changes.stop.end(), more->stop.begin(),
@@ -405,19 +407,15 @@ local_state::set_definitions(std::vector<service_definition> wanted_services,
   for (auto& id : gone)
     remove_check(id, changes);
   for (auto& one : wanted_services)
-    if (auto ok = add(add_service(std::move(one), true, true)); !ok) {
-      *this = before;
+    if (auto ok = add(add_service(std::move(one), true, true)); !ok)
       return ok.failure();
-    }
   for (auto& one : wanted_checks) {
     auto id = one.id.empty() ? one.name : one.id;
     auto old = checks.find(id);
     auto status = old == checks.end() ? check{} : old->second.record;
     bool known = old != checks.end();
-    if (auto ok = add(add_check(std::move(one), true)); !ok) {
-      *this = before;
+    if (auto ok = add(add_check(std::move(one), true)); !ok)
       return ok.failure();
-    }
     if (known)
       set_status(id, status.status, status.output);
   }

@@ -5,6 +5,8 @@
 #include "protocol/model/filter/filter_grammar.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 
+#include <array>
+
 namespace praetor::model {
 
 namespace {
@@ -23,26 +25,10 @@ std::string dotted(const std::vector<std::string>& selector,
 }
 
 const char* name_of(filter_operator what) {
-  switch (what) {
-  case filter_operator::equal:
-    return "Equal";
-  case filter_operator::not_equal:
-    return "Not Equal";
-  case filter_operator::is_in:
-    return "In";
-  case filter_operator::not_in:
-    return "Not In";
-  case filter_operator::is_empty:
-    return "Is Empty";
-  case filter_operator::is_not_empty:
-    return "Is Not Empty";
-  case filter_operator::matches:
-    return "Matches";
-  case filter_operator::not_matches:
-    return "Not Matches";
-  }
-  PRAETOR_ASSERT(false);
-  return "";
+  constexpr std::array names = {"Equal",   "Not Equal",  "In",
+                                "Not In",  "Is Empty",   "Is Not Empty",
+                                "Matches", "Not Matches"};
+  return names.at(static_cast<std::size_t>(what));
 }
 
 bool allows(field_shape shape, filter_operator what) {
@@ -150,6 +136,14 @@ bool ask(std::span<const record_field<Record>> fields, const Record& record,
   return fields[about.field].read(record, field_judge(about));
 }
 
+template <class Record>
+bool evaluate(const filter& by, record_kind kind,
+              std::span<const record_field<Record>> fields,
+              const Record& record) {
+  PRAETOR_ASSERT(by.kind == kind);
+  return evaluate(by, [&](auto& about) { return ask(fields, record, about); });
+}
+
 bool ask_checks(const service_entry& entry, const filter_comparison& about) {
   if (about.field == whole_list)
     return field_judge(about).collection(entry.checks.size(), false);
@@ -187,45 +181,28 @@ result<filter> parse_filter(std::string_view text, record_kind kind,
 }
 
 bool matches(const filter& by, const node& what) {
-  PRAETOR_ASSERT(by.kind == record_kind::node);
-  return evaluate(by, [&](const filter_comparison& about) {
-    return ask(node_fields(), what, about);
-  });
+  return evaluate(by, record_kind::node, node_fields(), what);
 }
 
 bool matches(const filter& by, const service& what) {
-  PRAETOR_ASSERT(by.kind == record_kind::node_service);
-  return evaluate(by, [&](const filter_comparison& about) {
-    return ask(service_fields(), what, about);
-  });
+  return evaluate(by, record_kind::node_service, service_fields(), what);
 }
 
 bool matches(const filter& by, const check& what) {
-  PRAETOR_ASSERT(by.kind == record_kind::check);
-  return evaluate(by, [&](const filter_comparison& about) {
-    return ask(check_fields(), what, about);
-  });
+  return evaluate(by, record_kind::check, check_fields(), what);
 }
 
 bool matches(const filter& by, const intention& what) {
-  PRAETOR_ASSERT(by.kind == record_kind::intention);
-  return evaluate(by, [&](const filter_comparison& about) {
-    return ask(intention_fields(), what, about);
-  });
+  return evaluate(by, record_kind::intention, intention_fields(), what);
 }
 
 bool matches(const filter& by, const exported_service& what) {
-  PRAETOR_ASSERT(by.kind == record_kind::exported_service);
-  return evaluate(by, [&](const filter_comparison& about) {
-    return ask(exported_service_fields(), what, about);
-  });
+  return evaluate(by, record_kind::exported_service, exported_service_fields(),
+                  what);
 }
 
 bool matches(const filter& by, const member& what) {
-  PRAETOR_ASSERT(by.kind == record_kind::member);
-  return evaluate(by, [&](const filter_comparison& about) {
-    return ask(member_fields(), what, about);
-  });
+  return evaluate(by, record_kind::member, member_fields(), what);
 }
 
 bool matches(const filter& by, const service_entry& what) {
