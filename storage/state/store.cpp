@@ -16,16 +16,10 @@
 namespace praetor::storage {
 namespace {
 
-model::outcome outcome_at(modify_index at) {
-  model::outcome out;
-  out.index = at;
-  return out;
-}
-
 class applier {
 public:
   applier(state& on, modify_index at, model::change_set& changes)
-      : on_(on), at_(at), changes_(changes), out_(outcome_at(at)) {}
+      : on_(on), at_(at), changes_(changes), out_{.index = at} {}
 
   void operator()(const model::kv_operation& operation) {
     if (operation.verb == model::kv_verb::remove_tree) {
@@ -219,10 +213,8 @@ private:
     std::vector<model::session> ended;
     model::change_set changed;
     auto ok = on_.catalog.apply(at_, command, changed, ended);
-    if (!ok) {
-      out_.failure = ok.failure();
-      return;
-    }
+    if (!ok)
+      return refuse(ok.failure());
     for (auto& topic : changed.topics)
       changes_.topics.push_back(std::move(topic));
     release_locks(on_, at_, ended, changes_, out_);
@@ -270,7 +262,7 @@ std::optional<std::size_t> only_shard(const model::command& command,
 model::outcome apply_to_shard(kv_table& shard, modify_index at,
                               const model::kv_operation& operation,
                               bool session_lives, model::change_set& changes) {
-  auto out = outcome_at(at);
+  model::outcome out{.index = at};
   auto done = shard.apply(at, operation, session_lives, changes);
   if (done)
     out.accepted = *done;

@@ -112,10 +112,6 @@ std::optional<std::size_t> only_shard(const model::command& command,
 model::outcome apply(state& on, modify_index at, const model::command& command,
                      model::change_set& changes, const model::stamp& when = {});
 
-/// The outcome of a transaction that only reads and so needs no log entry.
-model::outcome read_transaction(const state& from,
-                                const model::transaction& transaction);
-
 /// Applies one part of a restore; `at` is an index in the log.
 status apply_restore(state& on, modify_index at,
                      const model::restore_part& part,

@@ -35,16 +35,6 @@ model::catalog_deregister removal_of(const model::check& check) {
   return {check.node, "", check.id};
 }
 
-const model::node& record_of(const model::node_operation& operation) {
-  return operation.node;
-}
-const model::service& record_of(const model::service_operation& operation) {
-  return operation.service;
-}
-const model::check& record_of(const model::check_operation& operation) {
-  return operation.check;
-}
-
 // Applies one operation to the state that the previous ones left. Any error
 // fails the whole transaction.
 class transaction_step {
@@ -93,20 +83,19 @@ public:
   // For nodes, services and checks.
   template <class Operation>
   status operator()(const Operation& operation) {
-    auto& wanted = record_of(operation);
-    bool removes = operation.verb == record_verb::remove ||
-                   operation.verb == record_verb::remove_cas;
-    auto found =
-        operation.verb == record_verb::get ? look_up(wanted) : find(wanted);
-    if (operation.verb == record_verb::get && !found)
+    auto& [verb, wanted] = operation;
+    bool removes =
+        verb == record_verb::remove || verb == record_verb::remove_cas;
+    auto found = verb == record_verb::get ? look_up(wanted) : find(wanted);
+    if (verb == record_verb::get && !found)
       return fail(errc::not_found, subject_of(wanted) + " doesn't exist");
-    if (is_stale(operation.verb, wanted.modified, found.get()))
+    if (is_stale(verb, wanted.modified, found.get()))
       return fail(errc::conflict, std::string("failed to ") +
                                       (removes ? "delete " : "set ") +
                                       subject_of(wanted) + ", index is stale");
     if (removes)
       return found ? remove(removal_of(wanted)) : status();
-    if (operation.verb != record_verb::get) {
+    if (verb != record_verb::get) {
       if (auto ok = set(wanted); !ok)
         return ok;
       found = look_up(wanted);
@@ -185,9 +174,7 @@ private:
     if (operation.verb == model::kv_verb::get)
       return fail(errc::not_found,
                   "key " + double_quoted(operation.key) + " doesn't exist");
-    model::kv_entry empty;
-    empty.key = operation.key;
-    add_result(empty);
+    add_result(model::kv_entry{operation.key});
     return {};
   }
 
@@ -290,11 +277,6 @@ void run_transaction(state& on, modify_index at,
                      const model::transaction& transaction,
                      model::change_set& changes, model::outcome& out) {
   transaction_step(on, at, changes, out, nullptr).run(transaction);
-}
-
-model::outcome read_transaction(const state& from,
-                                const model::transaction& transaction) {
-  return read_transaction(from, transaction, nullptr);
 }
 
 model::outcome read_transaction(const state& from,

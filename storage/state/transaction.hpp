@@ -19,7 +19,7 @@ void run_transaction(state& on, modify_index at,
 /// token may see; no others are copied. `who` is null without ACLs.
 model::outcome read_transaction(const state& from,
                                 const model::transaction& transaction,
-                                const model::authorizer* who);
+                                const model::authorizer* who = nullptr);
 
 /// Releases or removes the keys that ended sessions have locked.
 void release_locks(state& on, modify_index at,

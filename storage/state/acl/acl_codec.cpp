@@ -195,19 +195,19 @@ status acl_table::restore(model::acl_auth_method record) {
 
 void acl_table::check_invariants() const {
   std::size_t ending = 0;
-  for (auto& one : tokens_.all([](auto&) { return true; })) {
+  for (auto& one : tokens().values("")) {
     PRAETOR_ASSERT(token_of_secret(one->secret) == one);
     PRAETOR_ASSERT(is_in_time(*one, indexes_.tokens));
     ending += one->expires > 0 ? 1 : 0;
   }
   PRAETOR_ASSERT(ending == by_end_.size());
-  for (auto& one : policies_.all([](auto&) { return true; }))
+  for (auto& one : policies().values(""))
     PRAETOR_ASSERT(policy_named(one->name) == one &&
                    is_in_time(*one, indexes_.policies));
-  for (auto& one : roles_.all([](auto&) { return true; }))
+  for (auto& one : roles().values(""))
     PRAETOR_ASSERT(role_named(one->name) == one &&
                    is_in_time(*one, indexes_.roles));
-  for (auto& one : binding_rules_.all([](auto&) { return true; }))
+  for (auto& one : binding_rules().values(""))
     PRAETOR_ASSERT(auth_method(one->auth_method));
 }
 

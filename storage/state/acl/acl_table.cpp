@@ -154,10 +154,7 @@ std::vector<model::acl_token_ptr> acl_table::expired_tokens(wall_ns now) const {
 }
 
 model::acl_records acl_table::all(model::acl_kind kind) const {
-  model::read_query query;
-  query.kind = query_kind::acl_list;
-  query.acl = kind;
-  return find(query);
+  return find({.kind = query_kind::acl_list, .acl = kind});
 }
 
 model::acl_records acl_table::find(const model::read_query& query) const {

@@ -12,10 +12,13 @@ using model::fold;
 namespace {
 
 // Counts what is below the prefix until there is more than the limit.
-template <class Value>
-void count_below(const radix_tree<Value>& tree, const std::string& prefix,
-                 std::size_t limit, std::size_t& count) {
-  tree.each(prefix, [&](auto&, auto&) { return ++count <= limit; });
+template <class... Trees>
+bool has_more_below(const std::string& prefix, std::size_t limit,
+                    const Trees&... trees) {
+  std::size_t count = 0;
+  auto add = [&](auto&, auto&) { return ++count <= limit; };
+  (trees.each(prefix, add), ...);
+  return count > limit;
 }
 
 // `seen` has the tags of `to`, as views into the records of the table.
@@ -46,38 +49,24 @@ catalog_table::node_ptr catalog_table::node_by_id(std::string_view id) const {
 
 bool catalog_table::has_more_instances(std::string_view name,
                                        std::size_t limit) const {
-  auto folded = joined({fold(name)});
-  std::size_t count = 0;
-  count_below(by_name_, folded, limit, count);
-  if (count <= limit)
-    count_below(by_connect_, folded, limit, count);
-  return count > limit;
+  return has_more_below(name_prefix(name), limit, by_name_, by_connect_);
 }
 
 bool catalog_table::has_more_on_node(std::string_view node,
                                      std::size_t limit) const {
-  auto folded = joined({fold(node)});
-  std::size_t count = 0;
-  count_below(services_, folded, limit, count);
-  if (count <= limit)
-    count_below(checks_, folded, limit, count);
-  return count > limit;
+  return has_more_below(name_prefix(node), limit, services_, checks_);
 }
 
 bool catalog_table::has_more_sessions(std::string_view node,
                                       std::size_t limit) const {
-  std::size_t count = 0;
-  count_below(node_sessions_, name_prefix(node), limit, count);
-  return count > limit;
+  return has_more_below(name_prefix(node), limit, node_sessions_);
 }
 
 bool catalog_table::has_more_in_state(std::string_view state,
                                       std::size_t limit) const {
   if (!is_indexed_status(state))
     return checks_.size() > limit;
-  std::size_t count = 0;
-  count_below(failing_checks_, joined({state}), limit, count);
-  return count > limit;
+  return has_more_below(joined({state}), limit, failing_checks_);
 }
 
 model::usage_counts catalog_table::usage() const {

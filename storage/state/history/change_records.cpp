@@ -91,6 +91,15 @@ std::uint64_t version_bytes(model::change_kind kind, const void* record) {
   });
 }
 
+modify_index modify_index_of(model::change_kind kind, const void* record) {
+  return model::with_type(kind, [&](auto type) -> modify_index {
+    auto* typed = static_cast<const typename decltype(type)::type*>(record);
+    if constexpr (requires { typed->modified; })
+      return typed->modified;
+    return 0;
+  });
+}
+
 std::uint64_t change_cost(const model::change& change) {
   return sizeof(change) + version_bytes(change.kind, change.before.get());
 }

@@ -39,4 +39,7 @@ void decode_key_metadata(model::archive::reader& in, model::kv_entry& entry,
 /// A tree key that sorts by index first.
 std::string index_order_key(modify_index index, std::string_view name);
 
+/// 0 for the kinds of records that have no index.
+modify_index modify_index_of(model::change_kind kind, const void* record);
+
 } // namespace praetor::storage

@@ -16,10 +16,8 @@ using model::change_kind;
 using model::query_kind;
 
 model::read_answer answer_of(modify_index index, change_answer found) {
-  model::read_answer out;
-  out.index = std::max<modify_index>(index, 1);
-  out.records = std::make_shared<const change_answer>(std::move(found));
-  return out;
+  return {std::max<modify_index>(index, 1),
+          std::make_shared<const change_answer>(std::move(found))};
 }
 
 // A matching change as the reader sees it, if the filter still selects that.
@@ -75,10 +73,7 @@ private:
   }
   template <class Record>
   void add(change_kind kind, const std::shared_ptr<const Record>& one) {
-    change made;
-    made.index = one->modified;
-    made.after = one;
-    made.kind = kind;
+    const change made{.index = one->modified, .after = one, .kind = kind};
     if (!matches(by_, made))
       return;
     if (auto visible = selected(made, by_, reader_))
@@ -268,10 +263,7 @@ model::read_answer read_journal(const state& from,
     cut.begins_after = from.journal.begins_after();
     return answer_of(newest_index(from), std::move(cut));
   }
-  model::read_answer out;
-  out.index = std::max<modify_index>(newest_index(from), 1);
-  out.records = *std::move(found);
-  return out;
+  return {std::max<modify_index>(newest_index(from), 1), *std::move(found)};
 }
 
 } // namespace

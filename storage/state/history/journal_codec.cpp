@@ -108,15 +108,6 @@ std::shared_ptr<const void> find(const state& in, change_kind kind,
   return nullptr;
 }
 
-modify_index modify_index_of(change_kind kind, const void* record) {
-  return model::with_type(kind, [&](auto type) -> modify_index {
-    auto* typed = static_cast<const typename decltype(type)::type*>(record);
-    if constexpr (requires { typed->modified; })
-      return typed->modified;
-    return 0;
-  });
-}
-
 bool is_same_record(change_kind kind, const void* left, const void* right) {
   auto encoded = [&](const void* record) {
     return archive::written(

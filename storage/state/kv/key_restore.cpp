@@ -21,13 +21,6 @@ bool has_contents(const model::kv_entry& now, std::string_view value,
   return now.value == value && now.flags == flags;
 }
 
-model::kv_operation removal_of(std::string key) {
-  model::kv_operation made;
-  made.verb = model::kv_verb::remove;
-  made.key = std::move(key);
-  return made;
-}
-
 struct step {
   model::kv_operation operation;
   kv_table::entry_ptr old;
@@ -43,7 +36,7 @@ std::vector<step> steps_of(const state& on, const model::keys_restore& what) {
   }
   for (auto& key : what.gone)
     if (auto old = on.shard_for(key).get(key))
-      steps.push_back({removal_of(key), old});
+      steps.push_back({{model::kv_verb::remove, key}, old});
   if (what.is_whole) {
     std::vector<std::string_view> stay;
     for (auto& one : what.there)
@@ -51,7 +44,7 @@ std::vector<step> steps_of(const state& on, const model::keys_restore& what) {
     std::sort(stay.begin(), stay.end());
     for (auto& old : keys_now(on, what))
       if (!std::binary_search(stay.begin(), stay.end(), old->key))
-        steps.push_back({removal_of(old->key), old});
+        steps.push_back({{model::kv_verb::remove, old->key}, old});
   }
   std::sort(steps.begin(), steps.end(),
             [](auto& a, auto& b) { return a.operation.key < b.operation.key; });

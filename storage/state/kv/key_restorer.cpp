@@ -11,10 +11,7 @@ namespace {
 constexpr int attempts_max = 10;
 
 model::outcome refusal(error why) {
-  model::outcome out;
-  out.accepted = false;
-  out.failure = std::move(why);
-  return out;
+  return {.accepted = false, .failure = std::move(why)};
 }
 
 /// What would happen if nobody else wrote.

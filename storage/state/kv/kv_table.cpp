@@ -175,10 +175,7 @@ bool kv_table::lock(modify_index at, const model::kv_operation& operation,
   if (old && old->session && *old->session != operation.session)
     return false;
   bool held_already = old && *old->session == operation.session;
-  model::kv_entry entry;
-  entry.key = operation.key;
-  entry.value = operation.value;
-  entry.flags = operation.flags;
+  model::kv_entry entry{operation.key, operation.value, operation.flags};
   entry.session = operation.session;
   entry.lock_index = (old ? old->lock_index : 0) + (held_already ? 0 : 1);
   put(at, std::move(entry), changes);
@@ -190,10 +187,7 @@ bool kv_table::unlock(modify_index at, const model::kv_operation& operation,
   auto old = get(operation.key);
   if (!old || *old->session != operation.session)
     return false;
-  model::kv_entry entry;
-  entry.key = operation.key;
-  entry.value = operation.value;
-  entry.flags = operation.flags;
+  model::kv_entry entry{operation.key, operation.value, operation.flags};
   entry.lock_index = old->lock_index;
   put(at, std::move(entry), changes);
   return true;

@@ -334,10 +334,7 @@ model::intention_ptr mesh_table::intention(std::string_view id) const {
 }
 
 model::intention_list mesh_table::intentions() const {
-  model::intention_list found;
-  collect_intentions(
-      intentions_, "", [](auto&) { return true; }, found);
-  return by_precedence(std::move(found));
+  return by_precedence(intentions_.values(""));
 }
 
 model::intention_list mesh_table::intentions_for(

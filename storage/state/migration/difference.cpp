@@ -89,12 +89,8 @@ bool add_under_free_name(acl_table& table, Record record) {
 
 // The index of Consul's version, or of the local one if Consul has none.
 modify_index last_modified(const model::change& record) {
-  return model::with_type(record.kind, [&](auto type) -> modify_index {
-    const auto& version = record.any<typename decltype(type)::type>();
-    if constexpr (requires { version.modified; })
-      return version.modified;
-    return 0;
-  });
+  return modify_index_of(record.kind,
+                         (record.after ? record.after : record.before).get());
 }
 
 // Whether Consul makes such a change by itself when a session or token expires.

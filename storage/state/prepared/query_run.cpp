@@ -27,9 +27,7 @@ bool is_healthy(const model::service_entry& entry,
 
 bool has_all(const std::optional<model::string_map>& meta,
              const std::optional<model::string_map>& wanted) {
-  if (!wanted)
-    return true;
-  return std::all_of(wanted->begin(), wanted->end(), [&](auto& pair) {
+  return std::ranges::all_of(model::or_empty(wanted), [&](auto& pair) {
     if (!meta)
       return false;
     auto found = meta->find(pair.first);
@@ -45,9 +43,7 @@ bool has_tag(const model::service& service, std::string_view tag) {
 // Whether the service has each wanted tag, and none that "!" excludes.
 bool fits_tags(const model::service& service,
                const std::optional<std::vector<std::string>>& wanted) {
-  if (!wanted)
-    return true;
-  return std::all_of(wanted->begin(), wanted->end(), [&](auto& tag) {
+  return std::ranges::all_of(model::or_empty(wanted), [&](auto& tag) {
     return tag.starts_with('!')
                ? !has_tag(service, std::string_view(tag).substr(1))
                : has_tag(service, tag);
