@@ -135,10 +135,8 @@ intention_of(const value& entry, const value& source, std::size_t position) {
   made.description = source.text("Description");
   made.source_type = source.text("Type");
   made.action = source.text("Action");
-  for (auto& [key, text] : entry.members("Meta"))
-    map_reader::read(text, made.meta[key]);
-  for (auto& [key, one] : source.members("LegacyMeta"))
-    map_reader::read(one, made.meta[key]);
+  map_reader::read(part(entry, "Meta"), made.meta);
+  map_reader::read(part(source, "LegacyMeta"), made.meta);
   // Entries that were written as such have no times, and clients want some.
   // The nanoseconds preserve the order of the sources.
   constexpr std::int64_t year_one = -62'135'596'800;
@@ -206,8 +204,7 @@ std::optional<model::config_entry> consul_config_entry(const value& from) {
   made.body = model::blank_body(*kind);
   map_reader fields{*entry};
   std::visit([&](auto& body) { describe(fields, body); }, made.body);
-  for (auto& [key, one] : entry->members("Meta"))
-    map_reader::read(one, made.meta[key]);
+  map_reader::read(part(*entry, "Meta"), made.meta);
   take_indexes(made, *entry);
   normalize(made);
   return made;
@@ -223,8 +220,7 @@ model::intention consul_intention(const value& from) {
   made.action = from.text("Action");
   made.default_address = from.text("DefaultAddr");
   made.default_port = static_cast<int>(from.whole("DefaultPort"));
-  for (auto& [key, one] : from.members("Meta"))
-    map_reader::read(one, made.meta[key]);
+  map_reader::read(part(from, "Meta"), made.meta);
   made.created_at = consul_time(from, "CreatedAt");
   made.updated_at = consul_time(from, "UpdatedAt");
   take_indexes(made, from);

@@ -2,6 +2,7 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/wall_time.hpp"
+#include "protocol/model/filter/filter_json.hpp"
 #include "protocol/model/later_json.hpp"
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/stored_fields.hpp"
@@ -14,25 +15,6 @@ namespace praetor::storage {
 namespace {
 
 // -- free-form parts of a proxy, as compact JSON -----------------------------
-
-void quote(std::string& out, std::string_view text) {
-  constexpr char digits[] = "0123456789abcdef";
-  out += '"';
-  for (char c : text) {
-    auto byte = static_cast<unsigned char>(c);
-    if (c == '"' || c == '\\') {
-      out += '\\';
-      out += c;
-    } else if (byte < 0x20) {
-      out += "\\u00";
-      out += digits[byte >> 4];
-      out += digits[byte & 15];
-    } else {
-      out += c;
-    }
-  }
-  out += '"';
-}
 
 void write_json(std::string& out, const value& from, bool is_lean = false);
 bool is_empty(const value& one);
@@ -52,7 +34,7 @@ struct json_of {
                ? std::string_view(text, static_cast<std::size_t>(end - text))
                : std::string_view("null");
   }
-  void operator()(const std::string& x) const { quote(out, x); }
+  void operator()(const std::string& x) const { out += model::json_string(x); }
   void operator()(const value::list& all) const {
     out += '[';
     for (auto& one : all) {
@@ -71,7 +53,7 @@ struct json_of {
     for (auto& [key, one] : sorted) {
       if (out.back() != '{')
         out += ',';
-      quote(out, key);
+      out += model::json_string(key);
       out += ':';
       write_json(out, *one, is_lean);
     }
@@ -84,17 +66,13 @@ void write_json(std::string& out, const value& from, bool is_lean) {
 }
 
 bool is_empty(const value& one) {
-  struct visitor {
-    bool operator()(std::monostate) const { return true; }
-    bool operator()(bool x) const { return !x; }
-    bool operator()(std::uint64_t x) const { return x == 0; }
-    bool operator()(std::int64_t x) const { return x == 0; }
-    bool operator()(double x) const { return x == 0; }
-    bool operator()(const std::string& x) const { return x.empty(); }
-    bool operator()(const value::list& x) const { return x.empty(); }
-    bool operator()(const value::map& x) const { return x.empty(); }
+  auto is_blank = []<class T>(const T& content) {
+    if constexpr (requires { content.empty(); })
+      return content.empty();
+    else
+      return content == T{};
   };
-  return std::visit(visitor{}, one.content);
+  return std::visit(is_blank, one.content);
 }
 
 // The named members that say anything, in that order.
@@ -107,7 +85,7 @@ std::string json_object(const value& from,
       continue;
     if (out.size() > 1)
       out += ',';
-    quote(out, name);
+    out += model::json_string(name);
     out += ':';
     write_json(out, one);
   }
@@ -121,7 +99,7 @@ struct upstream_importer {
 
   void add(const char* name, const std::string& member) {
     json += json.empty() ? '{' : ',';
-    quote(json, name);
+    json += model::json_string(name);
     json.append(":").append(member);
   }
   template <class T>

@@ -1,5 +1,6 @@
 #include "storage/consul/state.hpp"
 
+#include "storage/consul/fields.hpp"
 #include "storage/consul/kinds.hpp"
 #include "storage/consul/mesh.hpp"
 #include "storage/consul/msgpack.hpp"
@@ -54,21 +55,15 @@ private:
     case consul_kind::registration:
       return take_registration(record);
     case consul_kind::kv:
-      keys_.push_back(consul_key(record));
-      raise(keys_changed_, keys_.back().modified);
-      return;
+      return collect(keys_, consul_key(record), keys_changed_);
     case consul_kind::tombstone:
       tombstones_[record.text("Key")] = record.number("ModifyIndex");
       raise(keys_changed_, record.number("ModifyIndex"));
       return;
     case consul_kind::session:
-      sessions_.push_back(consul_session(record));
-      raise(indexes_.sessions, sessions_.back().modified);
-      return;
+      return collect(sessions_, consul_session(record), indexes_.sessions);
     case consul_kind::prepared_query:
-      queries_.push_back(consul_query(record));
-      raise(queries_changed_, queries_.back().modified);
-      return;
+      return collect(queries_, consul_query(record), queries_changed_);
     case consul_kind::autopilot:
       take_autopilot(consul_autopilot(record));
       return;
@@ -81,8 +76,7 @@ private:
       auto made = consul_intention(record);
       if (made.id.empty() || !fault_of(made).empty())
         break;
-      take_intention(std::move(made));
-      return;
+      return collect(intentions_, std::move(made), mesh_.intentions);
     }
     case consul_kind::authority_root:
       has_ca_root_ = true;
@@ -127,7 +121,7 @@ private:
     if (kind == "service-intentions") {
       for (auto& one : consul_service_intentions(record))
         if (one && fault_of(*one).empty())
-          take_intention(*std::move(one));
+          collect(intentions_, *std::move(one), mesh_.intentions);
         else
           leave_out(intricate_intentions);
       return;
@@ -136,30 +130,24 @@ private:
     if (!made || !check_entry(*made))
       return leave_out(kind.empty() ? name_of_consul_kind(22)
                                     : "config entries of kind " + kind);
-    raise(mesh_.entries, made->modified);
     raise(mesh_.links, made->modified);
-    entries_.push_back(*std::move(made));
-  }
-
-  void take_intention(model::intention made) {
-    raise(mesh_.intentions, made.modified);
-    intentions_.push_back(std::move(made));
+    collect(entries_, *std::move(made), mesh_.entries);
   }
 
   void take_access(unsigned kind, const msgpack_value& record) {
     switch (static_cast<consul_kind>(kind)) {
     case consul_kind::acl_token:
-      return take_acl(tokens_, consul_token(record), acl_.tokens);
+      return collect(tokens_, consul_token(record), acl_.tokens);
     case consul_kind::acl_policy:
-      return take_acl(policies_, consul_policy(record), acl_.policies);
+      return collect(policies_, consul_policy(record), acl_.policies);
     case consul_kind::acl_role:
-      return take_acl(roles_, consul_role(record), acl_.roles);
+      return collect(roles_, consul_role(record), acl_.roles);
     case consul_kind::acl_binding_rule:
-      return take_acl(binding_rules_, consul_binding_rule(record),
-                      acl_.binding_rules);
+      return collect(binding_rules_, consul_binding_rule(record),
+                     acl_.binding_rules);
     case consul_kind::acl_auth_method:
-      return take_acl(auth_methods_, consul_auth_method(record),
-                      acl_.auth_methods);
+      return collect(auth_methods_, consul_auth_method(record),
+                     acl_.auth_methods);
     default:
       return leave_out(name_of_consul_kind(kind));
     }
@@ -168,23 +156,18 @@ private:
   void leave_out(const std::string& what) { ++out_.left_out[what]; }
 
   void take_registration(const msgpack_value& record) {
-    auto* service = record.find("Service");
-    auto* check = record.find("Check");
-    auto node = record.text("Node");
-    if (service && !service->is_null()) {
-      services_.push_back(consul_service(node, *service));
-      raise(indexes_.services, services_.back().modified);
-    } else if (check && !check->is_null()) {
-      checks_.push_back(consul_check(*check));
-      raise(indexes_.checks, checks_.back().modified);
-    } else {
-      nodes_.push_back(consul_node(record));
-      raise(indexes_.nodes, nodes_.back().modified);
-    }
+    if (is_there(record, "Service"))
+      collect(services_,
+              consul_service(record.text("Node"), part(record, "Service")),
+              indexes_.services);
+    else if (is_there(record, "Check"))
+      collect(checks_, consul_check(part(record, "Check")), indexes_.checks);
+    else
+      collect(nodes_, consul_node(record), indexes_.nodes);
   }
 
   template <class Record>
-  void take_acl(std::vector<Record>& all, Record one, modify_index& newest) {
+  void collect(std::vector<Record>& all, Record one, modify_index& newest) {
     raise(newest, one.modified);
     all.push_back(std::move(one));
   }
@@ -197,28 +180,24 @@ private:
       if (key.starts_with(own))
         key.erase(0, own.size());
     raise(newest_, value);
-    if (key == "nodes")
-      raise(indexes_.nodes, value);
-    else if (key == "services")
-      raise(indexes_.services, value);
-    else if (key == "checks")
-      raise(indexes_.checks, value);
-    else if (key == "sessions")
-      raise(indexes_.sessions, value);
-    else if (key == "coordinates")
-      raise(indexes_.coordinates, value);
-    else if (key == "acl-token-bootstrap")
-      raise(acl_.bootstrap, value);
-    else if (key == rollback_marker_index)
+    const std::pair<std::string_view, modify_index*> tables[] = {
+        {"nodes", &indexes_.nodes},
+        {"services", &indexes_.services},
+        {"checks", &indexes_.checks},
+        {"sessions", &indexes_.sessions},
+        {"coordinates", &indexes_.coordinates},
+        {"acl-token-bootstrap", &acl_.bootstrap},
+        {"acl-tokens", &acl_.tokens},
+        {"prepared-queries", &queries_changed_},
+        {"kvs", &keys_changed_},
+        {"tombstones", &keys_changed_},
+        {"service_last_extinction", &indexes_.last_extinction},
+    };
+    for (auto [name, index] : tables)
+      if (key == name)
+        return raise(*index, value);
+    if (key == rollback_marker_index)
       out_.rollback_marker = value;
-    else if (key == "acl-tokens")
-      raise(acl_.tokens, value);
-    else if (key == "prepared-queries")
-      raise(queries_changed_, value);
-    else if (key == "kvs" || key == "tombstones")
-      raise(keys_changed_, value);
-    else if (key == "service_last_extinction")
-      raise(indexes_.last_extinction, value);
     else if (key.starts_with(of_service))
       raise(service_indexes_[model::fold(key.substr(of_service.size()))],
             value);
@@ -261,19 +240,13 @@ private:
     return {};
   }
 
-  template <class Record>
-  status restore_all(std::vector<Record>& records) {
+  // Restores the lists in order, and stops at the first error.
+  static status restore_all(auto& table, auto& records, auto&... more) {
     for (auto& one : records)
-      if (auto ok = out_.made.catalog.restore(std::move(one)); !ok)
+      if (auto ok = table.restore(std::move(one)); !ok)
         return ok;
-    return {};
-  }
-
-  template <class Record>
-  status restore_acl(std::vector<Record>& records) {
-    for (auto& one : records)
-      if (auto ok = out_.made.acl.restore(std::move(one)); !ok)
-        return ok;
+    if constexpr (sizeof...(more) > 0)
+      return restore_all(table, more...);
     return {};
   }
 
@@ -292,15 +265,8 @@ private:
   status fill_acl() {
     leave_out_lone_rules();
     out_.made.acl.restore(acl_);
-    if (auto ok = restore_acl(tokens_); !ok)
-      return ok;
-    if (auto ok = restore_acl(policies_); !ok)
-      return ok;
-    if (auto ok = restore_acl(roles_); !ok)
-      return ok;
-    if (auto ok = restore_acl(auth_methods_); !ok)
-      return ok;
-    return restore_acl(binding_rules_);
+    return restore_all(out_.made.acl, tokens_, policies_, roles_, auth_methods_,
+                       binding_rules_);
   }
 
   // Consul ignores case when it links a check to its service.
@@ -320,18 +286,14 @@ private:
     auto& made = out_.made;
     if (auto ok = fill_indexes(); !ok)
       return ok;
-    if (auto ok = restore_all(nodes_); !ok)
-      return ok;
-    if (auto ok = restore_all(services_); !ok)
+    if (auto ok = restore_all(made.catalog, nodes_, services_); !ok)
       return ok;
     match_service_ids();
-    if (auto ok = restore_all(checks_); !ok)
-      return ok;
-    if (auto ok = restore_all(sessions_); !ok)
+    if (auto ok = restore_all(made.catalog, checks_, sessions_); !ok)
       return ok;
     std::erase_if(coordinates_,
                   [&](auto& one) { return !made.catalog.node(one.node); });
-    if (auto ok = restore_all(coordinates_); !ok)
+    if (auto ok = restore_all(made.catalog, coordinates_); !ok)
       return ok;
     for (auto& one : keys_) {
       auto& shard = made.shard_for(one.key);
@@ -345,9 +307,8 @@ private:
         if (auto ok = shard.restore_tombstone(key, index); !ok)
           return ok;
     }
-    for (auto& one : queries_)
-      if (auto ok = made.queries.restore(std::move(one)); !ok)
-        return ok;
+    if (auto ok = restore_all(made.queries, queries_); !ok)
+      return ok;
     if (auto ok = fill_acl(); !ok)
       return ok;
     return fill_mesh();
@@ -377,14 +338,10 @@ private:
     auto mesh = std::make_shared<mesh_table>();
     mesh->restore(mesh_);
     fill_virtual_ips(mesh->virtual_ips);
-    for (auto& one : entries_) {
+    for (auto& one : entries_)
       one.linked = one.modified;
-      if (auto ok = mesh->restore(std::move(one)); !ok)
-        return ok;
-    }
-    for (auto& one : intentions_)
-      if (auto ok = mesh->restore(std::move(one)); !ok)
-        return ok;
+    if (auto ok = restore_all(*mesh, entries_, intentions_); !ok)
+      return ok;
     if (authority)
       if (auto ok = mesh->restore(*std::move(authority), newest_); !ok)
         return ok;

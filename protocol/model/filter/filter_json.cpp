@@ -1,5 +1,6 @@
 #include "protocol/model/filter/filter_json.hpp"
 
+#include "protocol/base/uuid.hpp"
 #include "protocol/model/filter/filter_text.hpp"
 #include "protocol/model/query.hpp"
 
@@ -214,6 +215,19 @@ std::vector<std::string_view> json_items(std::string_view array) {
 
 std::string json_scalar(std::string_view value) {
   return scalar_text(value);
+}
+
+std::string json_string(std::string_view text) {
+  std::string json = "\"";
+  for (char c : text) {
+    if (c == '"' || c == '\\')
+      json += '\\';
+    if (static_cast<unsigned char>(c) < ' ')
+      json.append("\\u00").append(to_hex({&c, 1}));
+    else
+      json += c;
+  }
+  return json + '"';
 }
 
 } // namespace praetor::model

@@ -33,4 +33,7 @@ std::vector<std::string_view> json_items(std::string_view array);
 /// A string without quotes and escapes; any other value as it is.
 std::string json_scalar(std::string_view value);
 
+/// The text in quotes, with only the escapes that JSON requires.
+std::string json_string(std::string_view text);
+
 } // namespace praetor::model

@@ -2,7 +2,6 @@
 
 #include "protocol/base/assert.hpp"
 #include "protocol/base/duration.hpp"
-#include "protocol/base/uuid.hpp"
 #include "protocol/model/json_reader.hpp"
 #include "protocol/model/mesh/config_fields.hpp"
 
@@ -57,16 +56,7 @@ constexpr bool is_scalar =
 // -- writing ------------------------------------------------------------------
 
 std::string scalar_json(const std::string& text) {
-  std::string json = "\"";
-  for (char c : text) {
-    if (c == '"' || c == '\\')
-      json += '\\';
-    if (static_cast<unsigned char>(c) < ' ')
-      json.append("\\u00").append(to_hex({&c, 1}));
-    else
-      json += c;
-  }
-  return json + '"';
+  return json_string(text);
 }
 std::string scalar_json(bool flag) {
   return flag ? "true" : "false";
