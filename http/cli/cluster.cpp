@@ -67,10 +67,7 @@ int info(call& c) {
   auto api = c.begin();
   if (!api)
     return api.exit_code();
-  auto got = api->call_ok({.path = "/v1/agent/self"});
-  if (!got)
-    return c.refuse("Error querying agent: " + got.failure().text);
-  auto self = parse_json(got->body);
+  auto self = fetch(*api, {.path = "/v1/agent/self"});
   if (!self)
     return c.refuse("Error querying agent: " + self.failure().text);
   const auto& stats = member_of(*self, "Stats");

@@ -101,10 +101,7 @@ public:
       ask.query.emplace_back("tag", options_.tag);
     json::value payload{{"Prefix", options_.prefix}, {"Session", session_}};
     ask.body = compact(payload);
-    auto got = api_.call_ok(ask);
-    if (!got)
-      return got.failure();
-    auto parsed = parse_json(got->body);
+    auto parsed = fetch(api_, ask);
     if (!parsed)
       return parsed.failure();
     return text_of(*parsed, "ID");
@@ -161,11 +158,7 @@ private:
       return got.failure();
     index = got->headers["x-consul-index"];
     std::vector<std::string> out;
-    if (got->status == 404)
-      return out;
-    if (got->status != 200)
-      return client::unexpected(*got);
-    auto parsed = parse_json(got->body);
+    auto parsed = client::json_body_or(got, json::array());
     if (!parsed)
       return parsed.failure();
     for (const auto& key : items_of(*parsed))
@@ -232,10 +225,7 @@ private:
 std::string some_node(client::client& api) {
   auto ask = api.read("/v1/health/service/consul");
   ask.query.emplace_back("passing", "1");
-  auto got = api.call_ok(ask);
-  if (!got)
-    return "";
-  auto parsed = parse_json(got->body);
+  auto parsed = fetch(api, ask);
   auto found = parsed ? items_of(*parsed) : std::vector<json::value>();
   return found.empty() ? "" : text_of(member_of(found[0], "Node"), "Node");
 }

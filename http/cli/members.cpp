@@ -82,10 +82,7 @@ result<std::vector<cluster_member>> fetch_members(client::client& api, bool wan,
   ask.query.emplace_back("segment", segment);
   if (!filter.empty())
     ask.query.emplace_back("filter", filter);
-  auto got = api.call_ok(ask);
-  if (!got)
-    return got.failure();
-  auto list = parse_json(got->body);
+  auto list = fetch(api, ask);
   if (!list)
     return list.failure();
   std::vector<cluster_member> out;

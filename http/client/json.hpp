@@ -2,6 +2,7 @@
 
 // Parses JSON for API clients. Errors include the line and column.
 
+#include "http/client/client.hpp"
 #include "protocol/base/result.hpp"
 
 #include <boost/json/value.hpp>
@@ -10,5 +11,18 @@ namespace praetor::http::client {
 
 /// The value, or what is wrong with the text.
 result<boost::json::value> parse_json(std::string_view text);
+
+/// The JSON of a response. A status other than 200 is an error.
+inline result<boost::json::value> json_body(const result<response>& got) {
+  if (!got)
+    return got.failure();
+  return got->status == 200 ? parse_json(got->body) : unexpected(*got);
+}
+
+/// As json_body, but the status 404 yields `absent`.
+inline result<boost::json::value> json_body_or(const result<response>& got,
+                                               boost::json::value absent) {
+  return got && got->status == 404 ? std::move(absent) : json_body(got);
+}
 
 } // namespace praetor::http::client

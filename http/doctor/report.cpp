@@ -24,16 +24,8 @@ using health::cluster_facts;
 
 constexpr std::uint64_t failed_status = 4; // of a member, Serf's number
 
-result<json::value> json_of_response(const result<client::response>& response) {
-  if (!response)
-    return response.failure();
-  if (response->status != 200)
-    return client::unexpected(*response);
-  return client::parse_json(response->body);
-}
-
 result<json::value> fetch_path(const api_reader& api, const std::string& path) {
-  return json_of_response(api(path));
+  return client::json_body(api(path));
 }
 
 bool needs_local_servers(std::string_view path) {
@@ -54,7 +46,7 @@ bool shows_lost_leader(std::string_view path,
 json::value read(const api_reader& api, const char* what,
                  const std::string& path, cluster_facts& facts) {
   auto response = api(path);
-  auto got = json_of_response(response);
+  auto got = client::json_body(response);
   if (got)
     return *std::move(got);
   if (shows_lost_leader(path, response))

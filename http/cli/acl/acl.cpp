@@ -131,13 +131,9 @@ result<json::value> require_record(const client::client& api,
 result<json::value> find_record(const client::client& api, const acl_kind& kind,
                                 const std::string& path) {
   auto got = api.call(api.write("GET", path));
-  if (!got)
-    return got.failure();
-  if (got->status == 404)
+  if (got && got->status == 404)
     return json::value();
-  if (got->status != 200)
-    return client::unexpected(*got);
-  return of_kind(kind, parse_json(got->body));
+  return of_kind(kind, client::json_body(got));
 }
 
 result<json::value> write_record(const client::client& api,

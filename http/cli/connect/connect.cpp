@@ -84,13 +84,8 @@ result<json::object> gateway_entry(const client::client& api,
                                    const intention_target& gateway) {
   auto got = api.call(api.write("GET", std::string("/v1/config/") +
                                            gateway_kind + "/" + gateway.name));
-  if (!got)
-    return got.failure();
-  if (got->status == 404)
-    return json::object{{"Kind", gateway_kind}, {"Name", gateway.name}};
-  if (got->status != 200)
-    return client::unexpected(*got);
-  auto entry = parse_json(got->body);
+  auto entry = client::json_body_or(
+      got, json::object{{"Kind", gateway_kind}, {"Name", gateway.name}});
   if (!entry)
     return entry.failure();
   if (!entry->is_object())

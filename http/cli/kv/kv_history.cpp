@@ -54,14 +54,7 @@ result<values> fetch_values(const client::client& api, const version_name& of,
     ask.query.emplace_back("at", of.index);
   if (recurse)
     ask.query.emplace_back("recurse", "");
-  auto got = api.call(ask);
-  if (!got)
-    return got.failure();
-  if (got->status == 404)
-    return values();
-  if (got->status != 200)
-    return client::unexpected(*got);
-  auto entries = parse_json(got->body);
+  auto entries = client::json_body_or(api.call(ask), json::array());
   if (!entries)
     return entries.failure();
   values found;
@@ -286,12 +279,9 @@ int kv_restore(call& c) {
     return c.refuse("Error! Did not restore " + printable(key) + ": " + why);
   };
   auto got = api->call(options.request(*api, key));
-  if (!got)
-    return failed(got.failure().text);
-  if (got->status != 200)
-    return failed(got->status == 404 ? no_versions
-                                     : client::unexpected(*got).text);
-  auto done = parse_json(got->body);
+  if (got && got->status == 404)
+    return failed(no_versions);
+  auto done = client::json_body(got);
   return done ? say_restored(c, options, *done) : failed(done.failure().text);
 }
 

@@ -14,20 +14,14 @@ namespace {
 
 /// Entries or keys below a path; none where the agent says 404.
 result<json::value> fetch_keys(client::client& api, const std::string& key,
-                               const char* mode, const std::string* separator) {
+                               const char* mode,
+                               const std::string& separator = "") {
   auto ask = for_any_key(api.read("/v1/kv/" + key));
   if (*mode != '\0')
     ask.query.emplace_back(mode, "");
-  if (separator != nullptr && !separator->empty())
-    ask.query.emplace_back("separator", *separator);
-  auto got = api.call(ask);
-  if (!got)
-    return got.failure();
-  if (got->status == 404)
-    return json::value(json::array());
-  if (got->status != 200)
-    return client::unexpected(*got);
-  return parse_json(got->body);
+  if (!separator.empty())
+    ask.query.emplace_back("separator", separator);
+  return client::json_body_or(api.call(ask), json::array());
 }
 
 struct entry {
@@ -68,26 +62,19 @@ std::string detailed(const entry& e) {
   return text + label + e.value;
 }
 
-int list_keys(call& c, client::client& api, const std::string& key,
-              const std::string& separator) {
-  auto keys = fetch_keys(api, key, "keys", &separator);
-  if (!keys)
-    return c.refuse("Error querying Consul agent: " + keys.failure().text);
-  c.report(*keys);
-  for (const auto& k : items_of(*keys))
+int list_keys(call& c, const json::value& keys) {
+  c.report(keys);
+  for (const auto& k : items_of(keys))
     if (k.is_string())
       c.say(printable(k.get_string()));
   return 0;
 }
 
-int list_entries(call& c, client::client& api, const std::string& key,
-                 bool in_detail, bool base64) {
-  auto entries = fetch_keys(api, key, "recurse", nullptr);
-  if (!entries)
-    return c.refuse("Error querying Consul agent: " + entries.failure().text);
-  c.report(*entries);
+int list_entries(call& c, const json::value& entries, bool in_detail,
+                 bool base64) {
+  c.report(entries);
   bool first = true;
-  for (const auto& v : items_of(*entries)) {
+  for (const auto& v : items_of(entries)) {
     auto e = entry_of(v, base64);
     if (in_detail && !first)
       c.say("");
@@ -97,12 +84,9 @@ int list_entries(call& c, client::client& api, const std::string& key,
   return 0;
 }
 
-int one_entry(call& c, client::client& api, const std::string& key,
+int one_entry(call& c, const json::value& entries, const std::string& key,
               bool in_detail, bool base64) {
-  auto entries = fetch_keys(api, key, "", nullptr);
-  if (!entries)
-    return c.refuse("Error querying Consul agent: " + entries.failure().text);
-  auto found = items_of(*entries);
+  auto found = items_of(entries);
   if (found.empty())
     return c.refuse("Error! No key exists at: " + key);
   c.report(found.front());
@@ -140,11 +124,15 @@ int kv_get(call& c) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
+  auto found = keys ? fetch_keys(*api, key, "keys", separator)
+                    : fetch_keys(*api, key, recurse ? "recurse" : "");
+  if (!found)
+    return c.refuse("Error querying Consul agent: " + found.failure().text);
   if (keys)
-    return list_keys(c, *api, key, separator);
+    return list_keys(c, *found);
   if (recurse)
-    return list_entries(c, *api, key, in_detail, base64);
-  return one_entry(c, *api, key, in_detail, base64);
+    return list_entries(c, *found, in_detail, base64);
+  return one_entry(c, *found, key, in_detail, base64);
 }
 
 int kv_export(call& c) {
@@ -152,8 +140,8 @@ int kv_export(call& c) {
   if (!api)
     return api.exit_code();
   const auto& words = c.arguments();
-  auto found = fetch_keys(*api, plain_key(words.empty() ? "" : words[0]),
-                          "recurse", nullptr);
+  auto found =
+      fetch_keys(*api, plain_key(words.empty() ? "" : words[0]), "recurse");
   if (!found)
     return c.refuse("Error querying Consul agent: " + found.failure().text);
   json::array out;

@@ -103,12 +103,10 @@ private:
   // Null if the feature is absent, or after a failure was added as a finding.
   boost::json::value read(const std::string& target) {
     auto response = get_(target);
-    if (response && response->status != 200) {
-      if (reports_absent_feature(*response))
-        return nullptr;
-      response = client::unexpected(*response);
-    }
-    auto document = response ? parse_json(response->body) : response.failure();
+    if (response && response->status != 200 &&
+        reports_absent_feature(*response))
+      return nullptr;
+    auto document = client::json_body(response);
     if (document)
       return *std::move(document);
     add(unread, target, document.failure().text);

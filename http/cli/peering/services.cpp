@@ -13,14 +13,9 @@ namespace {
 
 // Returns an empty entry if there is none.
 result<json::value> fetch_exports_entry(const client::client& api) {
-  auto response = api.call(api.read("/v1/config/exported-services/default"));
-  if (!response)
-    return response.failure();
-  if (response->status == 404)
-    return json::value{{"Kind", "exported-services"}, {"Name", "default"}};
-  if (response->status != 200)
-    return client::unexpected(*response);
-  return parse_json(response->body);
+  return client::json_body_or(
+      api.call(api.read("/v1/config/exported-services/default")),
+      json::object{{"Kind", "exported-services"}, {"Name", "default"}});
 }
 
 // Finds or appends the item of `parent[list]` whose `key` has this value.
