@@ -30,19 +30,35 @@ std::string short_noun(const acl_kind& kind) {
   return kind.noun.substr(kind.noun.rfind(' ') + 1);
 }
 
+result<std::string> id_of(const client::client& api, const acl_kind& kind,
+                          const std::string& id, const std::string& name) {
+  if (!id.empty())
+    return whole_id(api, kind, id);
+  auto all = fetch(api, api.write("GET", kind.list_path));
+  if (!all)
+    return all.failure();
+  for (const auto& record : items_of(*all))
+    if (text_of(record, "Name") == name)
+      return text_of(record, kind.id);
+  return fail(errc::not_found,
+              "No such " + short_noun(kind) + " with name " + name);
+}
+
+/// Reads a record. Errors other than its absence begin with `context`.
+result<json::value> find_record(const client::client& api, const acl_kind& kind,
+                                const std::string& key, bool by_name,
+                                const std::string& context) {
+  auto got =
+      api.call(api.write("GET", kind.path + (by_name ? "/name/" : "/") + key));
+  const char* label = by_name || &kind == &acl_auth_methods ? "name " : "ID ";
+  if (got && got->status == 404)
+    return fail(errc::not_found, capitalised(kind.noun) + " not found with " +
+                                     label + health::quote(key));
+  auto record = of_kind(kind, client::json_body(got));
+  return record ? record : named(context, record.failure());
+}
+
 } // namespace
-
-void presentation::declare(flag_set& to, bool has_meta) {
-  if (has_meta)
-    to.boolean("meta", with_meta,
-               "Include metadata: the Raft indexes and the content hash.");
-}
-
-int presentation::show(call& c, const json::value& record,
-                       const std::string& text) const {
-  c.report(record);
-  return text.empty() ? 0 : c.say(text);
-}
 
 void sheet::line(std::string_view label, std::string_view value) {
   std::string start = indent_ + std::string(label) + ":";
@@ -97,20 +113,6 @@ result<std::string> whole_id(const client::client& api, const acl_kind& kind,
   return found;
 }
 
-result<std::string> id_of(const client::client& api, const acl_kind& kind,
-                          const std::string& id, const std::string& name) {
-  if (!id.empty())
-    return whole_id(api, kind, id);
-  auto all = fetch(api, api.write("GET", kind.list_path));
-  if (!all)
-    return all.failure();
-  for (const auto& record : items_of(*all))
-    if (text_of(record, "Name") == name)
-      return text_of(record, kind.id);
-  return fail(errc::not_found,
-              "No such " + short_noun(kind) + " with name " + name);
-}
-
 std::optional<std::string> chosen_id(call& c, const client::client& api,
                                      const acl_kind& kind,
                                      const std::string& id,
@@ -126,14 +128,6 @@ result<json::value> require_record(const client::client& api,
                                    const acl_kind& kind,
                                    const std::string& path) {
   return of_kind(kind, fetch(api, api.write("GET", path)));
-}
-
-result<json::value> find_record(const client::client& api, const acl_kind& kind,
-                                const std::string& path) {
-  auto got = api.call(api.write("GET", path));
-  if (got && got->status == 404)
-    return json::value();
-  return of_kind(kind, client::json_body(got));
 }
 
 result<json::value> write_record(const client::client& api,
@@ -164,14 +158,54 @@ result<std::string> legacy_rules(const client::client& api,
   return rules;
 }
 
-int show_record(call& c, const acl_kind& kind, const presentation& how,
-                const json::value& record) {
-  return how.show(c, record, kind.describe(record, how.with_meta));
+acl_command::acl_command(call& c, const acl_kind& kind, bool has_meta)
+    : c_(c), kind_(kind) {
+  if (has_meta)
+    c.flags.boolean("meta", view.with_meta,
+                    "Include metadata: the Raft indexes and the content hash.");
+}
+
+int acl_command::show(const json::value& record) const {
+  return show(record, kind_.describe(record, view));
+}
+
+int acl_command::show(const json::value& record,
+                      const std::string& text) const {
+  c_.report(record);
+  return text.empty() ? 0 : c_.say(text);
+}
+
+int acl_command::create(const client::client& api,
+                        const json::value& record) const {
+  auto made = write_record(api, kind_, kind_.path, record);
+  return made ? show(*made)
+              : c_.refuse("Failed to create new " + kind_.noun + ": " +
+                          made.failure().text);
+}
+
+int acl_command::read(const client::client& api, const std::string& key,
+                      bool by_name) const {
+  auto context = "Error reading " + kind_.noun + " " + health::quote(key);
+  auto record = find_record(api, kind_, key, by_name, context);
+  return record ? show(*record) : c_.refuse(record.failure().text);
+}
+
+result<json::value> acl_command::current(const client::client& api,
+                                         const std::string& id) const {
+  return find_record(api, kind_, id, false,
+                     "Error when retrieving current " + kind_.noun);
+}
+
+int acl_command::update(const client::client& api, const std::string& id,
+                        const json::value& record) const {
+  auto context = "Error updating " + kind_.noun + " " + health::quote(id);
+  auto made = write_record(api, kind_, kind_.path + "/" + id, record);
+  return made ? show(*made) : c_.refuse(context + ": " + made.failure().text);
 }
 
 int list_records(call& c, const acl_kind& kind, const std::string& method) {
-  presentation how;
-  how.declare(c.flags);
+  acl_command acl(c, kind);
+  acl.view.is_entry = true;
   auto api = c.begin();
   if (!api)
     return api.exit_code();
@@ -187,19 +221,27 @@ int list_records(call& c, const acl_kind& kind, const std::string& method) {
   for (const auto& entry : items_of(*all)) {
     entries.emplace_back(laid_out(kind.entry_looks, entry));
     text += (text.empty() ? "" : kind.between) +
-            kind.describe_entry(entries.back(), how.with_meta);
+            kind.describe(entries.back(), acl.view);
   }
-  return how.show(c, entries, text);
+  return acl.show(entries, text);
 }
 
-int delete_record(call& c, client::client& api, const acl_kind& kind,
-                  const std::string& id) {
-  auto done = api.call_ok(api.write("DELETE", kind.path + "/" + id));
+int delete_record(call& c, const acl_kind& kind, const char* if_unspecified,
+                  const std::string& id, const std::string& name) {
+  auto api =
+      c.begin([&] { return id.empty() && name.empty() ? if_unspecified : ""; });
+  if (!api)
+    return api.exit_code();
+  // An auth method has no ID to look up.
+  auto key =
+      &kind == &acl_auth_methods ? id : chosen_id(c, *api, kind, id, name);
+  if (!key)
+    return 1;
+  auto subject = kind.noun + " " + health::quote(*key);
+  auto done = api->call_ok(api->write("DELETE", kind.path + "/" + *key));
   if (!done)
-    return c.refuse("Error deleting " + kind.noun + " " + health::quote(id) +
-                    ": " + done.failure().text);
-  return c.say(capitalised(kind.noun) + " " + health::quote(id) +
-               " deleted successfully");
+    return c.refuse("Error deleting " + subject + ": " + done.failure().text);
+  return c.say(capitalised(subject) + " deleted successfully");
 }
 
 } // namespace praetor::http::cli

@@ -14,16 +14,6 @@
 
 namespace praetor::http::cli {
 
-/// The flag -meta.
-struct presentation {
-  bool with_meta = false;
-
-  void declare(flag_set& to, bool has_meta = true);
-  /// Prints the record or its text, and returns the exit code.
-  int show(call& c, const boost::json::value& record,
-           const std::string& text) const;
-};
-
 /// Lines of a label and its value, all values in one column.
 class sheet {
 public:
@@ -45,6 +35,11 @@ private:
   std::string indent_;
 };
 
+struct acl_view {
+  bool with_meta = false;
+  bool is_entry = false; // of a list
+};
+
 struct acl_kind {
   std::string noun; // "binding rule"
   std::string path; // "/v1/acl/binding-rule"
@@ -52,9 +47,7 @@ struct acl_kind {
   const char* id; // the member that tells one record from the others
   layout looks;
   layout entry_looks; // as lists hold it
-  std::string (*describe)(const boost::json::value& record, bool with_meta);
-  std::string (*describe_entry)(const boost::json::value& entry,
-                                bool with_meta);
+  std::string (*describe)(const boost::json::value& record, acl_view view);
   const char* between = ""; // stands between the entries of a list
   // This word may stand for the id of the built-in record.
   const char* builtin = "";
@@ -71,24 +64,17 @@ extern const acl_kind acl_binding_rules;
 /// taken as it is.
 result<std::string> whole_id(const client::client& api, const acl_kind& kind,
                              const std::string& part);
-/// By `id` unless it is empty, else by `name`.
-result<std::string> id_of(const client::client& api, const acl_kind& kind,
-                          const std::string& id, const std::string& name);
-
-/// As id_of; prints the reason if there is none.
+/// By `id` unless it is empty, else by `name`. Prints the reason if there is
+/// none.
 std::optional<std::string> chosen_id(call& c, const client::client& api,
                                      const acl_kind& kind,
                                      const std::string& id,
                                      const std::string& name = "");
 
-/// Reads a record. A missing one is an error for require_record, and null for
-/// find_record.
+/// Reads a record. A missing one is an error.
 result<boost::json::value> require_record(const client::client& api,
                                           const acl_kind& kind,
                                           const std::string& path);
-result<boost::json::value> find_record(const client::client& api,
-                                       const acl_kind& kind,
-                                       const std::string& path);
 /// Writes the record; returns it as the agent stored it.
 result<boost::json::value> write_record(const client::client& api,
                                         const acl_kind& kind,
@@ -100,19 +86,41 @@ result<boost::json::value> write_record(const client::client& api,
 result<std::string> legacy_rules(const client::client& api,
                                  const std::string& id, bool is_secret);
 
-/// Shows the record, and returns the exit code.
-int show_record(call& c, const acl_kind& kind, const presentation& how,
-                const boost::json::value& record);
+/// The common steps of the commands that show records. Those that return an int
+/// print their outcome and return the exit code.
+class acl_command {
+public:
+  /// With `has_meta`, declares the flag -meta.
+  acl_command(call& c, const acl_kind& kind, bool has_meta = true);
+
+  int show(const boost::json::value& record) const;
+  int show(const boost::json::value& record, const std::string& text) const;
+  int create(const client::client& api, const boost::json::value& record) const;
+  int read(const client::client& api, const std::string& key,
+           bool by_name = false) const;
+  /// The record before an update. The error is the whole message.
+  result<boost::json::value> current(const client::client& api,
+                                     const std::string& id) const;
+  int update(const client::client& api, const std::string& id,
+             const boost::json::value& record) const;
+
+  acl_view view;
+
+private:
+  call& c_;
+  const acl_kind& kind_;
+};
 
 /// Shows the response to a token read with `?expanded`.
-int show_expanded_token(call& c, const presentation& how,
+int show_expanded_token(const acl_command& acl,
                         const boost::json::value& response);
 /// "Datacenters: dc1, dc2" or "Datacenters: all".
 std::string describe_scope(const boost::json::value& link);
 
-/// The whole of the commands that list, and that delete the record of an id.
+/// The whole of the commands that list, and that delete a record. They parse
+/// the flags, which set `method`, `id` and `name`.
 int list_records(call& c, const acl_kind& kind, const std::string& method = "");
-int delete_record(call& c, client::client& api, const acl_kind& kind,
-                  const std::string& id);
+int delete_record(call& c, const acl_kind& kind, const char* if_unspecified,
+                  const std::string& id, const std::string& name = "");
 
 } // namespace praetor::http::cli

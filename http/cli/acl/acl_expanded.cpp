@@ -121,8 +121,7 @@ private:
 
 } // namespace
 
-int show_expanded_token(call& c, const presentation& how,
-                        const json::value& response) {
+int show_expanded_token(const acl_command& acl, const json::value& response) {
   auto token = laid_out(token_layout, response);
   auto expanded = laid_out(token_expansion_layout, response);
   for (const auto& field : token)
@@ -131,9 +130,8 @@ int show_expanded_token(call& c, const presentation& how,
                             "NodeIdentities", "TemplatedPolicies"})
     token.erase(links);
   const json::value record(std::move(expanded));
-  return how.show(c, record,
-                  acl_tokens.describe(token, how.with_meta) +
-                      expansion_printer(record).print());
+  return acl.show(record, acl_tokens.describe(token, acl.view) +
+                              expansion_printer(record).print());
 }
 
 } // namespace praetor::http::cli

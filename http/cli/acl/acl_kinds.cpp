@@ -37,29 +37,31 @@ std::string joined(const json::value& words) {
   return out;
 }
 
-void add_links(sheet& to, const json::value& record, const char* member,
-               const char* title) {
-  auto links = items_of(member_of(record, member));
-  if (!links.empty())
+/// The items of a member, after a heading if there are any.
+std::vector<json::value> add_section(sheet& to, const json::value& record,
+                                     const char* member, const char* title) {
+  auto items = items_of(member_of(record, member));
+  if (!items.empty())
     to.heading(title);
-  for (const auto& link : links)
+  return items;
+}
+
+void add_links(sheet& to, const json::value& record, const char* member) {
+  for (const auto& link : add_section(to, record, member, member))
     to.item(text_of(link, "ID") + " - " + text_of(link, "Name"));
 }
 
-void add_services(sheet& to, const json::value& record) {
-  auto services = items_of(member_of(record, "ServiceIdentities"));
-  if (!services.empty())
-    to.heading("Service Identities");
-  for (const auto& service : services)
+void add_identities_and_templates(sheet& to, const json::value& record) {
+  for (const auto& service :
+       add_section(to, record, "ServiceIdentities", "Service Identities"))
     to.item(text_of(service, "ServiceName") + " (" + describe_scope(service) +
             ")");
-}
-
-void add_templates(sheet& to, const json::value& record) {
-  auto links = items_of(member_of(record, "TemplatedPolicies"));
-  if (!links.empty())
-    to.heading("Templated Policies");
-  for (const auto& link : links) {
+  for (const auto& node :
+       add_section(to, record, "NodeIdentities", "Node Identities"))
+    to.item(text_of(node, "NodeName") +
+            " (Datacenter: " + text_of(node, "Datacenter") + ")");
+  for (const auto& link :
+       add_section(to, record, "TemplatedPolicies", "Templated Policies")) {
     to.item(text_of(link, "TemplateName"));
     auto variable = text_of(member_of(link, "TemplateVariables"), "Name");
     if (!variable.empty())
@@ -68,17 +70,30 @@ void add_templates(sheet& to, const json::value& record) {
   }
 }
 
-void add_nodes(sheet& to, const json::value& record) {
-  auto nodes = items_of(member_of(record, "NodeIdentities"));
-  if (!nodes.empty())
-    to.heading("Node Identities");
-  for (const auto& node : nodes)
-    to.item(text_of(node, "NodeName") +
-            " (Datacenter: " + text_of(node, "Datacenter") + ")");
+/// Begins with the member `key`: as the title of a list entry, or as a line.
+sheet keyed_sheet(const json::value& record, const char* key, acl_view view,
+                  std::size_t column = other_column) {
+  auto to =
+      view.is_entry ? sheet(other_column, entry_indent) : sheet(column, 0);
+  if (view.is_entry)
+    to.text = text_of(record, key) + ":\n";
+  else
+    to.line(key, text_of(record, key));
+  return to;
 }
 
-void add_token(sheet& to, const json::value& token, bool with_meta,
-               bool is_entry) {
+/// The lines with which policies and roles begin.
+sheet named_sheet(const json::value& record, acl_view view) {
+  auto to = keyed_sheet(record, view.is_entry ? "Name" : "ID", view);
+  const char* second = view.is_entry ? "ID" : "Name";
+  to.line(second, text_of(record, second));
+  to.line_unless_empty("Namespace", text_of(record, "Namespace"));
+  to.line("Description", text_of(record, "Description"));
+  return to;
+}
+
+std::string describe_token(const json::value& token, acl_view view) {
+  sheet to(token_column, 0);
   auto yes_or_no = [&](const char* member) {
     return member_of(token, member) == true ? "true" : "false";
   };
@@ -92,114 +107,59 @@ void add_token(sheet& to, const json::value& token, bool with_meta,
   to.line("Create Time", go_time(text_of(token, "CreateTime")));
   to.line_unless_empty("Expiration Time",
                        go_time(text_of(token, "ExpirationTime")));
-  if (is_entry)
+  if (view.is_entry)
     to.line("Legacy", yes_or_no("Legacy"));
-  if (with_meta)
+  if (view.with_meta)
     to.meta(token, true);
-  add_links(to, token, "Policies", "Policies");
-  add_links(to, token, "Roles", "Roles");
-  add_services(to, token);
-  add_nodes(to, token);
-  add_templates(to, token);
+  add_links(to, token, "Policies");
+  add_links(to, token, "Roles");
+  add_identities_and_templates(to, token);
+  if (auto rules = text_of(token, "Rules"); !rules.empty() && !view.is_entry)
+    to.text += "Rules:\n" + rules + "\n";
+  return to.text;
 }
 
-std::string describe_token(const json::value& token, bool with_meta) {
-  sheet out(token_column, 0);
-  add_token(out, token, with_meta, false);
-  if (auto rules = text_of(token, "Rules"); !rules.empty())
-    out.text += "Rules:\n" + rules + "\n";
-  return out.text;
-}
-
-std::string describe_token_entry(const json::value& token, bool with_meta) {
-  sheet out(token_column, 0);
-  add_token(out, token, with_meta, true);
-  return out.text;
-}
-
-void add_policy(sheet& to, const json::value& policy, bool with_meta) {
-  to.line_unless_empty("Namespace", text_of(policy, "Namespace"));
-  to.line("Description", text_of(policy, "Description"));
+std::string describe_policy(const json::value& policy, acl_view view) {
+  auto to = named_sheet(policy, view);
   to.line("Datacenters", joined(member_of(policy, "Datacenters")));
-  if (with_meta)
+  if (view.with_meta)
     to.meta(policy, true);
+  return to.text + (view.is_entry ? "" : "Rules:\n" + text_of(policy, "Rules"));
 }
 
-std::string describe_policy(const json::value& policy, bool with_meta) {
-  sheet out(other_column, 0);
-  out.line("ID", text_of(policy, "ID"));
-  out.line("Name", text_of(policy, "Name"));
-  add_policy(out, policy, with_meta);
-  return out.text + "Rules:\n" + text_of(policy, "Rules");
-}
-
-std::string describe_policy_entry(const json::value& policy, bool with_meta) {
-  sheet out(other_column, entry_indent);
-  out.line("ID", text_of(policy, "ID"));
-  add_policy(out, policy, with_meta);
-  return text_of(policy, "Name") + ":\n" + out.text;
-}
-
-void add_role(sheet& to, const json::value& role, bool with_meta) {
-  to.line_unless_empty("Namespace", text_of(role, "Namespace"));
-  to.line("Description", text_of(role, "Description"));
-  if (with_meta)
+std::string describe_role(const json::value& role, acl_view view) {
+  auto to = named_sheet(role, view);
+  if (view.with_meta)
     to.meta(role, true);
-  add_links(to, role, "Policies", "Policies");
-  add_services(to, role);
-  add_nodes(to, role);
-  add_templates(to, role);
+  add_links(to, role, "Policies");
+  add_identities_and_templates(to, role);
+  return to.text;
 }
 
-std::string describe_role(const json::value& role, bool with_meta) {
-  sheet out(other_column, 0);
-  out.line("ID", text_of(role, "ID"));
-  out.line("Name", text_of(role, "Name"));
-  add_role(out, role, with_meta);
-  return out.text;
-}
-
-std::string describe_role_entry(const json::value& role, bool with_meta) {
-  sheet out(other_column, entry_indent);
-  out.line("ID", text_of(role, "ID"));
-  add_role(out, role, with_meta);
-  return text_of(role, "Name") + ":\n" + out.text;
-}
-
-std::string describe_method(const json::value& method, bool with_meta) {
-  sheet out(method_column, 0);
-  out.line("Name", text_of(method, "Name"));
-  out.line("Type", text_of(method, "Type"));
-  out.line_unless_empty("Namespace", text_of(method, "Namespace"));
-  out.line_unless_empty("DisplayName", text_of(method, "DisplayName"));
-  out.line("Description", text_of(method, "Description"));
-  out.line_unless_empty("MaxTokenTTL", text_of(method, "MaxTokenTTL"));
-  out.line_unless_empty("TokenLocality", text_of(method, "TokenLocality"));
-  auto rules = items_of(member_of(method, "NamespaceRules"));
-  if (!rules.empty())
-    out.heading("NamespaceRules");
-  for (const auto& rule : rules) {
-    out.item("Selector:      " + text_of(rule, "Selector"));
-    out.item("BindNamespace: " + text_of(rule, "BindNamespace"));
+std::string describe_method(const json::value& method, acl_view view) {
+  auto to = keyed_sheet(method, "Name", view, method_column);
+  to.line("Type", text_of(method, "Type"));
+  to.line_unless_empty("Namespace", text_of(method, "Namespace"));
+  to.line_unless_empty("DisplayName", text_of(method, "DisplayName"));
+  to.line("Description", text_of(method, "Description"));
+  if (!view.is_entry) {
+    to.line_unless_empty("MaxTokenTTL", text_of(method, "MaxTokenTTL"));
+    to.line_unless_empty("TokenLocality", text_of(method, "TokenLocality"));
+    for (const auto& rule :
+         add_section(to, method, "NamespaceRules", "NamespaceRules")) {
+      to.item("Selector:      " + text_of(rule, "Selector"));
+      to.item("BindNamespace: " + text_of(rule, "BindNamespace"));
+    }
   }
-  if (with_meta)
-    out.meta(method, false);
-  out.heading("Config");
-  return out.text + indented(member_of(method, "Config"), "  ");
+  if (view.with_meta)
+    to.meta(method, false);
+  if (!view.is_entry)
+    to.text += "Config:\n" + indented(member_of(method, "Config"), "  ");
+  return to.text;
 }
 
-std::string describe_method_entry(const json::value& method, bool with_meta) {
-  sheet out(other_column, entry_indent);
-  out.line("Type", text_of(method, "Type"));
-  out.line_unless_empty("Namespace", text_of(method, "Namespace"));
-  out.line_unless_empty("DisplayName", text_of(method, "DisplayName"));
-  out.line("Description", text_of(method, "Description"));
-  if (with_meta)
-    out.meta(method, false);
-  return text_of(method, "Name") + ":\n" + out.text;
-}
-
-void add_rule(sheet& to, const json::value& rule, bool with_meta) {
+std::string describe_rule(const json::value& rule, acl_view view) {
+  auto to = keyed_sheet(rule, "ID", view);
   to.line_unless_empty("Namespace", text_of(rule, "Namespace"));
   for (const char* name : {"AuthMethod", "Description", "BindType", "BindName"})
     to.line(name, text_of(rule, name));
@@ -209,21 +169,9 @@ void add_rule(sheet& to, const json::value& rule, bool with_meta) {
     to.item("  - Name: " + variable);
   }
   to.line("Selector", text_of(rule, "Selector"));
-  if (with_meta)
+  if (view.with_meta)
     to.meta(rule, false);
-}
-
-std::string describe_rule(const json::value& rule, bool with_meta) {
-  sheet out(other_column, 0);
-  out.line("ID", text_of(rule, "ID"));
-  add_rule(out, rule, with_meta);
-  return out.text;
-}
-
-std::string describe_rule_entry(const json::value& rule, bool with_meta) {
-  sheet out(other_column, entry_indent);
-  add_rule(out, rule, with_meta);
-  return text_of(rule, "ID") + ":\n" + out.text;
+  return to.text;
 }
 
 } // namespace
@@ -233,17 +181,12 @@ std::string describe_scope(const json::value& link) {
   return "Datacenters: " + (datacenters.empty() ? "all" : datacenters);
 }
 
-const acl_kind acl_tokens{"token",
-                          "/v1/acl/token",
-                          "/v1/acl/tokens",
-                          "AccessorID",
-                          token_layout,
-                          token_entry_layout,
-                          describe_token,
-                          describe_token_entry,
-                          "\n",
-                          "anonymous",
-                          "00000000-0000-0000-0000-000000000002"};
+const acl_kind acl_tokens{
+    "token",          "/v1/acl/token",
+    "/v1/acl/tokens", "AccessorID",
+    token_layout,     token_entry_layout,
+    describe_token,   "\n",
+    "anonymous",      "00000000-0000-0000-0000-000000000002"};
 
 const acl_kind acl_policies{"policy",
                             "/v1/acl/policy",
@@ -252,23 +195,21 @@ const acl_kind acl_policies{"policy",
                             policy_layout,
                             policy_entry_layout,
                             describe_policy,
-                            describe_policy_entry,
                             "",
                             "global-management",
                             "00000000-0000-0000-0000-000000000001"};
 
-const acl_kind acl_roles{"role",        "/v1/acl/role",     "/v1/acl/roles",
-                         "ID",          role_layout,        role_layout,
-                         describe_role, describe_role_entry};
+const acl_kind acl_roles{"role",      "/v1/acl/role", "/v1/acl/roles", "ID",
+                         role_layout, role_layout,    describe_role};
 
 const acl_kind acl_auth_methods{
-    "auth method",   "/v1/acl/auth-method", "/v1/acl/auth-methods",
-    "Name",          auth_method_layout,    auth_method_entry_layout,
-    describe_method, describe_method_entry};
+    "auth method",  "/v1/acl/auth-method", "/v1/acl/auth-methods",
+    "Name",         auth_method_layout,    auth_method_entry_layout,
+    describe_method};
 
 const acl_kind acl_binding_rules{
     "binding rule", "/v1/acl/binding-rule", "/v1/acl/binding-rules",
     "ID",           binding_rule_layout,    binding_rule_layout,
-    describe_rule,  describe_rule_entry};
+    describe_rule};
 
 } // namespace praetor::http::cli

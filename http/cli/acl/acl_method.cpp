@@ -126,18 +126,13 @@ int missing_flag(call& c, const char* name) {
   return c.refuse(std::string("Missing required '-") + name + "' flag");
 }
 
-std::string method_path(const std::string& name) {
-  return acl_auth_methods.path + "/" + name;
-}
-
 } // namespace
 
 int acl_method_create(call& c) {
-  presentation how;
+  acl_command acl(c, acl_auth_methods);
   method_settings given;
   std::string type;
   std::string name;
-  how.declare(c.flags);
   given.declare(c.flags);
   c.flags.text("type", type,
                "Type of the auth method, such as jwt or kubernetes. Required.");
@@ -162,37 +157,25 @@ int acl_method_create(call& c) {
       return c.refuse(ok.failure().text);
     add_kubernetes(given, method);
   }
-  auto made =
-      write_record(*api, acl_auth_methods, acl_auth_methods.path, method);
-  if (!made)
-    return c.refuse("Failed to create new auth method: " + made.failure().text);
-  return show_record(c, acl_auth_methods, how, *made);
+  return acl.create(*api, method);
 }
 
 int acl_method_read(call& c) {
-  presentation how;
+  acl_command acl(c, acl_auth_methods);
   std::string name;
-  how.declare(c.flags);
   c.flags.text("name", name, "Name of the auth method. Required.");
   auto api = c.begin(
       [&] { return name.empty() ? "Must specify the -name parameter" : ""; });
   if (!api)
     return api.exit_code();
-  auto method = find_record(*api, acl_auth_methods, method_path(name));
-  if (!method)
-    return c.refuse("Error reading auth method " + health::quote(name) + ": " +
-                    method.failure().text);
-  if (method->is_null())
-    return c.refuse("Auth method not found with name " + health::quote(name));
-  return show_record(c, acl_auth_methods, how, *method);
+  return acl.read(*api, name);
 }
 
 int acl_method_update(call& c) {
-  presentation how;
+  acl_command acl(c, acl_auth_methods);
   method_settings given;
   std::string name;
   bool replaces = false;
-  how.declare(c.flags);
   given.declare(c.flags);
   c.flags.text("name", name, "Name of the auth method. Required.");
   c.flags.boolean("no-merge", replaces,
@@ -205,12 +188,9 @@ int acl_method_update(call& c) {
   });
   if (!api)
     return api.exit_code();
-  auto old = find_record(*api, acl_auth_methods, method_path(name));
+  auto old = acl.current(*api, name);
   if (!old)
-    return c.refuse("Error when retrieving current auth method: " +
-                    old.failure().text);
-  if (old->is_null())
-    return c.refuse("Auth method not found with name " + health::quote(name));
+    return c.refuse(old.failure().text);
   if (!given.authority.empty())
     if (auto ok = read_authority(c, given); !ok)
       return c.refuse(ok.failure().text);
@@ -226,22 +206,14 @@ int acl_method_update(call& c) {
       return missing_flag(c, missing);
   if (is_kubernetes)
     add_kubernetes(given, method);
-  auto made = write_record(*api, acl_auth_methods, method_path(name), method);
-  if (!made)
-    return c.refuse("Error updating auth method " + health::quote(name) + ": " +
-                    made.failure().text);
-  return show_record(c, acl_auth_methods, how, *made);
+  return acl.update(*api, name, method);
 }
 
 int acl_method_delete(call& c) {
   std::string name;
   c.flags.text("name", name, "Name of the auth method. Required.");
-  if (auto code = c.parse())
-    return *code;
-  if (name.empty())
-    return c.refuse("Must specify the -name parameter");
-  auto* api = c.connect();
-  return api == nullptr ? 1 : delete_record(c, *api, acl_auth_methods, name);
+  return delete_record(c, acl_auth_methods, "Must specify the -name parameter",
+                       name);
 }
 
 int acl_method_list(call& c) {

@@ -54,14 +54,13 @@ json::object own_policy(const json::value& policy) {
 } // namespace
 
 int acl_policy_create(call& c) {
-  presentation how;
+  acl_command acl(c, acl_policies);
   std::string name;
   std::string description;
   std::string rules;
   std::string token;
   bool is_secret = false;
   std::vector<std::string> datacenters;
-  how.declare(c.flags);
   c.flags.text("name", name, "Name of the policy. Required.");
   c.flags.text("description", description, "Description of the policy.");
   c.flags.text("rules", rules, rules_help);
@@ -88,16 +87,12 @@ int acl_policy_create(call& c) {
       {"Name", name}, {"Description", description}, {"Rules", *text}};
   if (!datacenters.empty())
     policy["Datacenters"] = json::array(datacenters.begin(), datacenters.end());
-  auto made = write_record(*api, acl_policies, acl_policies.path, policy);
-  if (!made)
-    return c.refuse("Failed to create new policy: " + made.failure().text);
-  return show_record(c, acl_policies, how, *made);
+  return acl.create(*api, policy);
 }
 
 int acl_policy_read(call& c) {
-  presentation how;
+  acl_command acl(c, acl_policies);
   policy_choice which;
-  how.declare(c.flags);
   which.declare(c.flags);
   auto api = c.begin([&] { return which.empty() ? no_choice : ""; });
   if (!api)
@@ -110,18 +105,17 @@ int acl_policy_read(call& c) {
   if (!policy)
     return c.refuse("Error reading policy " + health::quote(*id) + ": " +
                     policy.failure().text);
-  return show_record(c, acl_policies, how, *policy);
+  return acl.show(*policy);
 }
 
 int acl_policy_update(call& c) {
-  presentation how;
+  acl_command acl(c, acl_policies);
   std::string id;
   std::optional<std::string> name;
   std::optional<std::string> description;
   std::optional<std::string> rules;
   std::vector<std::string> datacenters;
   bool replaces = false;
-  how.declare(c.flags);
   c.flags.text("id", id, "ID or unique ID prefix of the policy.");
   c.flags.text("name", name,
                "Name of the policy. With -id, renames the policy.");
@@ -159,24 +153,13 @@ int acl_policy_update(call& c) {
     policy["Rules"] = *text;
   if (!datacenters.empty())
     policy["Datacenters"] = json::array(datacenters.begin(), datacenters.end());
-  auto made = write_record(*api, acl_policies, acl_policies.path + "/" + *whole,
-                           policy);
-  if (!made)
-    return c.refuse("Error updating policy " + health::quote(*whole) + ": " +
-                    made.failure().text);
-  return show_record(c, acl_policies, how, *made);
+  return acl.update(*api, *whole, policy);
 }
 
 int acl_policy_delete(call& c) {
   policy_choice which;
   which.declare(c.flags);
-  auto api = c.begin([&] { return which.empty() ? no_choice : ""; });
-  if (!api)
-    return api.exit_code();
-  auto id = chosen_id(c, *api, acl_policies, which.id, which.name);
-  if (!id)
-    return 1;
-  return delete_record(c, *api, acl_policies, *id);
+  return delete_record(c, acl_policies, no_choice, which.id, which.name);
 }
 
 int acl_policy_list(call& c) {

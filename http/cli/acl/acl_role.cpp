@@ -15,12 +15,11 @@ constexpr const char* role_id_help = "ID or unique ID prefix of the role.";
 } // namespace
 
 int acl_role_create(call& c) {
-  presentation how;
+  acl_command acl(c, acl_roles);
   grants given;
   template_grants templates;
   std::string name;
   std::string description;
-  how.declare(c.flags);
   given.declare(c.flags, false);
   templates.declare(c.flags);
   c.flags.text("name", name, "Name of the role. Required.");
@@ -42,17 +41,13 @@ int acl_role_create(call& c) {
     return c.refuse(ok.failure().text);
   if (auto ok = templates.apply(role); !ok)
     return c.refuse(ok.failure().text);
-  auto made = write_record(*api, acl_roles, acl_roles.path, role);
-  if (!made)
-    return c.refuse("Failed to create new role: " + made.failure().text);
-  return show_record(c, acl_roles, how, *made);
+  return acl.create(*api, role);
 }
 
 int acl_role_read(call& c) {
-  presentation how;
+  acl_command acl(c, acl_roles);
   std::string id;
   std::string name;
-  how.declare(c.flags);
   c.flags.text("id", id, role_id_help);
   c.flags.text("name", name, "Name of the role.");
   auto api = c.begin([&] {
@@ -64,28 +59,17 @@ int acl_role_read(call& c) {
     return api.exit_code();
   bool by_name = id.empty();
   auto which = by_name ? name : chosen_id(c, *api, acl_roles, id);
-  if (!which)
-    return 1;
-  auto role = find_record(*api, acl_roles,
-                          acl_roles.path + (by_name ? "/name/" : "/") + *which);
-  if (!role)
-    return c.refuse("Error reading role " + health::quote(*which) + ": " +
-                    role.failure().text);
-  if (role->is_null())
-    return c.refuse(std::string("Role not found with ") +
-                    (by_name ? "name " : "ID ") + health::quote(*which));
-  return show_record(c, acl_roles, how, *role);
+  return which ? acl.read(*api, *which, by_name) : 1;
 }
 
 int acl_role_update(call& c) {
-  presentation how;
+  acl_command acl(c, acl_roles);
   grants given;
   template_grants templates{.is_update = true};
   std::string id;
   std::string name;
   std::string description;
   bool replaces = false;
-  how.declare(c.flags);
   given.declare(c.flags, false);
   templates.declare(c.flags);
   c.flags.text("id", id, role_id_help);
@@ -104,13 +88,9 @@ int acl_role_update(call& c) {
   auto whole = chosen_id(c, *api, acl_roles, id);
   if (!whole)
     return 1;
-  auto path = acl_roles.path + "/" + *whole;
-  auto old = find_record(*api, acl_roles, path);
+  auto old = acl.current(*api, *whole);
   if (!old)
-    return c.refuse("Error when retrieving current role: " +
-                    old.failure().text);
-  if (old->is_null())
-    return c.refuse("Role not found with ID " + health::quote(*whole));
+    return c.refuse(old.failure().text);
   json::object role{{"ID", *whole}};
   if (!replaces)
     role = old->get_object();
@@ -124,11 +104,7 @@ int acl_role_update(call& c) {
     return c.refuse(ok.failure().text);
   if (auto ok = templates.apply(role); !ok)
     return c.refuse(ok.failure().text);
-  auto made = write_record(*api, acl_roles, path, role);
-  if (!made)
-    return c.refuse("Error updating role " + health::quote(*whole) + ": " +
-                    made.failure().text);
-  return show_record(c, acl_roles, how, *made);
+  return acl.update(*api, *whole, role);
 }
 
 int acl_role_delete(call& c) {
@@ -136,17 +112,8 @@ int acl_role_delete(call& c) {
   std::string name;
   c.flags.text("id", id, role_id_help);
   c.flags.text("name", name, "Name of the role.");
-  auto api = c.begin([&] {
-    return id.empty() && name.empty()
-               ? "Must specify the -id or -name parameters"
-               : "";
-  });
-  if (!api)
-    return api.exit_code();
-  auto whole = chosen_id(c, *api, acl_roles, id, name);
-  if (!whole)
-    return 1;
-  return delete_record(c, *api, acl_roles, *whole);
+  return delete_record(c, acl_roles, "Must specify the -id or -name parameters",
+                       id, name);
 }
 
 int acl_role_list(call& c) {

@@ -55,17 +55,12 @@ struct rule_settings {
   }
 };
 
-std::string rule_path(const std::string& id) {
-  return acl_binding_rules.path + "/" + id;
-}
-
 } // namespace
 
 int acl_rule_create(call& c) {
-  presentation how;
+  acl_command acl(c, acl_binding_rules);
   rule_settings given;
   std::string method;
-  how.declare(c.flags);
   given.declare(c.flags);
   c.flags.text("method", method,
                "Name of the auth method that the rule applies to. Required.");
@@ -86,41 +81,26 @@ int acl_rule_create(call& c) {
                     {"BindName", given.name},
                     {"Selector", given.selector.value_or("")}};
   given.bind(rule);
-  auto made =
-      write_record(*api, acl_binding_rules, acl_binding_rules.path, rule);
-  if (!made)
-    return c.refuse("Failed to create new binding rule: " +
-                    made.failure().text);
-  return show_record(c, acl_binding_rules, how, *made);
+  return acl.create(*api, rule);
 }
 
 int acl_rule_read(call& c) {
-  presentation how;
+  acl_command acl(c, acl_binding_rules);
   std::string id;
-  how.declare(c.flags);
   c.flags.text("id", id, rule_id_help);
   auto api = c.begin(
       [&] { return id.empty() ? "Must specify the -id parameter." : ""; });
   if (!api)
     return api.exit_code();
   auto whole = chosen_id(c, *api, acl_binding_rules, id);
-  if (!whole)
-    return 1;
-  auto rule = find_record(*api, acl_binding_rules, rule_path(*whole));
-  if (!rule)
-    return c.refuse("Error reading binding rule " + health::quote(*whole) +
-                    ": " + rule.failure().text);
-  if (rule->is_null())
-    return c.refuse("Binding rule not found with ID " + health::quote(*whole));
-  return show_record(c, acl_binding_rules, how, *rule);
+  return whole ? acl.read(*api, *whole) : 1;
 }
 
 int acl_rule_update(call& c) {
-  presentation how;
+  acl_command acl(c, acl_binding_rules);
   rule_settings given;
   std::string id;
   bool replaces = false;
-  how.declare(c.flags);
   given.declare(c.flags);
   c.flags.text("id", id, rule_id_help);
   c.flags.boolean("no-merge", replaces,
@@ -137,12 +117,9 @@ int acl_rule_update(call& c) {
   auto whole = chosen_id(c, *api, acl_binding_rules, id);
   if (!whole)
     return 1;
-  auto old = find_record(*api, acl_binding_rules, rule_path(*whole));
+  auto old = acl.current(*api, *whole);
   if (!old)
-    return c.refuse("Error when retrieving current binding rule: " +
-                    old.failure().text);
-  if (old->is_null())
-    return c.refuse("Binding rule not found with ID " + health::quote(*whole));
+    return c.refuse(old.failure().text);
   if (replaces && given.type == "")
     return c.misuse("Missing required '-bind-type' flag");
   if (replaces && given.name.empty())
@@ -158,22 +135,14 @@ int acl_rule_update(call& c) {
     rule["BindName"] = given.name;
   if (given.selector) // an empty one is a choice, too
     rule["Selector"] = *given.selector;
-  auto made = write_record(*api, acl_binding_rules, rule_path(*whole), rule);
-  if (!made)
-    return c.refuse("Error updating binding rule " + health::quote(*whole) +
-                    ": " + made.failure().text);
-  return show_record(c, acl_binding_rules, how, *made);
+  return acl.update(*api, *whole, rule);
 }
 
 int acl_rule_delete(call& c) {
   std::string id;
   c.flags.text("id", id, rule_id_help);
-  auto api = c.begin(
-      [&] { return id.empty() ? "Must specify the -id parameter" : ""; });
-  if (!api)
-    return api.exit_code();
-  auto whole = chosen_id(c, *api, acl_binding_rules, id);
-  return whole ? delete_record(c, *api, acl_binding_rules, *whole) : 1;
+  return delete_record(c, acl_binding_rules, "Must specify the -id parameter",
+                       id);
 }
 
 int acl_rule_list(call& c) {

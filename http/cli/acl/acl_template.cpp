@@ -33,8 +33,7 @@ std::string describe_template(const json::value& source, bool with_meta) {
 } // namespace
 
 int acl_template_list(call& c) {
-  presentation how;
-  how.declare(c.flags, false);
+  acl_command acl(c, acl_policies, false);
   auto api = c.begin();
   if (!api)
     return api.exit_code();
@@ -46,14 +45,13 @@ int acl_template_list(call& c) {
   if (const auto* by_name = templates->if_object())
     for (const auto& entry : *by_name)
       names += printable(entry.key()) + '\n';
-  return how.show(c, *templates, names);
+  return acl.show(*templates, names);
 }
 
 int acl_template_read(call& c) {
-  presentation how;
+  acl_command acl(c, acl_policies, false);
   std::string name;
-  how.declare(c.flags, false);
-  c.flags.boolean("meta", how.with_meta,
+  c.flags.boolean("meta", acl.view.with_meta,
                   "Include the schema and the rules of the template.");
   c.flags.text("name", name, "Name of the templated policy. Required.");
   auto api = c.begin(
@@ -65,14 +63,13 @@ int acl_template_read(call& c) {
   if (!source)
     return c.refuse("Error reading templated policy " + health::quote(name) +
                     ": " + source.failure().text);
-  return how.show(c, *source, describe_template(*source, how.with_meta));
+  return acl.show(*source, describe_template(*source, acl.view.with_meta));
 }
 
 int acl_template_preview(call& c) {
-  presentation how;
+  acl_command acl(c, acl_policies, false);
   template_source source;
   std::string variable;
-  how.declare(c.flags, false);
   c.flags.text("name", source.name, "Name of the templated policy.");
   c.flags.text("file", source.file,
                "HCL or JSON file with one templated policy.");
@@ -97,7 +94,7 @@ int acl_template_preview(call& c) {
   if (!policy)
     return c.refuse("Failed to generate the templated policy preview: " +
                     policy.failure().text);
-  return show_record(c, acl_policies, how, laid_out(policy_layout, *policy));
+  return acl.show(laid_out(policy_layout, *policy));
 }
 
 } // namespace praetor::http::cli

@@ -73,8 +73,7 @@ std::string token_path(const std::string& accessor) {
 } // namespace
 
 int acl_bootstrap(call& c) {
-  presentation how;
-  how.declare(c.flags, false);
+  acl_command acl(c, acl_tokens, false);
   auto api = c.begin([&] { return c.excess(1); });
   if (!api)
     return api.exit_code();
@@ -87,7 +86,7 @@ int acl_bootstrap(call& c) {
   auto token = fetch(*api, request);
   if (!token)
     return c.refuse("Failed ACL bootstrapping: " + token.failure().text);
-  int code = show_record(c, acl_tokens, how, laid_out(token_layout, *token));
+  int code = acl.show(laid_out(token_layout, *token));
   if (!secret->empty() && text_of(*token, "SecretID") != *secret)
     return c.refuse("The server runs an older release, which ignored the "
                     "provided secret. Save the SecretID above.");
@@ -95,7 +94,7 @@ int acl_bootstrap(call& c) {
 }
 
 int acl_token_create(call& c) {
-  presentation how;
+  acl_command acl(c, acl_tokens);
   grants given;
   template_grants templates;
   std::string description;
@@ -103,7 +102,6 @@ int acl_token_create(call& c) {
   std::string secret;
   bool is_local = false;
   span lifetime{0};
-  how.declare(c.flags);
   given.declare(c.flags, true);
   templates.declare(c.flags);
   c.flags.text("description", description, "Description of the token.");
@@ -135,18 +133,14 @@ int acl_token_create(call& c) {
     return c.refuse(ok.failure().text);
   if (auto ok = templates.apply(token); !ok)
     return c.refuse(ok.failure().text);
-  auto made = write_record(*api, acl_tokens, acl_tokens.path, token);
-  if (!made)
-    return c.refuse("Failed to create new token: " + made.failure().text);
-  return show_record(c, acl_tokens, how, *made);
+  return acl.create(*api, token);
 }
 
 int acl_token_read(call& c) {
-  presentation how;
+  acl_command acl(c, acl_tokens);
   std::string id;
   bool is_own = false;
   bool is_expanded = false;
-  how.declare(c.flags);
   declare_accessor(c.flags, id);
   c.flags.boolean(
       "expanded", is_expanded,
@@ -164,7 +158,7 @@ int acl_token_read(call& c) {
     return api.exit_code();
   if (is_own) {
     auto own = require_record(*api, acl_tokens, token_path("self"));
-    return own ? show_record(c, acl_tokens, how, *own)
+    return own ? acl.show(*own)
                : c.refuse("Error reading token: " + own.failure().text);
   }
   auto whole = chosen_id(c, *api, acl_tokens, id);
@@ -177,13 +171,12 @@ int acl_token_read(call& c) {
   if (!token)
     return c.refuse("Error reading token " + health::quote(*whole) + ": " +
                     token.failure().text);
-  return is_expanded
-             ? show_expanded_token(c, how, *token)
-             : show_record(c, acl_tokens, how, laid_out(token_layout, *token));
+  return is_expanded ? show_expanded_token(acl, *token)
+                     : acl.show(laid_out(token_layout, *token));
 }
 
 int acl_token_update(call& c) {
-  presentation how;
+  acl_command acl(c, acl_tokens);
   grants given;
   template_grants templates{.is_update = true};
   grants appended;
@@ -192,7 +185,6 @@ int acl_token_update(call& c) {
   std::string older_id;
   std::string description;
   bool renews = false;
-  how.declare(c.flags);
   given.declare(c.flags, true);
   templates.declare(c.flags);
   appended.declare(c.flags, true, true);
@@ -239,14 +231,13 @@ int acl_token_update(call& c) {
   if (!made)
     return c.refuse("Failed to update token " + *whole + ": " +
                     made.failure().text);
-  return show_record(c, acl_tokens, how, *made);
+  return acl.show(*made);
 }
 
 int acl_token_clone(call& c) {
-  presentation how;
+  acl_command acl(c, acl_tokens, false);
   std::string id;
   std::string description;
-  how.declare(c.flags, false);
   declare_accessor(c.flags, id);
   c.flags.text("description", description, "Description of the new token.");
   auto api = c.begin([&] {
@@ -265,19 +256,14 @@ int acl_token_clone(call& c) {
   auto made = fetch(*api, ask);
   if (!made)
     return c.refuse("Error cloning token: " + made.failure().text);
-  return show_record(c, acl_tokens, how, laid_out(token_layout, *made));
+  return acl.show(laid_out(token_layout, *made));
 }
 
 int acl_token_delete(call& c) {
   std::string id;
   declare_accessor(c.flags, id);
-  auto api = c.begin([&] {
-    return id.empty() ? "Must specify the -accessor-id parameter" : "";
-  });
-  if (!api)
-    return api.exit_code();
-  auto whole = chosen_id(c, *api, acl_tokens, id);
-  return whole ? delete_record(c, *api, acl_tokens, *whole) : 1;
+  return delete_record(c, acl_tokens, "Must specify the -accessor-id parameter",
+                       id);
 }
 
 int acl_token_list(call& c) {

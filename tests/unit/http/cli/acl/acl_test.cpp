@@ -28,10 +28,10 @@ TEST_CASE("a policy ends with its rules") {
   auto policy = record(acl_policies, R"({"ID":"i","Name":"p","Description":"d",
       "Datacenters":["dc1","dc2"],"Rules":"key \"\" {}","Hash":"AP8=",
       "CreateIndex":3,"ModifyIndex":4})");
-  CHECK(acl_policies.describe(policy, false) ==
+  CHECK(acl_policies.describe(policy, {}) ==
         "ID:           i\nName:         p\nDescription:  d\n"
         "Datacenters:  dc1, dc2\nRules:\nkey \"\" {}");
-  CHECK(acl_policies.describe_entry(policy, true) ==
+  CHECK(acl_policies.describe(policy, {.with_meta = true, .is_entry = true}) ==
         "p:\n   ID:           i\n   Description:  d\n"
         "   Datacenters:  dc1, dc2\n   Hash:         00ff\n"
         "   Create Index: 3\n   Modify Index: 4\n");
@@ -45,7 +45,7 @@ TEST_CASE("a token shows all that it may do") {
       "NodeIdentities":[{"NodeName":"n","Datacenter":"dc1"}],"Local":true,
       "CreateTime":"2020-01-02T03:04:05.678Z",
       "ExpirationTime":"2020-01-02T04:04:05+01:00"})");
-  CHECK(acl_tokens.describe(token, false) ==
+  CHECK(acl_tokens.describe(token, {}) ==
         "AccessorID:       a\nSecretID:         s\nDescription:      \n"
         "Local:            true\n"
         "Create Time:      2020-01-02 03:04:05.678 +0000 UTC\n"
@@ -59,7 +59,7 @@ TEST_CASE("a token shows all that it may do") {
 TEST_CASE("an auth method ends with its configuration") {
   auto method = record(acl_auth_methods, R"({"Name":"m","Type":"jwt",
       "MaxTokenTTL":"5m0s","Config":{"b":[],"a":"x"}})");
-  CHECK(acl_auth_methods.describe(method, false) ==
+  CHECK(acl_auth_methods.describe(method, {}) ==
         "Name:          m\nType:          jwt\nDescription:   \n"
         "MaxTokenTTL:   5m0s\nConfig:\n{\n  \"a\": \"x\",\n  \"b\": []\n}");
 }
