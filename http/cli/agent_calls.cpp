@@ -110,11 +110,10 @@ std::string pool_text(const json::value& pool, const char* which) {
     name += " [" + segment + "]";
   auto out = name + ":\n";
   const auto& keys = member_of(pool, which);
-  if (keys.is_object())
-    for (const auto& key : keys.get_object())
-      out += "  " + std::string(key.key()) + " [" +
-             std::to_string(number_of(keys, std::string(key.key()))) + "/" +
-             std::to_string(number_of(pool, "NumNodes")) + "]\n";
+  for (const auto& key : fields_of(keys))
+    out += "  " + std::string(key.key()) + " [" +
+           std::to_string(number_of(keys, std::string(key.key()))) + "/" +
+           std::to_string(number_of(pool, "NumNodes")) + "]\n";
   return out;
 }
 

@@ -2,6 +2,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <boost/json.hpp>
 
@@ -26,15 +27,10 @@ void add_selectors(client::request& ask, const metadata& wanted,
 /// "lan=10.0.0.1, wan=10.0.0.2"
 std::string listed(const json::value& object) {
   std::set<std::string> parts;
-  if (object.is_object())
-    for (const auto& member : object.get_object())
-      parts.insert(std::string(member.key()) + "=" +
-                   text_of(object, std::string_view(member.key().data(),
-                                                    member.key().size())));
-  std::string out;
-  for (const auto& part : parts)
-    out += (out.empty() ? "" : ", ") + part;
-  return out;
+  for (const auto& member : fields_of(object))
+    parts.insert(std::string(member.key()) + "=" +
+                 text_of(object, member.key()));
+  return join_with({parts.begin(), parts.end()}, ", ");
 }
 
 /// The nodes of service instances, once each, as /v1/catalog/nodes lists them.
@@ -76,15 +72,13 @@ std::map<std::string, std::set<std::string>>
 tags_by_name(const json::value& got, bool of_node) {
   std::map<std::string, std::set<std::string>> out;
   const auto& services = of_node ? member_of(got, "Services") : got;
-  if (!services.is_object())
-    return out;
-  for (const auto& member : services.get_object()) {
+  for (const auto& member : fields_of(services)) {
     const auto& value = member.value();
     auto name = of_node ? text_of(value, "Service") : std::string(member.key());
     auto& tags = out[name];
-    for (const auto& tag : items_of(of_node ? member_of(value, "Tags") : value))
-      if (tag.is_string())
-        tags.insert(std::string(tag.get_string()));
+    for (const auto& tag :
+         strings_of(of_node ? member_of(value, "Tags") : value))
+      tags.insert(tag);
   }
   return out;
 }
@@ -99,9 +93,8 @@ int catalog_datacenters(call& c) {
   if (!got)
     return c.refuse("Error listing datacenters: " + got.failure().text);
   c.report(*got);
-  for (const auto& name : items_of(*got))
-    if (name.is_string())
-      c.say(printable(name.get_string()));
+  for (const auto& name : strings_of(*got))
+    c.say(printable(name));
   return 0;
 }
 
@@ -175,9 +168,7 @@ int catalog_services(call& c) {
   }
   std::vector<row> rows;
   for (const auto& [name, tags] : services) {
-    std::string joined;
-    for (const auto& tag : tags)
-      joined += (joined.empty() ? "" : ",") + tag;
+    auto joined = join_with({tags.begin(), tags.end()}, ",");
     rows.push_back(with_tags ? row{name, joined} : row{name});
   }
   // Consul trims the text as a whole, and so the end of its last line only.

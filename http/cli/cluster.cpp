@@ -7,8 +7,8 @@
 
 #include <boost/json.hpp>
 
+#include <algorithm>
 #include <ostream>
-#include <set>
 
 namespace praetor::http::cli {
 namespace json = boost::json;
@@ -17,9 +17,8 @@ namespace {
 /// The members of an object in the order of their names.
 std::map<std::string, json::value> sorted(const json::value& object) {
   std::map<std::string, json::value> out;
-  if (object.is_object())
-    for (const auto& member : object.get_object())
-      out.emplace(member.key(), member.value());
+  for (const auto& member : fields_of(object))
+    out.emplace(member.key(), member.value());
   return out;
 }
 
@@ -44,16 +43,13 @@ void warn_of_other_clusters(call& c, const client::client& api) {
   // Without them nobody can tell; the servers' logs do.
   if (!members || !peers)
     return;
-  std::set<std::string> known;
-  for (const auto& address : items_of(*peers))
-    if (address.is_string())
-      known.emplace(address.get_string());
+  auto known = strings_of(*peers);
   for (const auto& one : items_of(*members)) {
     const auto& tags = member_of(one, "Tags");
     bool leads_alone =
         text_of(tags, "bootstrap") == "1" || text_of(tags, "expect") == "1";
     if (text_of(tags, "role") == "consul" && leads_alone &&
-        !known.contains(raft_address(one)))
+        std::ranges::count(known, raft_address(one)) == 0)
       c.refuse("Warning: server " + text_of(one, "Name") +
                " has bootstrapped a separate cluster with its own data. To add "
                "it to this cluster, stop it, empty its data directory, and "

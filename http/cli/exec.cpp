@@ -161,9 +161,9 @@ private:
     auto parsed = client::json_body_or(got, json::array());
     if (!parsed)
       return parsed.failure();
-    for (const auto& key : items_of(*parsed))
-      if (key.is_string() && seen_.insert(std::string(key.get_string())).second)
-        out.emplace_back(key.get_string());
+    for (const auto& key : strings_of(*parsed))
+      if (seen_.insert(key).second)
+        out.push_back(key);
     return out;
   }
 
@@ -201,13 +201,8 @@ private:
   void show_output(const std::string& node, const std::string& text) {
     if (text.empty())
       return; // a sign of life
-    std::size_t at = 0;
-    while (at <= text.size()) {
-      auto end = std::min(text.find('\n', at), text.size());
-      auto line = text.substr(at, end - at);
+    for (const auto& line : split_on(text, '\n'))
       c_.say("    " + node + ":" + (line.empty() ? "" : " " + line));
-      at = end + 1;
-    }
   }
 
   call& c_;

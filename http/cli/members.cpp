@@ -3,6 +3,7 @@
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
 #include "http/pattern.hpp"
+#include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
 
@@ -34,16 +35,12 @@ std::string status_word(std::uint64_t status) {
 cluster_member member_from(const json::value& v) {
   cluster_member out;
   out.name = text_of(v, "Name");
-  auto ip = text_of(v, "Addr");
-  if (ip.find(':') != std::string::npos)
-    ip = "[" + ip + "]";
-  out.address = ip + ":" + std::to_string(number_of(v, "Port"));
+  out.address = health::join_host_port(text_of(v, "Addr"),
+                                       std::to_string(number_of(v, "Port")));
   out.status = status_word(number_of(v, "Status"));
-  const auto& tags = member_of(v, "Tags");
-  if (tags.is_object())
-    for (const auto& tag : tags.get_object())
-      if (tag.value().is_string())
-        out.tags.emplace(tag.key(), tag.value().get_string());
+  for (const auto& tag : fields_of(member_of(v, "Tags")))
+    if (tag.value().is_string())
+      out.tags.emplace(tag.key(), tag.value().get_string());
   // Consul shows servers in all segments, and clients without a segment in the
   // default one.
   if (out.tag("segment").empty())

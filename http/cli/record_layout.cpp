@@ -1,7 +1,9 @@
 #include "http/cli/record_layout.hpp"
 
+#include "http/json/members.hpp"
 #include "http/message.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <boost/json.hpp>
 
@@ -14,10 +16,6 @@ namespace {
 
 // How Go writes a time that was never set.
 constexpr const char* no_time = "0001-01-01T00:00:00Z";
-
-std::string_view view(json::string_view text) {
-  return {text.data(), text.size()};
-}
 
 const char* type_name(const json::value& value) {
   if (value.is_array())
@@ -42,10 +40,7 @@ json::value with_sorted_names(const json::value& value) {
   std::map<std::string, json::value> sorted;
   for (const auto& [name, of] : value.get_object())
     sorted.emplace(name, with_sorted_names(of));
-  json::object out;
-  for (auto& [name, of] : sorted)
-    out[name] = std::move(of);
-  return out;
+  return json::object(sorted.begin(), sorted.end());
 }
 
 /// What is read, and with it what becomes of members of other types.
@@ -65,8 +60,7 @@ public:
       auto value =
           read(wanted, find(wanted, from), path + std::string(wanted.name));
       if (!wanted.unless_empty || !is_empty(value))
-        out[json::string_view(wanted.name.data(), wanted.name.size())] =
-            std::move(value);
+        out[wanted.name] = std::move(value);
     }
     return out;
   }
@@ -74,23 +68,17 @@ public:
   status outcome() {
     // Go's decoder sorts its messages.
     std::sort(wrong_.begin(), wrong_.end());
-    std::string out;
-    if (!wrong_.empty()) {
-      out = std::to_string(wrong_.size()) + " error(s) decoding:\n";
-      for (const auto& text : wrong_)
-        out += "\n* " + text;
-      return fail(errc::bad_input, out);
-    }
-    return {};
+    if (wrong_.empty())
+      return {};
+    return bad_input(std::to_string(wrong_.size()) +
+                     " error(s) decoding:\n\n* " + join_with(wrong_, "\n* "));
   }
 
 private:
   const json::value& find(const member& what, const json::value& from) const {
     static const json::value absent;
-    if (!from.is_object())
-      return absent;
-    for (const auto& [key, value] : from.get_object())
-      if (equals_ignoring_case(view(key), what.name))
+    for (const auto& [key, value] : fields_of(from))
+      if (equals_ignoring_case(key, what.name))
         return value;
     return absent;
   }
@@ -114,14 +102,9 @@ private:
   json::value other(const json::value& from, const char* type,
                     const std::string& path, json::value none) {
     if (strict_ && !from.is_null())
-      misfit(from, type, path);
+      wrong("'" + path + "' expected type '" + type +
+            "', got unconvertible type '" + type_name(from) + "'");
     return none;
-  }
-
-  json::value misfit(const json::value& from, const char* type,
-                     const std::string& path) {
-    return wrong("'" + path + "' expected type '" + type +
-                 "', got unconvertible type '" + type_name(from) + "'");
   }
 
   json::value read(const member& to, const json::value& from,
@@ -147,8 +130,6 @@ private:
 
   json::value list(const member& to, const json::value& from,
                    const std::string& path) {
-    if (from.is_null())
-      return nullptr;
     if (!from.is_array())
       return other(from, "list", path, nullptr);
     auto& items = from.get_array();
@@ -177,10 +158,7 @@ private:
       auto place = path + "[" + std::string(name) + "]";
       sorted.emplace(name, scalar(member_type::text, value, place));
     }
-    json::object out;
-    for (auto& [name, value] : sorted)
-      out[name] = std::move(value);
-    return out;
+    return json::object(sorted.begin(), sorted.end());
   }
 
   json::value not_a_map(const json::value& from, const std::string& path) {
@@ -212,7 +190,7 @@ private:
   json::value duration(const json::value& from, const std::string& path) {
     std::int64_t nanoseconds = 0;
     if (from.is_string() && !from.get_string().empty()) {
-      auto parsed = parse_duration(view(from.get_string()));
+      auto parsed = parse_duration(from.get_string());
       if (!parsed)
         return wrong("error decoding '" + path + "': " + parsed.failure().text);
       nanoseconds = parsed->count();

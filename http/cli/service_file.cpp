@@ -6,6 +6,7 @@
 #include "http/json/members.hpp"
 #include "http/message.hpp"
 #include "http/records/definitions/definition_translator.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <boost/json.hpp>
 
@@ -29,10 +30,7 @@ error definition_errors(const std::vector<std::string>& errors) {
 }
 
 bool has_ending(const std::string& name, std::string_view ending) {
-  return name.size() >= ending.size() &&
-         equals_ignoring_case(
-             std::string_view(name).substr(name.size() - ending.size()),
-             ending);
+  return lower_case(name).ends_with(ending);
 }
 
 /// The object in JSON text; null counts as an empty one.

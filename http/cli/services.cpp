@@ -91,22 +91,14 @@ result<json::value> body_of(const registration& r) {
   }
   if (!tagged.empty())
     out["TaggedAddresses"] = tagged;
-  json::object meta;
-  for (const auto& [name, value] : r.meta)
-    meta[name] = value;
-  if (!meta.empty())
-    out["Meta"] = meta;
+  if (!r.meta.empty())
+    out["Meta"] = json::value_from(r.meta);
   return json::value(out);
 }
 
 std::vector<std::string> consumers_of(const json::value& service,
                                       std::string_view kind) {
-  std::vector<std::string> names;
-  for (const auto& one :
-       items_of(member_of(member_of(service, "Consumers"), kind)))
-    if (one.is_string())
-      names.emplace_back(one.get_string());
-  return names;
+  return strings_of(member_of(member_of(service, "Consumers"), kind));
 }
 
 /// The record that filters ask about.

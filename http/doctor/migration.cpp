@@ -21,9 +21,8 @@ constexpr std::array<std::pair<const char*, const char*>, 3> migration_copies =
 std::vector<std::string> printable_items(const json::value& report,
                                          const char* member) {
   std::vector<std::string> texts;
-  for (const auto& item : items_of(member_of(report, member)))
-    if (item.is_string())
-      texts.push_back(printable(item.get_string()));
+  for (const auto& item : strings_of(member_of(report, member)))
+    texts.push_back(printable(item));
   return texts;
 }
 

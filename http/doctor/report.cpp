@@ -174,22 +174,18 @@ health::backup_facts backups_from(const json::value& told) {
   health::backup_facts out;
   out.are_made = truth_of(told, "Enabled");
   out.failure = text_of(member_of(told, "Failure"), "Reason");
-  const auto& last = member_of(told, "Last");
-  if (!last.is_object())
-    return out;
-  out.age_seconds = number_of(last, "AgeSeconds");
+  if (const auto& last = member_of(told, "Last"); last.is_object())
+    out.age_seconds = number_of(last, "AgeSeconds");
   return out;
 }
 
 std::vector<health::voter_facts> voters_from(const json::value& told) {
   std::vector<health::voter_facts> out;
-  const auto& servers = member_of(told, "Servers");
-  if (servers.is_object())
-    for (const auto& one : servers.get_object())
-      if (auto status = text_of(one.value(), "Status");
-          status == "leader" || status == "voter")
-        out.push_back(
-            {text_of(one.value(), "Name"), truth_of(one.value(), "Healthy")});
+  for (const auto& one : fields_of(member_of(told, "Servers")))
+    if (auto status = text_of(one.value(), "Status");
+        status == "leader" || status == "voter")
+      out.push_back(
+          {text_of(one.value(), "Name"), truth_of(one.value(), "Healthy")});
   return out;
 }
 
@@ -222,10 +218,8 @@ void add_peerings(const api_reader& api, cluster_facts& facts) {
         {text_of(peering, "Name"), text_of(peering, "State"),
          contact ? format_time(*contact / 1'000'000'000) : "",
          printable(text_of(stream, "LastError"))});
-    for (const auto& cause : items_of(member_of(stream, "MeshExportErrors")))
-      if (cause.is_string())
-        facts.peerings.back().mesh_export_errors.push_back(
-            printable(cause.get_string()));
+    for (const auto& cause : strings_of(member_of(stream, "MeshExportErrors")))
+      facts.peerings.back().mesh_export_errors.push_back(printable(cause));
   }
   if (auto entry = fetch_path(api, "/v1/config/exported-services/default"))
     for (const auto& service : items_of(member_of(*entry, "Services")))

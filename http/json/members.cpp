@@ -25,6 +25,20 @@ std::vector<json::value> items_of(const json::value& value) {
   return {value.get_array().begin(), value.get_array().end()};
 }
 
+std::vector<std::string> strings_of(const json::value& value) {
+  std::vector<std::string> strings;
+  if (value.is_array())
+    for (const auto& item : value.get_array())
+      if (item.is_string())
+        strings.emplace_back(item.get_string());
+  return strings;
+}
+
+const json::object& fields_of(const json::value& value) {
+  static const json::object none;
+  return value.is_object() ? value.get_object() : none;
+}
+
 std::string text_of(const json::value& object, std::string_view name) {
   const auto& v = member_of(object, name);
   return v.is_string() ? std::string(v.get_string()) : std::string();

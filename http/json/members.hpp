@@ -18,6 +18,10 @@ const boost::json::value& member_of(const boost::json::value& object,
                                     std::string_view name);
 /// The elements of an array, none of anything else.
 std::vector<boost::json::value> items_of(const boost::json::value& value);
+/// The elements of an array that are strings.
+std::vector<std::string> strings_of(const boost::json::value& value);
+/// The members of an object, none of anything else.
+const boost::json::object& fields_of(const boost::json::value& value);
 
 /// A member's text, or "" if it is absent or no text.
 std::string text_of(const boost::json::value& object, std::string_view name);

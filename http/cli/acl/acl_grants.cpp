@@ -24,10 +24,8 @@ result<json::array> service_identities(const std::vector<std::string>& texts) {
     if (parts.size() > 2)
       return malformed("service-identity", text);
     json::object one{{"ServiceName", parts[0]}};
-    if (parts.size() == 2) {
-      auto where = split_on(parts[1], ',');
-      one["Datacenters"] = json::array(where.begin(), where.end());
-    }
+    if (parts.size() == 2)
+      one["Datacenters"] = json::value_from(split_on(parts[1], ','));
     out.emplace_back(std::move(one));
   }
   return out;

@@ -2,6 +2,7 @@
 
 #include "http/cli/acl/acl.hpp"
 #include "http/cli/text.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <boost/json.hpp>
 
@@ -30,11 +31,7 @@ std::string go_time(std::string text) {
 }
 
 std::string joined(const json::value& words) {
-  std::string out;
-  for (const auto& word : items_of(words))
-    if (auto* text = word.if_string())
-      out += (out.empty() ? "" : ", ") + std::string(*text);
-  return out;
+  return join_with(strings_of(words), ", ");
 }
 
 /// The items of a member, after a heading if there are any.

@@ -42,9 +42,8 @@ int acl_template_list(call& c) {
     return c.refuse("Failed to retrieve the templated policies list: " +
                     templates.failure().text);
   std::string names;
-  if (const auto* by_name = templates->if_object())
-    for (const auto& entry : *by_name)
-      names += printable(entry.key()) + '\n';
+  for (const auto& entry : fields_of(*templates))
+    names += printable(entry.key()) + '\n';
   return acl.show(*templates, names);
 }
 

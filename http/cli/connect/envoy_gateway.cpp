@@ -32,12 +32,10 @@ json::value gateway_check(const gateway_options& how, const json::value& at) {
   auto host = text_of(at, "Address");
   if (is_any_address(host))
     host = "127.0.0.1";
-  else if (host.find(':') != host.npos)
-    host = "[" + host + "]";
-  json::object out = {
-      {"Name", how.kind + "-gateway listening"},
-      {"TCP", host + ":" + std::to_string(number_of(at, "Port"))},
-      {"Interval", "10s"}};
+  auto port = std::to_string(number_of(at, "Port"));
+  json::object out = {{"Name", how.kind + "-gateway listening"},
+                      {"TCP", health::join_host_port(host, port)},
+                      {"Interval", "10s"}};
   if (!how.deregister_after.empty())
     out["DeregisterCriticalServiceAfter"] = how.deregister_after;
   return out;

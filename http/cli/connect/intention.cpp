@@ -158,10 +158,9 @@ std::string table_of(const json::value& intention) {
     if (auto text = text_of(intention, field); !text.empty())
       rows.push_back({field + ":", text});
   const auto& meta = member_of(intention, "Meta");
-  if (meta.is_object())
-    for (const auto& [key, value] : meta.get_object())
-      rows.push_back(
-          {"Meta[" + std::string(key) + "]:", std::string(value.get_string())});
+  for (const auto& [key, value] : fields_of(meta))
+    rows.push_back(
+        {"Meta[" + std::string(key) + "]:", std::string(value.get_string())});
   rows.push_back({"Created At:", local_time(text_of(intention, "CreatedAt"))});
   return columns(rows);
 }

@@ -6,6 +6,7 @@
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
 #include "http/xds/transparent/transparent.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 
 namespace praetor::http::cli {
@@ -155,10 +156,8 @@ status run_iptables(const std::string& netns,
   auto failure = process ? process->wait() : process.failure().text;
   if (failure.empty())
     return {};
-  std::string action = "failed to run";
-  for (const auto& word : words)
-    action += " " + word;
-  return fail(errc::io, action + ": " + failure);
+  return fail(errc::io,
+              "failed to run " + join_with(words, " ") + ": " + failure);
 }
 
 } // namespace

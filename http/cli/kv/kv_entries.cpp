@@ -63,11 +63,9 @@ result<kv_import_entry> read_entry(const json::value& from,
   std::string encoded;
   // The key comes first, because the message about another field names it.
   for (std::string_view wanted : {"key", "flags", "value"})
-    for (const auto& member : from.get_object()) {
-      std::string_view name(member.key().data(), member.key().size());
+    for (const auto& [name, v] : from.get_object()) {
       if (!equals_ignoring_case(name, wanted))
         continue;
-      const auto& v = member.value();
       auto ok = wanted == "flags"
                     ? read_number(v, out.flags)
                     : read_text(v, wanted == "key" ? out.key : encoded);

@@ -185,9 +185,8 @@ int say_restored(call& c, const restore_options& options,
   auto changes = items_of(member_of(done, "Changes"));
   for (const auto& one : changes)
     c.say(restored_line(one, options.dry_run));
-  for (const auto& one : items_of(member_of(done, "Locked")))
-    if (one.is_string())
-      c.say("Skipped locked key: " + printable(one.get_string()));
+  for (const auto& one : strings_of(member_of(done, "Locked")))
+    c.say("Skipped locked key: " + printable(one));
   auto index = std::to_string(number_of(done, "Index"));
   if (changes.empty())
     return c.say("Nothing differs from index " + std::to_string(options.at));

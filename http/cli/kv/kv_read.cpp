@@ -64,9 +64,8 @@ std::string detailed(const entry& e) {
 
 int list_keys(call& c, const json::value& keys) {
   c.report(keys);
-  for (const auto& k : items_of(keys))
-    if (k.is_string())
-      c.say(printable(k.get_string()));
+  for (const auto& k : strings_of(keys))
+    c.say(printable(k));
   return 0;
 }
 

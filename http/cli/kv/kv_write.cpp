@@ -106,19 +106,6 @@ int say_put(call& c, const put_options& options, const std::string& key,
   return c.say("Success! Data written to: " + key);
 }
 
-int check_delete(call& c, const std::string& key, bool cas, bool recurse,
-                 std::uint64_t modify_index) {
-  if (key.empty() && !recurse)
-    return c.refuse("Error! Missing KEY argument");
-  if (cas && modify_index == 0)
-    return c.refuse("Must specify -modify-index with -cas!");
-  if (modify_index != 0 && !cas)
-    return c.refuse("Cannot specify -modify-index without -cas!");
-  if (cas && recurse)
-    return c.refuse("Cannot specify both -cas and -recurse!");
-  return 0;
-}
-
 } // namespace
 
 int kv_put(call& c) {
@@ -177,8 +164,14 @@ int kv_delete(call& c) {
   if (words.size() > 1)
     return c.refuse(c.excess(1));
   auto key = plain_key(words.empty() ? "" : words[0]);
-  if (auto code = check_delete(c, key, cas, recurse, modify_index); code != 0)
-    return code;
+  if (key.empty() && !recurse)
+    return c.refuse("Error! Missing KEY argument");
+  if (cas && modify_index == 0)
+    return c.refuse("Must specify -modify-index with -cas!");
+  if (modify_index != 0 && !cas)
+    return c.refuse("Cannot specify -modify-index without -cas!");
+  if (cas && recurse)
+    return c.refuse("Cannot specify both -cas and -recurse!");
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
@@ -213,8 +206,7 @@ int kv_import(call& c) {
   if (words.empty())
     return c.refuse("Error! Missing DATA argument");
   if (words.size() > 1)
-    return c.refuse("Error! Too many arguments (expected 1, got " +
-                    std::to_string(words.size()) + ")");
+    return c.refuse("Error! " + c.excess(1));
   if (words[0].empty())
     return c.refuse("Error! Empty DATA argument");
   auto data = argument_text(words[0], c.to.in);

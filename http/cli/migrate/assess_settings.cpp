@@ -65,11 +65,10 @@ assess_settings(const boost::json::value& settings) {
     if (is_in_use(client::value_at_path(settings, rule.path)))
       findings.push_back(
           {rule.kind, std::string("setting ") + rule.key, rule.detail});
-  for (const auto& entry : items_of(member_of(settings, "RetryJoinLAN"))) {
-    const auto* text = entry.if_string();
-    if (text == nullptr || !cloud::is_auto_join(*text))
+  for (const auto& entry : strings_of(member_of(settings, "RetryJoinLAN"))) {
+    if (!cloud::is_auto_join(entry))
       continue;
-    if (auto ok = cloud::check_auto_join(*text); !ok)
+    if (auto ok = cloud::check_auto_join(entry); !ok)
       findings.push_back(
           {finding_kind::blocker, "setting retry_join", ok.failure().text});
   }

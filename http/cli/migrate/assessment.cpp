@@ -149,9 +149,7 @@ private:
         add(blocker, "check " + text_of(check, "CheckID"),
             "Checks that follow a session are not supported.");
     auto services = read("/v1/catalog/services");
-    if (!services.is_object())
-      return;
-    for (const auto& service : services.get_object()) {
+    for (const auto& service : fields_of(services)) {
       std::string name = service.key();
       for (const auto& instance :
            list("/v1/health/service/" + escape_path(name), "service instances"))

@@ -2,6 +2,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
+#include "http/doctor/features.hpp"
 #include "http/gzip.hpp"
 #include "http/tar.hpp"
 #include "protocol/base/duration.hpp"
@@ -66,14 +67,9 @@ struct debug_options {
   }
 };
 
-long long unix_time() {
-  auto now = std::chrono::system_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::seconds>(now).count();
-}
-
 /// "2020-01-02 03:04:05 +0000 UTC"
 std::string utc_now() {
-  auto now = static_cast<std::time_t>(unix_time());
+  auto now = static_cast<std::time_t>(doctor::seconds_now());
   std::tm parts{};
   ::gmtime_r(&now, &parts);
   char out[64]; // twice what the format needs
@@ -171,7 +167,7 @@ struct collector {
 
   /// Metrics, log and profiles up to `end`.
   void capture_round(steady_clock::time_point end) {
-    auto place = std::to_string(unix_time()) + "/";
+    auto place = std::to_string(doctor::seconds_now()) + "/";
     std::vector<std::thread> profilers;
     if (options.wants("pprof")) {
       add_profile(place + "heap.prof", read_profile("heap"));
@@ -244,8 +240,9 @@ struct collector {
       auto& path = paths.emplace_back(directory).append("/").append(name);
       entries.push_back({path, content});
     }
-    auto tar = write_tar(entries,
-                         {.mode = 0644, .modified_unix_seconds = unix_time()});
+    auto tar =
+        write_tar(entries, {.mode = 0644,
+                            .modified_unix_seconds = doctor::seconds_now()});
     return write_file(archive_path, gzip(tar));
   }
 
@@ -319,7 +316,8 @@ int debug(call& c) {
              "target agent to enable profiling.");
   }
   if (options.output.empty())
-    options.output = c.self.command + "-debug-" + std::to_string(unix_time());
+    options.output =
+        c.self.command + "-debug-" + std::to_string(doctor::seconds_now());
   // Each entry of a tar has 100 bytes for its path, the folder included.
   constexpr std::size_t folder_max = 60;
   if (std::filesystem::path(options.output).filename().string().size() >

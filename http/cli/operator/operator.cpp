@@ -59,16 +59,13 @@ std::string lay_out_autopilot(const json::value& state) {
            std::to_string(number_of(state, "OptimisticFailureTolerance")));
   out.line("Leader", text_of(state, "Leader"));
   out.heading("Voters");
-  for (const auto& id : items_of(member_of(state, "Voters")))
-    if (id.is_string())
-      out.item(id.get_string());
+  for (const auto& id : strings_of(member_of(state, "Voters")))
+    out.item(id);
   out.heading("Servers");
-  const auto& servers = member_of(state, "Servers");
-  if (servers.is_object())
-    for (const auto& [id, server] : servers.get_object()) {
-      out.item(id);
-      out.text += lay_out_server(server);
-    }
+  for (const auto& [id, server] : fields_of(member_of(state, "Servers"))) {
+    out.item(id);
+    out.text += lay_out_server(server);
+  }
   return out.text;
 }
 
@@ -107,11 +104,6 @@ result<json::value> as_count(const std::string& text) {
     return fail(errc::bad_input,
                 "parse error: expected a non-negative integer");
   return json::value(static_cast<std::uint64_t>(value));
-}
-
-void change_bool(call& c, std::optional<bool>& to, const char* name,
-                 const char* help) {
-  c.flags.boolean(name, to, help);
 }
 
 /// A coordinate of the network model: where a node is, in seconds.
@@ -324,11 +316,11 @@ int autopilot_set_config(call& c) {
   json::object changes;
   std::optional<bool> cleanup;
   std::optional<bool> no_migration;
-  change_bool(c, cleanup, "cleanup-dead-servers",
-              "Remove dead servers automatically when new servers join.");
-  change_bool(c, no_migration, "disable-upgrade-migration",
-              "Enable new features as soon as all servers are upgraded, "
-              "instead of 24 hours later.");
+  c.flags.boolean("cleanup-dead-servers", cleanup,
+                  "Remove dead servers automatically when new servers join.");
+  c.flags.boolean("disable-upgrade-migration", no_migration,
+                  "Enable new features as soon as all servers are upgraded, "
+                  "instead of 24 hours later.");
   change(c, changes, "last-contact-threshold", "LastContactThreshold",
          "Maximum time without contact with the leader before a server is "
          "considered unhealthy.",

@@ -32,9 +32,8 @@ result<usage_by_datacenter> fetch_usage(const client::client& api,
     auto response = fetch(remote, remote.read("/v1/operator/usage"));
     if (!response)
       return response.failure();
-    if (const auto* counts = member_of(*response, "Usage").if_object())
-      for (const auto& entry : *counts)
-        usage.emplace(entry.key(), entry.value());
+    for (const auto& entry : fields_of(member_of(*response, "Usage")))
+      usage.emplace(entry.key(), entry.value());
   }
   return usage;
 }
@@ -87,9 +86,7 @@ void print_mesh_usage(std::ostream& out, const usage_by_datacenter& usage,
   std::uint64_t total = 0;
   for (const auto& [datacenter, counts] : usage) {
     const auto& kinds = member_of(counts, "ConnectServiceInstances");
-    if (!kinds.is_object())
-      continue;
-    for (const auto& kind : kinds.get_object()) {
+    for (const auto& kind : fields_of(kinds)) {
       auto count = number_of(kinds, kind.key());
       total += count;
       rows.push_back(

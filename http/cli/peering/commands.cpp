@@ -1,6 +1,7 @@
 #include "http/cli/peering/commands.hpp"
 
 #include "http/cli/text.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <boost/json.hpp>
 
@@ -42,21 +43,16 @@ std::string length_of_list(const json::value& object, std::string_view name) {
 
 std::string peering_meta_text(const json::value& peering,
                               std::string_view separator) {
-  std::string text;
-  if (const auto* meta = member_of(peering, "Meta").if_object())
-    for (const auto& pair : *meta) {
-      const std::string key(pair.key());
-      if (!text.empty())
-        text += separator;
-      text += printable(key + "=" + text_at(*meta, key));
-    }
-  return text;
+  const auto& meta = member_of(peering, "Meta");
+  std::vector<std::string> pairs;
+  for (const auto& [key, value] : fields_of(meta))
+    pairs.push_back(printable(std::string(key) + "=" + text_of(meta, key)));
+  return join_with(pairs, separator);
 }
 
 void print_strings(call& c, const json::value& list, const char* indent) {
-  for (const auto& item : items_of(list))
-    if (item.is_string())
-      c.say(indent + printable(item.get_string()));
+  for (const auto& item : strings_of(list))
+    c.say(indent + printable(item));
 }
 
 void print_peering(call& c, const json::value& peering) {
