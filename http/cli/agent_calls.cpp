@@ -64,8 +64,7 @@ int set_maintenance(call& c, client::client& api, const maintenance& m) {
                                  : "/v1/agent/service/maintenance/"};
   ask.id = m.service;
   ask.query.emplace_back("enable", m.enable ? "true" : "false");
-  if (m.enable)
-    ask.query.emplace_back("reason", m.reason);
+  ask.add_if(m.enable, "reason", m.reason);
   std::string subject = m.service.empty() ? "node" : "service";
   auto done = api.call_ok(ask);
   if (!done)
@@ -122,11 +121,9 @@ int list_keys(call& c, client::client& api, const keyring_options& options) {
     c.say(options.list ? "==> Gathering installed encryption keys..."
                        : "==> Gathering installed primary encryption keys...");
   client::request ask{"GET", "/v1/operator/keyring"};
-  if (options.local_only)
-    ask.query.emplace_back("local-only", "true");
-  if (options.relay_factor != 0)
-    ask.query.emplace_back("relay-factor",
-                           std::to_string(options.relay_factor));
+  ask.add_if(options.local_only, "local-only", "true");
+  ask.add_if(options.relay_factor != 0, "relay-factor",
+             std::to_string(options.relay_factor));
   auto pools = fetch(api, ask);
   if (!pools)
     return c.refuse("error: " + pools.failure().text);
@@ -146,9 +143,8 @@ int change_keys(call& c, client::client& api, const keyring_options& options) {
         : !options.use.empty() ? "==> Changing primary gossip encryption key..."
                                : "==> Removing gossip encryption key...");
   client::request ask{method, "/v1/operator/keyring"};
-  if (options.relay_factor != 0)
-    ask.query.emplace_back("relay-factor",
-                           std::to_string(options.relay_factor));
+  ask.add_if(options.relay_factor != 0, "relay-factor",
+             std::to_string(options.relay_factor));
   json::value body{{"Key", options.install + options.use + options.remove}};
   ask.body = compact(body) + "\n";
   auto done = api.call_ok(ask);
@@ -201,12 +197,9 @@ int event(call& c) {
   if (auto self = api->call_ok({"GET", "/v1/agent/self"}); !self)
     return c.refuse("Error querying Consul agent: " + self.failure().text);
   auto ask = api->write("PUT", "/v1/event/fire/" + name);
-  if (!only.node.empty())
-    ask.query.emplace_back("node", only.node);
-  if (!only.service.empty())
-    ask.query.emplace_back("service", only.service);
-  if (!only.tag.empty())
-    ask.query.emplace_back("tag", only.tag);
+  ask.add_unless_empty("node", only.node);
+  ask.add_unless_empty("service", only.service);
+  ask.add_unless_empty("tag", only.tag);
   ask.body = c.arguments().empty() ? "" : c.arguments()[0];
   auto fired = fetch(*api, ask);
   if (!fired)
@@ -275,8 +268,7 @@ int monitor(call& c) {
     return api.exit_code();
   client::request ask{"GET", "/v1/agent/monitor"};
   ask.query.emplace_back("loglevel", level);
-  if (as_json)
-    ask.query.emplace_back("logjson", "true");
+  ask.add_if(as_json, "logjson", "true");
   ask.stop = &stop_requested();
   ask.sink = [&](std::string_view bytes) {
     c.to.out << bytes << std::flush;

@@ -56,6 +56,11 @@ inline std::string no_problem() {
   return {};
 }
 
+/// The check that a flag was given, for `call::begin`.
+inline auto required_flag(const std::string& value, const char* problem) {
+  return [&value, problem] { return value.empty() ? problem : ""; };
+}
+
 constexpr const char* no_agent_text = "Error connecting to Consul agent";
 
 class call {

@@ -18,8 +18,7 @@ using metadata = std::map<std::string, std::string>;
 
 void add_selectors(client::request& ask, const metadata& wanted,
                    const std::string& peer) {
-  if (!peer.empty())
-    ask.query.emplace_back("peer", peer);
+  ask.add_unless_empty("peer", peer);
   for (const auto& [name, value] : wanted)
     ask.query.emplace_back("node-meta", name + ":" + value);
 }
@@ -120,10 +119,8 @@ int catalog_nodes(call& c) {
     return api.exit_code();
   auto ask = api->read(service.empty() ? "/v1/catalog/nodes"
                                        : "/v1/catalog/service/" + service);
-  if (!near.empty())
-    ask.query.emplace_back("near", near);
-  if (!filter.empty())
-    ask.query.emplace_back("filter", filter);
+  ask.add_unless_empty("near", near);
+  ask.add_unless_empty("filter", filter);
   add_selectors(ask, wanted, peer);
   auto got = fetch(*api, ask);
   if (!got)

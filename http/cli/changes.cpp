@@ -141,13 +141,11 @@ private:
     what.query.emplace_back("since", since_);
     what.query.emplace_back("check-output",
                             options_.check_output ? "true" : "false");
-    if (waits)
-      what.query.emplace_back("wait", longest_wait);
+    what.add_if(waits, "wait", longest_wait);
     add(what, "kind", options_.kinds);
     add(what, "service", options_.services);
     add(what, "node", options_.nodes);
-    if (!options_.peer.empty())
-      what.query.emplace_back("peer", options_.peer);
+    what.add_unless_empty("peer", options_.peer);
     add(what, "prefix", c_.arguments());
     return api_.call(what);
   }

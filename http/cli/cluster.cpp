@@ -96,8 +96,7 @@ int join(call& c) {
   std::size_t joined = 0;
   for (const auto& address : c.arguments()) {
     client::request ask{"PUT", "/v1/agent/join/" + address};
-    if (wan)
-      ask.query.emplace_back("wan", "1");
+    ask.add_if(wan, "wan", "1");
     auto done = api->call_ok(ask);
     if (done)
       ++joined;
@@ -144,10 +143,8 @@ int force_leave(call& c) {
   if (api == nullptr)
     return 1;
   client::request ask{"PUT", "/v1/agent/force-leave/" + c.arguments()[0]};
-  if (prune)
-    ask.query.emplace_back("prune", "1");
-  if (wan)
-    ask.query.emplace_back("wan", "1");
+  ask.add_if(prune, "prune", "1");
+  ask.add_if(wan, "wan", "1");
   auto done = api->call_ok(ask);
   if (!done)
     return c.refuse("Error force leaving: " + done.failure().text);

@@ -175,8 +175,7 @@ int config_write(call& c) {
   if (api == nullptr)
     return 1;
   auto ask = api->write("PUT", "/v1/config");
-  if (cas)
-    ask.query.emplace_back("cas", std::to_string(index));
+  ask.add_if(cas, "cas", std::to_string(index));
   ask.body = file->body + "\n";
   auto which = file->key.both();
   auto got = api->call_ok(ask);
@@ -221,8 +220,7 @@ int config_list(call& c) {
   if (api == nullptr)
     return 1;
   auto request = api->write("GET", "/v1/config/" + which.kind);
-  if (!filter.empty())
-    request.query.emplace_back("filter", filter);
+  request.add_unless_empty("filter", filter);
   auto entries = fetch(*api, request);
   if (!entries)
     return c.refuse("Error listing config entries for kind " +
@@ -247,8 +245,7 @@ int config_delete(call& c) {
     which = file->key;
   }
   auto request = api->write("DELETE", which.path());
-  if (flags.cas)
-    request.query.emplace_back("cas", std::to_string(flags.index));
+  request.add_if(flags.cas, "cas", std::to_string(flags.index));
   auto done = api->call_ok(request);
   if (!done)
     return c.refuse("Error deleting config entry " + which.both() + ": " +

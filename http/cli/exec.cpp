@@ -93,12 +93,9 @@ public:
 
   result<std::string> fire() {
     auto ask = api_.write("PUT", "/v1/event/fire/_rexec");
-    if (!options_.node.empty())
-      ask.query.emplace_back("node", options_.node);
-    if (!options_.service.empty())
-      ask.query.emplace_back("service", options_.service);
-    if (!options_.tag.empty())
-      ask.query.emplace_back("tag", options_.tag);
+    ask.add_unless_empty("node", options_.node);
+    ask.add_unless_empty("service", options_.service);
+    ask.add_unless_empty("tag", options_.tag);
     json::value payload{{"Prefix", options_.prefix}, {"Session", session_}};
     ask.body = compact(payload);
     auto parsed = fetch(api_, ask);

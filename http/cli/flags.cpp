@@ -44,10 +44,7 @@ std::optional<Number> parse_number(std::string text) {
 
 template <class Number>
 flag number_flag(Number& to, std::string help) {
-  flag out;
-  out.help = std::move(help);
-  out.placeholder = std::is_signed_v<Number> ? "int" : "uint";
-  out.set = [&to](const std::string& text) -> status {
+  auto set = [&to](const std::string& text) -> status {
     auto value = parse_number<Number>(text);
     if (!value)
       return parse_error(std::is_signed_v<Number> ? "an integer"
@@ -55,34 +52,30 @@ flag number_flag(Number& to, std::string help) {
     to = *value;
     return {};
   };
-  return out;
+  return {.help = std::move(help),
+          .placeholder = std::is_signed_v<Number> ? "int" : "uint",
+          .set = set};
 }
 
 template <class Bool>
 flag boolean_flag(Bool& to, std::string help) {
-  flag out;
-  out.help = std::move(help);
-  out.is_boolean = true;
-  out.set = [&to](const std::string& text) -> status {
+  auto set = [&to](const std::string& text) -> status {
     auto value = client::parse_boolean(text);
     if (!value)
       return bad_input("expected true or false");
     to = *value;
     return {};
   };
-  return out;
+  return {.help = std::move(help), .is_boolean = true, .set = set};
 }
 
 template <class Text>
 flag text_flag(Text& to, std::string help) {
-  flag out;
-  out.help = std::move(help);
-  out.placeholder = "string";
-  out.set = [&to](const std::string& text) -> status {
+  auto set = [&to](const std::string& text) -> status {
     to = text;
     return {};
   };
-  return out;
+  return {.help = std::move(help), .placeholder = "string", .set = set};
 }
 
 } // namespace
@@ -115,14 +108,13 @@ void flag_set::text(const std::string& name, std::optional<std::string>& to,
 
 void flag_set::texts(const std::string& name, std::vector<std::string>& to,
                      std::string help) {
-  flag out;
-  out.help = std::move(help) + " May be specified multiple times.";
-  out.placeholder = "value";
-  out.set = [&to](const std::string& text) -> status {
+  auto set = [&to](const std::string& text) -> status {
     to.push_back(text);
     return {};
   };
-  add(name, std::move(out));
+  add(name, {.help = std::move(help) + " May be specified multiple times.",
+             .placeholder = "value",
+             .set = set});
 }
 
 void flag_set::number(const std::string& name, std::int64_t& to,
@@ -136,32 +128,28 @@ void flag_set::number(const std::string& name, std::uint64_t& to,
 }
 
 void flag_set::duration(const std::string& name, span& to, std::string help) {
-  flag out;
-  out.help = std::move(help);
-  out.placeholder = "duration";
-  out.set = [&to](const std::string& text) -> status {
+  auto set = [&to](const std::string& text) -> status {
     auto value = parse_duration(text);
     if (!value)
       return parse_error("a duration such as 30s");
     to = *value;
     return {};
   };
-  add(name, std::move(out));
+  add(name, {.help = std::move(help), .placeholder = "duration", .set = set});
 }
 
 void flag_set::pairs(const std::string& name,
                      std::map<std::string, std::string>& to, std::string help) {
-  flag out;
-  out.help = std::move(help) + " May be specified multiple times.";
-  out.placeholder = "key=value";
-  out.set = [&to](const std::string& text) -> status {
+  auto set = [&to](const std::string& text) -> status {
     auto equals = text.find('=');
     if (equals == std::string::npos)
       return fail(errc::bad_input, "Missing \"=\" value in argument: " + text);
     to[text.substr(0, equals)] = text.substr(equals + 1);
     return {};
   };
-  add(name, std::move(out));
+  add(name, {.help = std::move(help) + " May be specified multiple times.",
+             .placeholder = "key=value",
+             .set = set});
 }
 
 void flag_set::reject(std::string pattern, std::string reason,

@@ -19,7 +19,7 @@ namespace praetor::http::cli {
 
 struct flag {
   std::string help;
-  std::string placeholder; // what stands for the value in the help
+  std::string placeholder = {}; // what stands for the value in the help
   bool is_boolean = false;
   bool is_connection = false; // shown under the options of the HTTP API
   /// Takes a value; the error is the reason alone.

@@ -72,13 +72,10 @@ row detailed_row(const cluster_member& m) {
 result<std::vector<cluster_member>> fetch_members(client::client& api, bool wan,
                                                   const std::string& segment,
                                                   const std::string& filter) {
-  client::request ask;
-  ask.path = "/v1/agent/members";
-  if (wan)
-    ask.query.emplace_back("wan", "1");
+  client::request ask{.path = "/v1/agent/members"};
+  ask.add_if(wan, "wan", "1");
   ask.query.emplace_back("segment", segment);
-  if (!filter.empty())
-    ask.query.emplace_back("filter", filter);
+  ask.add_unless_empty("filter", filter);
   auto list = fetch(api, ask);
   if (!list)
     return list.failure();

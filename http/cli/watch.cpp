@@ -86,8 +86,7 @@ api_response query_watched(const client::client& api, const watch_options& w,
   for (auto& one : question.query)
     asked.query.push_back(std::move(one));
   asked.stop = &stop_requested();
-  if (index != 0)
-    asked.query.emplace_back("index", std::to_string(index));
+  asked.add_if(index != 0, "index", std::to_string(index));
   return client::to_api_response(api.call(asked));
 }
 

@@ -39,6 +39,15 @@ struct request {
   /// number of bytes, which is 0 at the end. Nothing cancels the call.
   std::function<std::optional<std::size_t>(std::span<char>)> source = {};
   std::optional<std::uint64_t> source_bytes = {}; // if known in advance
+
+  /// These two add a query parameter.
+  void add_if(bool is_wanted, const char* name, std::string_view value = "") {
+    if (is_wanted)
+      query.emplace_back(name, value);
+  }
+  void add_unless_empty(const char* name, std::string_view value) {
+    add_if(!value.empty(), name, value);
+  }
 };
 
 struct response {

@@ -210,8 +210,7 @@ int list_records(call& c, const acl_kind& kind, const std::string& method) {
   if (!api)
     return api.exit_code();
   auto ask = api->write("GET", kind.list_path);
-  if (!method.empty())
-    ask.query.emplace_back("authmethod", method);
+  ask.add_unless_empty("authmethod", method);
   auto all = fetch(*api, ask);
   if (!all)
     return c.refuse("Failed to retrieve the " + kind.noun +

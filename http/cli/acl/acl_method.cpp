@@ -164,8 +164,7 @@ int acl_method_read(call& c) {
   acl_command acl(c, acl_auth_methods);
   std::string name;
   c.flags.text("name", name, "Name of the auth method. Required.");
-  auto api = c.begin(
-      [&] { return name.empty() ? "Must specify the -name parameter" : ""; });
+  auto api = c.begin(required_flag(name, "Must specify the -name parameter"));
   if (!api)
     return api.exit_code();
   return acl.read(*api, name);
@@ -181,11 +180,9 @@ int acl_method_update(call& c) {
   c.flags.boolean("no-merge", replaces,
                   "Reset the fields that are not specified instead of keeping "
                   "their current values.");
-  auto api = c.begin([&] {
-    return name.empty() ? "Cannot update an auth method without specifying the "
-                          "-name parameter"
-                        : "";
-  });
+  auto api = c.begin(
+      required_flag(name, "Cannot update an auth method without specifying the "
+                          "-name parameter"));
   if (!api)
     return api.exit_code();
   auto old = acl.current(*api, name);

@@ -78,11 +78,8 @@ int acl_role_update(call& c) {
   c.flags.boolean("no-merge", replaces,
                   "Reset the fields that are not specified instead of keeping "
                   "their current values.");
-  auto api = c.begin([&] {
-    return id.empty() ? "Cannot update a role without specifying the -id "
-                        "parameter"
-                      : "";
-  });
+  auto api = c.begin(required_flag(
+      id, "Cannot update a role without specifying the -id parameter"));
   if (!api)
     return api.exit_code();
   auto whole = chosen_id(c, *api, acl_roles, id);

@@ -88,8 +88,7 @@ int acl_rule_read(call& c) {
   acl_command acl(c, acl_binding_rules);
   std::string id;
   c.flags.text("id", id, rule_id_help);
-  auto api = c.begin(
-      [&] { return id.empty() ? "Must specify the -id parameter." : ""; });
+  auto api = c.begin(required_flag(id, "Must specify the -id parameter."));
   if (!api)
     return api.exit_code();
   auto whole = chosen_id(c, *api, acl_binding_rules, id);
@@ -106,12 +105,8 @@ int acl_rule_update(call& c) {
   c.flags.boolean("no-merge", replaces,
                   "Reset the fields that are not specified instead of keeping "
                   "their current values.");
-  auto api = c.begin([&] {
-    return id.empty()
-               ? "Cannot update a binding rule without specifying the -id "
-                 "parameter"
-               : "";
-  });
+  auto api = c.begin(required_flag(
+      id, "Cannot update a binding rule without specifying the -id parameter"));
   if (!api)
     return api.exit_code();
   auto whole = chosen_id(c, *api, acl_binding_rules, id);

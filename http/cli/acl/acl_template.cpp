@@ -53,8 +53,7 @@ int acl_template_read(call& c) {
   c.flags.boolean("meta", acl.view.with_meta,
                   "Include the schema and the rules of the template.");
   c.flags.text("name", name, "Name of the templated policy. Required.");
-  auto api = c.begin(
-      [&] { return name.empty() ? "Must specify the -name parameter" : ""; });
+  auto api = c.begin(required_flag(name, "Must specify the -name parameter"));
   if (!api)
     return api.exit_code();
   auto source =

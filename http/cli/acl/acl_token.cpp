@@ -165,8 +165,7 @@ int acl_token_read(call& c) {
   if (!whole)
     return 1;
   auto request = api->write("GET", token_path(*whole));
-  if (is_expanded)
-    request.query.emplace_back("expanded", "true");
+  request.add_if(is_expanded, "expanded", "true");
   auto token = fetch(*api, request);
   if (!token)
     return c.refuse("Error reading token " + health::quote(*whole) + ": " +
@@ -240,12 +239,9 @@ int acl_token_clone(call& c) {
   std::string description;
   declare_accessor(c.flags, id);
   c.flags.text("description", description, "Description of the new token.");
-  auto api = c.begin([&] {
-    return id.empty()
-               ? "Cannot update a token without specifying the -accessor-id "
-                 "parameter"
-               : "";
-  });
+  auto api = c.begin(required_flag(
+      id, "Cannot update a token without specifying the -accessor-id "
+          "parameter"));
   if (!api)
     return api.exit_code();
   auto whole = chosen_id(c, *api, acl_tokens, id);

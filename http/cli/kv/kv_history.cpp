@@ -50,10 +50,8 @@ using values = std::map<std::string, std::string>;
 result<values> fetch_values(const client::client& api, const version_name& of,
                             bool recurse) {
   auto ask = for_any_key(api.read("/v1/kv/" + of.key));
-  if (!of.index.empty())
-    ask.query.emplace_back("at", of.index);
-  if (recurse)
-    ask.query.emplace_back("recurse", "");
+  ask.add_unless_empty("at", of.index);
+  ask.add_if(recurse, "recurse");
   auto entries = client::json_body_or(api.call(ask), json::array());
   if (!entries)
     return entries.failure();
@@ -156,13 +154,10 @@ struct restore_options {
                           const std::string& key) const {
     auto out = for_any_key(api.write("PUT", "/v1/kv-restore/" + key));
     out.query.emplace_back("at", std::to_string(at));
-    if (cas)
-      out.query.emplace_back("cas", std::to_string(modify_index));
-    for (auto [name, is_set] : {std::pair{"recurse", recurse},
-                                {"dry-run", dry_run},
-                                {"keep-locked", keep_locked}})
-      if (is_set)
-        out.query.emplace_back(name, "");
+    out.add_if(cas, "cas", std::to_string(modify_index));
+    out.add_if(recurse, "recurse");
+    out.add_if(dry_run, "dry-run");
+    out.add_if(keep_locked, "keep-locked");
     return out;
   }
 };

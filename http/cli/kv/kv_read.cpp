@@ -19,8 +19,7 @@ result<json::value> fetch_keys(client::client& api, const std::string& key,
   auto ask = for_any_key(api.read("/v1/kv/" + key));
   if (*mode != '\0')
     ask.query.emplace_back(mode, "");
-  if (!separator.empty())
-    ask.query.emplace_back("separator", separator);
+  ask.add_unless_empty("separator", separator);
   return client::json_body_or(api.call(ask), json::array());
 }
 

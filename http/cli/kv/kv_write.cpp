@@ -65,18 +65,15 @@ struct put_options {
   client::request request(const client::client& api,
                           const std::string& key) const {
     auto out = api.write("PUT", "/v1/kv/" + key);
-    if (flags != 0)
-      out.query.emplace_back("flags", std::to_string(flags));
+    out.add_if(flags != 0, "flags", std::to_string(flags));
     if (cas)
       out.query.emplace_back("cas", std::to_string(modify_index));
     else if (acquire)
       out.query.emplace_back("acquire", session);
     else if (release)
       out.query.emplace_back("release", session);
-    if (!ttl.empty())
-      out.query.emplace_back("ttl", ttl);
-    if (renew)
-      out.query.emplace_back("renew", "");
+    out.add_unless_empty("ttl", ttl);
+    out.add_if(renew, "renew");
     return out;
   }
 };
@@ -176,10 +173,8 @@ int kv_delete(call& c) {
   if (api == nullptr)
     return 1;
   auto what = for_any_key(api->write("DELETE", "/v1/kv/" + key));
-  if (recurse)
-    what.query.emplace_back("recurse", "");
-  if (cas)
-    what.query.emplace_back("cas", std::to_string(modify_index));
+  what.add_if(recurse, "recurse");
+  what.add_if(cas, "cas", std::to_string(modify_index));
   auto done = yes_or_no(*api, what);
   if (!done && recurse)
     return c.refuse("Error! Did not delete prefix " + key + ": " +
@@ -225,8 +220,7 @@ int kv_import(call& c) {
     if (!prefix.empty())
       entry.key = prefix + "/" + entry.key;
     auto what = for_any_key(api->write("PUT", "/v1/kv/" + entry.key));
-    if (entry.flags != 0)
-      what.query.emplace_back("flags", std::to_string(entry.flags));
+    what.add_if(entry.flags != 0, "flags", std::to_string(entry.flags));
     what.body = entry.value;
     if (auto done = yes_or_no(*api, what); !done)
       return c.refuse("Error! Failed writing data for key " + entry.key + ": " +

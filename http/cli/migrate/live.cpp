@@ -31,8 +31,7 @@ result<json::value> send_migration_step(const client::client& api,
                                         std::string body = {}) {
   auto put = api.write("PUT", migration_path + ("/" + step));
   put.body = std::move(body);
-  if (force)
-    put.query.emplace_back("force", "");
+  put.add_if(force, "force");
   return fetch(api, put);
 }
 

@@ -96,10 +96,8 @@ struct collector {
   }
 
   void fetch(const std::string& name, const std::string& path, bool wan) {
-    client::request ask;
-    ask.path = path;
-    if (wan)
-      ask.query.emplace_back("wan", "1");
+    client::request ask{.path = path};
+    ask.add_if(wan, "wan", "1");
     auto got = api.call_ok(ask);
     if (!got)
       report(name, got.failure());
@@ -109,11 +107,9 @@ struct collector {
 
   /// Nothing if the agent has no such profile. 0 seconds: it is of one moment.
   result<std::string> read_profile(const char* name, long long seconds = 0) {
-    client::request ask;
-    ask.path = std::string("/debug/pprof/") + name;
+    client::request ask{.path = std::string("/debug/pprof/") + name};
     ask.stop = &stop_requested();
-    if (seconds > 0)
-      ask.query.emplace_back("seconds", std::to_string(seconds));
+    ask.add_if(seconds > 0, "seconds", std::to_string(seconds));
     auto got = api.call(ask);
     if (got && got->status == 200)
       return std::move(got->body);
@@ -150,8 +146,7 @@ struct collector {
         std::this_thread::sleep_for(pause);
       over.store(true);
     });
-    client::request ask;
-    ask.path = "/v1/agent/monitor";
+    client::request ask{.path = "/v1/agent/monitor"};
     ask.query.emplace_back("loglevel", "DEBUG");
     ask.stop = &over;
     ask.sink = [&](std::string_view bytes) {

@@ -73,17 +73,14 @@ std::string lay_out_autopilot(const json::value& state) {
 template <class Convert>
 void change(call& c, json::object& changes, const char* name, const char* field,
             const char* help, Convert convert) {
-  flag what;
-  what.help = help;
-  what.placeholder = "value";
-  what.set = [&changes, field, convert](const std::string& text) -> status {
+  auto set = [&changes, field, convert](const std::string& text) -> status {
     auto value = convert(text);
     if (!value)
       return value.failure();
     changes[field] = *value;
     return {};
   };
-  c.flags.add(name, std::move(what));
+  c.flags.add(name, {.help = help, .placeholder = "value", .set = set});
 }
 
 result<json::value> as_text(const std::string& text) {
@@ -265,8 +262,7 @@ int raft_transfer_leader(call& c) {
   if (!api)
     return api.exit_code();
   auto request = api->write("POST", "/v1/operator/raft/transfer-leader");
-  if (!id.empty())
-    request.query.emplace_back("id", id);
+  request.add_unless_empty("id", id);
   auto response = fetch(*api, request);
   if (response && truth_of(*response, "Success"))
     return c.say("Success");

@@ -105,8 +105,7 @@ int snapshot_save(call& c) {
   if (!path)
     return c.refuse("Failed to apply -append-filename: " + path.failure().text);
   auto ask = api->read("/v1/snapshot");
-  if (for_consul)
-    ask.query.emplace_back("format", format);
+  ask.add_if(for_consul, "format", format);
   auto got = save_snapshot(*api, ask, *path, *path + ".unverified", c.to.err);
   if (!got)
     return c.refuse(got.failure().text);

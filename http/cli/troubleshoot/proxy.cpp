@@ -31,11 +31,9 @@ public:
     auto settings = client::resolve(flags, [](auto&) { return std::nullopt; });
     if (!settings)
       return named("-envoy-admin-endpoint", settings.failure());
-    client::request request;
-    request.path = path;
+    client::request request{.path = path};
     request.query.emplace_back("format", "json");
-    if (path == "/stats")
-      request.query.emplace_back("usedonly", "");
+    request.add_if(path == "/stats", "usedonly");
     auto body = fetch(client::client(*settings), request);
     if (!body)
       return named("Failed to read Envoy's admin API: " + path, body.failure());
