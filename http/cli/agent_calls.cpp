@@ -17,10 +17,10 @@ namespace {
 int show_maintenance(call& c, client::client& api) {
   auto self = fetch(api, {"GET", "/v1/agent/self"});
   if (!self)
-    return c.refuse("Error querying Consul agent: " + self.failure().text);
+    return c.refuse("Error querying Consul agent", self);
   auto checks = fetch(api, {"GET", "/v1/agent/checks"});
   if (!checks)
-    return c.refuse("Error getting checks: " + checks.failure().text);
+    return c.refuse("Error getting checks", checks);
   if (!checks->is_object())
     return 0;
   json::array records;
@@ -69,8 +69,9 @@ int set_maintenance(call& c, client::client& api, const maintenance& m) {
   auto done = api.call_ok(ask);
   if (!done)
     return c.refuse("Error " +
-                    std::string(m.enable ? "enabling" : "disabling") + " " +
-                    subject + " maintenance: " + done.failure().text);
+                        std::string(m.enable ? "enabling" : "disabling") + " " +
+                        subject + " maintenance",
+                    done);
   c.report({{"Maintenance", m.enable}, {"ServiceID", m.service}});
   std::string state = m.enable ? "enabled" : "disabled";
   if (m.service.empty())
@@ -126,7 +127,7 @@ int list_keys(call& c, client::client& api, const keyring_options& options) {
              std::to_string(options.relay_factor));
   auto pools = fetch(api, ask);
   if (!pools)
-    return c.refuse("error: " + pools.failure().text);
+    return c.refuse("error", pools);
   c.report(*pools);
   for (const auto& pool : items_of(*pools))
     c.say("\n" + pool_text(pool, options.list ? "Keys" : "PrimaryKeys"));
@@ -148,7 +149,7 @@ int change_keys(call& c, client::client& api, const keyring_options& options) {
   json::value body{{"Key", options.install + options.use + options.remove}};
   ask.body = compact(body) + "\n";
   auto done = api.call_ok(ask);
-  return done ? 0 : c.refuse("error: " + done.failure().text);
+  return done ? 0 : c.refuse("error", done);
 }
 
 } // namespace
@@ -195,7 +196,7 @@ int event(call& c) {
   if (api == nullptr)
     return 1;
   if (auto self = api->call_ok({"GET", "/v1/agent/self"}); !self)
-    return c.refuse("Error querying Consul agent: " + self.failure().text);
+    return c.refuse("Error querying Consul agent", self);
   auto ask = api->write("PUT", "/v1/event/fire/" + name);
   ask.add_unless_empty("node", only.node);
   ask.add_unless_empty("service", only.service);
@@ -203,7 +204,7 @@ int event(call& c) {
   ask.body = c.arguments().empty() ? "" : c.arguments()[0];
   auto fired = fetch(*api, ask);
   if (!fired)
-    return c.refuse("Error firing event: " + fired.failure().text);
+    return c.refuse("Error firing event", fired);
   c.report(*fired);
   return c.say("Event ID: " + text_of(*fired, "ID"));
 }
@@ -278,7 +279,7 @@ int monitor(call& c) {
   if (stop_requested())
     return 0;
   if (!ended)
-    return c.refuse("Error starting monitor: " + ended.failure().text);
+    return c.refuse("Error starting monitor", ended);
   c.say("\nRemote side ended the monitor! This usually means that the\n"
         "remote side has exited or crashed.");
   return 1;

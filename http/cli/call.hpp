@@ -92,6 +92,11 @@ public:
 
   /// Prints a line on standard error; returns exit code 1.
   int refuse(const std::string& text);
+  /// The same with "CONTEXT: ERROR" of a result or status that has failed.
+  template <class Result>
+  int refuse(const std::string& context, const Result& failed) {
+    return refuse(context + ": " + failed.failure().text);
+  }
   /// Prints a line on standard output; returns exit code 0.
   int say(const std::string& text);
   bool wants_json() const { return format_ == "json"; }

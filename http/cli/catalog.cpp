@@ -90,7 +90,7 @@ int catalog_datacenters(call& c) {
     return api.exit_code();
   auto got = fetch(*api, {.path = "/v1/catalog/datacenters"});
   if (!got)
-    return c.refuse("Error listing datacenters: " + got.failure().text);
+    return c.refuse("Error listing datacenters", got);
   c.report(*got);
   for (const auto& name : strings_of(*got))
     c.say(printable(name));
@@ -124,7 +124,7 @@ int catalog_nodes(call& c) {
   add_selectors(ask, wanted, peer);
   auto got = fetch(*api, ask);
   if (!got)
-    return c.refuse("Error listing nodes: " + got.failure().text);
+    return c.refuse("Error listing nodes", got);
   if (!service.empty())
     *got = nodes_of_instances(*got);
   c.report(*got);

@@ -41,11 +41,10 @@ result<std::string> since_of(const std::string& text) {
     return text;
   if (auto back = parse_duration_with_days(text); back && *back >= span{})
     return format_rfc3339(std::max<wall_ns>(now_ns() - back->count(), 1));
-  return fail(
-      errc::bad_input,
+  return bad_input(
       "Invalid -since \"" + text +
-          "\": it must be a duration such as 15m or 1d, an index, or a time "
-          "such as 2026-01-31T15:04:05Z");
+      "\": it must be a duration such as 15m or 1d, an index, or a time "
+      "such as 2026-01-31T15:04:05Z");
 }
 
 struct change_options {
@@ -90,7 +89,7 @@ public:
     for (bool has_more = true; has_more;) {
       auto got = ask(false);
       if (!got)
-        return c_.refuse("Error querying Consul agent: " + got.failure().text);
+        return c_.refuse("Error querying Consul agent", got);
       // Without -since, a journal of less than 15 minutes is no error.
       if (got->status == 410 && !options_.since && since_ != long_ago &&
           !parse_uint(since_)) {
@@ -115,8 +114,7 @@ public:
       if (is_lost(got)) {
         if (!has_begun_)
           return got ? refuse(*got)
-                     : c_.refuse("Error querying Consul agent: " +
-                                 got.failure().text);
+                     : c_.refuse("Error querying Consul agent", got);
         note_loss(got ? client::unexpected(*got).text : got.failure().text);
         std::this_thread::sleep_for(pause_when_lost);
       } else if (got->status == 410 && since_ != long_ago) {
@@ -189,7 +187,7 @@ private:
   std::size_t show(client::response& got) {
     auto changes = parse_json(got.body);
     if (!changes) {
-      c_.refuse("Error reading the changes: " + changes.failure().text);
+      c_.refuse("Error reading the changes", changes);
       return 0;
     }
     auto all = items_of(*changes);

@@ -65,7 +65,7 @@ int info(call& c) {
     return api.exit_code();
   auto self = fetch(*api, {.path = "/v1/agent/self"});
   if (!self)
-    return c.refuse("Error querying agent: " + self.failure().text);
+    return c.refuse("Error querying agent", self);
   const auto& stats = member_of(*self, "Stats");
   if (!stats.is_object())
     return c.refuse("Agent response did not contain 'Stats' key: " +
@@ -101,8 +101,7 @@ int join(call& c) {
     if (done)
       ++joined;
     else
-      c.refuse("Error joining address '" + address +
-               "': " + done.failure().text);
+      c.refuse("Error joining address '" + address + "'", done);
   }
   if (joined == 0)
     return c.refuse("Failed to join any nodes.");
@@ -124,7 +123,7 @@ int leave(call& c) {
     return 1;
   auto done = api->call_ok({"PUT", "/v1/agent/leave"});
   if (!done)
-    return c.refuse("Error leaving: " + done.failure().text);
+    return c.refuse("Error leaving", done);
   return c.say("Graceful leave complete");
 }
 
@@ -147,7 +146,7 @@ int force_leave(call& c) {
   ask.add_if(wan, "wan", "1");
   auto done = api->call_ok(ask);
   if (!done)
-    return c.refuse("Error force leaving: " + done.failure().text);
+    return c.refuse("Error force leaving", done);
   return 0;
 }
 
@@ -157,7 +156,7 @@ int reload(call& c) {
     return api.exit_code();
   auto done = api->call_ok({"PUT", "/v1/agent/reload"});
   if (!done)
-    return c.refuse("Error reloading: " + done.failure().text);
+    return c.refuse("Error reloading", done);
   if (auto& keys = done->headers["x-praetor-restart-required"]; !keys.empty())
     c.to.err << "Warning: these changed settings need a restart of the agent: "
              << keys << "\n";

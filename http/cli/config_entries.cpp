@@ -41,7 +41,7 @@ struct entry_choice {
 };
 
 error no_such_kind(const std::string& kind) {
-  return fail(errc::bad_input, "invalid config entry kind: " + kind);
+  return bad_input("invalid config entry kind: " + kind);
 }
 
 /// The settings of the mesh have a name in paths only.
@@ -52,8 +52,8 @@ std::string name_of(const json::value& entry, std::string_view kind) {
 /// The text of the file, or of standard input for "-".
 result<std::string> file_data(const std::string& name, std::istream& in) {
   if (name.empty())
-    return fail(errc::bad_input, "Failed to load data: must specify a file "
-                                 "path or '-' for stdin");
+    return bad_input("Failed to load data: must specify a file "
+                     "path or '-' for stdin");
   return argument_text(name == "-" ? name : "@" + name, in);
 }
 
@@ -180,8 +180,7 @@ int config_write(call& c) {
   auto which = file->key.both();
   auto got = api->call_ok(ask);
   if (!got)
-    return c.refuse("Error writing config entry " + which + ": " +
-                    got.failure().text);
+    return c.refuse("Error writing config entry " + which, got);
   if (got->body.find("true") == std::string::npos)
     return c.refuse("Config entry not updated: " + which);
   if (auto& warning = got->headers["x-praetor-warning"]; !warning.empty())
@@ -201,8 +200,7 @@ int config_read(call& c) {
   auto entry = is_known ? fetch(*api, api->write("GET", which.path()))
                         : no_such_kind(which.kind);
   if (!entry)
-    return c.refuse("Error reading config entry " + which.both() + ": " +
-                    entry.failure().text);
+    return c.refuse("Error reading config entry " + which.both(), entry);
   return c.say(indented(as_go_client_prints(*entry), "    "));
 }
 
@@ -224,7 +222,8 @@ int config_list(call& c) {
   auto entries = fetch(*api, request);
   if (!entries)
     return c.refuse("Error listing config entries for kind " +
-                    health::quote(which.kind) + ": " + entries.failure().text);
+                        health::quote(which.kind),
+                    entries);
   c.report(*entries);
   for (const auto& entry : items_of(*entries))
     c.say(printable(name_of(entry, which.kind)));
@@ -248,8 +247,7 @@ int config_delete(call& c) {
   request.add_if(flags.cas, "cas", std::to_string(flags.index));
   auto done = api->call_ok(request);
   if (!done)
-    return c.refuse("Error deleting config entry " + which.both() + ": " +
-                    done.failure().text);
+    return c.refuse("Error deleting config entry " + which.both(), done);
   if (flags.cas && done->body.find("true") == std::string::npos)
     return c.refuse("Config entry not deleted: " + which.both());
   return c.say("Config entry deleted: " + which.both());

@@ -112,9 +112,9 @@ public:
     while (!stop_requested() && clock::now() - last < options_.wait) {
       auto fresh = news(index, options_.wait - (clock::now() - last));
       if (!fresh)
-        return stop_requested() ? 1
-                                : c_.refuse("Failed to read the results: " +
-                                            fresh.failure().text);
+        return stop_requested()
+                   ? 1
+                   : c_.refuse("Failed to read the results", fresh);
       for (const auto& key : *fresh)
         show(key);
       if (!fresh->empty())
@@ -137,7 +137,7 @@ public:
         api_.write("DELETE", "/v1/kv/" + options_.prefix + "/" + session_);
     ask.query.emplace_back("recurse", "");
     if (auto done = api_.call_ok(ask); !done)
-      c_.refuse("Failed to cleanup: " + done.failure().text);
+      c_.refuse("Failed to cleanup", done);
   }
 
 private:
@@ -170,7 +170,7 @@ private:
     auto got = api_.call_ok(ask);
     if (got)
       return got->body;
-    c_.refuse("Failed to read the result " + key + ": " + got.failure().text);
+    c_.refuse("Failed to read the result " + key, got);
     return "";
   }
 
@@ -231,7 +231,7 @@ int run_job(call& c, client::client& api, const exec_options& options) {
     how.node = some_node(api);
   auto session = kept_session::create(api, how);
   if (!session)
-    return c.refuse("Failed to create session: " + session.failure().text);
+    return c.refuse("Failed to create session", session);
   auto note = [&](const std::string& text) {
     if (options.verbose)
       c.say(text);
@@ -239,14 +239,13 @@ int run_job(call& c, client::client& api, const exec_options& options) {
   note("Created remote execution session: " + (*session)->id());
   job work(c, api, options, (*session)->id());
   if (auto done = work.upload(spec); !done)
-    return c.refuse("Failed to create job file: " + done.failure().text);
+    return c.refuse("Failed to create job file", done);
   note("Uploaded remote execution spec");
   std::this_thread::sleep_for(options.wait_replication);
   auto event = work.fire();
   if (event)
     note("Fired remote execution event: " + *event);
-  int code = event ? work.follow()
-                   : c.refuse("Failed to fire event: " + event.failure().text);
+  int code = event ? work.follow() : c.refuse("Failed to fire event", event);
   work.clean_up();
   return code;
 }
@@ -267,7 +266,7 @@ int exec(call& c) {
     return 1;
   stop_requested(); // from here on a signal ends the work in good order
   if (auto there = api->call_ok({.path = "/v1/agent/self"}); !there)
-    return c.refuse("Error querying Consul agent: " + there.failure().text);
+    return c.refuse("Error querying Consul agent", there);
   return run_job(c, *api, options);
 }
 

@@ -11,7 +11,7 @@ namespace praetor::http::cli {
 namespace {
 
 error parse_error(const std::string& expected) {
-  return fail(errc::bad_input, "parse error: expected " + expected);
+  return bad_input("parse error: expected " + expected);
 }
 
 /// Numbers may carry a sign and, as in Go, a base: 0x1f, 0o17, 0b1.
@@ -143,7 +143,7 @@ void flag_set::pairs(const std::string& name,
   auto set = [&to](const std::string& text) -> status {
     auto equals = text.find('=');
     if (equals == std::string::npos)
-      return fail(errc::bad_input, "Missing \"=\" value in argument: " + text);
+      return bad_input("Missing \"=\" value in argument: " + text);
     to[text.substr(0, equals)] = text.substr(equals + 1);
     return {};
   };
@@ -181,7 +181,7 @@ status flag_set::take(const std::string& word,
                       std::size_t& next) {
   auto name = word.substr(word[1] == '-' ? 2 : 1);
   if (name.empty() || name[0] == '-' || name[0] == '=')
-    return fail(errc::bad_input, "bad flag syntax: " + word);
+    return bad_input("bad flag syntax: " + word);
   std::optional<std::string> value;
   if (auto equals = name.find('='); equals != std::string::npos) {
     value = name.substr(equals + 1);
@@ -199,16 +199,15 @@ status flag_set::take(const std::string& word,
   if (!value && next < words.size())
     value = words[next++];
   if (!value)
-    return fail(errc::bad_input, "flag needs an argument: -" + name);
+    return bad_input("flag needs an argument: -" + name);
   auto set = what.set(*value);
   if (set)
     return {};
   if (what.is_boolean)
-    return fail(errc::bad_input, "invalid boolean value \"" + *value +
-                                     "\" for -" + name + ": " +
-                                     set.failure().text);
-  return fail(errc::bad_input, "invalid value \"" + *value + "\" for flag -" +
-                                   name + ": " + set.failure().text);
+    return bad_input("invalid boolean value \"" + *value + "\" for -" + name +
+                     ": " + set.failure().text);
+  return bad_input("invalid value \"" + *value + "\" for flag -" + name + ": " +
+                   set.failure().text);
 }
 
 status flag_set::parse(const std::vector<std::string>& words) {

@@ -108,14 +108,13 @@ int members(call& c) {
     return *code;
   auto pattern = compile_pattern(status);
   if (!pattern)
-    return c.refuse("Failed to compile status regexp: " +
-                    pattern.failure().text);
+    return c.refuse("Failed to compile status regexp", pattern);
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
   auto found = fetch_members(*api, wan, segment, filter);
   if (!found)
-    return c.refuse("Error retrieving members: " + found.failure().text);
+    return c.refuse("Error retrieving members", found);
   std::erase_if(*found, [&](const cluster_member& m) {
     return !(*pattern)->matches(m.status);
   });

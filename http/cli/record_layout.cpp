@@ -218,8 +218,8 @@ json::object laid_out(layout to, const json::value& record) {
 
 result<json::object> read_record(layout to, const json::value& record) {
   if (!record.is_object())
-    return fail(errc::bad_input, "expected a JSON object, got '" +
-                                     std::string(type_name(record)) + "'");
+    return bad_input("expected a JSON object, got '" +
+                     std::string(type_name(record)) + "'");
   reader from(source::record);
   auto out = from.members(to, record, "");
   if (auto ok = from.outcome(); !ok)

@@ -26,7 +26,7 @@ error definition_errors(const std::vector<std::string>& errors) {
               (errors.size() == 1 ? " error" : " errors") + " occurred:";
   for (const auto& message : errors)
     text += "\n\t* " + message;
-  return fail(errc::bad_input, text + "\n\n");
+  return bad_input(text + "\n\n");
 }
 
 bool has_ending(const std::string& name, std::string_view ending) {
@@ -41,7 +41,7 @@ result<json::object> object_in(std::string_view text) {
   if (parsed->is_null())
     return json::object();
   if (!parsed->is_object())
-    return fail(errc::bad_input, "the top-level value must be a JSON object");
+    return bad_input("the top-level value must be a JSON object");
   return std::move(parsed->get_object());
 }
 
@@ -53,8 +53,7 @@ result<std::vector<json::value>> read_service_file(const std::string& name) {
   auto parsed = has_ending(name, ".hcl") ? parse_hcl(*text) : object_in(*text);
   auto found = parsed ? services_in(*parsed) : parsed.failure();
   if (!found)
-    return fail(errc::bad_input,
-                "failed to parse " + name + ": " + found.failure().text);
+    return bad_input("failed to parse " + name + ": " + found.failure().text);
   return found;
 }
 
@@ -112,9 +111,8 @@ result<std::vector<json::value>> services_in(const json::object& settings) {
   if (!translator.errors().empty())
     return definition_errors(translator.errors());
   if (out.empty() && has_others)
-    return fail(errc::bad_input,
-                "no service is defined: use the key \"service\" for one "
-                "service or \"services\" for a list");
+    return bad_input("no service is defined: use the key \"service\" for one "
+                     "service or \"services\" for a list");
   std::erase_if(out, [](const json::value& one) { return one.is_null(); });
   return out;
 }

@@ -52,16 +52,14 @@ result<json::value> tagged_address(const std::string& text) {
   auto bracket = text.rfind(']');
   if (colon == std::string::npos ||
       (bracket != std::string::npos && colon < bracket))
-    return fail(errc::bad_input,
-                "address " + text + ": missing port in address");
+    return bad_input("address " + text + ": missing port in address");
   auto host = text.substr(0, colon);
   auto digits = text.substr(colon + 1);
   int port = 0;
   auto [end, problem] =
       std::from_chars(digits.data(), digits.data() + digits.size(), port);
   if (problem != std::errc() || end != digits.data() + digits.size())
-    return fail(errc::bad_input,
-                "address " + text + ": the port must be an integer");
+    return bad_input("address " + text + ": the port must be an integer");
   if (host.size() >= 2 && host.front() == '[' && host.back() == ']')
     host = host.substr(1, host.size() - 2);
   return json::value{{"Address", host}, {"Port", port}};
@@ -132,8 +130,8 @@ int register_all(call& c, const std::vector<json::value>& all) {
     auto done = api->call_ok(ask);
     if (!done)
       return c.refuse("Error registering service \"" +
-                      printable(text_of(service, "Name")) +
-                      "\": " + done.failure().text);
+                          printable(text_of(service, "Name")) + "\"",
+                      done);
     c.say("Registered service: " + printable(text_of(service, "Name")));
   }
   return 0;
@@ -155,14 +153,13 @@ int services_register(call& c) {
         "Service registration requires arguments or -id, not both.");
   if (by_files) {
     auto all = read_service_files(c.arguments(), c.to.err);
-    return all ? register_all(c, *all)
-               : c.refuse("Error: " + all.failure().text);
+    return all ? register_all(c, *all) : c.refuse("Error", all);
   }
   if (!r.socket_path.empty() && (r.port != 0 || !r.address.empty()))
     return c.misuse("-socket cannot be combined with -address or -port");
   auto body = body_of(r);
   if (!body)
-    return c.refuse("Invalid Tagged Address: " + body.failure().text);
+    return c.refuse("Invalid Tagged Address", body);
   return register_all(c, {*body});
 }
 
@@ -182,7 +179,7 @@ int services_deregister(call& c) {
   if (by_files) {
     auto found = read_service_files(c.arguments(), c.to.err);
     if (!found)
-      return c.refuse("Error: " + found.failure().text);
+      return c.refuse("Error", found);
     all = *found;
   }
   auto* api = c.connect();
@@ -196,8 +193,8 @@ int services_deregister(call& c) {
     ask.id = which;
     auto done = api->call_ok(ask);
     if (!done)
-      return c.refuse("Error deregistering service \"" + printable(which) +
-                      "\": " + done.failure().text);
+      return c.refuse(
+          "Error deregistering service \"" + printable(which) + "\"", done);
     c.say("Deregistered service: " + printable(which));
   }
   return 0;
@@ -214,10 +211,10 @@ int services_exported(call& c) {
   auto by = model::parse_filter(filter, model::record_kind::exported_service,
                                 compile_pattern);
   if (!by)
-    return c.refuse("Error while creating filter: " + by.failure().text);
+    return c.refuse("Error while creating filter", by);
   auto got = fetch(*api, api->read("/v1/exported-services"));
   if (!got)
-    return c.refuse("Error reading exported services: " + got.failure().text);
+    return c.refuse("Error reading exported services", got);
   json::array found;
   for (const auto& one : items_of(*got))
     if (matches(*by, exported_record(one)))

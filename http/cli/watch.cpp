@@ -97,7 +97,7 @@ int run_child(call& c, const child_options& how, const json::value& data,
   options.environment = {{"CONSUL_INDEX", std::to_string(index)}};
   auto started = child::start(options);
   if (!started)
-    return c.refuse("Error starting handler: " + started.failure().text);
+    return c.refuse("Error starting handler", started);
   auto ending = started->wait();
   if (!ending.empty())
     return c.refuse("Error executing handler: " + ending);
@@ -153,11 +153,11 @@ int watch(call& c) {
   if (api == nullptr)
     return 1;
   if (auto there = api->call_ok({.path = "/v1/agent/self"}); !there)
-    return c.refuse("Error querying Consul agent: " + there.failure().text);
+    return c.refuse("Error querying Consul agent", there);
   if (c.arguments().empty()) {
     auto now = read_watch_data(w, query_watched(*api, w, 0));
     if (!now)
-      return c.refuse("Error querying Consul agent: " + now.failure().text);
+      return c.refuse("Error querying Consul agent", now);
     return c.say(indented(*now, "    "));
   }
   how.words = c.arguments();

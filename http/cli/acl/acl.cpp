@@ -103,8 +103,7 @@ result<std::string> whole_id(const client::client& api, const acl_kind& kind,
     if (!id.starts_with(part))
       continue;
     if (!found.empty())
-      return fail(errc::bad_input,
-                  "Partial " + short_noun(kind) + " ID is not unique");
+      return bad_input("Partial " + short_noun(kind) + " ID is not unique");
     found = id;
   }
   if (found.empty())
@@ -120,7 +119,7 @@ std::optional<std::string> chosen_id(call& c, const client::client& api,
   auto whole = id_of(api, kind, id, name);
   if (whole)
     return *whole;
-  c.refuse("Error determining " + kind.noun + " ID: " + whole.failure().text);
+  c.refuse("Error determining " + kind.noun + " ID", whole);
   return std::nullopt;
 }
 
@@ -150,11 +149,10 @@ result<std::string> legacy_rules(const client::client& api,
       require_record(client::client(how), acl_tokens,
                      acl_tokens.path + "/" + (is_secret ? "self" : *whole));
   if (!token)
-    return fail(errc::bad_input,
-                "Error reading token: " + token.failure().text);
+    return bad_input("Error reading token: " + token.failure().text);
   auto rules = text_of(*token, "Rules");
   if (rules.empty())
-    return fail(errc::bad_input, "Token is not a legacy token with rules");
+    return bad_input("Token is not a legacy token with rules");
   return rules;
 }
 
@@ -179,8 +177,7 @@ int acl_command::create(const client::client& api,
                         const json::value& record) const {
   auto made = write_record(api, kind_, kind_.path, record);
   return made ? show(*made)
-              : c_.refuse("Failed to create new " + kind_.noun + ": " +
-                          made.failure().text);
+              : c_.refuse("Failed to create new " + kind_.noun, made);
 }
 
 int acl_command::read(const client::client& api, const std::string& key,
@@ -200,7 +197,7 @@ int acl_command::update(const client::client& api, const std::string& id,
                         const json::value& record) const {
   auto context = "Error updating " + kind_.noun + " " + health::quote(id);
   auto made = write_record(api, kind_, kind_.path + "/" + id, record);
-  return made ? show(*made) : c_.refuse(context + ": " + made.failure().text);
+  return made ? show(*made) : c_.refuse(context, made);
 }
 
 int list_records(call& c, const acl_kind& kind, const std::string& method) {
@@ -213,8 +210,7 @@ int list_records(call& c, const acl_kind& kind, const std::string& method) {
   ask.add_unless_empty("authmethod", method);
   auto all = fetch(*api, ask);
   if (!all)
-    return c.refuse("Failed to retrieve the " + kind.noun +
-                    " list: " + all.failure().text);
+    return c.refuse("Failed to retrieve the " + kind.noun + " list", all);
   json::array entries;
   std::string text;
   for (const auto& entry : items_of(*all)) {
@@ -239,7 +235,7 @@ int delete_record(call& c, const acl_kind& kind, const char* if_unspecified,
   auto subject = kind.noun + " " + health::quote(*key);
   auto done = api->call_ok(api->write("DELETE", kind.path + "/" + *key));
   if (!done)
-    return c.refuse("Error deleting " + subject + ": " + done.failure().text);
+    return c.refuse("Error deleting " + subject, done);
   return c.say(capitalised(subject) + " deleted successfully");
 }
 

@@ -113,9 +113,9 @@ int login(call& c) {
   ask.body = compact(body) + "\n";
   auto token = fetch(nobody, ask);
   if (!token)
-    return c.refuse("Error logging in: " + token.failure().text);
+    return c.refuse("Error logging in", token);
   if (auto ok = replace_token(own.sink_file, text_of(*token, "SecretID")); !ok)
-    return c.refuse("Error writing token to file sink: " + ok.failure().text);
+    return c.refuse("Error writing token to file sink", ok);
   return 0;
 }
 
@@ -126,7 +126,7 @@ int logout(call& c) {
   if (!api)
     return api.exit_code();
   auto done = api->call_ok(api->write("POST", "/v1/acl/logout"));
-  return done ? 0 : c.refuse("Error destroying token: " + done.failure().text);
+  return done ? 0 : c.refuse("Error destroying token", done);
 }
 
 int acl_set_agent_token(call& c) {
@@ -155,8 +155,7 @@ int acl_set_agent_token(call& c) {
   ask.body = compact(json::object{{"Token", *token}}) + "\n";
   auto done = api->call_ok(ask);
   if (!done)
-    return c.refuse("Failed to set ACL token " + health::quote(words[0]) +
-                    ": " + done.failure().text);
+    return c.refuse("Failed to set ACL token " + health::quote(words[0]), done);
   return c.say("ACL token " + health::quote(words[0]) + " set successfully");
 }
 
@@ -193,8 +192,7 @@ int acl_translate_rules(call& c) {
   }
   auto translated = model::translate_acl_rules(*rules);
   return translated ? c.say(*translated)
-                    : c.refuse("Error translating rules: " +
-                               translated.failure().text);
+                    : c.refuse("Error translating rules", translated);
 }
 
 } // namespace praetor::http::cli

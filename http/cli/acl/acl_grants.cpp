@@ -13,8 +13,8 @@ namespace json = boost::json;
 namespace {
 
 error malformed(const char* flag, const std::string& text) {
-  return fail(errc::bad_input, std::string("Malformed -") + flag +
-                                   " argument: " + health::quote(text));
+  return bad_input(std::string("Malformed -") + flag +
+                   " argument: " + health::quote(text));
 }
 
 result<json::array> service_identities(const std::vector<std::string>& texts) {
@@ -82,8 +82,8 @@ status add_links(const client::client& api, const acl_kind& kind,
   for (const auto& id : ids) {
     auto whole = whole_id(api, kind, id);
     if (!whole)
-      return fail(errc::bad_input, "Error resolving " + kind.noun +
-                                       " ID : " + whole.failure().text);
+      return bad_input("Error resolving " + kind.noun +
+                       " ID : " + whole.failure().text);
     put_link(to, "ID", *whole);
   }
   return {};
@@ -125,11 +125,11 @@ void template_grants::declare(flag_set& to) {
 
 status template_grants::apply(json::object& record) const {
   if (!replacing.empty() && !appended.empty())
-    return fail(errc::bad_input, "Cannot combine -append-templated-policy "
-                                 "flags with -replace-templated-policy flags");
+    return bad_input("Cannot combine -append-templated-policy "
+                     "flags with -replace-templated-policy flags");
   if (!is_update && !replacing.name.empty() && !replacing.file.empty())
-    return fail(errc::bad_input,
-                "Cannot combine -templated-policy with -templated-policy-file");
+    return bad_input(
+        "Cannot combine -templated-policy with -templated-policy-file");
   auto links =
       template_links(replacing.empty() ? appended : replacing, variable);
   if (!links)

@@ -79,20 +79,20 @@ status read_config(call& c, const method_settings& given, bool is_new,
   if (given.config.empty())
     return {};
   if (given.has_kubernetes())
-    return fail(errc::bad_input,
-                std::string("Cannot use command line arguments with '-config' "
-                            "flag") +
-                    (is_new ? "s" : ""));
+    return bad_input(
+        std::string("Cannot use command line arguments with '-config' "
+                    "flag") +
+        (is_new ? "s" : ""));
   auto text = argument_text(given.config, c.to.in);
   if (!text)
     return fail(errc::io,
                 "Error loading configuration file: " + text.failure().text);
   auto config = parse_json_object(*text);
   if (!config)
-    return fail(errc::bad_input,
-                std::string("Error parsing JSON ") +
-                    (is_new ? "configuration file" : "for auth method config") +
-                    ": " + config.failure().text);
+    return bad_input(
+        std::string("Error parsing JSON ") +
+        (is_new ? "configuration file" : "for auth method config") + ": " +
+        config.failure().text);
   method["Config"] = std::move(*config);
   return {};
 }
@@ -104,7 +104,7 @@ status read_authority(call& c, method_settings& given) {
     return fail(errc::io,
                 "Invalid '-kubernetes-ca-cert' value: " + text.failure().text);
   if (text->empty())
-    return fail(errc::bad_input, "Kubernetes CA Cert is empty");
+    return bad_input("Kubernetes CA Cert is empty");
   given.authority = *text;
   return {};
 }

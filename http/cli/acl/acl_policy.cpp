@@ -36,7 +36,7 @@ result<std::string> rules_of(call& c, const client::client& api,
   if (token.empty())
     return argument_text(rules, c.to.in);
   if (!rules.empty())
-    return fail(errc::bad_input, "Cannot specify both -rules and -from-token");
+    return bad_input("Cannot specify both -rules and -from-token");
   auto id = argument_word(token, c.to.in);
   if (!id)
     return fail(errc::io, "Invalid -from-token value: " + id.failure().text);
@@ -82,7 +82,7 @@ int acl_policy_create(call& c) {
     return 1;
   auto text = rules_of(c, *api, rules, token, is_secret);
   if (!text)
-    return c.refuse("Error loading rules: " + text.failure().text);
+    return c.refuse("Error loading rules", text);
   json::object policy{
       {"Name", name}, {"Description", description}, {"Rules", *text}};
   if (!datacenters.empty())
@@ -103,8 +103,7 @@ int acl_policy_read(call& c) {
   auto policy =
       require_record(*api, acl_policies, acl_policies.path + "/" + *id);
   if (!policy)
-    return c.refuse("Error reading policy " + health::quote(*id) + ": " +
-                    policy.failure().text);
+    return c.refuse("Error reading policy " + health::quote(*id), policy);
   return acl.show(*policy);
 }
 
@@ -135,14 +134,13 @@ int acl_policy_update(call& c) {
     return 1;
   auto text = argument_text(rules.value_or(""), c.to.in);
   if (!text)
-    return c.refuse("Error loading data source: " + text.failure().text);
+    return c.refuse("Error loading data source", text);
   json::object policy{{"ID", *whole}};
   if (!replaces) {
     auto old =
         require_record(*api, acl_policies, acl_policies.path + "/" + *whole);
     if (!old)
-      return c.refuse("Error reading policy " + health::quote(*whole) + ": " +
-                      old.failure().text);
+      return c.refuse("Error reading policy " + health::quote(*whole), old);
     policy = own_policy(*old);
   }
   if (name)

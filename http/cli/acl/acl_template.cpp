@@ -39,8 +39,8 @@ int acl_template_list(call& c) {
     return api.exit_code();
   auto templates = fetch(*api, api->write("GET", "/v1/acl/templated-policies"));
   if (!templates)
-    return c.refuse("Failed to retrieve the templated policies list: " +
-                    templates.failure().text);
+    return c.refuse("Failed to retrieve the templated policies list",
+                    templates);
   std::string names;
   for (const auto& entry : fields_of(*templates))
     names += printable(entry.key()) + '\n';
@@ -59,8 +59,8 @@ int acl_template_read(call& c) {
   auto source =
       fetch(*api, api->write("GET", "/v1/acl/templated-policy/name/" + name));
   if (!source)
-    return c.refuse("Error reading templated policy " + health::quote(name) +
-                    ": " + source.failure().text);
+    return c.refuse("Error reading templated policy " + health::quote(name),
+                    source);
   return acl.show(*source, describe_template(*source, acl.view.with_meta));
 }
 
@@ -90,8 +90,7 @@ int acl_template_preview(call& c) {
   request.body = compact(member_of(link, "TemplateVariables"));
   auto policy = fetch(*api, request);
   if (!policy)
-    return c.refuse("Failed to generate the templated policy preview: " +
-                    policy.failure().text);
+    return c.refuse("Failed to generate the templated policy preview", policy);
   return acl.show(laid_out(policy_layout, *policy));
 }
 

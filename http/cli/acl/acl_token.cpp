@@ -42,9 +42,8 @@ status update_grants(const client::client& api, const grants& replacing,
       (replacing.has_roles() && appended.has_roles()) ||
       (!replacing.services.empty() && !appended.services.empty()) ||
       (!replacing.nodes.empty() && !appended.nodes.empty()))
-    return fail(errc::bad_input,
-                "Cannot combine a flag that replaces policies, roles or "
-                "identities with its -append- variant");
+    return bad_input("Cannot combine a flag that replaces policies, roles or "
+                     "identities with its -append- variant");
   if (keeps_links) {
     kept.policies |= !replacing.has_policies();
     kept.roles |= !replacing.has_roles();
@@ -62,7 +61,7 @@ result<std::string> bootstrap_secret(call& c) {
   const auto& file = c.arguments().front();
   auto secret = argument_word(file == "-" ? file : "@" + file, c.to.in);
   if (secret && secret->empty())
-    return fail(errc::bad_input, "the input is empty");
+    return bad_input("the input is empty");
   return secret;
 }
 
@@ -79,13 +78,13 @@ int acl_bootstrap(call& c) {
     return api.exit_code();
   auto secret = bootstrap_secret(c);
   if (!secret)
-    return c.refuse("Error reading provided token: " + secret.failure().text);
+    return c.refuse("Error reading provided token", secret);
   auto request = api->write("PUT", "/v1/acl/bootstrap");
   if (!secret->empty())
     request.body = compact(json::object{{"BootstrapSecret", *secret}});
   auto token = fetch(*api, request);
   if (!token)
-    return c.refuse("Failed ACL bootstrapping: " + token.failure().text);
+    return c.refuse("Failed ACL bootstrapping", token);
   int code = acl.show(laid_out(token_layout, *token));
   if (!secret->empty() && text_of(*token, "SecretID") != *secret)
     return c.refuse("The server runs an older release, which ignored the "
@@ -158,8 +157,7 @@ int acl_token_read(call& c) {
     return api.exit_code();
   if (is_own) {
     auto own = require_record(*api, acl_tokens, token_path("self"));
-    return own ? acl.show(*own)
-               : c.refuse("Error reading token: " + own.failure().text);
+    return own ? acl.show(*own) : c.refuse("Error reading token", own);
   }
   auto whole = chosen_id(c, *api, acl_tokens, id);
   if (!whole)
@@ -168,8 +166,7 @@ int acl_token_read(call& c) {
   request.add_if(is_expanded, "expanded", "true");
   auto token = fetch(*api, request);
   if (!token)
-    return c.refuse("Error reading token " + health::quote(*whole) + ": " +
-                    token.failure().text);
+    return c.refuse("Error reading token " + health::quote(*whole), token);
   return is_expanded ? show_expanded_token(acl, *token)
                      : acl.show(laid_out(token_layout, *token));
 }
@@ -210,8 +207,7 @@ int acl_token_update(call& c) {
     return 1;
   auto old = require_record(*api, acl_tokens, token_path(*whole));
   if (!old)
-    return c.refuse("Error when retrieving current token: " +
-                    old.failure().text);
+    return c.refuse("Error when retrieving current token", old);
   auto token = old->get_object();
   if (renews && text_of(*old, "Rules").empty())
     return c.refuse("Can't use -upgrade-legacy on a non-legacy token");
@@ -228,8 +224,7 @@ int acl_token_update(call& c) {
     return c.refuse(ok.failure().text);
   auto made = write_record(*api, acl_tokens, token_path(*whole), token);
   if (!made)
-    return c.refuse("Failed to update token " + *whole + ": " +
-                    made.failure().text);
+    return c.refuse("Failed to update token " + *whole, made);
   return acl.show(*made);
 }
 
@@ -251,7 +246,7 @@ int acl_token_clone(call& c) {
   ask.body = compact(json::object{{"Description", description}}) + "\n";
   auto made = fetch(*api, ask);
   if (!made)
-    return c.refuse("Error cloning token: " + made.failure().text);
+    return c.refuse("Error cloning token", made);
   return acl.show(laid_out(token_layout, *made));
 }
 

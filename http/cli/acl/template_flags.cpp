@@ -24,10 +24,9 @@ std::vector<json::value> template_blocks(const json::value& value) {
 }
 
 error bad_template_file(std::string_view key) {
-  return fail(
-      errc::bad_input,
+  return bad_input(
       "invalid key \"" + std::string(key) +
-          R"(": expected TemplatedPolicy "TEMPLATE" { Name = "VALUE" })");
+      R"(": expected TemplatedPolicy "TEMPLATE" { Name = "VALUE" })");
 }
 
 status add_template_links(const json::object& by_name, json::array& links) {
@@ -62,7 +61,7 @@ void declare_template_variable(flag_set& flags, const std::string& flag_name,
   auto prefix = std::string("name") + separator;
   auto set = [prefix, &value](const std::string& argument) -> status {
     if (!model::fold(argument).starts_with(prefix))
-      return fail(errc::bad_input, "expected " + prefix + "VALUE");
+      return bad_input("expected " + prefix + "VALUE");
     value = argument.substr(prefix.size());
     return {};
   };
@@ -93,8 +92,7 @@ result<json::array> parse_template_file(std::string_view text) {
 result<json::array> template_links(const template_source& source,
                                    const std::string& variable) {
   if (source.name.empty() && !variable.empty())
-    return fail(errc::bad_input,
-                "Cannot use -var without the name of a templated policy");
+    return bad_input("Cannot use -var without the name of a templated policy");
   if (const auto* known = model::find_policy_template(source.name);
       known != nullptr && !known->has_variable() && !variable.empty())
     return bad_input("Cannot use -var: " + source.name + " has no variables");
@@ -103,9 +101,8 @@ result<json::array> template_links(const template_source& source,
     auto text = client::read_text(source.file);
     auto parsed = text ? parse_template_file(*text) : text.failure();
     if (!parsed)
-      return fail(errc::bad_input,
-                  "Failed to read templated policies: " + source.file + ": " +
-                      parsed.failure().text);
+      return bad_input("Failed to read templated policies: " + source.file +
+                       ": " + parsed.failure().text);
     links = *std::move(parsed);
   }
   if (!source.name.empty())

@@ -98,8 +98,8 @@ int write_gateway(call& c, const client::client& api, const exposure& what,
                   const intention_target& service) {
   auto entry = gateway_entry(api, gateway);
   if (!entry)
-    return c.refuse("Error fetching existing ingress gateway configuration: " +
-                    entry.failure().text);
+    return c.refuse("Error fetching existing ingress gateway configuration",
+                    entry);
   json::object exposed{{"Name", service.name}};
   if (!is_default_scope(gateway.name_space))
     (*entry)["Namespace"] = gateway.name_space;
@@ -116,8 +116,7 @@ int write_gateway(call& c, const client::client& api, const exposure& what,
   ask.body = compact(*entry) + "\n";
   auto written = api.call_ok(ask);
   if (!written)
-    return c.refuse("Error writing ingress config entry: " +
-                    written.failure().text);
+    return c.refuse("Error writing ingress config entry", written);
   if (written->body.find("true") == std::string::npos)
     return c.refuse("Ingress config entry was changed while attempting to "
                     "update, please try again.");
@@ -132,8 +131,7 @@ int allow_gateway(call& c, const client::client& api, const exposure& what,
       health::quote(what.gateway) + " -> " + health::quote(what.service);
   auto old = find_intention(api, what.gateway, what.service);
   if (!old)
-    return c.refuse("Error looking up existing intention: " +
-                    old.failure().text);
+    return c.refuse("Error looking up existing intention", old);
   // Replacing HTTP permissions with "allow" would widen the access.
   if (text_of(*old, "Action") == "allow" ||
       !items_of(member_of(*old, "Permissions")).empty())
@@ -150,7 +148,8 @@ int allow_gateway(call& c, const client::client& api, const exposure& what,
                       *old);
   if (!done)
     return c.refuse(std::string(is_new ? "Error creating" : "Error updating") +
-                    " intention: " + done.failure().text);
+                        " intention",
+                    done);
   return c.say("Successfully set up intention for " + between);
 }
 
@@ -162,8 +161,7 @@ int connect_ca_get(call& c) {
     return api.exit_code();
   auto config = fetch(*api, api->read(authority_path));
   if (!config)
-    return c.refuse("Error querying CA configuration: " +
-                    config.failure().text);
+    return c.refuse("Error querying CA configuration", config);
   return c.say(indented(laid_out(authority_layout, *config), "\t"));
 }
 
@@ -183,12 +181,12 @@ int connect_ca_set(call& c) {
     return c.refuse("The -config-file flag is required");
   auto text = client::read_text(file);
   if (!text)
-    return c.refuse("Error reading config file: " + text.failure().text);
+    return c.refuse("Error reading config file", text);
   auto parsed = parse_json(*text);
   auto config = parsed ? read_record(authority_layout, *parsed)
                        : result<json::object>(parsed.failure());
   if (!config)
-    return c.refuse("Error parsing config file: " + config.failure().text);
+    return c.refuse("Error parsing config file", config);
   if (skips_cross_signing || truth_of(*parsed, "ForceWithoutCrossSigning"))
     (*config)["ForceWithoutCrossSigning"] = true;
   for (const auto& warning : ca::config_warnings(compact((*config)["Config"])))
@@ -197,8 +195,7 @@ int connect_ca_set(call& c) {
   ask.body = compact(*config) + "\n";
   auto done = api->call_ok(ask);
   return done ? c.say("Configuration updated!")
-              : c.refuse("Error setting CA configuration: " +
-                         done.failure().text);
+              : c.refuse("Error setting CA configuration", done);
 }
 
 int connect_expose(call& c) {
@@ -211,13 +208,13 @@ int connect_expose(call& c) {
     return c.refuse("A service name must be given via the -service flag.");
   auto service = parse_target(what.service);
   if (!service)
-    return c.refuse("Invalid service name: " + service.failure().text);
+    return c.refuse("Invalid service name", service);
   if (what.gateway.empty())
     return c.refuse("An ingress gateway service must be given via the "
                     "-ingress-gateway flag.");
   auto gateway = parse_target(what.gateway);
   if (!gateway)
-    return c.refuse("Invalid ingress gateway name: " + gateway.failure().text);
+    return c.refuse("Invalid ingress gateway name", gateway);
   if (what.port == 0)
     return c.refuse("A port must be provided via the -port flag.");
   int code = write_gateway(c, *api, what, *gateway, *service);

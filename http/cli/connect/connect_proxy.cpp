@@ -39,8 +39,8 @@ using local_upstreams = std::map<std::string, local_upstream>;
 status add_upstream(const std::string& text, local_upstreams& to) {
   auto colon = text.find(':');
   if (colon == std::string::npos)
-    return fail(errc::bad_input,
-                "Upstream value should be name:addr in " + health::quote(text));
+    return bad_input("Upstream value should be name:addr in " +
+                     health::quote(text));
   auto name = text.substr(0, colon);
   auto port = text.substr(colon + 1);
   std::string address;
@@ -52,9 +52,9 @@ status add_upstream(const std::string& text, local_upstreams& to) {
   if (auto dot = name.find('.'); dot != std::string::npos) {
     auto type = name.substr(dot + 1);
     if (!type.empty() && type != "service" && type != "query")
-      return fail(errc::bad_input, "Upstream type must be blank, 'service', or "
-                                   "'query'. Got: " +
-                                       health::quote(type));
+      return bad_input("Upstream type must be blank, 'service', or "
+                       "'query'. Got: " +
+                       health::quote(type));
     name.resize(dot);
   }
   std::int64_t number = 0;
@@ -127,8 +127,8 @@ status tell_configuration(call& c, const client::client& api,
     return {};
   }
   if (how.service.empty())
-    return fail(errc::bad_input, "-service or -proxy-id must be specified so "
-                                 "that proxy can configure itself.");
+    return bad_input("-service or -proxy-id must be specified so "
+                     "that proxy can configure itself.");
   say_below(c, "Configuration mode: Flags");
   say_below(c, "           Service: " + how.service);
   for (const auto& [name, where] : how.to)
@@ -140,12 +140,11 @@ status tell_configuration(call& c, const client::client& api,
   }
   auto place = health::split_host_port(how.listen);
   if (!place)
-    return fail(errc::bad_input,
-                "address " + how.listen + ": missing port in address");
+    return bad_input("address " + how.listen + ": missing port in address");
   if (how.service_address.empty())
-    return fail(errc::bad_input,
-                "-service-addr must be specified with -listen so the proxy "
-                "knows the backend service address.");
+    return bad_input(
+        "-service-addr must be specified with -listen so the proxy "
+        "knows the backend service address.");
   say_below(c, "   Public listener: " + place->host + ":" + place->port +
                    " => " + how.service_address);
   return {};

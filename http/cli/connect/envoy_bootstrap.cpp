@@ -358,15 +358,14 @@ std::optional<std::string> resolve_host(const std::string& host) {
 result<listening_place> split_place(const std::string& text, int port_min) {
   auto parts = health::split_host_port(text);
   if (!parts)
-    return fail(errc::bad_input, "address " + text + ": expected HOST:PORT");
+    return bad_input("address " + text + ": expected HOST:PORT");
   listening_place out;
   auto* end = parts->port.data() + parts->port.size();
   auto [at, why] = std::from_chars(parts->port.data(), end, out.port);
   if (at != end || why != std::errc() || out.port < port_min ||
       out.port > 65535)
-    return fail(errc::bad_input, "address " + text +
-                                     ": the port must be an integer from " +
-                                     std::to_string(port_min) + " to 65535");
+    return bad_input("address " + text + ": the port must be an integer from " +
+                     std::to_string(port_min) + " to 65535");
   out.address = parts->host;
   return out;
 }

@@ -55,7 +55,7 @@ read_intentions(const std::vector<std::string>& files) {
     auto one = parsed ? read_record(intention_layout, *parsed)
                       : result<json::object>(parsed.failure());
     if (!one)
-      return fail(errc::bad_input, file + ": " + one.failure().text);
+      return bad_input(file + ": " + one.failure().text);
     if (!items_of(member_of(*parsed, "Permissions")).empty())
       return bad_input(file + ": Permissions is not supported: write a "
                               "service-intentions entry with config write");
@@ -71,16 +71,14 @@ result<std::vector<json::value>>
 named_intention(const std::vector<std::string>& words, const char* action,
                 const std::map<std::string, std::string>& meta) {
   if (words.size() != 2)
-    return fail(errc::bad_input,
-                "Must specify two arguments: source and destination");
+    return bad_input("Must specify two arguments: source and destination");
   auto source = parse_target(words[0]);
   if (!source)
-    return fail(errc::bad_input,
-                "Invalid intention source: " + source.failure().text);
+    return bad_input("Invalid intention source: " + source.failure().text);
   auto destination = parse_target(words[1]);
   if (!destination)
-    return fail(errc::bad_input,
-                "Invalid intention destination: " + destination.failure().text);
+    return bad_input("Invalid intention destination: " +
+                     destination.failure().text);
   json::object out{{"SourceNS", source->name_space},
                    {"SourceName", source->name},
                    {"DestinationNS", destination->name_space},
@@ -104,8 +102,9 @@ int put_intention(call& c, const client::client& api,
     if (!old)
       return c.refuse(
           "Error looking up intention for replacement with source " +
-          health::quote(source) + " and destination " +
-          health::quote(destination) + ": " + old.failure().text);
+              health::quote(source) + " and destination " +
+              health::quote(destination),
+          old);
     if (!old->is_null()) {
       auto done = write_intention(api, intention, *old);
       return done ? 0
@@ -115,8 +114,8 @@ int put_intention(call& c, const client::client& api,
   auto done = write_intention(api, intention, nullptr);
   auto words = describe_intention(intention);
   return done ? c.say("Created: " + words)
-              : c.refuse("Error creating intention " + health::quote(words) +
-                         ": " + done.failure().text);
+              : c.refuse("Error creating intention " + health::quote(words),
+                         done);
 }
 
 /// A request for a stored intention. Intentions from config entries have no ID,
@@ -139,7 +138,7 @@ result<json::value> chosen_intention(const client::client& api,
   if (words.size() == 1)
     return json::value(json::object{{"ID", words[0]}});
   if (words.size() != 2)
-    return fail(errc::bad_input, "command requires exactly 1 or 2 arguments");
+    return bad_input("command requires exactly 1 or 2 arguments");
   auto found = find_intention(api, words[0], words[1]);
   if (!found)
     return found.failure();
@@ -174,7 +173,7 @@ result<intention_target> parse_target(const std::string& text) {
   auto name = text.substr(slash + 1);
   if (name.find('/') != std::string::npos && !text.starts_with("default/") &&
       !text.starts_with("peer:"))
-    return fail(errc::bad_input, "target can contain at most one '/'");
+    return bad_input("target can contain at most one '/'");
   return intention_target{name, text.substr(0, slash)};
 }
 
@@ -247,7 +246,7 @@ int intention_create(call& c) {
                       : named_intention(c.arguments(),
                                         denies ? "deny" : "allow", meta);
   if (!all)
-    return c.refuse("Error: " + all.failure().text);
+    return c.refuse("Error", all);
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
@@ -263,10 +262,10 @@ int intention_get(call& c) {
     return api.exit_code();
   auto intention = chosen_intention(*api, c.arguments());
   if (!intention)
-    return c.refuse("Error: " + intention.failure().text);
+    return c.refuse("Error", intention);
   auto got = api->call(intention_request(*api, "GET", *intention));
   if (!got)
-    return c.refuse("Error reading the intention: " + got.failure().text);
+    return c.refuse("Error reading the intention", got);
   if (got->status == 404)
     return c.refuse("Error: Intention " + health::quote(c.arguments()[0]) +
                     " not found.");
@@ -275,7 +274,7 @@ int intention_get(call& c) {
                     std::to_string(got->status) + ": " + got->body);
   auto parsed = parse_json(got->body);
   if (!parsed)
-    return c.refuse("Error reading the intention: " + parsed.failure().text);
+    return c.refuse("Error reading the intention", parsed);
   c.report(*parsed);
   return c.say(table_of(laid_out(intention_layout, *parsed)));
 }
@@ -286,10 +285,10 @@ int intention_delete(call& c) {
     return api.exit_code();
   auto intention = chosen_intention(*api, c.arguments());
   if (!intention)
-    return c.refuse("Error: " + intention.failure().text);
+    return c.refuse("Error", intention);
   auto done = api->call_ok(intention_request(*api, "DELETE", *intention));
   return done ? c.say("Intention deleted.")
-              : c.refuse("Error reading the intention: " + done.failure().text);
+              : c.refuse("Error reading the intention", done);
 }
 
 int intention_check(call& c) {
@@ -311,7 +310,7 @@ int intention_check(call& c) {
                                      {"source-type", "consul"}});
   auto answer = fetch(*api, ask);
   if (!answer) {
-    c.refuse("Error checking the connection: " + answer.failure().text);
+    c.refuse("Error checking the connection", answer);
     return trouble;
   }
   bool is_allowed = member_of(*answer, "Allowed") == true;
@@ -326,7 +325,7 @@ int intention_list(call& c) {
     return api.exit_code();
   auto intentions = fetch(*api, api->read(path));
   if (!intentions)
-    return c.refuse("Failed to list intentions: " + intentions.failure().text);
+    return c.refuse("Failed to list intentions", intentions);
   c.report(*intentions);
   std::vector<row> rows{
       {"ID", "Source", "Action", "Destination", "Precedence"}};
@@ -367,7 +366,7 @@ int intention_match(call& c) {
   ask.query.emplace_back("name", words[0]);
   auto answer = fetch(*api, ask);
   if (!answer)
-    return c.refuse("Error matching the connection: " + answer.failure().text);
+    return c.refuse("Error matching the connection", answer);
   auto matches = items_of(member_of(*answer, words[0]));
   c.report(json::array(matches.begin(), matches.end()));
   for (const auto& one : matches)

@@ -173,12 +173,11 @@ int connect_redirect_traffic(call& c) {
     flags.options.outbound_port = xds::default_outbound_port;
   if (!flags.proxy_id.empty())
     if (auto ok = read_proxy_ports(*api, flags); !ok)
-      return c.refuse("Failed to read the proxy's configuration: " +
-                      flags.proxy_id + ": " + ok.failure().text);
+      return c.refuse(
+          "Failed to read the proxy's configuration: " + flags.proxy_id, ok);
   for (const auto& rule : redirect_rules(flags.options))
     if (auto ok = run_iptables(flags.netns, rule); !ok)
-      return c.refuse("Error setting up traffic redirection rules: " +
-                      ok.failure().text);
+      return c.refuse("Error setting up traffic redirection rules", ok);
   return c.say("Successfully applied traffic redirection rules");
 }
 

@@ -16,7 +16,7 @@ namespace json = boost::json;
 namespace {
 
 error unreadable(const std::string& why) {
-  return fail(errc::bad_input, "Cannot unmarshal data: " + why);
+  return bad_input("Cannot unmarshal data: " + why);
 }
 
 /// "the string \"42\"", "5", "a list".
@@ -32,8 +32,7 @@ status read_text(const json::value& v, std::string& to) {
   if (v.is_null())
     return {};
   if (!v.is_string())
-    return fail(errc::bad_input,
-                "is " + described(v) + ", but must be a string");
+    return bad_input("is " + described(v) + ", but must be a string");
   to.assign(v.get_string().data(), v.get_string().size());
   return {};
 }
@@ -48,9 +47,9 @@ status read_number(const json::value& v, std::uint64_t& to) {
   if (v.is_number())
     to = v.to_number<std::uint64_t>(problem);
   if (!v.is_number() || problem || !is_exact)
-    return fail(errc::bad_input, "is " + described(v) +
-                                     ", but must be an integer from 0 to " +
-                                     std::to_string(UINT64_MAX));
+    return bad_input("is " + described(v) +
+                     ", but must be an integer from 0 to " +
+                     std::to_string(UINT64_MAX));
   return {};
 }
 
@@ -94,9 +93,9 @@ result<kv_import_entry> read_entry(const json::value& from,
   }
   auto value = decode_base64(encoded);
   if (!value)
-    return fail(errc::bad_input, "Error base 64 decoding value for key " +
-                                     out.key + ": " + value.failure().text +
-                                     " (" + number + ", field \"value\")");
+    return bad_input("Error base 64 decoding value for key " + out.key + ": " +
+                     value.failure().text + " (" + number +
+                     ", field \"value\")");
   out.value = *std::move(value);
   return out;
 }

@@ -125,7 +125,7 @@ int kv_get(call& c) {
   auto found = keys ? fetch_keys(*api, key, "keys", separator)
                     : fetch_keys(*api, key, recurse ? "recurse" : "");
   if (!found)
-    return c.refuse("Error querying Consul agent: " + found.failure().text);
+    return c.refuse("Error querying Consul agent", found);
   if (keys)
     return list_keys(c, *found);
   if (recurse)
@@ -141,7 +141,7 @@ int kv_export(call& c) {
   auto found =
       fetch_keys(*api, plain_key(words.empty() ? "" : words[0]), "recurse");
   if (!found)
-    return c.refuse("Error querying Consul agent: " + found.failure().text);
+    return c.refuse("Error querying Consul agent", found);
   json::array out;
   for (const auto& v : items_of(*found)) {
     out.push_back({{"key", text_of(v, "Key")},

@@ -23,8 +23,7 @@ result<bool> yes_or_no(client::client& api, const client::request& what) {
 result<bool> write_key(client::client& api, client::request what,
                        const std::string& key) {
   if (!key.empty() && key[0] == '/')
-    return fail(errc::bad_input,
-                "Invalid key. Key must not begin with a '/': " + key);
+    return bad_input("Invalid key. Key must not begin with a '/': " + key);
   return yes_or_no(api, what);
 }
 
@@ -81,10 +80,9 @@ struct put_options {
 int say_put(call& c, const put_options& options, const std::string& key,
             const result<bool>& done) {
   if (!done && options.cas)
-    return c.refuse("Error! Did not write to " + key + ": " +
-                    done.failure().text);
+    return c.refuse("Error! Did not write to " + key, done);
   if (!done)
-    return c.refuse("Error! Failed writing data: " + done.failure().text);
+    return c.refuse("Error! Failed writing data", done);
   if (!*done && options.cas)
     return c.refuse("Error! Did not write to " + key + ": CAS failed");
   if (!*done && options.acquire)
@@ -127,7 +125,7 @@ int kv_put(call& c) {
     // Consul reports a value that is no base 64 and writes an empty one.
     auto bytes = decode_base64(value);
     if (!bytes)
-      c.refuse("Error! Cannot base 64 decode data: " + bytes.failure().text);
+      c.refuse("Error! Cannot base 64 decode data", bytes);
     value = bytes ? *bytes : "";
   }
   if (options.cas && options.modify_index == 0)
@@ -177,13 +175,11 @@ int kv_delete(call& c) {
   what.add_if(cas, "cas", std::to_string(modify_index));
   auto done = yes_or_no(*api, what);
   if (!done && recurse)
-    return c.refuse("Error! Did not delete prefix " + key + ": " +
-                    done.failure().text);
+    return c.refuse("Error! Did not delete prefix " + key, done);
   if (!done && cas)
-    return c.refuse("Error! Did not delete key " + key + ": " +
-                    done.failure().text);
+    return c.refuse("Error! Did not delete key " + key, done);
   if (!done)
-    return c.refuse("Error deleting key " + key + ": " + done.failure().text);
+    return c.refuse("Error deleting key " + key, done);
   if (!*done && cas)
     return c.refuse("Error! Did not delete key " + key + ": CAS failed");
   return c.say(recurse ? "Success! Deleted keys with prefix: " + key
@@ -223,8 +219,7 @@ int kv_import(call& c) {
     what.add_if(entry.flags != 0, "flags", std::to_string(entry.flags));
     what.body = entry.value;
     if (auto done = yes_or_no(*api, what); !done)
-      return c.refuse("Error! Failed writing data for key " + entry.key + ": " +
-                      done.failure().text);
+      return c.refuse("Error! Failed writing data for key " + entry.key, done);
     c.say("Imported: " + (model::invalid_utf8(entry.key).empty()
                               ? entry.key
                               : encode_path(entry.key)));

@@ -90,7 +90,7 @@ int migrate_finish(call& c) {
     return api.exit_code();
   auto report = send_migration_step(*api, "finish", force);
   if (!report)
-    return c.refuse("Failed to finish the migration: " + report.failure().text);
+    return c.refuse("Failed to finish the migration", report);
   c.report(*report);
   return c.say("The migration has ended. The two clusters are independent.");
 }
@@ -101,8 +101,7 @@ int migrate_status(call& c) {
     return api.exit_code();
   auto report = fetch(*api, api->read(migration_path));
   return report ? print_migration(c, *report)
-                : c.refuse("Failed to read the migration status: " +
-                           report.failure().text);
+                : c.refuse("Failed to read the migration status", report);
 }
 
 int migrate_start(call& c) {

@@ -245,13 +245,12 @@ struct collector {
     if (!options.archive) {
       for (const auto& [name, bytes] : files)
         if (auto ok = write_file(options.output + "/" + name, bytes); !ok)
-          return c.refuse("==> Failed to write the debug directory: " +
-                          ok.failure().text);
+          return c.refuse("==> Failed to write the debug directory", ok);
       return c.say("Saved debug directory: " + options.output);
     }
     auto name = options.output + ".tar.gz";
     if (auto ok = write_bundle(name); !ok)
-      return c.refuse("==> Archive creation failed: " + ok.failure().text);
+      return c.refuse("==> Archive creation failed", ok);
     return c.say("    Saved debug archive: " + name);
   }
 };

@@ -35,7 +35,7 @@ int doctor(call& c) {
     return api->call(request);
   });
   if (!gathered) {
-    c.refuse("Error querying agent: " + gathered.failure().text);
+    c.refuse("Error querying agent", gathered);
     return has_errors;
   }
   const auto& facts = *gathered;

@@ -98,8 +98,7 @@ result<json::value> as_count(const std::string& text) {
   char* end = nullptr;
   auto value = std::strtoull(text.c_str(), &end, 0);
   if (text.empty() || text[0] == '-' || *end != '\0')
-    return fail(errc::bad_input,
-                "parse error: expected a non-negative integer");
+    return bad_input("parse error: expected a non-negative integer");
   return json::value(static_cast<std::uint64_t>(value));
 }
 
@@ -184,7 +183,7 @@ int estimate(call& c, client::client& api, const row& names, bool wan) {
   for (const auto& name : names) {
     auto there = wan ? find_wan(api, *split_wan(name)) : find_lan(api, name);
     if (!there)
-      return c.refuse("Error getting coordinates: " + there.failure().text);
+      return c.refuse("Error getting coordinates", there);
     if (!there->has_value())
       return c.refuse("Could not find a coordinate for node \"" + name + "\"");
     found.push_back(**there);
@@ -210,8 +209,8 @@ int raft_list_peers(call& c) {
   auto got = fetch(*api, api->read("/v1/operator/raft/configuration"));
   if (!got)
     return c.refuse("Error getting peers: Failed to retrieve raft "
-                    "configuration: " +
-                    got.failure().text);
+                    "configuration",
+                    got);
   c.report(member_of(*got, "Servers"));
   std::vector<row> rows{
       {"Node", "ID", "Address", "State", "Voter", "RaftProtocol"}};
@@ -276,8 +275,7 @@ int autopilot_get_config(call& c) {
     return api.exit_code();
   auto got = fetch(*api, api->read(doctor::autopilot_path));
   if (!got)
-    return c.refuse("Error querying Autopilot configuration: " +
-                    got.failure().text);
+    return c.refuse("Error querying Autopilot configuration", got);
   c.report(*got);
   auto line = [&](const char* name, const std::string& value) {
     c.say(std::string(name) + " = " + value);
@@ -303,7 +301,7 @@ int autopilot_state(call& c) {
     return api.exit_code();
   auto got = fetch(*api, api->read("/v1/operator/autopilot/state"));
   if (!got)
-    return c.refuse("Error querying Autopilot state: " + got.failure().text);
+    return c.refuse("Error querying Autopilot state", got);
   c.report(*got);
   return c.say(lay_out_autopilot(*got));
 }
@@ -364,8 +362,7 @@ int autopilot_set_config(call& c) {
   ask.body = compact(*got);
   auto done = api->call_ok(ask);
   if (!done)
-    return c.refuse("Error setting Autopilot configuration: " +
-                    done.failure().text);
+    return c.refuse("Error setting Autopilot configuration", done);
   if (done->body.find("true") == std::string::npos)
     return c.refuse("Configuration could not be atomically updated, please "
                     "try again");
@@ -393,7 +390,7 @@ int rtt(call& c) {
     // Without a second name, the distance is that to the agent's own node.
     auto own = own_name(*api, wan);
     if (!own)
-      return c.refuse("Unable to look up agent info: " + own.failure().text);
+      return c.refuse("Unable to look up agent info", own);
     names.push_back(*own);
   }
   return estimate(c, *api, names, wan);

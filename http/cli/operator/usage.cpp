@@ -119,8 +119,7 @@ int operator_usage_instances(call& c) {
     return api.exit_code();
   auto usage = fetch_usage(*api, all_datacenters);
   if (!usage)
-    return c.refuse("Error fetching usage information: " +
-                    usage.failure().text);
+    return c.refuse("Error fetching usage information", usage);
   c.report(json::object(usage->begin(), usage->end()));
   if (c.wants_json())
     return 0;

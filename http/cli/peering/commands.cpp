@@ -107,8 +107,7 @@ int peering_generate_token(call& c) {
                     json::value_from(split_list(addresses, ','))}});
   auto response = fetch(*api, request);
   if (!response)
-    return c.refuse("Error generating peering token for " + name + ": " +
-                    response.failure().text);
+    return c.refuse("Error generating peering token for " + name, response);
   c.report(*response);
   return c.say(text_of(*response, "PeeringToken"));
 }
@@ -128,15 +127,14 @@ int peering_establish(call& c) {
     return c.refuse("Missing the required -peering-token flag");
   auto token = argument_word(argument, c.to.in);
   if (!token)
-    return c.refuse("Error reading peering token: " + token.failure().text);
+    return c.refuse("Error reading peering token", token);
   auto request = api->write("POST", "/v1/peering/establish");
   request.body =
       json::serialize(json::object{{"PeerName", name},
                                    {"PeeringToken", *token},
                                    {"Meta", json::value_from(meta)}});
   if (auto response = api->call_ok(request); !response)
-    return c.refuse("Error establishing peering for " + name + ": " +
-                    response.failure().text);
+    return c.refuse("Error establishing peering for " + name, response);
   return c.say("Successfully established peering connection with " + name);
 }
 
@@ -148,8 +146,7 @@ int peering_delete(call& c) {
   auto request = api->write("DELETE", "/v1/peering/");
   request.id = name;
   if (auto response = api->call_ok(request); !response)
-    return c.refuse("Error deleting peering for " + name + ": " +
-                    response.failure().text);
+    return c.refuse("Error deleting peering for " + name, response);
   return c.say("Successfully submitted peering connection, " + name +
                ", for deletion");
 }
@@ -160,7 +157,7 @@ int peering_list(call& c) {
     return api.exit_code();
   auto peerings = fetch(*api, api->read("/v1/peerings"));
   if (!peerings)
-    return c.refuse("Error listing peerings: " + peerings.failure().text);
+    return c.refuse("Error listing peerings", peerings);
   c.report(*peerings);
   std::vector<row> rows{
       {"Name", "State", "Imported Svcs", "Exported Svcs", "Meta"}};

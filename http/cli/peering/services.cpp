@@ -50,8 +50,8 @@ int services_export(call& c) {
     return api.exit_code();
   auto entry = fetch_exports_entry(*api);
   if (!entry)
-    return c.refuse("Error reading config entry exported-services/default: " +
-                    entry.failure().text);
+    return c.refuse("Error reading config entry exported-services/default",
+                    entry);
   auto& service = ensure_list_item(*entry, "Services", "Name", name);
   for (const auto& peer : split_list(peers, ','))
     ensure_list_item(service, "Consumers", "Peer", peer);
@@ -61,7 +61,7 @@ int services_export(call& c) {
   request.body = json::serialize(*entry);
   auto response = api->call_ok(request);
   if (!response)
-    return c.refuse("Error writing config entry: " + response.failure().text);
+    return c.refuse("Error writing config entry", response);
   if (!response->body.starts_with("true"))
     return c.refuse("Config entry was changed during update. Please try again");
   return c.say("Successfully exported service \"" + name +
@@ -74,8 +74,7 @@ int services_imported(call& c) {
     return api.exit_code();
   auto services = fetch(*api, api->read("/v1/imported-services"));
   if (!services)
-    return c.refuse("Error reading imported services: " +
-                    services.failure().text);
+    return c.refuse("Error reading imported services", services);
   c.report(*services);
   std::vector<row> rows{{"Service", "Source Peer"}};
   for (const auto& service : items_of(*services))

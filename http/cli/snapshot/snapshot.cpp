@@ -103,7 +103,7 @@ int snapshot_save(call& c) {
   auto path =
       extended_file_name(*api, c.arguments()[0], split_list(name_fields, ','));
   if (!path)
-    return c.refuse("Failed to apply -append-filename: " + path.failure().text);
+    return c.refuse("Failed to apply -append-filename", path);
   auto ask = api->read("/v1/snapshot");
   ask.add_if(for_consul, "format", format);
   auto got = save_snapshot(*api, ask, *path, *path + ".unverified", c.to.err);
@@ -134,7 +134,7 @@ int snapshot_restore(call& c) {
     return 1;
   auto file = file_stream::open(c.arguments()[0]);
   if (!file)
-    return c.refuse("Error opening snapshot file: " + file.failure().text);
+    return c.refuse("Error opening snapshot file", file);
   auto ask = api->write("PUT", only.empty() ? "/v1/snapshot"
                                : is_dry_run ? "/v1/snapshot/plan"
                                             : "/v1/snapshot/part");
@@ -142,7 +142,7 @@ int snapshot_restore(call& c) {
     ask.query.emplace_back("only", part);
   auto done = upload_snapshot(*api, ask, *file, c.to.err);
   if (!done)
-    return c.refuse("Error restoring snapshot: " + done.failure().text);
+    return c.refuse("Error restoring snapshot", done);
   auto parts = parse_json(done->body); // a full restore has none
   c.report(parts ? *parts : boost::json::array());
   if (!only.empty()) {

@@ -209,7 +209,7 @@ void snapshot_saver::deregister_service() {
 int snapshot_saver::run() {
   if (given_.interval == span{}) {
     auto ok = save();
-    return ok ? 0 : c_.refuse("Snapshot failed: " + ok.failure().text);
+    return ok ? 0 : c_.refuse("Snapshot failed", ok);
   }
   say("INFO", "Snapshot agent running");
   register_service();
@@ -231,9 +231,9 @@ int snapshot_agent(call& c) {
     auto bytes = client::read_file(name);
     auto text = bytes ? decode_text(*std::move(bytes)) : bytes;
     if (!text)
-      return c.refuse("Error reading " + name + ": " + text.failure().text);
+      return c.refuse("Error reading " + name, text);
     if (auto ok = read_agent_file(*text, given, c.how); !ok)
-      return c.refuse("Error reading " + name + ": " + ok.failure().text);
+      return c.refuse("Error reading " + name, ok);
   }
   // Once more: flags win over files.
   if (auto code = c.parse())
