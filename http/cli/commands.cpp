@@ -2,9 +2,6 @@
 
 #include "http/cli/commands.hpp"
 
-#include "http/cli/migrate/live.hpp"
-#include "http/cli/peering/commands.hpp"
-
 #include <algorithm>
 
 namespace praetor::http::cli {

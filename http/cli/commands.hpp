@@ -10,6 +10,10 @@ namespace praetor::http::cli {
 
 /// Sorted by path, groups before their members.
 std::span<const command> all_commands();
+/// The rows of that table for cluster peerings and exports.
+std::span<const command> peering_commands();
+/// The subcommands of `migrate`.
+std::span<const command> migrate_commands();
 /// The words that may follow the path of a group, or "" for the top level.
 std::vector<std::string> members_of(const std::string& group);
 
@@ -30,6 +34,9 @@ int catalog_services(call&);
 int members(call&);
 int info(call&);
 int migrate(call&);
+/// The exit code is 0 if the cluster can be migrated, 2 if it cannot or was
+/// read only in part, and 1 after an error.
+int migrate_check(call&);
 int recover(call&);
 int version(call&);
 int join(call&);
@@ -42,7 +49,9 @@ int event(call&);
 int maint(call&);
 int services_register(call&);
 int services_deregister(call&);
+int services_export(call&);
 int services_exported(call&);
+int services_imported(call&);
 int monitor(call&);
 int raft_list_peers(call&);
 int raft_remove_peer(call&);

@@ -1,6 +1,5 @@
 #include "http/cli/connect/envoy_bootstrap.hpp"
 
-#include "http/cli/connect/envoy_stats_tags.hpp"
 #include "http/cli/connect/sidecars.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/duration.hpp"

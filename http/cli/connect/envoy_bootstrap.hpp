@@ -49,6 +49,8 @@ struct envoy_bootstrap {
 /// For Envoy's API version 3. Of the proxy's configuration, what concerns
 /// statistics and what is added as it is counts here.
 result<boost::json::value> make_bootstrap(const envoy_bootstrap& from);
+/// The bootstrap's `stats_config`.
+boost::json::object stats_config_of(const envoy_bootstrap& proxy);
 
 /// "HOST:PORT"; the host stays as it is, and may be empty.
 result<listening_place> split_place(const std::string& text, int port_min = 1);

@@ -1,5 +1,6 @@
-#include "http/cli/connect/envoy_stats_tags.hpp"
+// The labels of Envoy's metrics, named as Consul's dashboards expect.
 
+#include "http/cli/connect/envoy_bootstrap.hpp"
 #include "http/json/members.hpp"
 #include "protocol/base/ascii.hpp"
 

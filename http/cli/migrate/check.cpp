@@ -1,5 +1,4 @@
-#include "http/cli/migrate/check.hpp"
-
+#include "http/cli/commands.hpp"
 #include "http/cli/migrate/assessment.hpp"
 #include "http/cli/text.hpp"
 

@@ -1,6 +1,6 @@
-#include "http/cli/migrate/live.hpp"
+// The commands that run a live migration from Consul.
 
-#include "http/cli/migrate/check.hpp"
+#include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
 #include "http/doctor/migration.hpp"
 

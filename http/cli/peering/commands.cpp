@@ -1,5 +1,6 @@
-#include "http/cli/peering/commands.hpp"
+// The commands that manage cluster peerings and exports.
 
+#include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/strings.hpp"
 

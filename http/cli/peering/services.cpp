@@ -1,6 +1,6 @@
 // services export and services imported-services.
 
-#include "http/cli/peering/commands.hpp"
+#include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
 
 #include <boost/json.hpp>
