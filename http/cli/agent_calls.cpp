@@ -80,12 +80,6 @@ int set_maintenance(call& c, client::client& api, const maintenance& m) {
                "\"");
 }
 
-struct filters {
-  std::string node;
-  std::string service;
-  std::string tag;
-};
-
 struct keyring_options {
   std::string install;
   std::string use;
@@ -173,22 +167,14 @@ int maint(call& c) {
 
 int event(call& c) {
   std::string name;
-  filters only;
+  event_filter only;
   c.flags.text("name", name, "Name of the event. Required.");
-  c.flags.text("node", only.node,
-               "Regular expression that selects nodes by name.");
-  c.flags.text(
-      "service", only.service,
-      "Regular expression that selects nodes by the name of a service.");
-  c.flags.text("tag", only.tag,
-               "Regular expression that selects nodes by a service tag. "
-               "Requires -service.");
+  only.declare(c.flags);
   if (auto code = c.parse())
     return *code;
   if (name.empty())
     return c.misuse("Event name must be specified");
-  if (auto problem = event_filter_error(only.node, only.service, only.tag);
-      !problem.empty())
+  if (auto problem = only.problem(); !problem.empty())
     return c.refuse(problem);
   if (c.arguments().size() > 1)
     return c.misuse("Too many command line arguments.");
@@ -198,9 +184,7 @@ int event(call& c) {
   if (auto self = api->call_ok({"GET", "/v1/agent/self"}); !self)
     return c.refuse("Error querying Consul agent", self);
   auto ask = api->write("PUT", "/v1/event/fire/" + name);
-  ask.add_unless_empty("node", only.node);
-  ask.add_unless_empty("service", only.service);
-  ask.add_unless_empty("tag", only.tag);
+  only.add_to(ask);
   ask.body = c.arguments().empty() ? "" : c.arguments()[0];
   auto fired = fetch(*api, ask);
   if (!fired)
@@ -285,19 +269,28 @@ int monitor(call& c) {
   return 1;
 }
 
-std::string event_filter_error(const std::string& node,
-                               const std::string& service,
-                               const std::string& tag) {
+void event_filter::declare(flag_set& to) {
+  to.text("node", node, "Regular expression that selects nodes by name.");
+  to.text("service", service,
+          "Regular expression that selects nodes by the name of a service.");
+  to.text("tag", tag,
+          "Regular expression that selects nodes by a service tag. Requires "
+          "-service.");
+}
+
+void event_filter::add_to(client::request& ask) const {
+  ask.add_unless_empty("node", node);
+  ask.add_unless_empty("service", service);
+  ask.add_unless_empty("tag", tag);
+}
+
+std::string event_filter::problem() const {
   if (!tag.empty() && service.empty())
     return "Cannot provide tag filter without service filter.";
-  struct named {
-    const char* what;
-    const std::string& text;
-  };
-  for (const auto& item :
-       {named{"node", node}, named{"service", service}, named{"tag", tag}})
-    if (auto pattern = compile_pattern(item.text); !pattern)
-      return "Failed to compile " + std::string(item.what) +
+  for (const auto& [what, text] :
+       {std::pair{"node", node}, {"service", service}, {"tag", tag}})
+    if (auto pattern = compile_pattern(text); !pattern)
+      return "Failed to compile " + std::string(what) +
              " filter regexp: " + pattern.failure().text;
   return "";
 }

@@ -132,9 +132,16 @@ int intention_get(call&);
 int intention_list(call&);
 int intention_match(call&);
 
-/// The reason why the agent would refuse the filters, or "".
-std::string event_filter_error(const std::string& node,
-                               const std::string& service,
-                               const std::string& tag);
+/// The flags of event and exec that select nodes.
+struct event_filter {
+  std::string node;
+  std::string service;
+  std::string tag;
+
+  void declare(flag_set& to);
+  void add_to(client::request& ask) const;
+  /// The reason why the agent would refuse the filters, or "".
+  std::string problem() const;
+};
 
 } // namespace praetor::http::cli

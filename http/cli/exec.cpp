@@ -24,9 +24,7 @@ namespace {
 using clock = std::chrono::steady_clock;
 
 struct exec_options {
-  std::string node;
-  std::string service;
-  std::string tag;
+  event_filter filter;
   std::string prefix = "_rexec";
   bool shell = true;
   bool verbose = false;
@@ -34,12 +32,7 @@ struct exec_options {
   span wait_replication = std::chrono::milliseconds(200);
 
   void declare(flag_set& to) {
-    to.text("node", node, "Regular expression that selects nodes by name.");
-    to.text("service", service,
-            "Regular expression that selects nodes by the name of a service.");
-    to.text("tag", tag,
-            "Regular expression that selects nodes by a service tag. Requires "
-            "-service.");
+    filter.declare(to);
     to.text("prefix", prefix,
             "KV prefix for the job and its results. Defaults to _rexec.");
     to.boolean("shell", shell,
@@ -52,8 +45,6 @@ struct exec_options {
                 "Time to wait for the job to replicate before firing the "
                 "event. Defaults to 200ms.");
   }
-
-  std::string problem() const { return event_filter_error(node, service, tag); }
 };
 
 json::value job_of(const call& c, const exec_options& options) {
@@ -93,9 +84,7 @@ public:
 
   result<std::string> fire() {
     auto ask = api_.write("PUT", "/v1/event/fire/_rexec");
-    ask.add_unless_empty("node", options_.node);
-    ask.add_unless_empty("service", options_.service);
-    ask.add_unless_empty("tag", options_.tag);
+    options_.filter.add_to(ask);
     json::value payload{{"Prefix", options_.prefix}, {"Session", session_}};
     ask.body = compact(payload);
     auto parsed = fetch(api_, ask);
@@ -259,7 +248,7 @@ int exec(call& c) {
     return *code;
   if (c.arguments().empty())
     return c.misuse("Must specify a command to execute");
-  if (auto problem = options.problem(); !problem.empty())
+  if (auto problem = options.filter.problem(); !problem.empty())
     return c.refuse(problem);
   auto* api = c.connect();
   if (api == nullptr)

@@ -6,6 +6,7 @@
 #include "http/cli/connect/sidecars.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
 
 #include <boost/json.hpp>
@@ -100,15 +101,12 @@ struct proxy_options {
     flags.boolean("register", registers,
                   "Register the proxy with the local agent. Requires -service "
                   "and -listen.");
-    flag local_upstream;
-    local_upstream.help =
-        "Upstream service and its local listener, as NAME:PORT or "
-        "NAME:ADDRESS:PORT. May be specified multiple times.";
-    local_upstream.placeholder = "value";
-    local_upstream.set = [this](const std::string& text) {
-      return add_upstream(text, to);
-    };
-    flags.add("upstream", std::move(local_upstream));
+    auto set = [this](const auto& text) { return add_upstream(text, to); };
+    flags.add("upstream",
+              {.help = "Upstream service and its local listener, as NAME:PORT "
+                       "or NAME:ADDRESS:PORT. May be specified multiple times.",
+               .placeholder = "value",
+               .set = set});
   }
 };
 
@@ -239,25 +237,22 @@ result<std::string> sidecar_of(const client::client& api,
   if (!services->is_object())
     return fail(errc::corrupt, "failed to list the agent's services: the "
                                "response is not a JSON object");
-  std::string found;
-  std::size_t count = 0;
+  std::vector<std::string> found;
   for (const auto& [id, service] : services->as_object()) {
     auto serves = text_of(member_of(service, "Proxy"), "DestinationServiceID");
-    if (text_of(service, "Kind") != "connect-proxy" ||
-        !equals_ignoring_case(serves, instance))
-      continue;
-    found += (found.empty() ? "" : ", ") + std::string(id);
-    ++count;
+    if (text_of(service, "Kind") == "connect-proxy" &&
+        equals_ignoring_case(serves, instance))
+      found.emplace_back(id);
   }
-  if (count == 0)
+  if (found.empty())
     return fail(errc::not_found, "No sidecar proxy registered for " + instance);
-  if (count > 1)
+  if (found.size() > 1)
     return fail(errc::conflict,
                 "More than one sidecar proxy registered for " + instance +
                     ".\n    Start proxy with -proxy-id and one of the "
                     "following IDs: " +
-                    found);
-  return found;
+                    join_with(found, ", "));
+  return found.front();
 }
 
 std::string environment_text(const char* name) {
