@@ -103,9 +103,8 @@ action put_token(const call& c) {
   if (auto ok = normalize_templates(token.grants.templates); !ok)
     return bad_request("Invalid TemplatedPolicies: " + ok.failure().text);
   if (!c.rest.empty()) {
-    if (!token.accessor.empty() && token.accessor != c.rest)
+    if (!take_id(c, token.accessor))
       return differs("Token Accessor ID");
-    token.accessor = c.rest;
     change.how = kind::update;
   } else {
     if (token.accessor.empty())
@@ -291,10 +290,8 @@ action acl_auth_method(const call& c) {
   if (!given)
     return bad_request("AuthMethod decoding failed: " + given.failure().text);
   auto& name = given->name;
-  if (!c.rest.empty() && !name.empty() && name != c.rest)
+  if (!c.rest.empty() && !take_id(c, name))
     return differs("AuthMethod Name");
-  if (!c.rest.empty())
-    name = c.rest;
   model::acl_auth_method_put change{*given, {}};
   if (auto settings = check_method(*given); !settings)
     change.fault = settings.failure().text;

@@ -31,10 +31,7 @@ inline action read_one(const call& c, model::acl_kind kind,
 
 template <class Change>
 write_action make_write(const call& c, Change&& change) {
-  write_action out;
-  out.command = model::acl_change{std::forward<Change>(change)};
-  out.response.pretty = pretty(c);
-  return out;
+  return write_of(c, model::acl_change{std::forward<Change>(change)});
 }
 
 inline action remove(const call& c, model::acl_remove::kind what,

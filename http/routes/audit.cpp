@@ -64,11 +64,10 @@ void write_answer(json_writer& json, const rendered& answer) {
 
 token_holder read_holder(std::string_view token) {
   auto given = parse_json(token);
-  auto* object = given ? given->if_object() : nullptr;
-  if (!object)
+  if (!given)
     return {};
-  auto made = parse_rfc3339(text_at(*object, "CreateTime"));
-  return {text_at(*object, "AccessorID"), text_at(*object, "Description"),
+  auto made = parse_rfc3339(text_of(*given, "CreateTime"));
+  return {text_of(*given, "AccessorID"), text_of(*given, "Description"),
           made ? *made : 0};
 }
 

@@ -4,6 +4,7 @@
 #include "http/routes/reads.hpp"
 #include "http/uri.hpp"
 #include "protocol/base/duration.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 
@@ -69,13 +70,10 @@ action get(const call& c, const parsed_options& options) {
 std::string encoded(query_pairs pairs) {
   std::stable_sort(pairs.begin(), pairs.end(),
                    [](auto& a, auto& b) { return a.first < b.first; });
-  std::string text;
-  for (auto& [key, value] : pairs) {
-    if (!text.empty())
-      text += '&';
-    text += encode_query(key) + "=" + encode_query(value);
-  }
-  return text;
+  std::vector<std::string> parts;
+  for (auto& [key, value] : pairs)
+    parts.push_back(encode_query(key) + "=" + encode_query(value));
+  return join_with(parts, "&");
 }
 
 // Set when more than one of the flags is given that exclude each other.

@@ -10,10 +10,8 @@ namespace praetor::http::routes {
 
 inline write_action mesh_write(const call& c, const model::mesh_change& change,
                                write_reply reply = write_reply::boolean) {
-  write_action out;
-  out.command = model::mesh_command{model::encode_change(change)};
+  auto out = write_of(c, model::mesh_command{model::encode_change(change)});
   out.response.reply = reply;
-  out.response.pretty = pretty(c);
   return out;
 }
 

@@ -224,14 +224,7 @@ void write_schema(json_writer& json, std::string_view kind) {
   if (type.front() >= 'A' && type.front() <= 'Z')
     return write_reference(json, "schemas", type);
   json.begin_object();
-  json.key("type");
-  if (nullable)
-    json.begin_array();
-  json.string(is_json(type) ? type : "string");
-  if (nullable) {
-    json.string("null");
-    json.end_array();
-  }
+  write_schema_type(json, is_json(type) ? type : "string", nullable);
   if (colon != std::string_view::npos) {
     json.key_text(is_map ? "additionalProperties" : "items");
     write_schema(json, kind.substr(colon + 1));

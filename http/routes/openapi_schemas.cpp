@@ -91,16 +91,6 @@ model::node_coordinate full_coordinate() {
 
 void infer(json_writer& json, const bj::value& full, const bj::value* blank);
 
-void write_type(json_writer& json, std::string_view type, bool nullable) {
-  json.key("type");
-  if (!nullable)
-    return json.string(type);
-  json.begin_array();
-  json.string(type);
-  json.string("null");
-  json.end_array();
-}
-
 void infer_fields(json_writer& json, const bj::object& full,
                   const bj::object* blank) {
   json.key("properties");
@@ -125,7 +115,7 @@ void infer(json_writer& json, const bj::value& full, const bj::value* blank) {
   json.begin_object();
   if (auto* object = full.if_object()) {
     auto* any = object->if_contains(any_name);
-    write_type(json, "object", nullable || any);
+    write_schema_type(json, "object", nullable || any);
     if (any) {
       json.key("additionalProperties");
       infer(json, *any, nullptr);
@@ -133,17 +123,17 @@ void infer(json_writer& json, const bj::value& full, const bj::value* blank) {
       infer_fields(json, *object, blank ? blank->if_object() : nullptr);
     }
   } else if (auto* array = full.if_array()) {
-    write_type(json, "array", true);
+    write_schema_type(json, "array", true);
     json.key("items");
     auto* others = blank ? blank->if_array() : nullptr;
     infer(json, array->at(0),
           others && !others->empty() ? &others->front() : nullptr);
   } else if (full.is_string()) {
-    write_type(json, "string", nullable);
+    write_schema_type(json, "string", nullable);
   } else if (full.is_bool()) {
-    write_type(json, "boolean", nullable);
+    write_schema_type(json, "boolean", nullable);
   } else {
-    write_type(json, full.is_double() ? "number" : "integer", nullable);
+    write_schema_type(json, full.is_double() ? "number" : "integer", nullable);
   }
   json.end_object();
 }
@@ -166,6 +156,17 @@ void write_schema(json_writer& json, std::string_view name, const Record& full,
 }
 
 } // namespace
+
+void write_schema_type(json_writer& json, std::string_view type,
+                       bool nullable) {
+  json.key("type");
+  if (!nullable)
+    return json.string(type);
+  json.begin_array();
+  json.string(type);
+  json.string("null");
+  json.end_array();
+}
 
 void write_schemas(json_writer& json) {
   auto show = [](json_writer& to, const auto& record) { write(to, record); };

@@ -10,5 +10,7 @@ namespace praetor::http {
 
 /// The members of "components/schemas".
 void write_schemas(json_writer& json);
+/// The member "type" of a schema.
+void write_schema_type(json_writer& json, std::string_view type, bool nullable);
 
 } // namespace praetor::http

@@ -10,27 +10,8 @@
 namespace praetor::http::routes {
 namespace {
 
-// The options of a request that the leader is asked itself.
-std::variant<parsed_options, action> leader_options(const call& c) {
-  auto options = parse_options(c.from, c.node);
-  if (auto* refused = std::get_if<rendered_ptr>(&options))
-    return reply(*refused);
-  auto& parsed = std::get<parsed_options>(options);
-  if (auto other = other_datacenter(parsed.datacenter, c.node))
-    return *other;
-  return parsed;
-}
-
-action ask_leader(const call& c, agent::request request) {
-  auto options = leader_options(c);
-  if (auto* settled = std::get_if<action>(&options))
-    return *settled;
-  return agent_action{std::move(request),
-                      std::get<parsed_options>(options).pretty};
-}
-
 action read_autopilot_configuration(const call& c) {
-  auto options = leader_options(c);
+  auto options = local_options(c);
   if (auto* settled = std::get_if<action>(&options))
     return *settled;
   auto& parsed = std::get<parsed_options>(options);
@@ -59,10 +40,7 @@ action write_autopilot_configuration(const call& c) {
   }
   if (auto other = other_datacenter(c.from, c.node))
     return *other;
-  write_action out;
-  out.command = std::move(command);
-  out.response.pretty = pretty(c);
-  return out;
+  return write_of(c, std::move(command));
 }
 
 // -- the keys of gossip ------------------------------------------------------
@@ -115,7 +93,7 @@ agent::keyring::verb_of keyring_verb(method verb) {
 }
 
 action operator_raft_configuration(const call& c) {
-  auto options = leader_options(c);
+  auto options = local_options(c);
   if (auto* settled = std::get_if<action>(&options))
     return *settled;
   auto& parsed = std::get<parsed_options>(options);
@@ -135,11 +113,11 @@ action operator_raft_peer(const call& c) {
                        "?address with IP:port of peer to remove");
   if (has_id && has_address)
     return bad_request("Must specify only one of ?id or ?address");
-  return ask_leader(c, std::move(asked));
+  return ask_server(c, std::move(asked));
 }
 
 action operator_raft_transfer(const call& c) {
-  return ask_leader(
+  return ask_server(
       c, agent::transfer_leadership{std::string(c.from.query_value("id"))});
 }
 
@@ -149,16 +127,16 @@ action operator_autopilot_configuration(const call& c) {
 }
 
 action operator_autopilot_health(const call& c) {
-  return ask_leader(c, agent::server_health{agent::health_form::health});
+  return ask_server(c, agent::server_health{agent::health_form::health});
 }
 
 action operator_autopilot_state(const call& c) {
-  return ask_leader(c, agent::server_health{agent::health_form::state});
+  return ask_server(c, agent::server_health{agent::health_form::state});
 }
 
 action operator_servers(const call& c) {
   auto only_own = parse_bool(c.from.query_value("local-only")).value_or(false);
-  return ask_leader(c, agent::server_health{only_own
+  return ask_server(c, agent::server_health{only_own
                                                 ? agent::health_form::own_report
                                                 : agent::health_form::reports});
 }
@@ -171,7 +149,7 @@ action operator_watchers(const call& c) {
   asked.name = c.from.query_value(asked.is_service ? "service" : "key");
   asked.local_only =
       parse_bool(c.from.query_value("local-only")).value_or(false);
-  return ask_leader(c, std::move(asked));
+  return ask_server(c, std::move(asked));
 }
 
 action operator_usage(const call& c) {

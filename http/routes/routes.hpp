@@ -26,4 +26,30 @@ inline bool pretty(const call& c) {
   return c.node.always_pretty || c.from.has_query("pretty");
 }
 
+/// The options of a request for this datacenter, or what is done instead.
+inline std::variant<parsed_options, action> local_options(const call& c) {
+  auto options = parse_options(c.from, c.node);
+  if (auto* refused = std::get_if<rendered_ptr>(&options))
+    return reply(*refused);
+  auto& parsed = std::get<parsed_options>(options);
+  if (auto other = other_datacenter(parsed.datacenter, c.node))
+    return *other;
+  return parsed;
+}
+
+inline action ask_server(const call& c, agent::request request) {
+  auto options = local_options(c);
+  if (auto* settled = std::get_if<action>(&options))
+    return *settled;
+  return agent_action{std::move(request),
+                      std::get<parsed_options>(options).pretty};
+}
+
+inline write_action write_of(const call& c, model::command&& command) {
+  write_action out;
+  out.command = std::move(command);
+  out.response.pretty = pretty(c);
+  return out;
+}
+
 } // namespace praetor::http::routes

@@ -103,10 +103,7 @@ action session_create(const call& c) {
 action session_destroy(const call& c) {
   if (auto refused = bad_session_id(c))
     return *refused;
-  write_action out;
-  out.command = model::session_destroy{canonical_id(c.rest)};
-  out.response.pretty = pretty(c);
-  return out;
+  return write_of(c, model::session_destroy{canonical_id(c.rest)});
 }
 
 action session_renew(const call& c) {

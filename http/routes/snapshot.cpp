@@ -7,12 +7,10 @@ namespace {
 
 action parse_snapshot_request(const call& c) {
   bool restores = c.from.verb == method::put;
-  auto options = parse_options(c.from, c.node);
-  if (auto* refused = std::get_if<rendered_ptr>(&options))
-    return reply(*refused);
+  auto options = local_options(c);
+  if (auto* settled = std::get_if<action>(&options))
+    return *settled;
   auto& parsed = std::get<parsed_options>(options);
-  if (auto other = other_datacenter(parsed.datacenter, c.node))
-    return *other;
   if (restores && parsed.read.level == consistency::stale)
     return refuse(500, "stale not allowed for restore");
   auto format = c.from.query_value("format");
@@ -57,12 +55,10 @@ action snapshot_part(const call& c) {
 }
 
 action snapshot_backups(const call& c) {
-  auto options = parse_options(c.from, c.node);
-  if (auto* refused = std::get_if<rendered_ptr>(&options))
-    return reply(*refused);
+  auto options = local_options(c);
+  if (auto* settled = std::get_if<action>(&options))
+    return *settled;
   auto& parsed = std::get<parsed_options>(options);
-  if (auto other = other_datacenter(parsed.datacenter, c.node))
-    return *other;
   return snapshot_action{
       snapshot_use::tell_backups, parsed.read, {}, parsed.pretty};
 }

@@ -5,22 +5,12 @@
 namespace praetor::http::routes {
 namespace {
 
-action tell_status(const call& c, agent::status_of what) {
-  auto options = parse_options(c.from, c.node);
-  if (auto* refused = std::get_if<rendered_ptr>(&options))
-    return reply(*refused);
-  auto& parsed = std::get<parsed_options>(options);
-  if (auto other = other_datacenter(parsed.datacenter, c.node))
-    return *other;
-  return agent_action{agent::status{what}, parsed.pretty};
-}
-
 action status_leader(const call& c) {
-  return tell_status(c, agent::status_of::leader);
+  return ask_server(c, agent::status{agent::status_of::leader});
 }
 
 action status_peers(const call& c) {
-  return tell_status(c, agent::status_of::peers);
+  return ask_server(c, agent::status{agent::status_of::peers});
 }
 
 action robots(const call&) {
