@@ -205,6 +205,11 @@ std::string_view media_type(std::string_view kind) {
   return kind == "html" ? "text/html" : "application/json";
 }
 
+void begin_named_object(json_writer& json, std::string_view name) {
+  json.key_text(name);
+  json.begin_object();
+}
+
 void write_reference(json_writer& json, const char* kind,
                      std::string_view name) {
   json.begin_object();
@@ -241,11 +246,9 @@ void write_content(json_writer& json, std::string_view kinds) {
   });
   if (by_type.empty())
     return;
-  json.key("content");
-  json.begin_object();
+  begin_named_object(json, "content");
   for (auto& [type, all] : by_type) {
-    json.key_text(type);
-    json.begin_object();
+    begin_named_object(json, type);
     json.key("schema");
     if (all.size() > 1) {
       json.begin_object();
@@ -300,11 +303,9 @@ void write_parameters(json_writer& json, const route& one,
 }
 
 void write_responses(json_writer& json, const operation& each) {
-  json.key("responses");
-  json.begin_object();
+  begin_named_object(json, "responses");
   if (!each.answer.empty()) {
-    json.key("200");
-    json.begin_object();
+    begin_named_object(json, "200");
     json.field("description", "Success");
     write_content(json, each.answer);
     json.end_object();
@@ -336,8 +337,7 @@ std::string_view area_of(std::string_view pattern) {
 
 void write_operation(json_writer& json, const route& one,
                      const operation& each) {
-  json.key_text(model::fold(each.method));
-  json.begin_object();
+  begin_named_object(json, model::fold(each.method));
   json.key("tags");
   json.begin_array();
   json.string(area_of(one.pattern));
@@ -345,8 +345,7 @@ void write_operation(json_writer& json, const route& one,
   json.field("summary", each.summary);
   write_parameters(json, one, each);
   if (!each.body.empty()) {
-    json.key("requestBody");
-    json.begin_object();
+    begin_named_object(json, "requestBody");
     write_content(json, each.body);
     json.end_object();
   }
@@ -363,8 +362,7 @@ void write_route(json_writer& json, const route& one) {
     std::string path(one.pattern);
     if (!one.rest.empty())
       path += "{" + std::string(one.rest) + "}" + std::string(below);
-    json.key_text(path);
-    json.begin_object();
+    begin_named_object(json, path);
     for (auto* each : all)
       write_operation(json, one, *each);
     json.end_object();
@@ -373,8 +371,7 @@ void write_route(json_writer& json, const route& one) {
 
 void write_parameter(json_writer& json, const parameter& one) {
   bool is_flag = one.type == "flag";
-  json.key_text(one.name);
-  json.begin_object();
+  begin_named_object(json, one.name);
   json.field("name", one.name);
   json.field("in", "query");
   json.field("description", one.meaning);
@@ -386,8 +383,7 @@ void write_parameter(json_writer& json, const parameter& one) {
 }
 
 void write_failure(json_writer& json, const status_text& one) {
-  json.key_text(one.status);
-  json.begin_object();
+  begin_named_object(json, one.status);
   json.field("description", one.meaning);
   // Some health checks and the transaction are told by status as well.
   bool shows_json =
@@ -397,19 +393,15 @@ void write_failure(json_writer& json, const status_text& one) {
 }
 
 void write_components(json_writer& json) {
-  json.key("components");
-  json.begin_object();
-  json.key("schemas");
-  json.begin_object();
+  begin_named_object(json, "components");
+  begin_named_object(json, "schemas");
   write_schemas(json);
   json.end_object();
-  json.key("parameters");
-  json.begin_object();
+  begin_named_object(json, "parameters");
   for (auto& one : parameters)
     write_parameter(json, one);
   json.end_object();
-  json.key("responses");
-  json.begin_object();
+  begin_named_object(json, "responses");
   for (auto& one : common_failures)
     write_failure(json, one);
   for (auto& one : own_failures)
@@ -425,8 +417,7 @@ std::string openapi_document(bool pretty) {
   json_writer json(out, pretty);
   json.begin_object();
   json.field("openapi", "3.1.0");
-  json.key("info");
-  json.begin_object();
+  begin_named_object(json, "info");
   json.field("title", "praetor");
   json.field("version", "1");
   json.field("description",
@@ -434,8 +425,7 @@ std::string openapi_document(bool pretty) {
              "enable_debug or ACLs. /robots.txt is served only if the web UI "
              "is enabled.");
   json.end_object();
-  json.key("paths");
-  json.begin_object();
+  begin_named_object(json, "paths");
   for (const auto* row : all_routes())
     write_route(json, *row);
   json.end_object();
