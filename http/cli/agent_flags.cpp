@@ -2,6 +2,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/client/settings.hpp"
+#include "http/options.hpp"
 
 #include <boost/json.hpp>
 
@@ -240,7 +241,7 @@ status apply_agent_flag(const agent_flag& row, const std::string& text,
     break;
   case value_type::boolean:
   case value_type::dev_mode: {
-    auto enabled = client::parse_boolean(text);
+    auto enabled = parse_bool(text);
     if (!enabled)
       return bad_input("expected true or false");
     if (row.type == value_type::dev_mode)

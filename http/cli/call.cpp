@@ -5,6 +5,7 @@
 #include "http/cli/text.hpp"
 #include "http/cli/unsupported.hpp"
 #include "http/json/text_file.hpp"
+#include "http/options.hpp"
 #include "http/text_layout.hpp"
 #include "protocol/base/ascii.hpp"
 
@@ -96,7 +97,7 @@ void call::declare_connection() {
   stale.is_boolean = true;
   stale.is_connection = true;
   stale.set = [this](const std::string& text) -> status {
-    auto value = client::parse_boolean(text);
+    auto value = parse_bool(text);
     if (!value)
       return bad_input("expected true or false");
     how.stale = *value;

@@ -1,6 +1,7 @@
 #include "http/cli/flags.hpp"
 
 #include "http/client/settings.hpp"
+#include "http/options.hpp"
 #include "http/text_layout.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/suggestion.hpp"
@@ -60,7 +61,7 @@ flag number_flag(Number& to, std::string help) {
 template <class Bool>
 flag boolean_flag(Bool& to, std::string help) {
   auto set = [&to](const std::string& text) -> status {
-    auto value = client::parse_boolean(text);
+    auto value = parse_bool(text);
     if (!value)
       return bad_input("expected true or false");
     to = *value;

@@ -4,6 +4,7 @@
 #include "http/cli/child.hpp"
 #include "http/cli/commands.hpp"
 #include "http/cli/text.hpp"
+#include "http/options.hpp"
 #include "protocol/base/query_watch.hpp"
 #include "protocol/model/records.hpp"
 
@@ -141,7 +142,7 @@ int watch(call& c) {
     return *code;
   if (w.type.empty())
     return c.misuse("Watch type must be specified");
-  auto passing = client::parse_boolean(w.passing);
+  auto passing = parse_bool(w.passing);
   if (!w.passing.empty() && !passing)
     return c.refuse(
         "Failed to parse passingonly flag: expected true or false, got \"" +

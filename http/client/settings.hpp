@@ -71,9 +71,6 @@ std::optional<std::string> look_up(const environment& env,
 
 result<settings> resolve(const overrides& flags, const environment& env);
 
-/// Go's spelling of booleans: 1, t, T, true, TRUE, True and their opposites.
-std::optional<bool> parse_boolean(std::string_view text);
-
 /// The text of a file in UTF-8, however it was saved. The error names the file
 /// and the line.
 result<std::string> read_text(const std::string& name);

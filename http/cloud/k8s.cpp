@@ -5,6 +5,7 @@
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
+#include "http/options.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <algorithm>
@@ -139,8 +140,7 @@ void add_pod(address_list& addresses, const boost::json::value& pod,
 } // namespace
 
 status check_k8s(const join_arguments& args) {
-  if (args.has("host_network") &&
-      !client::parse_boolean(args["host_network"]).has_value())
+  if (args.has("host_network") && !parse_bool(args["host_network"]).has_value())
     return bad_input("host_network must be true or false");
   return {};
 }
@@ -160,7 +160,7 @@ result<address_list> discover_k8s(const join_arguments& args,
   auto pods = io.fetch_json(*call);
   if (!pods)
     return pods.failure();
-  bool on_host = client::parse_boolean(args["host_network"]).value_or(false);
+  bool on_host = parse_bool(args["host_network"]).value_or(false);
   address_list addresses;
   for (auto& pod : items_of(member_of(*pods, "items")))
     add_pod(addresses, pod, on_host);
