@@ -15,6 +15,13 @@ struct field_reader {
   json_field& f;
   bool found = false;
 
+  /// Reads `f` into the record, if that has such a field.
+  template <class Record>
+  bool matches(Record& record) {
+    describe(static_cast<Reader&>(*this), record);
+    return found;
+  }
+
   template <class T>
   void field(std::string_view name, T&& x, model::blank) {
     found = found || static_cast<Reader*>(this)->read(name, x);

@@ -18,6 +18,14 @@ bool scope_field(json_field& f, std::string_view field,
 
 } // namespace
 
+bool duration(json_field& f, std::string_view name, span& out) {
+  if (!f.is(name))
+    return false;
+  if (auto ok = read_duration(f.value(), out); !ok)
+    f.errors().end(ok.failure().text);
+  return true;
+}
+
 bool default_namespace(json_field& f) {
   return scope_field(f, "Namespace", namespace_fault);
 }

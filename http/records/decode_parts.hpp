@@ -49,6 +49,17 @@ bool nested(json_field& f, std::string_view name, std::string_view package,
   return true;
 }
 
+/// The same, with a matcher of its fields. Other fields are rejected.
+template <class Match>
+bool nested_struct(json_field& f, std::string_view name,
+                   std::string_view package, std::string_view type,
+                   Match match) {
+  auto fields = [&](auto& value, const json_place& place, auto& errors) {
+    read_object(value, place, errors, unknown::refused, match);
+  };
+  return nested(f, name, package, type, fields);
+}
+
 /// Parses the body, which has to be an object or null, and reads its fields.
 template <class Fn>
 status read_body(std::string_view body, std::string_view go_type, Fn fields) {
@@ -63,6 +74,28 @@ status read_body(std::string_view body, std::string_view go_type, Fn fields) {
     return fail(errc::bad_input, errors.text());
   return {};
 }
+
+/// The same, with a matcher of its fields. Their errors name the struct `type`.
+template <class Match>
+status read_struct(std::string_view body, std::string_view go_type,
+                   const char* type, Match match,
+                   unknown policy = unknown::refused) {
+  return read_body(body, go_type, [&](auto& value, decode_errors& errors) {
+    read_object(value, {type, ""}, errors, policy, match);
+  });
+}
+
+/// The same, and returns `out`, which the matcher fills.
+template <class T, class Match>
+result<T> read_into(T& out, std::string_view body, std::string_view go_type,
+                    const char* type, Match match) {
+  if (auto ok = read_struct(body, go_type, type, match); !ok)
+    return ok.failure();
+  return std::move(out);
+}
+
+/// A duration decodes itself, and ends the decoding when it fails.
+bool duration(json_field& f, std::string_view name, span& out);
 
 /// The fields `Namespace` and `Partition`, which must name the default scope.
 bool default_namespace(json_field& f);
@@ -94,8 +127,5 @@ void health_check(const boost::json::value& value, const json_place& place,
 void read_service(const boost::json::value& value, const json_place& place,
                   decode_errors& errors, model::service_definition& out,
                   bool keep_sidecar = true);
-/// The definition of a check that is registered on its own.
-void read_check(const boost::json::value& value, decode_errors& errors,
-                model::check_definition& out);
 
 } // namespace praetor::http::parts

@@ -45,72 +45,54 @@ struct alternatives {
   std::optional<check_operation> check;
 };
 
-void read_kv(const bj::value& value, const json_place& place,
-             decode_errors& errors, kv_operation& out) {
-  read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-    return f.string("Verb", out.verb, "api.KVOp") || f.string("Key", out.key) ||
-           bytes(f, "Value", out.value) || f.integer("Flags", out.flags) ||
-           f.integer("Index", out.index) || f.string("Session", out.session) ||
-           parts::default_namespace(f);
-  });
+bool operation_field(json_field& f, kv_operation& out) {
+  return f.string("Verb", out.verb, "api.KVOp") || f.string("Key", out.key) ||
+         bytes(f, "Value", out.value) || f.integer("Flags", out.flags) ||
+         f.integer("Index", out.index) || f.string("Session", out.session) ||
+         parts::default_namespace(f);
 }
 
 struct plain_reader : field_reader<plain_reader> {};
 
-void read_node(const bj::value& value, const json_place& place,
-               decode_errors& errors, node_operation& out) {
-  auto fields = [&](auto& object, const json_place& inside, auto& own) {
-    read_object(object, inside, own, unknown::refused, [&](json_field& f) {
-      plain_reader reader{{f}};
-      describe(reader, out.node);
-      return reader.found || take_later(f, &out.node.later_json);
-    });
+bool operation_field(json_field& f, node_operation& out) {
+  auto fields = [&](json_field& g) {
+    return plain_reader{{g}}.matches(out.node) ||
+           take_later(g, &out.node.later_json);
   };
-  read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-    return f.string("Verb", out.verb, "api.NodeOp") ||
-           parts::nested(f, "Node", "api", "Node", fields);
-  });
+  return f.string("Verb", out.verb, "api.NodeOp") ||
+         parts::nested_struct(f, "Node", "api", "Node", fields);
 }
 
-void read_service(const bj::value& value, const json_place& place,
-                  decode_errors& errors, service_operation& out) {
-  model::service given;
-  std::string node;
+bool operation_field(json_field& f, service_operation& out) {
   auto fields = [&](auto& object, const json_place& inside, auto& own) {
     parts::node_service(object, inside, own, parts::dialect::transaction,
-                        given);
+                        out.service);
   };
-  read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-    return f.string("Verb", out.verb, "api.ServiceOp") ||
-           f.string("Node", node) ||
-           parts::nested(f, "Service", "api", "AgentService", fields);
-  });
-  out.service = std::move(given);
-  out.service.node = std::move(node);
+  return f.string("Verb", out.verb, "api.ServiceOp") ||
+         f.string("Node", out.service.node) ||
+         parts::nested(f, "Service", "api", "AgentService", fields);
 }
 
-void read_check(const bj::value& value, const json_place& place,
-                decode_errors& errors, check_operation& out) {
+bool operation_field(json_field& f, check_operation& out) {
   auto fields = [&](auto& object, const json_place& inside, auto& own) {
     parts::health_check(object, inside, own, parts::dialect::transaction,
                         out.check);
   };
-  read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-    return f.string("Verb", out.verb, "api.CheckOp") ||
-           parts::nested(f, "Check", "api", "HealthCheck", fields);
-  });
+  return f.string("Verb", out.verb, "api.CheckOp") ||
+         parts::nested(f, "Check", "api", "HealthCheck", fields);
 }
 
-// A matcher of the field `name`, read by `read` into a fresh `out`.
-template <class T, class Fn>
+// A matcher of the field `name`, read into a fresh `out`.
+template <class T>
 bool alternative(json_field& f, std::string_view name, std::string_view type,
-                 std::optional<T>& out, Fn read) {
-  if (f.is(name))
-    out.reset();
-  return parts::nested(f, name, "api", type,
-                       [&](auto& value, const json_place& place, auto& errors) {
-                         read(value, place, errors, out.emplace());
-                       });
+                 std::optional<T>& out) {
+  if (!f.is(name))
+    return false;
+  out.reset();
+  auto* operation = f.value().is_object() ? &out.emplace() : nullptr;
+  return parts::nested_struct(f, name, "api", type, [&](json_field& g) {
+    return operation_field(g, *operation);
+  });
 }
 
 void read_operation(const bj::value& value, decode_errors& errors,
@@ -122,11 +104,10 @@ void read_operation(const bj::value& value, decode_errors& errors,
   const json_place place{"TxnOp", "", false};
   alternatives any;
   read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-    return alternative(f, "KV", "KVTxnOp", any.kv, read_kv) ||
-           alternative(f, "Node", "NodeTxnOp", any.node, read_node) ||
-           alternative(f, "Service", "ServiceTxnOp", any.service,
-                       read_service) ||
-           alternative(f, "Check", "CheckTxnOp", any.check, read_check);
+    return alternative(f, "KV", "KVTxnOp", any.kv) ||
+           alternative(f, "Node", "NodeTxnOp", any.node) ||
+           alternative(f, "Service", "ServiceTxnOp", any.service) ||
+           alternative(f, "Check", "CheckTxnOp", any.check);
   });
   if (any.kv)
     out.operations.emplace_back(std::move(*any.kv));

@@ -4,19 +4,14 @@
 #include "http/records/decode_parts.hpp"
 
 namespace praetor::http {
-namespace bj = boost::json;
 
 result<exec_place> read_exec_place(std::string_view payload) {
   exec_place out;
-  auto ok = parts::read_body(
-      payload, "agent.remoteExecEvent",
-      [&](const bj::value& value, decode_errors& errors) {
-        const json_place place{"remoteExecEvent", "", false};
-        read_object(value, place, errors, unknown::ignored, [&](json_field& f) {
-          return f.string("Prefix", out.prefix) ||
-                 f.string("Session", out.session);
-        });
-      });
+  auto fields = [&](json_field& f) {
+    return f.string("Prefix", out.prefix) || f.string("Session", out.session);
+  };
+  auto ok = parts::read_struct(payload, "agent.remoteExecEvent",
+                               "remoteExecEvent", fields, unknown::ignored);
   if (!ok)
     return ok.failure();
   if (out.prefix.empty() || out.session.empty())
@@ -29,19 +24,16 @@ result<exec_job> read_exec_job(std::string_view body) {
   exec_job out;
   std::string script;
   status times;
-  auto ok = parts::read_body(
-      body, "agent.remoteExecSpec",
-      [&](const bj::value& value, decode_errors& errors) {
-        const json_place place{"remoteExecSpec", "", false};
-        read_object(value, place, errors, unknown::ignored, [&](json_field& f) {
-          if (f.is("Wait")) {
-            times = read_duration(f.value(), out.wait);
-            return true;
-          }
-          return f.string("Command", out.command) ||
-                 f.strings("Args", out.args) || f.string("Script", script);
-        });
-      });
+  auto fields = [&](json_field& f) {
+    if (f.is("Wait")) {
+      times = read_duration(f.value(), out.wait);
+      return true;
+    }
+    return f.string("Command", out.command) || f.strings("Args", out.args) ||
+           f.string("Script", script);
+  };
+  auto ok = parts::read_struct(body, "agent.remoteExecSpec", "remoteExecSpec",
+                               fields, unknown::ignored);
   if (!ok)
     return ok.failure();
   if (!times)

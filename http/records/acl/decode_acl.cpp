@@ -15,36 +15,13 @@ constexpr const char* token_type = "structs.ACLToken";
 constexpr const char* hashed_type = "object";
 constexpr const char* method_type = "structs.ACLAuthMethod";
 
-template <class Match>
-status read_strict(std::string_view body, std::string_view go_type,
-                   const json_place& place, Match match) {
-  return parts::read_body(
-      body, go_type, [&](const bj::value& value, decode_errors& errors) {
-        read_object(value, place, errors, unknown::refused, match);
-      });
-}
-
-// A list of structs in which no other fields may be.
-template <class Match>
-bool structs(json_field& f, std::string_view name, std::string_view go_type,
-             std::string_view element, Match match) {
-  if (!f.is(name))
-    return false;
-  return f.list(name, go_type, [&, place = f.inner(element)](auto& one) {
-    read_object(one, place, f.errors(), unknown::refused, match());
-  });
-}
-
 bool variables(json_field& f, std::string_view name,
                std::optional<model::template_variables>& out) {
-  return parts::nested(
-      f, name, "structs", "ACLTemplatedPolicyVariables",
-      [&](const bj::value& value, const json_place& place,
-          decode_errors& errors) {
-        out.emplace();
-        read_object(value, place, errors, unknown::refused,
-                    [&](json_field& g) { return g.string("Name", out->name); });
-      });
+  if (f.is(name) && f.value().is_object())
+    out.emplace();
+  auto fields = [&](json_field& g) { return g.string("Name", out->name); };
+  return parts::nested_struct(f, name, "structs", "ACLTemplatedPolicyVariables",
+                              fields);
 }
 
 // Adds the reason if the unknown field is one of Consul's.
@@ -71,7 +48,9 @@ struct acl_reader : field_reader<acl_reader> {
 
   using field_reader::read;
   bool read(std::string_view name, wall_ns& out);
-  bool read(std::string_view name, span& out);
+  bool read(std::string_view name, span& out) {
+    return parts::duration(f, name, out);
+  }
   bool read(std::string_view name, model::policy_links<ids>&) {
     return read_list(name, "[]structs.", go_type + "PolicyLink", *policies);
   }
@@ -92,46 +71,33 @@ struct acl_reader : field_reader<acl_reader> {
     return variables(f, name, out);
   }
 
+  // A list of structs in which no other fields may be.
   template <class T>
   bool read_list(std::string_view name, const std::string& list,
                  const std::string& element, std::vector<T>& out) {
-    return structs(f, name, list + element, element, [&] {
-      return [&one = out.emplace_back()](json_field& g) {
-        acl_reader inner{{g}};
-        describe(inner, one);
-        return inner.found;
-      };
+    if (!f.is(name))
+      return false;
+    auto place = f.inner(element);
+    return f.list(name, list + element, [&](const bj::value& item) {
+      auto& one = out.emplace_back();
+      read_object(item, place, f.errors(), unknown::refused,
+                  [&](json_field& g) { return acl_reader{{g}}.matches(one); });
     });
   }
 };
 
 bool acl_reader::read(std::string_view name, wall_ns& out) {
-  const bj::value* given = nullptr;
-  if (!f.later(name, given))
+  if (!f.is(name))
     return false;
-  if (!given)
+  auto* text = f.value().if_string();
+  if (f.value().is_null() || (text && *text == no_time))
     return true;
-  if (auto* text = given->if_string()) {
-    if (*text == no_time)
-      return true;
-    auto read = parse_rfc3339(*text);
-    if (read)
-      out = *read;
-    else
-      f.errors().end(read.failure().text);
-    return true;
-  }
-  f.errors().end("Time.UnmarshalJSON: input is not a JSON string");
-  return true;
-}
-
-bool acl_reader::read(std::string_view name, span& out) {
-  const bj::value* given = nullptr;
-  if (!f.later(name, given))
-    return false;
-  if (given)
-    if (auto ok = read_duration(*given, out); !ok)
-      f.errors().end(ok.failure().text);
+  if (!text)
+    f.errors().end("Time.UnmarshalJSON: input is not a JSON string");
+  else if (auto time = parse_rfc3339(*text))
+    out = *time;
+  else
+    f.errors().end(time.failure().text);
   return true;
 }
 
@@ -147,13 +113,10 @@ bool told_before(json_field& f) {
 // what they cannot change is dropped.
 template <class Record>
 result<Record> read_record(std::string_view body, std::string_view go_type,
-                           const json_place& place) {
+                           const char* type) {
   Record out;
-  auto ok = read_strict(body, go_type, place, [&](json_field& f) {
-    acl_reader reader{{f}};
-    describe(reader, out);
-    return reader.found;
-  });
+  auto fields = [&](json_field& f) { return acl_reader{{f}}.matches(out); };
+  auto ok = parts::read_struct(body, go_type, type, fields);
   if (!ok)
     return with_acl_hint(ok.failure());
   if constexpr (requires { out.hash; })
@@ -167,12 +130,12 @@ result<Record> read_record(std::string_view body, std::string_view go_type,
 result<token_request> read_acl_token(std::string_view body) {
   token_request out;
   auto& token = out.token;
-  auto ok = read_strict(body, token_type, {}, [&](json_field& f) {
+  auto fields = [&](json_field& f) {
     acl_reader reader{{f}, &out.policies, &out.roles, "ACLToken"};
     reader.field("ExpirationTTL", out.ttl, model::blank::left_out);
-    describe(reader, token);
-    return reader.found;
-  });
+    return reader.matches(token);
+  };
+  auto ok = parts::read_struct(body, token_type, "", fields);
   if (!ok)
     return with_acl_hint(ok.failure());
   token.hash.clear();
@@ -182,17 +145,16 @@ result<token_request> read_acl_token(std::string_view body) {
 }
 
 result<model::acl_policy> read_acl_policy(std::string_view body) {
-  return read_record<model::acl_policy>(body, hashed_type, {});
+  return read_record<model::acl_policy>(body, hashed_type, "");
 }
 
 result<role_request> read_acl_role(std::string_view body) {
   role_request out;
   auto& role = out.role;
-  auto ok = read_strict(body, hashed_type, {}, [&](json_field& f) {
-    acl_reader reader{{f}, &out.policies, nullptr, "ACLRole"};
-    describe(reader, role);
-    return reader.found;
-  });
+  auto fields = [&](json_field& f) {
+    return acl_reader{{f}, &out.policies, nullptr, "ACLRole"}.matches(role);
+  };
+  auto ok = parts::read_struct(body, hashed_type, "", fields);
   if (!ok)
     return with_acl_hint(ok.failure());
   role.hash.clear();
@@ -205,12 +167,11 @@ result<std::string> read_template_variable(std::string_view body) {
   if (body.empty())
     return out;
   std::optional<model::template_variables> nested;
-  auto ok =
-      read_strict(body, "structs.ACLTemplatedPolicyVariables",
-                  {"ACLTemplatedPolicyVariables", {}}, [&](json_field& f) {
-                    return f.string("Name", out) ||
-                           variables(f, "TemplateVariables", nested);
-                  });
+  auto fields = [&](json_field& f) {
+    return f.string("Name", out) || variables(f, "TemplateVariables", nested);
+  };
+  auto ok = parts::read_struct(body, "structs.ACLTemplatedPolicyVariables",
+                               "ACLTemplatedPolicyVariables", fields);
   if (!ok)
     return ok.failure();
   return nested ? nested->name : out;
@@ -220,21 +181,20 @@ result<std::string> read_bootstrap_secret(std::string_view body) {
   std::string secret;
   if (trimmed(body).empty())
     return secret;
-  auto ok = read_strict(
-      body, "api.BootstrapRequest", {"BootstrapRequest", {}},
-      [&](json_field& f) { return f.string("BootstrapSecret", secret); });
-  if (!ok)
-    return ok.failure();
-  return secret;
+  auto fields = [&](json_field& f) {
+    return f.string("BootstrapSecret", secret);
+  };
+  return parts::read_into(secret, body, "api.BootstrapRequest",
+                          "BootstrapRequest", fields);
 }
 
 result<model::acl_binding_rule> read_binding_rule(std::string_view body) {
   return read_record<model::acl_binding_rule>(body, "structs.ACLBindingRule",
-                                              {"ACLBindingRule", {}});
+                                              "ACLBindingRule");
 }
 
 result<model::acl_auth_method> read_auth_method(std::string_view body) {
-  return read_record<model::acl_auth_method>(body, method_type, {});
+  return read_record<model::acl_auth_method>(body, method_type, "");
 }
 
 result<model::acl_token> read_legacy_token(std::string_view body) {
@@ -242,25 +202,23 @@ result<model::acl_token> read_legacy_token(std::string_view body) {
   out.type = "client";
   if (body.empty())
     return out;
-  auto ok = read_strict(body, "structs.ACL", {"ACL", {}}, [&](json_field& f) {
+  auto fields = [&](json_field& f) {
     return f.string("ID", out.secret) || f.string("Name", out.description) ||
            f.string("Type", out.type) || f.string("Rules", out.rules) ||
            told_before(f);
-  });
-  if (!ok)
-    return ok.failure();
-  return out;
+  };
+  return parts::read_into(out, body, "structs.ACL", "ACL", fields);
 }
 
 result<login_request> read_login(std::string_view body) {
   login_request out;
   std::optional<std::map<std::string, std::string>> meta;
-  auto ok = read_strict(body, "structs.ACLLoginParams", {"ACLLoginParams", {}},
-                        [&](json_field& f) {
-                          return f.string("AuthMethod", out.auth_method) ||
-                                 f.string("BearerToken", out.bearer) ||
-                                 f.string_map("Meta", meta);
-                        });
+  auto fields = [&](json_field& f) {
+    return f.string("AuthMethod", out.auth_method) ||
+           f.string("BearerToken", out.bearer) || f.string_map("Meta", meta);
+  };
+  auto ok = parts::read_struct(body, "structs.ACLLoginParams", "ACLLoginParams",
+                               fields);
   if (!ok)
     return with_acl_hint(ok.failure());
   if (meta)
@@ -295,11 +253,8 @@ read_authorizations(std::string_view body) {
 
 result<std::string> read_agent_token(std::string_view body) {
   std::string out;
-  auto ok = read_strict(body, "api.AgentToken", {"AgentToken", {}},
-                        [&](json_field& f) { return f.string("Token", out); });
-  if (!ok)
-    return ok.failure();
-  return out;
+  auto fields = [&](json_field& f) { return f.string("Token", out); };
+  return parts::read_into(out, body, "api.AgentToken", "AgentToken", fields);
 }
 
 } // namespace praetor::http

@@ -178,9 +178,7 @@ void parts::node_service(const bj::value& value, const json_place& place,
   std::string unused;
   bool in_transaction = spelling == dialect::transaction;
   read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-    catalog_reader reader{{f}, spelling, &weights_given};
-    describe(reader, out);
-    return reader.found ||
+    return catalog_reader{{f}, spelling, &weights_given}.matches(out) ||
            (in_transaction &&
             (f.string("ContentHash", unused) ||
              f.string("Datacenter", unused) || default_namespace(f))) ||
@@ -201,9 +199,8 @@ void parts::health_check(const bj::value& value, const json_place& place,
   int exposed_port = 0;
   bool in_transaction = spelling == dialect::transaction;
   read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-    catalog_reader reader{{f}, spelling, nullptr, &kinds};
-    describe(reader, out);
-    return reader.found || read_check_timing(f, "Interval", interval) ||
+    return catalog_reader{{f}, spelling, nullptr, &kinds}.matches(out) ||
+           read_check_timing(f, "Interval", interval) ||
            read_check_timing(f, "Timeout", timeout) || f.empty("ExposedPort") ||
            f.integer("ExposedPort", exposed_port) ||
            (in_transaction && default_namespace(f));
@@ -244,27 +241,20 @@ result<catalog_registration> read_catalog_registration(std::string_view body) {
     parts::health_check(value, place, errors, dialect::catalog,
                         single.emplace());
   };
-  auto ok = parts::read_body(
-      body, "structs.RegisterRequest",
-      [&](const bj::value& value, decode_errors& errors) {
-        const json_place place{"RegisterRequest", "", false};
-        auto& node = out.node;
-        read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-          return f.string("Datacenter", node.datacenter) ||
-                 f.string("ID", node.id, "types.NodeID") ||
-                 f.string("Node", node.name) ||
-                 f.string("Address", node.address) ||
-                 f.string_map("TaggedAddresses", node.tagged_addresses) ||
-                 f.string_map("NodeMeta", node.meta) ||
-                 parts::nested(f, "Service", "structs", "NodeService",
-                               service) ||
-                 parts::nested(f, "Check", "structs", "HealthCheck", check) ||
-                 checks(f) ||
-                 f.boolean("SkipNodeUpdate", out.skip_node_update) ||
-                 f.string("Token", out.token) ||
-                 take_later(f, &node.later_json);
-        });
-      });
+  auto& node = out.node;
+  auto fields = [&](json_field& f) {
+    return f.string("Datacenter", node.datacenter) ||
+           f.string("ID", node.id, "types.NodeID") ||
+           f.string("Node", node.name) || f.string("Address", node.address) ||
+           f.string_map("TaggedAddresses", node.tagged_addresses) ||
+           f.string_map("NodeMeta", node.meta) ||
+           parts::nested(f, "Service", "structs", "NodeService", service) ||
+           parts::nested(f, "Check", "structs", "HealthCheck", check) ||
+           checks(f) || f.boolean("SkipNodeUpdate", out.skip_node_update) ||
+           f.string("Token", out.token) || take_later(f, &node.later_json);
+  };
+  auto ok = parts::read_struct(body, "structs.RegisterRequest",
+                               "RegisterRequest", fields);
   if (!ok)
     return ok.failure();
   if (single)
@@ -276,20 +266,14 @@ result<catalog_deregistration>
 read_catalog_deregistration(std::string_view body) {
   catalog_deregistration out;
   std::string address; // accepted, and of no use
-  auto ok = parts::read_body(
-      body, "structs.DeregisterRequest",
-      [&](const bj::value& value, decode_errors& errors) {
-        read_object(value, {}, errors, unknown::refused, [&](json_field& f) {
-          return f.string("Datacenter", out.datacenter) ||
-                 f.string("Node", out.node) || f.string("Address", address) ||
-                 f.string("ServiceID", out.service_id) ||
-                 f.string("CheckID", out.check_id, "types.CheckID") ||
-                 f.string("Token", out.token);
-        });
-      });
-  if (!ok)
-    return ok.failure();
-  return out;
+  auto fields = [&](json_field& f) {
+    return f.string("Datacenter", out.datacenter) ||
+           f.string("Node", out.node) || f.string("Address", address) ||
+           f.string("ServiceID", out.service_id) ||
+           f.string("CheckID", out.check_id, "types.CheckID") ||
+           f.string("Token", out.token);
+  };
+  return parts::read_into(out, body, "structs.DeregisterRequest", "", fields);
 }
 
 } // namespace praetor::http

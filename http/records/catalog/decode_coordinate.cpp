@@ -44,15 +44,10 @@ struct coordinate_reader : field_reader<coordinate_reader> {
     });
   }
   bool read(std::string_view name, model::coordinate& x) {
-    return parts::nested(f, name, "coordinate", "Coordinate",
-                         [&](auto& value, const json_place& at, auto& errors) {
-                           read_object(value, at, errors, unknown::refused,
-                                       [&](json_field& g) {
-                                         coordinate_reader inner{{g}, out};
-                                         describe(inner, x);
-                                         return inner.found;
-                                       });
-                         });
+    auto fields = [&](json_field& g) {
+      return coordinate_reader{{g}, out}.matches(x);
+    };
+    return parts::nested_struct(f, name, "coordinate", "Coordinate", fields);
   }
 };
 
@@ -62,20 +57,12 @@ result<coordinate_request> read_coordinate_update(std::string_view body) {
   coordinate_request out;
   out.where.place.error = out.where.place.height = 0;
   std::string token;
-  auto ok = parts::read_body(
-      body, "structs.CoordinateUpdateRequest",
-      [&](const bj::value& value, decode_errors& errors) {
-        const json_place top{"CoordinateUpdateRequest", "", false};
-        read_object(value, top, errors, unknown::refused, [&](json_field& f) {
-          coordinate_reader reader{{f}, out};
-          describe(reader, out.where);
-          return reader.found || f.string("Datacenter", out.datacenter) ||
-                 f.string("Token", token);
-        });
-      });
-  if (!ok)
-    return ok.failure();
-  return out;
+  auto fields = [&](json_field& f) {
+    return coordinate_reader{{f}, out}.matches(out.where) ||
+           f.string("Datacenter", out.datacenter) || f.string("Token", token);
+  };
+  return parts::read_into(out, body, "structs.CoordinateUpdateRequest",
+                          "CoordinateUpdateRequest", fields);
 }
 
 } // namespace praetor::http

@@ -81,9 +81,9 @@ result<session_request> read_session(std::string_view body) {
           checks_given = checks_given || f.is("Checks");
           out.names_node =
               out.names_node || (f.is("Node") && !f.value().is_null());
-          session_reader reader{{f}, out.behavior, lock_delay};
-          describe(reader, session);
-          return reader.found || f.boolean("ExactTTL", out.ends_exactly) ||
+          return session_reader{{f}, out.behavior, lock_delay}.matches(
+                     session) ||
+                 f.boolean("ExactTTL", out.ends_exactly) ||
                  parts::default_namespace(f) || parts::default_partition(f);
         });
         if (!lock_delay || errors.failed())

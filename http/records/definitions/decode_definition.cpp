@@ -325,10 +325,39 @@ void read_service(const bj::value& value, const json_place& place,
     out.checks.insert(out.checks.begin(), *std::move(check));
 }
 
-void read_check(const bj::value& value, decode_errors& errors,
-                model::check_definition& out) {
-  decode_fields(value, {}, errors,
-                check_fields(out, schema::check_scope::standalone));
+} // namespace praetor::http::parts
+
+namespace praetor::http {
+
+result<model::service_definition> read_agent_service(std::string_view body) {
+  model::service_definition out;
+  auto fields = [&](auto& value, auto& errors) {
+    parts::read_service(value, {}, errors, out);
+  };
+  if (auto ok = parts::read_body(body, "structs.ServiceDefinition", fields);
+      !ok)
+    return ok.failure();
+  return out;
 }
 
-} // namespace praetor::http::parts
+result<model::check_definition> read_agent_check(std::string_view body) {
+  model::check_definition out;
+  auto fields = [&](auto& value, auto& errors) {
+    parts::decode_fields(value, {}, errors,
+                         check_fields(out, schema::check_scope::standalone));
+  };
+  if (auto ok = parts::read_body(body, "structs.CheckDefinition", fields); !ok)
+    return ok.failure();
+  return out;
+}
+
+result<check_update> read_check_update(std::string_view body) {
+  check_update out;
+  auto fields = [&](json_field& f) {
+    return f.string("Status", out.status) || f.string("Output", out.output);
+  };
+  return parts::read_into(out, body, "agent.checkUpdate", "checkUpdate",
+                          fields);
+}
+
+} // namespace praetor::http

@@ -95,15 +95,6 @@ std::string parents_fault(std::span<const model::resource_reference> parents) {
   return {};
 }
 
-template <class Service>
-std::string backend_fault(const Service& service) {
-  if (service.tls && service.tls->sds &&
-      service.tls->sds->cert_resource.empty() &&
-      !service.tls->sds->cluster_name.empty())
-    return "TLS.SDS.CertResource is required if ClusterName is set";
-  return {};
-}
-
 template <class Services>
 std::string backends_warning(const Services& services) {
   return item_fault(items(services), "Service", ", ", [](auto& service) {
@@ -114,8 +105,12 @@ std::string backends_warning(const Services& services) {
 
 template <class Services>
 std::string backends_fault(const Services& services) {
-  return item_fault(items(services), "Service", ", ",
-                    [](auto& service) { return backend_fault(service); });
+  return item_fault(items(services), "Service", ", ", [](auto& service) {
+    const auto& sds = or_empty(or_empty(service.tls).sds);
+    return sds.cert_resource.empty() && !sds.cluster_name.empty()
+               ? "TLS.SDS.CertResource is required if ClusterName is set"
+               : std::string();
+  });
 }
 
 std::string query_match_fault(const model::http_field_match& query) {

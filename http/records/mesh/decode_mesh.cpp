@@ -66,8 +66,39 @@ void read_entry_header(lenient_reader& reader, std::string& name,
     reader.ignore(field);
 }
 
-constexpr const char* intention_type = "structs.Intention";
-constexpr const char* authority_type = "structs.CAConfiguration";
+// Sets `fault` to the first rule that the permissions violate.
+result<model::intention> decode_intention_body(std::string_view body,
+                                               std::string& fault) {
+  model::intention made;
+  std::string peer;
+  std::optional<model::string_map> meta;
+  auto fields = [&](json_field& f) {
+    return f.string("ID", made.id) ||
+           f.string("Description", made.description) ||
+           f.string("SourceNS", made.source.name_space) ||
+           f.string("SourceName", made.source.name) ||
+           f.string("SourcePeer", peer) ||
+           f.string("DestinationNS", made.destination.name_space) ||
+           f.string("DestinationName", made.destination.name) ||
+           f.string("SourceType", made.source_type,
+                    "structs.IntentionSourceType") ||
+           f.string("Action", made.action, "structs.IntentionAction") ||
+           f.string("DefaultAddr", made.default_address) ||
+           f.integer("DefaultPort", made.default_port) ||
+           take_permissions(f, made.permissions_json, fault) ||
+           take_requirement(f, made.token_json) || f.string_map("Meta", meta) ||
+           f.skipped("Precedence") || f.string("CreatedAt", made.created_at) ||
+           f.string("UpdatedAt", made.updated_at) || f.skipped("Hash") ||
+           f.skipped("CreateIndex") || f.skipped("ModifyIndex");
+  };
+  auto ok = parts::read_struct(body, "structs.Intention", "", fields);
+  if (!ok)
+    return ok.failure();
+  if (meta)
+    made.meta = *std::move(meta);
+  entries::set_source_peer(made, peer);
+  return made;
+}
 
 } // namespace
 
@@ -100,48 +131,6 @@ result<model::config_entry> read_config_entry(std::string_view body) {
   entries::normalize_input(made);
   return made;
 }
-
-namespace {
-
-// Sets `fault` to the first rule that the permissions violate.
-result<model::intention> decode_intention_body(std::string_view body,
-                                               std::string& fault) {
-  model::intention made;
-  std::string peer;
-  std::optional<model::string_map> meta;
-  auto ok = parts::read_body(
-      body, intention_type, [&](const bj::value& value, decode_errors& errors) {
-        json_place place{"", {}, false};
-        read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-          return f.string("ID", made.id) ||
-                 f.string("Description", made.description) ||
-                 f.string("SourceNS", made.source.name_space) ||
-                 f.string("SourceName", made.source.name) ||
-                 f.string("SourcePeer", peer) ||
-                 f.string("DestinationNS", made.destination.name_space) ||
-                 f.string("DestinationName", made.destination.name) ||
-                 f.string("SourceType", made.source_type,
-                          "structs.IntentionSourceType") ||
-                 f.string("Action", made.action, "structs.IntentionAction") ||
-                 f.string("DefaultAddr", made.default_address) ||
-                 f.integer("DefaultPort", made.default_port) ||
-                 take_permissions(f, made.permissions_json, fault) ||
-                 take_requirement(f, made.token_json) ||
-                 f.string_map("Meta", meta) || f.skipped("Precedence") ||
-                 f.string("CreatedAt", made.created_at) ||
-                 f.string("UpdatedAt", made.updated_at) || f.skipped("Hash") ||
-                 f.skipped("CreateIndex") || f.skipped("ModifyIndex");
-        });
-      });
-  if (!ok)
-    return ok.failure();
-  if (meta)
-    made.meta = *std::move(meta);
-  entries::set_source_peer(made, peer);
-  return made;
-}
-
-} // namespace
 
 result<model::intention> read_stored_intention(std::string_view body) {
   std::string tolerated_fault;
@@ -201,40 +190,27 @@ result<chain_overrides> read_chain_overrides(std::string_view body) {
 
 result<authority_order> read_authority_order(std::string_view body) {
   authority_order made;
-  auto ok = parts::read_body(
-      body, authority_type, [&](const bj::value& value, decode_errors& errors) {
-        json_place place{"", {}, false};
-        read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-          return f.string("Provider", made.provider) ||
-                 f.free_object("Config", made.config_json) ||
-                 f.boolean("ForceWithoutCrossSigning",
-                           made.without_cross_signing) ||
-                 f.boolean("force_without_cross_signing",
-                           made.without_cross_signing) ||
-                 f.skipped("State") || f.skipped("ClusterID") ||
-                 f.skipped("CreateIndex") || f.skipped("ModifyIndex");
-        });
-      });
-  if (!ok)
-    return ok.failure();
-  return made;
+  auto fields = [&](json_field& f) {
+    return f.string("Provider", made.provider) ||
+           f.free_object("Config", made.config_json) ||
+           f.boolean("ForceWithoutCrossSigning", made.without_cross_signing) ||
+           f.boolean("force_without_cross_signing",
+                     made.without_cross_signing) ||
+           f.skipped("State") || f.skipped("ClusterID") ||
+           f.skipped("CreateIndex") || f.skipped("ModifyIndex");
+  };
+  return parts::read_into(made, body, "structs.CAConfiguration", "", fields);
 }
 
 result<authorization> read_authorization(std::string_view body) {
   authorization made;
-  auto ok = parts::read_body(
-      body, "structs.ConnectAuthorizeRequest",
-      [&](const bj::value& value, decode_errors& errors) {
-        json_place place{"ConnectAuthorizeRequest", {}, false};
-        read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-          return f.string("Target", made.target) ||
-                 f.string("ClientCertURI", made.client_uri) ||
-                 f.string("ClientCertSerial", made.client_serial);
-        });
-      });
-  if (!ok)
-    return ok.failure();
-  return made;
+  auto fields = [&](json_field& f) {
+    return f.string("Target", made.target) ||
+           f.string("ClientCertURI", made.client_uri) ||
+           f.string("ClientCertSerial", made.client_serial);
+  };
+  return parts::read_into(made, body, "structs.ConnectAuthorizeRequest",
+                          "ConnectAuthorizeRequest", fields);
 }
 
 } // namespace praetor::http

@@ -10,17 +10,13 @@ result<manual_virtual_ips_request>
 read_manual_virtual_ips(std::string_view body) {
   manual_virtual_ips_request request;
   auto& command = request.command;
-  auto ok = parts::read_body(
-      body, "structs.AssignServiceManualVIPsRequest",
-      [&](const boost::json::value& value, decode_errors& errors) {
-        const json_place top{"AssignServiceManualVIPsRequest", "", false};
-        read_object(value, top, errors, unknown::refused,
-                    [&](json_field& field) {
-                      return field.string("Service", command.service) ||
-                             field.strings("ManualVIPs", command.addresses) ||
-                             field.string("Datacenter", request.datacenter);
-                    });
-      });
+  auto fields = [&](json_field& field) {
+    return field.string("Service", command.service) ||
+           field.strings("ManualVIPs", command.addresses) ||
+           field.string("Datacenter", request.datacenter);
+  };
+  auto ok = parts::read_struct(body, "structs.AssignServiceManualVIPsRequest",
+                               "AssignServiceManualVIPsRequest", fields);
   if (!ok)
     return ok.failure();
   if (command.addresses.size() > model::manual_virtual_ips_max)

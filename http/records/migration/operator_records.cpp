@@ -24,12 +24,11 @@ status normalize_consul_address(std::string& address, bool has_tls_settings) {
   if ((!is_plain && !address.starts_with("https://")) || !parts ||
       parts->host.empty() || !consists_of(parts->host, ".-_:") ||
       !parse_uint(parts->port))
-    return fail(errc::bad_input,
-                "Addresses: expected [http://|https://]HOST:PORT, got " +
-                    health::quote(address));
+    return bad_input("Addresses: expected [http://|https://]HOST:PORT, got " +
+                     health::quote(address));
   if (is_plain && has_tls_settings)
-    return fail(errc::bad_input,
-                "Addresses: the TLS settings have no effect on " + address);
+    return bad_input("Addresses: the TLS settings have no effect on " +
+                     address);
   return {};
 }
 
@@ -50,27 +49,24 @@ span migration_report::lag(const model::sync_progress& copy) const {
 
 result<model::consul_connection> read_consul_connection(std::string_view body) {
   model::consul_connection consul;
-  auto decoded = parts::read_body(
-      body, "Migration",
-      [&](const boost::json::value& value, decode_errors& errors) {
-        read_object(value, {}, errors, unknown::refused, [&](json_field& f) {
-          return f.strings("Addresses", consul.addresses) ||
-                 f.string("Token", consul.token) ||
-                 f.string("CAPem", consul.ca_pem) ||
-                 f.string("CertPem", consul.cert_pem) ||
-                 f.string("KeyPem", consul.key_pem) ||
-                 f.string("TLSServerName", consul.server_name);
-        });
-      });
+  auto fields = [&](json_field& f) {
+    return f.strings("Addresses", consul.addresses) ||
+           f.string("Token", consul.token) ||
+           f.string("CAPem", consul.ca_pem) ||
+           f.string("CertPem", consul.cert_pem) ||
+           f.string("KeyPem", consul.key_pem) ||
+           f.string("TLSServerName", consul.server_name);
+  };
+  auto decoded = parts::read_struct(body, "Migration", "", fields);
   if (!decoded)
     return decoded.failure();
   if (consul.addresses.empty() ||
       consul.addresses.size() > consul_addresses_max)
-    return fail(errc::bad_input, "Addresses: expected 1 to " +
-                                     std::to_string(consul_addresses_max) +
-                                     " addresses of Consul servers");
+    return bad_input("Addresses: expected 1 to " +
+                     std::to_string(consul_addresses_max) +
+                     " addresses of Consul servers");
   if (consul.cert_pem.empty() != consul.key_pem.empty())
-    return fail(errc::bad_input, "CertPem and KeyPem must be given together");
+    return bad_input("CertPem and KeyPem must be given together");
   bool has_tls_settings = !consul.ca_pem.empty() || !consul.cert_pem.empty() ||
                           !consul.server_name.empty();
   for (auto& address : consul.addresses)
@@ -86,18 +82,17 @@ status check_consul_server(std::string_view self, const std::string& datacenter,
   const auto* config =
       agent ? member_of(*agent, "DebugConfig").if_object() : nullptr;
   if (!config)
-    return fail(errc::bad_input, "it is not a Consul agent");
+    return bad_input("it is not a Consul agent");
   if (member_of(member_of(member_of(*agent, "Stats"), "build"), "praetor")
           .is_string())
-    return fail(errc::bad_input, "it runs praetor, not Consul");
+    return bad_input("it runs praetor, not Consul");
   const auto& settings = member_of(*agent, "DebugConfig");
   if (member_of(settings, "ServerMode") != true)
-    return fail(errc::bad_input, "it is a client agent, which will be "
-                                 "migrated; specify Consul's servers");
+    return bad_input("it is a client agent, which will be "
+                     "migrated; specify Consul's servers");
   if (auto name = text_at(*config, "Datacenter"); name != datacenter)
-    return fail(errc::bad_input, "its datacenter is " + health::quote(name) +
-                                     ", but this cluster's is " +
-                                     health::quote(datacenter));
+    return bad_input("its datacenter is " + health::quote(name) +
+                     ", but this cluster's is " + health::quote(datacenter));
   // Later releases of Consul have moved the policy into this object.
   const auto* resolver = member_of(settings, "ACLResolverSettings").if_object();
   auto policy =
@@ -105,9 +100,9 @@ status check_consul_server(std::string_view self, const std::string& datacenter,
           ? text_at(resolver ? *resolver : *config, "ACLDefaultPolicy")
           : "";
   if (policy != default_policy)
-    return fail(errc::bad_input, "it has " + describe_acl_mode(policy) +
-                                     ", but this cluster has " +
-                                     describe_acl_mode(default_policy));
+    return bad_input("it has " + describe_acl_mode(policy) +
+                     ", but this cluster has " +
+                     describe_acl_mode(default_policy));
   return {};
 }
 
@@ -119,8 +114,7 @@ status check_management_token(std::string_view token) {
     if (policy.is_object() &&
         text_at(policy.get_object(), "ID") == model::management_policy_id)
       return {};
-  return fail(errc::bad_input,
-              "the token for Consul lacks the policy global-management");
+  return bad_input("the token for Consul lacks the policy global-management");
 }
 
 rendered_ptr render_migration(const migration_report& report, bool pretty) {

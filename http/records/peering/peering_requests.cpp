@@ -40,12 +40,7 @@ result<peering_action> read_peering_request(std::string_view body,
                 : field.strings("ServerExternalAddresses",
                                 request.external_addresses));
   };
-  auto decoded = parts::read_body(
-      body, go_type,
-      [&](const boost::json::value& value, decode_errors& errors) {
-        read_object(value, json_place{go_type, "", false}, errors,
-                    unknown::refused, read_field);
-      });
+  auto decoded = parts::read_struct(body, go_type, go_type, read_field);
   if (!decoded)
     return bad_input("Body decoding failed: " + decoded.failure().text);
   if (meta)

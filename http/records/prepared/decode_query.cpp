@@ -36,32 +36,21 @@ struct query_reader : field_reader<query_reader> {
       return false;
     targets.clear();
     auto place = f.inner("QueryFailoverTarget");
-    return f.list(name, "[]structs.QueryFailoverTarget",
-                  [&](const boost::json::value& item) {
-                    if (!item.is_object())
-                      f.mismatch(item, "structs.QueryFailoverTarget");
-                    auto& target = targets.emplace_back();
-                    read_object(item, place, f.errors(), unknown::refused,
-                                [&](json_field& member) {
-                                  query_reader inner{{member}};
-                                  describe(inner, target);
-                                  return inner.found;
-                                });
-                  });
+    auto each = [&](const boost::json::value& item) {
+      if (!item.is_object())
+        f.mismatch(item, "structs.QueryFailoverTarget");
+      auto& target = targets.emplace_back();
+      read_object(
+          item, place, f.errors(), unknown::refused,
+          [&](json_field& g) { return query_reader{{g}}.matches(target); });
+    };
+    return f.list(name, "[]structs.QueryFailoverTarget", each);
   }
 
   template <class T>
   bool read(std::string_view name, T& x) {
-    auto match = [&](json_field& g) {
-      query_reader inner{{g}};
-      describe(inner, x);
-      return inner.found;
-    };
-    return parts::nested(f, name, "structs", go_type(x),
-                         [&](auto& value, auto place, auto& errors) {
-                           read_object(value, place, errors, unknown::refused,
-                                       match);
-                         });
+    auto match = [&](json_field& g) { return query_reader{{g}}.matches(x); };
+    return parts::nested_struct(f, name, "structs", go_type(x), match);
   }
 };
 
@@ -69,16 +58,9 @@ struct query_reader : field_reader<query_reader> {
 
 result<model::prepared_query> read_prepared_query(std::string_view body) {
   model::prepared_query out;
-  auto ok = parts::read_body(
-      body, "structs.PreparedQuery",
-      [&](const boost::json::value& value, decode_errors& errors) {
-        json_place place{"PreparedQuery", {}};
-        read_object(value, place, errors, unknown::refused, [&](json_field& f) {
-          query_reader reader{{f}};
-          describe(reader, out);
-          return reader.found;
-        });
-      });
+  auto fields = [&](json_field& f) { return query_reader{{f}}.matches(out); };
+  auto ok = parts::read_struct(body, "structs.PreparedQuery", "PreparedQuery",
+                               fields);
   if (!ok)
     return ok.failure();
   out.created = out.modified = 0;
