@@ -1,11 +1,15 @@
 #include "actors/agent/diagnostics/diagnostics.hpp"
 
+#include "actors/agent/authorized.hpp"
+#include "actors/agent/context.hpp"
 #include "actors/agent/diagnostics/host.hpp"
 #include "actors/agent/diagnostics/metrics.hpp"
 #include "actors/agent/diagnostics/self.hpp"
-#include "actors/agent/diagnostics/server_reports.hpp"
-#include "actors/agent/diagnostics/watchers.hpp"
 #include "actors/profile/profiler.hpp"
+#include "actors/runtime/api_client.hpp"
+#include "http/agent_action.hpp"
+#include "http/read_action.hpp"
+#include "http/records/agent/reports.hpp"
 #include "http/uri.hpp"
 
 #include <ctime>
@@ -204,12 +208,68 @@ void get_profile(diagnostics_ptr self,
 
 // -- reports from all servers -------------------------------------------------
 
+struct report_query {
+  std::string target; // the path and query to GET from each server
+  std::string token;
+  http::report_shape shape = http::report_shape::whole_body;
+  bool pretty = false;
+};
+
+struct report_collection {
+  agent_context_ptr context;
+  report_query query;
+  reply_callback respond;
+  std::vector<http::server_report> reports;
+  std::size_t pending = 0;
+
+  void record(std::size_t slot, int status, const std::string& body) {
+    auto& report = reports[slot];
+    report.responded_unix_ms = context->wall_ms();
+    report.status = status;
+    report.body = body;
+    if (--pending == 0)
+      respond(http::render_server_reports(reports, query.shape, query.pretty));
+  }
+};
+
+// Sends the query to all servers of the datacenter, including this one, and
+// responds with their responses. Monitoring thus needs to reach only one
+// server.
+void collect_server_reports(diagnostics_ptr self, const report_query& query,
+                            const reply_callback& respond) {
+  const auto& context = self->state.context;
+  auto leadership = context->published->raft.current_leadership();
+  auto& addresses = leadership->peer_addresses;
+  if (!context->carrier || addresses.empty())
+    return respond(http::render_server_reports({}, query.shape, query.pretty));
+  auto collection = std::make_shared<report_collection>(report_collection{
+      context, query, respond,
+      std::vector<http::server_report>(addresses.size()), addresses.size()});
+  for (std::size_t slot = 0; slot < addresses.size(); ++slot) {
+    collection->reports[slot].address = addresses[slot];
+    collection->reports[slot].requested_unix_ms = context->wall_ms();
+    // For this server's own address, the carrier returns the local actor.
+    auto server = caf::actor_cast<rpc_server_actor>(context->carrier->reach(
+        addresses[slot], rpc_server_name, io::priority::control));
+    call_api(self,
+             {.receiver = server,
+              .unreachable_text = "failed to connect to the server"},
+             {.target = query.target,
+              .token = query.token,
+              .node = context->config().node_name,
+              .ticket = self->state.rng.next() | 1},
+             [collection, slot](const http::api_response& response) {
+               collection->record(slot, response.status, response.body);
+             });
+  }
+}
+
 void get_server_metrics(diagnostics_ptr self,
                         const authorized<http::agent::server_health>& call,
                         const reply_callback& respond) {
   if (call.request.form != http::agent::health_form::own_report)
     return collect_server_reports(
-        self, self->state.context, self->state.rng,
+        self,
         {"/v1/operator/servers?local-only=true", call.token,
          http::report_shape::single_element, call.pretty},
         respond);
@@ -225,17 +285,91 @@ void get_server_metrics(diagnostics_ptr self,
       respond_with_error(self, respond));
 }
 
+// A client that has sent no query for this long is no longer listed.
+constexpr span watcher_retention = std::chrono::minutes(5);
+
+struct watcher_group {
+  /// The lowest index among the blocked queries. If none blocks, the highest
+  /// index among the completed queries.
+  modify_index index = 0;
+  std::uint64_t blocked_queries = 0;
+  instant last_completed{};
+};
+
+// Groups the queries by client and path.
+auto group_watchers(const std::vector<seen_watcher>& queries, instant now) {
+  std::map<std::pair<waiting_client, std::string>, watcher_group> groups;
+  for (auto& query : queries) {
+    if (!query.client || (query.left && now - *query.left > watcher_retention))
+      continue;
+    // The query string is dropped because it may contain a token.
+    auto& url = query.asked->cache_key;
+    auto path = http::percent_decode(url.substr(0, url.find('?')));
+    auto& group = groups[{*query.client, path.value_or("")}];
+    if (!query.left)
+      group.index = group.blocked_queries++ == 0
+                        ? query.index
+                        : std::min(group.index, query.index);
+    else if (group.blocked_queries == 0)
+      group = {std::max(group.index, query.index), 0,
+               std::max(group.last_completed, *query.left)};
+  }
+  return groups;
+}
+
+std::vector<http::watcher_status>
+describe_watchers(const agent_context& context,
+                  const http::agent::list_watchers& watched,
+                  const std::vector<seen_watcher>& queries) {
+  auto kind = watched.is_service ? model::query_kind::health_service
+                                 : model::query_kind::kv_get;
+  auto snapshot = context.published->state.newest();
+  auto current_index = storage::index_of(*snapshot, {kind, watched.name});
+  auto now = context.time->now();
+  std::vector<http::watcher_status> watchers;
+  for (auto& [key, group] : group_watchers(queries, now)) {
+    auto& [client, path] = key;
+    // A query blocks only while its client has seen the current data.
+    bool is_blocked = group.blocked_queries > 0;
+    watchers.push_back(
+        {client.node, client.address, client.name, path, group.blocked_queries,
+         is_blocked ? span{} : now - group.last_completed, group.index,
+         is_blocked || group.index >= current_index});
+  }
+  return watchers;
+}
+
+// Lists the clients with blocking queries on a key or a service at this
+// server, including the queries that client agents have forwarded.
+void list_local_watchers(diagnostics_ptr self,
+                         const authorized<http::agent::list_watchers>& call,
+                         const reply_callback& respond) {
+  auto context = self->state.context;
+  auto query_actors = context->query_actors();
+  PRAETOR_ASSERT(!query_actors.empty());
+  auto queries = std::make_shared<std::vector<seen_watcher>>();
+  auto pending = std::make_shared<std::size_t>(query_actors.size());
+  auto add = [=](const watcher_list& list) {
+    queries->insert(queries->end(), list.all.begin(), list.all.end());
+    if (--*pending == 0)
+      respond(http::render_watchers(
+          describe_watchers(*context, call.request, *queries), call.pretty));
+  };
+  for (auto& actor : query_actors)
+    request(self, actor, at::report::value, call.request)
+        .then(add, [add](caf::error&) { add({}); });
+}
+
 void get_watchers(diagnostics_ptr self,
                   const authorized<http::agent::list_watchers>& call,
                   const reply_callback& respond) {
   if (call.request.local_only)
-    return list_local_watchers(self, self->state.context, call, respond);
+    return list_local_watchers(self, call, respond);
   auto target = std::string("/v1/operator/watchers?local-only=true&") +
                 (call.request.is_service ? "service=" : "key=") +
                 http::encode_query(call.request.name);
   collect_server_reports(
-      self, self->state.context, self->state.rng,
-      {target, call.token, http::report_shape::whole_body, call.pretty},
+      self, {target, call.token, http::report_shape::whole_body, call.pretty},
       respond);
 }
 
