@@ -41,6 +41,8 @@ void agent_components::on_leader(bool has_leader) const {
 
 struct agent_components::router {
   using routed = std::optional<agent_reply>;
+  template <class T, class... Ts>
+  static constexpr bool is_any = (std::is_same_v<T, Ts> || ...);
 
   agent_components& components;
   const http::agent_action& action;
@@ -75,61 +77,9 @@ struct agent_components::router {
     return promise;
   }
 
-  routed operator()(const http::agent::leaf_certificate& request) const {
-    return to(components.connect_ca_, request);
-  }
-  routed operator()(const http::agent::authorize& request) const {
-    return to(components.connect_ca_, request);
-  }
-  routed operator()(const http::agent::set_authority& request) const {
-    return to(components.connect_ca_, request);
-  }
-  routed operator()(const http::agent::sign_intermediate& request) const {
-    return to(components.connect_ca_, request);
-  }
-
-  routed operator()(const http::agent::fire_event& request) const {
-    return to(components.user_events_, request);
-  }
-  routed operator()(const http::agent::list_events& request) const {
-    return to(components.user_events_, request);
-  }
-
-  routed operator()(const http::agent::order& request) const {
-    return to(components.operator_commands_, request);
-  }
-  routed operator()(const http::agent::order_step& request) const {
-    return to(components.operator_commands_, request);
-  }
   routed operator()(const http::agent::list_proxies& request) const {
     return request.of_all ? to(components.operator_commands_, request)
                           : std::nullopt;
-  }
-
-  routed operator()(const http::agent::self& request) const {
-    return to(components.diagnostics_, request);
-  }
-  routed operator()(const http::agent::host& request) const {
-    return to(components.diagnostics_, request);
-  }
-  routed operator()(const http::agent::metrics& request) const {
-    return to(components.diagnostics_, request);
-  }
-  routed operator()(const http::agent::profile& request) const {
-    return to(components.diagnostics_, request);
-  }
-  routed operator()(const http::agent::server_health& request) const {
-    return to(components.diagnostics_, request);
-  }
-  routed operator()(const http::agent::list_watchers& request) const {
-    return to(components.diagnostics_, request);
-  }
-
-  routed operator()(const http::agent::doctor& request) const {
-    return to(components.troubleshooter_, request);
-  }
-  routed operator()(const http::agent::explain_dns& request) const {
-    return to(components.troubleshooter_, request);
   }
 
   routed operator()(const http::agent::members& request) const {
@@ -149,8 +99,23 @@ struct agent_components::router {
   }
 
   template <class Request>
-  routed operator()(const Request&) const {
-    return std::nullopt;
+  routed operator()(const Request& request) const {
+    namespace api = http::agent;
+    if constexpr (is_any<Request, api::leaf_certificate, api::authorize,
+                         api::set_authority, api::sign_intermediate>)
+      return to(components.connect_ca_, request);
+    else if constexpr (is_any<Request, api::fire_event, api::list_events>)
+      return to(components.user_events_, request);
+    else if constexpr (is_any<Request, api::order, api::order_step>)
+      return to(components.operator_commands_, request);
+    else if constexpr (is_any<Request, api::self, api::host, api::metrics,
+                              api::profile, api::server_health,
+                              api::list_watchers>)
+      return to(components.diagnostics_, request);
+    else if constexpr (is_any<Request, api::doctor, api::explain_dns>)
+      return to(components.troubleshooter_, request);
+    else
+      return std::nullopt;
   }
 };
 

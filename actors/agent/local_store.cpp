@@ -33,12 +33,6 @@ const std::string& id_of(const model::kept_check& what) {
   return what.definition.id;
 }
 
-status unless_absent(status outcome) {
-  if (!outcome && outcome.failure().code == errc::not_found)
-    return {};
-  return outcome;
-}
-
 template <class T, class Decode>
 result<T> read(storage::disk& disk, const std::string& directory,
                const std::string& name, Decode decode) {
@@ -48,11 +42,7 @@ result<T> read(storage::disk& disk, const std::string& directory,
   auto content = storage::unframe(local_store_magic, *bytes);
   if (!content)
     return content.failure();
-  result<T> found = decode(*content);
-  if (found && local_file_name(id_of(*found)) != name)
-    return fail(errc::corrupt,
-                "the file name does not match the ID in the file");
-  return found;
+  return decode(*content);
 }
 
 std::string fault_of(const status& outcome) {
@@ -103,6 +93,9 @@ status local_files::load_each(const std::string& directory, Decode decode,
       continue;
     }
     auto one = read<T>(*disk_, directory, name, decode);
+    if (one && local_file_name(id_of(*one)) != name)
+      one = fail(errc::corrupt,
+                 "the file name does not match the ID in the file");
     if (one)
       into.push_back(*std::move(one));
     else
@@ -122,24 +115,14 @@ result<model::kept_local> local_files::load() {
   if (auto ok = load_each(checks_, model::decode_local_check, found.checks);
       !ok)
     return ok.failure();
-  if (auto expiries = load_expiries())
+  if (auto expiries = read<model::kept_expiries>(
+          *disk_, directory_, expiries_name, model::decode_local_expiries))
     found.expiries = *std::move(expiries);
   else if (expiries.failure().code != errc::not_found)
     log::error("agent: failed to load a state file, skipping it: file={}/{} "
                "error=\"{}\"",
                directory_, expiries_name, expiries.failure().text);
   return found;
-}
-
-result<model::kept_expiries> local_files::load_expiries() {
-  auto bytes =
-      disk_->read_all(directory_ + "/" + expiries_name, local_file_bytes_max);
-  if (!bytes)
-    return bytes.failure();
-  auto content = storage::unframe(local_store_magic, *bytes);
-  if (!content)
-    return content.failure();
-  return model::decode_local_expiries(*content);
 }
 
 status local_files::save(const model::service_definition& what) {
@@ -182,7 +165,7 @@ status local_files::remove(const std::string& directory,
   PRAETOR_ASSERT(!id.empty());
   auto gone = disk_->remove(directory + "/" + local_file_name(id));
   if (!gone)
-    return unless_absent(std::move(gone));
+    return gone.failure().code == errc::not_found ? status() : gone;
   return disk_->sync_directory(directory);
 }
 

@@ -56,7 +56,6 @@ private:
   template <class T, class Decode>
   status load_each(const std::string& directory, Decode decode,
                    std::vector<T>& into);
-  result<model::kept_expiries> load_expiries();
   status write(const std::string& directory, const std::string& name,
                std::string_view content);
   status remove(const std::string& directory, const std::string& id);

@@ -8,16 +8,6 @@
 #include "http/records/mesh/proxies.hpp"
 
 namespace praetor::actors {
-namespace {
-
-status take_services(agent_ptr self, const local_definitions& wanted) {
-  auto services = with_sidecars(self->state, wanted.services);
-  if (!services)
-    return services.failure();
-  return self->state.core.set_definitions(*std::move(services), wanted.checks);
-}
-
-} // namespace
 
 std::vector<std::string> apply_reloaded_config(agent_ptr self) {
   auto& context = *self->state.context;
@@ -41,7 +31,10 @@ bool take_definitions(agent_ptr self, const local_definitions& wanted) {
     state.core.set_node(*wanted.node);
   }
   state.core.discard_outputs(wanted.discard_check_output);
-  auto taken = take_services(self, wanted);
+  auto services = with_sidecars(state, wanted.services);
+  status taken =
+      services ? state.core.set_definitions(*std::move(services), wanted.checks)
+               : services.failure();
   if (!taken)
     log::error(
         "agent: failed to register the configured services and checks: {}",

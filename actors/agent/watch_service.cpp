@@ -77,11 +77,7 @@ watch_runner_actor watch_service::spawn(const watch_definition& watch) {
   made->open_session = [this] {
     return io::spawn_on(*system_, on_, http_session, services_);
   };
-  made->start_handler = [this](const watch_definition& of,
-                               const watch_result& news,
-                               praetor::io::probe_callback done) {
-    return start_handler(of, news, std::move(done));
-  };
+  made->start_handler = std::bind_front(&watch_service::start_handler, this);
   return io::spawn_on(*system_, on_, watch_runner, std::move(made));
 }
 

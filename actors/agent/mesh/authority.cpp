@@ -47,43 +47,6 @@ plan_bootstrap_entry(const std::string& json, const storage::mesh_table& mesh,
                          model::config_put{*entry, true, 0}};
 }
 
-void bootstrap_config_entries(caf::scheduled_actor* self,
-                              const agent_context& context) {
-  auto snapshot = context.published->state.newest();
-  auto config = context.current_config();
-  std::vector<bootstrap_entry> entries;
-  for (auto& json : config->config_entries)
-    if (auto entry =
-            plan_bootstrap_entry(json, storage::mesh_of(*snapshot),
-                                 std::chrono::milliseconds(context.wall_ms())))
-      entries.push_back(*std::move(entry));
-  // The list may name a provider after the intentions that refer to it.
-  auto is_provider = [](const bootstrap_entry& entry) {
-    return entry.has_kind(model::entry_kind::jwt_provider);
-  };
-  std::ranges::stable_partition(entries, is_provider);
-  // An entry may rely on an earlier one, which is not in the state yet.
-  auto planned = *snapshot;
-  auto mesh = std::make_shared<storage::mesh_table>(storage::mesh_of(planned));
-  planned.mesh = mesh;
-  for (const auto& entry : entries) {
-    model::command command = model::mesh_command{encode_change(entry.creation)};
-    auto write = admit(command, {command_origin::bootstrap, planned,
-                                 context.published->gossip.features()});
-    model::change_set changes;
-    if (write &&
-        (is_provider(entry) || entry.has_kind(model::entry_kind::mesh)))
-      (void)mesh->apply(newest_index(planned) + 1, entry.creation, changes);
-    submit(self, context.cluster, std::move(write),
-           [name = entry.key](const model::outcome& outcome) {
-             if (outcome.failure.code != errc::ok)
-               log::error(
-                   "agent.server: Failed to apply configuration entry {}: {}",
-                   name, outcome.failure.text);
-           });
-  }
-}
-
 } // namespace
 
 model::mesh_authority_ptr current_ca(const agent_context& context) {
@@ -133,8 +96,41 @@ void enable_virtual_ips(caf::scheduled_actor* self,
 }
 
 void bootstrap_mesh(caf::scheduled_actor* self, const agent_context& context) {
-  if (context.config().server && is_primary_datacenter(context))
-    bootstrap_config_entries(self, context);
+  if (!context.config().server || !is_primary_datacenter(context))
+    return;
+  auto snapshot = context.published->state.newest();
+  auto config = context.current_config();
+  std::vector<bootstrap_entry> entries;
+  for (auto& json : config->config_entries)
+    if (auto entry =
+            plan_bootstrap_entry(json, storage::mesh_of(*snapshot),
+                                 std::chrono::milliseconds(context.wall_ms())))
+      entries.push_back(*std::move(entry));
+  // The list may name a provider after the intentions that refer to it.
+  auto is_provider = [](const bootstrap_entry& entry) {
+    return entry.has_kind(model::entry_kind::jwt_provider);
+  };
+  std::ranges::stable_partition(entries, is_provider);
+  // An entry may rely on an earlier one, which is not in the state yet.
+  auto planned = *snapshot;
+  auto mesh = std::make_shared<storage::mesh_table>(storage::mesh_of(planned));
+  planned.mesh = mesh;
+  for (const auto& entry : entries) {
+    model::command command = model::mesh_command{encode_change(entry.creation)};
+    auto write = admit(command, {command_origin::bootstrap, planned,
+                                 context.published->gossip.features()});
+    model::change_set changes;
+    if (write &&
+        (is_provider(entry) || entry.has_kind(model::entry_kind::mesh)))
+      (void)mesh->apply(newest_index(planned) + 1, entry.creation, changes);
+    submit(self, context.cluster, std::move(write),
+           [name = entry.key](const model::outcome& outcome) {
+             if (outcome.failure.code != errc::ok)
+               log::error(
+                   "agent.server: Failed to apply configuration entry {}: {}",
+                   name, outcome.failure.text);
+           });
+  }
 }
 
 } // namespace praetor::actors

@@ -37,9 +37,7 @@ replication_plan
 diff_with_primary(const storage::mesh_table& local,
                   http::decoded_list<model::config_entry> primary) {
   auto& primary_entries = primary.records;
-  std::stable_sort(
-      primary_entries.begin(), primary_entries.end(),
-      [](auto& a, auto& b) { return dependency_rank(a) < dependency_rank(b); });
+  std::ranges::stable_sort(primary_entries, {}, dependency_rank);
   auto exists_in_primary = [&](const model::config_entry& entry) {
     auto key = std::string(name_of(kind_of(entry))) + "/" + entry.name;
     return primary.undecoded.contains(key) ||
