@@ -67,15 +67,11 @@ void pass_order_on(const open_request& to, const serving_parts& with,
   auto alive = newest->catalog.check(what.node, storage::alive_check);
   bool runs = alive && alive->status == model::check_status::passing;
   bool removes = what.verb == node_order::verb_of::deregister;
-  if (!alive || (!runs && removes && instance))
-    return send_write(
-        to, with,
-        [&] {
-          auto change = catalog_change(what, *node, instance.get());
-          change.token = asked.token;
-          return change;
-        }(),
-        who);
+  if (!alive || (!runs && removes && instance)) {
+    auto change = catalog_change(what, *node, instance.get());
+    change.token = asked.token;
+    return send_write(to, with, std::move(change), who);
+  }
   if (!runs && !removes)
     return to.answer(http::error_reply(
         409, "The agent on node \"" + what.node +

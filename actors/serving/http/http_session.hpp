@@ -9,6 +9,7 @@
 #include "actors/serving/request_times.hpp"
 #include "actors/serving/serving.hpp"
 #include "http/connection.hpp"
+#include "http/routes/router.hpp"
 
 namespace praetor::actors {
 
@@ -111,6 +112,44 @@ using http_session_ptr = io::pinned_ptr<http_session_actor, http_session_state>;
 /// arrives in the first message, `adopt`.
 http_session_actor::behavior_type http_session(http_session_ptr self,
                                                const http_services* services);
+
+// -- body_gate.cpp ------------------------------------------------------------
+// Authorizes a large request body from its headers, before an HTTP session
+// buffers any of it.
+
+/// The response to a write from outside `allow_write_http_from`.
+inline constexpr const char* write_restricted = "Access is restricted";
+
+/// Returns the responder for `authorizing_body`. It calls `resume` after a
+/// decision that was made asynchronously.
+std::unique_ptr<responder> make_body_gate(http_session_ptr self,
+                                          std::function<void()> resume);
+
+/// Accepts or rejects a large body if one is pending. The session stays in
+/// `authorizing_body` while the token is being resolved.
+void authorize_body(http_session_ptr self);
+
+// -- in_process.cpp -----------------------------------------------------------
+// The session's side of `own_api`, whose requests and responses are messages.
+// Streamed responses are not supported.
+
+/// Makes `call` the active request, or rejects it and returns false.
+bool activate_in_process(http_session_state& session,
+                         const remote_request& call,
+                         caf::response_promise caller);
+
+void respond_in_process(io::byte_stream& stream, const http::rendered& response,
+                        const http::read_source* source);
+
+// -- view_requests.cpp --------------------------------------------------------
+// The HTTP requests that the agent's views serve instead of a server.
+
+/// Returns false if the active request must be forwarded as it is.
+bool serve_from_view(http_session_state& session, const open_request& call,
+                     const http::routed& routed);
+
+/// Withdraws the request of a disconnected client.
+void cancel_view_request(const http_services& services, std::uint64_t ticket);
 
 } // namespace praetor::actors
 

@@ -1,4 +1,4 @@
-#include "actors/serving/http/in_process.hpp"
+#include "actors/serving/http/http_session.hpp"
 
 #include "actors/serving/rpc/forwarding.hpp"
 #include "http/replies.hpp"

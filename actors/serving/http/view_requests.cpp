@@ -1,4 +1,4 @@
-#include "actors/serving/http/view_requests.hpp"
+#include "actors/serving/http/http_session.hpp"
 
 #include "actors/serving/execution.hpp"
 #include "actors/serving/http/compression.hpp"

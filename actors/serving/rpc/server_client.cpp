@@ -163,25 +163,25 @@ void ask(server_client_ptr self, const job_ptr& one, Handle server::*which,
 template <class Reply>
 Reply refusal(error why) {
   Reply refused;
-  refused.failure = std::move(why);
+  if constexpr (!std::is_same_v<Reply, remote_packet>)
+    refused.failure = std::move(why);
   return refused;
 }
 
 // What that actor of a server answers is the answer.
-template <class Reply, class Handle, class Refuse, class... Ts>
+template <class Reply, class Handle, class... Ts>
 caf::typed_response_promise<Reply>
-pass_on(server_client_ptr self, bool changes_nothing, Handle server::*which,
-        Refuse refuse, const Ts&... what) {
+pass_on(server_client_ptr self, Handle server::*which, const Ts&... what) {
   auto promise = self->make_response_promise<Reply>();
   auto finish = [promise](const Reply& given) mutable {
     promise.deliver(given);
   };
   begin(
-      self, changes_nothing,
+      self, true,
       [=](const job_ptr& one) {
         ask<Reply>(self, one, which, finish, what...);
       },
-      [=](error why) mutable { finish(refuse(std::move(why))); });
+      [=](error why) mutable { finish(refusal<Reply>(std::move(why))); });
   return promise;
 }
 
@@ -434,8 +434,8 @@ server_client(server_client_ptr self,
       },
       // DNS asks a server next, whose state has caught up by then.
       [=](at::read, read_mode proof) {
-        return pass_on<read_index_reply>(self, true, &server::cluster,
-                                         refusal<read_index_reply>,
+        return pass_on<read_index_reply>(self, &server::cluster,
+
                                          at::read::value, proof);
       },
       [](at::probe) {
@@ -460,13 +460,12 @@ server_client(server_client_ptr self,
           self->send(found->second, at::unwatch::value, ticket);
       },
       [=](at::resolve, const remote_question& asked) {
-        auto nothing = [](error) { return remote_packet(); };
-        return pass_on<remote_packet>(self, true, &server::rpc_server, nothing,
+        return pass_on<remote_packet>(self, &server::rpc_server,
                                       at::resolve::value, asked);
       },
       [=](at::execute, const remote_query& asked) {
-        return pass_on<remote_entries>(self, true, &server::rpc_server,
-                                       refusal<remote_entries>,
+        return pass_on<remote_entries>(self, &server::rpc_server,
+
                                        at::execute::value, asked);
       },
       [=](at::sync, const std::string& name) { return sync(self, name); },

@@ -13,16 +13,7 @@ struct locked_views {
   view_table table;
 };
 
-struct agent_cache_parts {
-  agent_cache_parts() = default;
-  std::shared_ptr<locked_views> views;
-  clock* time = nullptr;
-  cluster_client_actor cluster;
-  datacenters_actor datacenters;
-  std::shared_ptr<metrics_registry> metrics;
-};
-
-struct agent_cache_state : agent_cache_parts {
+struct agent_cache_state {
   agent_cache_state() = default;
   static inline const char* name = "agent_cache";
 
@@ -31,18 +22,17 @@ struct agent_cache_state : agent_cache_parts {
     caf::typed_response_promise<view_result> promise;
   };
 
+  std::shared_ptr<locked_views> views;
+  clock* time = nullptr;
+  cluster_client_actor cluster;
+  datacenters_actor datacenters;
+  std::shared_ptr<metrics_registry> metrics;
   std::unordered_map<std::uint64_t, client> clients; // by ticket
   timer_id timer;
   instant timer_due = instant::max();
   std::pair<std::size_t, std::size_t> reported; // views and bytes
 };
 
-} // namespace praetor::actors
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(
-    std::shared_ptr<praetor::actors::agent_cache_parts>)
-
-namespace praetor::actors {
 namespace {
 
 using agent_cache_ptr = io::pinned_ptr<agent_cache_actor, agent_cache_state>;
@@ -143,10 +133,7 @@ void remove_view_client(agent_cache_ptr self, std::uint64_t ticket) {
   });
 }
 
-agent_cache_actor::behavior_type
-run_agent_cache(agent_cache_ptr self,
-                const std::shared_ptr<agent_cache_parts>& parts) {
-  static_cast<agent_cache_parts&>(self->state) = std::move(*parts);
+agent_cache_actor::behavior_type run_agent_cache(agent_cache_ptr self) {
   return {
       [=](at::read, const view_query& query) {
         return add_view_client(self, query);
@@ -167,13 +154,17 @@ agent_cache::agent_cache(caf::actor_system& system, io::loop* loop,
                          const serving_parts& with, view_settings settings,
                          std::uint64_t seed)
     : views_(std::make_shared<locked_views>(std::move(settings), seed)) {
-  auto parts = std::make_shared<agent_cache_parts>();
-  parts->views = views_;
-  parts->time = with.time;
-  parts->cluster = with.cluster;
-  parts->datacenters = with.datacenters;
-  parts->metrics = with.measured;
-  actor_ = io::spawn_main(system, loop, run_agent_cache, std::move(parts));
+  auto start = [views = views_, time = with.time, cluster = with.cluster,
+                datacenters = with.datacenters,
+                metrics = with.measured](agent_cache_ptr self) {
+    self->state.views = views;
+    self->state.time = time;
+    self->state.cluster = cluster;
+    self->state.datacenters = datacenters;
+    self->state.metrics = metrics;
+    return run_agent_cache(self);
+  };
+  actor_ = io::spawn_main(system, loop, start);
 }
 
 std::optional<view_result> agent_cache::find(const view_query& query,
