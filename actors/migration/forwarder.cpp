@@ -1,4 +1,4 @@
-#include "actors/migration/forwarder.hpp"
+#include "actors/migration/server_context.hpp"
 
 #include "actors/base/random.hpp"
 #include "actors/runtime/api_client.hpp"

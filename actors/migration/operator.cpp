@@ -1,4 +1,4 @@
-#include "actors/migration/operator.hpp"
+#include "actors/migration/server_context.hpp"
 
 #include "actors/base/log_line.hpp"
 #include "actors/config/config.hpp"

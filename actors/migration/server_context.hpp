@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/messages/migration_interfaces.hpp"
 #include "actors/metrics/metrics.hpp"
 #include "actors/migration/bridge.hpp"
 
@@ -17,5 +18,16 @@ struct migration_server_context : bridge_context {
     return shared->state.newest().shared()->migration;
   }
 };
+
+/// On every server: runs the bridge while this server leads a migration, and
+/// executes the commands of `praetor migrate`.
+migration_operator_actor
+spawn_migration_operator(const migration_server_context& context);
+
+/// On every server: sends clients' requests to Consul while it is the home, and
+/// holds them while the home changes. See protocol/model/migration/fence.hpp.
+consul_forwarder_actor
+spawn_consul_forwarder(const migration_server_context& context,
+                       const migration_operator_actor& commands);
 
 } // namespace praetor::actors

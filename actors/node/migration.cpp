@@ -1,7 +1,6 @@
 // Spawns a server's actors for a live migration from Consul.
 
-#include "actors/migration/forwarder.hpp"
-#include "actors/migration/operator.hpp"
+#include "actors/migration/server_context.hpp"
 #include "actors/node/parts.hpp"
 
 namespace praetor::actors {

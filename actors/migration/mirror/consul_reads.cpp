@@ -192,19 +192,14 @@ void call_consul(mirror_ptr self, consul_request call,
   call.pool = consul_pool::mirror;
   request(self, self->state.consul, at::call::value, std::move(call))
       .then(done, [=](caf::error& why) {
-        consul_response lost;
-        lost.failure = fail(errc::unavailable, self->system().render(why));
-        done(lost);
+        done({.failure = fail(errc::unavailable, self->system().render(why))});
       });
 }
 
 void read_consul(mirror_ptr self, std::string target, const on_response& done) {
-  consul_request call;
-  call.target = std::move(target);
   // With `discovery_max_stale`, the default mode could miss our own writes.
-  call.target += call.target.find('?') == std::string::npos ? '?' : '&';
-  call.target += "leader";
-  call_consul(self, std::move(call), done);
+  target += target.find('?') == std::string::npos ? "?leader" : "&leader";
+  call_consul(self, {.target = std::move(target)}, done);
 }
 
 std::string node_services_path(const std::string& name) {

@@ -1,8 +1,11 @@
 #include "actors/migration/mover/rollback.hpp"
 
 #include "actors/backup/consul_tools.hpp"
-#include "actors/migration/mover/config_export.hpp"
+#include "actors/migration/mover/round.hpp"
+#include "http/json/read.hpp"
+#include "http/record_path.hpp"
 #include "http/records/mesh/decode_mesh.hpp"
+#include "http/records/mesh/encode_mesh.hpp"
 #include "protocol/base/blake2b.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 #include "storage/state/migration/difference.hpp"
@@ -11,6 +14,116 @@ namespace praetor::actors {
 namespace {
 
 constexpr span rollback_pause_max = std::chrono::minutes(2);
+
+// Config entries return to Consul through its HTTP API, which rejects what the
+// release does not support. In a snapshot, an unknown field would be dropped
+// silently, and an unknown kind would crash Consul's servers.
+
+/// An entry whose content differs between the sides.
+struct config_difference {
+  std::string path;              // "KIND/NAME"
+  std::string local_json;        // empty: only Consul has the entry
+  std::string consul_json;       // empty: only praetor has it
+  modify_index local_index = 0;  // 0: absent
+  modify_index consul_index = 0; // 0: absent
+};
+
+struct config_document {
+  std::string json;
+  modify_index modified = 0;
+};
+
+// Older releases reject unknown fields even if they are empty.
+std::string writable_entry_json(const std::string& rendered) {
+  auto parsed = http::parse_json(rendered);
+  if (!parsed || !parsed->is_object())
+    return rendered;
+  boost::json::object writable;
+  for (const auto& [name, value] : parsed->get_object())
+    if (name != "CreateIndex" && name != "ModifyIndex" && name != "Status" &&
+        !(value.is_object() && value.get_object().empty()))
+      writable[name] = value;
+  return http::canonical_json(writable);
+}
+
+std::map<std::string, config_document>
+config_documents(const storage::mesh_table& mesh) {
+  std::map<std::string, config_document> documents;
+  for (const auto& entry : mesh.entries()) {
+    auto& document =
+        documents[std::string(name_of(kind_of(*entry))) + "/" + entry->name];
+    http::json_writer json(document.json);
+    http::write(json, *entry);
+    document.modified = entry->modified;
+  }
+  for (const auto& intention : mesh.intentions()) {
+    auto& document = documents[std::string(http::intentions_kind) + "/" +
+                               intention->destination.name];
+    document.modified = std::max(document.modified, intention->modified);
+    if (!document.json.empty())
+      continue;
+    http::json_writer json(document.json);
+    http::write_intentions_entry(json,
+                                 mesh.intentions_for(intention->destination));
+  }
+  for (auto& [path, document] : documents)
+    document.json = writable_entry_json(document.json);
+  return documents;
+}
+
+// The check-and-set stops a deposed leader's request that arrives late.
+consul_request config_export_request(const config_difference& entry) {
+  auto condition = "?cas=" + std::to_string(entry.consul_index);
+  if (entry.local_json.empty())
+    return {.method = "DELETE",
+            .target =
+                "/v1/config/" + http::encode_name(entry.path) + condition};
+  return {.method = "PUT",
+          .target = "/v1/config" + condition,
+          .body = entry.local_json};
+}
+
+// Includes intentions, as `service-intentions` entries.
+std::vector<config_difference>
+config_differences(const storage::state& local, const storage::state& consul) {
+  auto local_documents = config_documents(mesh_of(local));
+  auto consul_documents = config_documents(mesh_of(consul));
+  for (const auto& [path, document] : consul_documents)
+    local_documents.try_emplace(path);
+  std::vector<config_difference> differences;
+  for (const auto& [path, document] : local_documents)
+    if (const auto& other = consul_documents[path]; document.json != other.json)
+      differences.push_back(
+          {path, document.json, other.json, document.modified, other.modified});
+  return differences;
+}
+
+// Writes the local versions to Consul. Returns the entries that it rejects,
+// each with the reason.
+result<std::vector<std::string>>
+export_config_entries(const mover_round& round,
+                      std::vector<config_difference> pending) {
+  // Entries depend on each other, so repeat while Consul accepts any of them.
+  while (true) {
+    std::vector<std::string> rejections;
+    auto attempted = std::exchange(pending, {});
+    for (const auto& entry : attempted) {
+      auto response = round.call(config_export_request(entry));
+      auto label = "config entry " + entry.path;
+      if (response.failure.code != errc::ok)
+        return named("failed to write " + label, response.failure);
+      if (response.is_ok() && !response.body->starts_with("false"))
+        continue;
+      pending.push_back(entry);
+      rejections.push_back(label + " (" +
+                           (response.is_ok() ? "Consul has another version"
+                                             : response.error_text()) +
+                           ")");
+    }
+    if (pending.size() == attempted.size())
+      return rejections;
+  }
+}
 
 bool was_exported(const model::migration& record, const std::string& json) {
   return record.own_acls &&
