@@ -53,8 +53,8 @@ void finish(backup_keeper_ptr self, const backup_outcome& done) {
 
 template <class Reply>
 void ask(backup_keeper_ptr self, pending_reply<Reply> asked,
-         std::function<void(const Reply&)> done) {
-  asked.then(std::move(done), [=](caf::error& why) {
+         void (*done)(backup_keeper_ptr, const Reply&)) {
+  asked.then(std::bind_front(done, self), [=](caf::error& why) {
     fail_backup(self, self->system().render(why));
   });
 }
@@ -68,11 +68,11 @@ void archive(backup_keeper_ptr self, const read_index_reply& fresh) {
   if (!leads->is_leader)
     return fail_backup(self, "this server is no longer the leader");
   auto newest = state.readers->state.newest();
-  ask<backup_outcome>(self,
-                      request(self, state.writer, at::save::value,
-                              backup_request{std::move(newest).shared(),
-                                             leads->in_term, state.wall()}),
-                      [=](const backup_outcome& done) { finish(self, done); });
+  ask(self,
+      request(self, state.writer, at::save::value,
+              backup_request{std::move(newest).shared(), leads->in_term,
+                             state.wall()}),
+      finish);
 }
 
 void tick(backup_keeper_ptr self, std::uint64_t timer) {
@@ -80,9 +80,8 @@ void tick(backup_keeper_ptr self, std::uint64_t timer) {
   if (!state.leads || state.is_busy || timer != state.timers)
     return;
   state.is_busy = true;
-  ask<read_index_reply>(
-      self, request(self, state.cluster, at::read::value, read_mode::quorum),
-      [=](const read_index_reply& fresh) { archive(self, fresh); });
+  ask(self, request(self, state.cluster, at::read::value, read_mode::quorum),
+      archive);
 }
 
 // What is in the folder already says when the next backup is due.
@@ -95,9 +94,7 @@ void lead(backup_keeper_ptr self, bool leads) {
   if (!leads || state.is_busy)
     return;
   state.is_busy = true;
-  ask<backup_outcome>(
-      self, request(self, state.writer, at::read::value),
-      [=](const backup_outcome& found) { finish(self, found); });
+  ask(self, request(self, state.writer, at::read::value), finish);
 }
 
 } // namespace

@@ -11,11 +11,8 @@ namespace {
 // JSON as a tree for MessagePack.
 void put_json(storage::msgpack_writer& to, const boost::json::value& from,
               bool is_typed) {
-  auto put_text = [&](const boost::json::string& text) {
-    to.text({text.data(), text.size()});
-  };
   if (auto* text = from.if_string())
-    return put_text(*text);
+    return to.text({text->data(), text->size()});
   if (auto* list = from.if_array()) {
     to.list(list->size());
     for (auto& one : *list)

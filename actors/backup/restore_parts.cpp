@@ -1,4 +1,4 @@
-#include "actors/backup/restore_parts.hpp"
+#include "actors/backup/snapshot_archiver.hpp"
 
 #include "actors/backup/state_archive.hpp"
 #include "actors/base/log_line.hpp"

@@ -58,6 +58,13 @@ std::shared_ptr<snapshot_archiver_parts>
 make_archiver_parts(cluster_client_actor cluster,
                     const http::node_context& about, node_id server_id);
 
+/// Restores parts of an archive's state by commands, one after the other, and
+/// answers what changed. Those that fail are tried again after the others, as
+/// long as that helps.
+caf::typed_response_promise<http::rendered_ptr>
+restore_parts(snapshot_archiver_ptr self, const part_request& asked,
+              const opened_archive& archive);
+
 } // namespace praetor::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(
