@@ -1,11 +1,13 @@
 // A lab's cluster of real agents, each a process with a data directory.
 
 #include "actors/base/wall_clock.hpp"
-#include "actors/lab/agent_call.hpp"
 #include "actors/lab/cluster.hpp"
+#include "actors/lab/dial.hpp"
+#include "actors/lab/plain_socket.hpp"
 #include "actors/lab/relay.hpp"
 #include "actors/sim/world.hpp"
 #include "http/cli/text.hpp"
+#include "http/client/client.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
 #include "storage/disk/posix_disk.hpp"
@@ -89,6 +91,30 @@ void rot(const std::string& folder, std::uint64_t seed) {
   auto at = prng(seed).below(last + 1);
   (void)(*file)->write_at(at,
                           std::string(1, static_cast<char>((*bytes)[at] ^ 1)));
+}
+
+// An answer in this version has no chunks, and ends with the connection.
+constexpr std::string_view version = "HTTP/1.0";
+constexpr std::string_view end_of_head = "\r\n\r\n";
+
+std::string bytes_of(const http::client::request& what) {
+  using namespace http::client;
+  auto target = escape_path(what.path);
+  char mark = '?';
+  for (auto& [name, value] : what.query)
+    target += std::exchange(mark, '&') + name + '=' + escape_query(value);
+  return what.method + ' ' + target + ' ' + std::string(version) +
+         "\r\nContent-Length: " + std::to_string(what.body.size()) +
+         std::string(end_of_head) + what.body;
+}
+
+std::optional<http::client::response> response_in(const std::string& received) {
+  auto head_size = received.find(end_of_head);
+  if (!received.starts_with(version) || head_size == received.npos)
+    return std::nullopt;
+  return http::client::response{
+      .status = std::strtol(received.c_str() + version.size(), nullptr, 10),
+      .body = received.substr(head_size + end_of_head.size())};
 }
 
 class processes final : public cluster, private sim::testbed {
@@ -178,16 +204,26 @@ private:
     show_time();
   }
 
+  // One HTTP request of the lab to a real agent. It is served by the lab's own
+  // loop, which goes on relaying meanwhile: the answer may need other nodes.
   std::optional<http::client::response>
   call(std::size_t node, const http::client::request& what, span at_most) {
-    agent_call asked(loop_, plan_.host_of(node), http_port, what);
+    int descriptor = dial({plan_.host_of(node), http_port});
+    if (descriptor < 0)
+      return std::nullopt;
+    std::string received;
+    auto socket = std::make_shared<plain_socket>(loop_, descriptor);
+    socket->begin([&](std::string_view bytes) { received += bytes; }, [] {});
+    socket->write({{bytes_of(what), nullptr}});
     auto end = time_.now() + at_most;
     // Hastened time does not make an agent answer sooner.
     auto real_end = io::steady_now() + std::min(at_most, own_answer_max);
-    while (!asked.is_over() &&
+    while (!socket->is_closed() &&
            (time_.now() <= end || io::steady_now() <= real_end))
       advance(instant::max());
-    return asked.answer();
+    auto response = socket->is_closed() ? response_in(received) : std::nullopt;
+    socket->end();
+    return response;
   }
 
   boost::json::value read(std::size_t node, const http::client::request& what) {
