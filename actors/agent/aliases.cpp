@@ -80,19 +80,16 @@ result<std::optional<agent::seen_node>> read_seen_node(std::string_view body) {
                                "response is not valid JSON");
   if (whole.is_null())
     return std::optional<agent::seen_node>();
-  auto text = [](const json::value& of, const char* name) {
-    return of.is_object() ? http::text_at(of.get_object(), name) : "";
-  };
   agent::seen_node found;
   for (auto& one : http::items_of(http::member_of(whole, "Services")))
-    found.services.push_back(text(one, "ID"));
+    found.services.push_back(http::text_of(one, "ID"));
   for (auto& one : http::items_of(http::member_of(whole, "Checks"))) {
     auto& made = found.checks.emplace_back();
-    made.name = text(one, "Name");
-    made.status = text(one, "Status");
-    made.output = text(one, "Output");
-    made.service_id = text(one, "ServiceID");
-    made.type = text(one, "Type");
+    made.name = http::text_of(one, "Name");
+    made.status = http::text_of(one, "Status");
+    made.output = http::text_of(one, "Output");
+    made.service_id = http::text_of(one, "ServiceID");
+    made.type = http::text_of(one, "Type");
   }
   return std::optional(std::move(found));
 }
