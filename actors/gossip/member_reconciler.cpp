@@ -9,6 +9,7 @@
 #include "actors/metrics/recorder.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/submit.hpp"
+#include "storage/state/peering/addresses.hpp"
 
 #include <algorithm>
 
@@ -84,6 +85,8 @@ storage::member_view view_of(const member_reconciler_state& state,
       {"version", build.substr(0, build.find(':'))}};
   if (auto port = tag(one, "grpc_tls_port"); !port.empty())
     made.server_meta.emplace("grpc_tls_port", port);
+  if (auto address = tag(one, storage::peering_address_tag); !address.empty())
+    made.server_meta.emplace(storage::peering_address_tag, address);
   // Operators see it where they look at the servers' health.
   if (auto disk = tag(one, disk_tag); !disk.empty())
     made.server_meta.emplace(disk_tag, disk);

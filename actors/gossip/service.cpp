@@ -14,6 +14,7 @@
 #include "protocol/base/duration.hpp"
 #include "protocol/base/ip_network.hpp"
 #include "storage/disk/posix_disk.hpp"
+#include "storage/state/peering/addresses.hpp"
 
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
@@ -200,6 +201,11 @@ gossip::tag_map make_tags(const agent_config& config, const std::string& id) {
   tags["raft_vsn"] = "3";
   if (config.ports.grpc_tls > 0)
     tags["grpc_tls_port"] = std::to_string(config.ports.grpc_tls);
+  if (config.addresses.advertise_wan != config.addresses.advertise)
+    tags[storage::peering_address_tag] = host_and_port(
+        config.addresses.advertise_wan, config.ports.grpc_tls > 0
+                                            ? config.ports.grpc_tls
+                                            : storage::default_peering_port);
   if (config.ports.serf_wan > 0)
     tags["wan_join_port"] = std::to_string(config.ports.serf_wan);
   if (config.connect.enable_mesh_gateway_wan_federation)
@@ -228,6 +234,7 @@ gossip::identity make_wan_identity(const agent_config& config,
                                    const std::string& id) {
   auto self = make_identity(config, id);
   self.tags.erase("wan_join_port");
+  self.tags.erase(storage::peering_address_tag);
   self.tags.erase(gossip::agent_tokens_tag);
   self.name += "." + config.datacenter;
   self.at = {config.addresses.advertise_wan,

@@ -111,7 +111,7 @@ void peering_manager::generate_token(peer& remote,
     return call.reply(port.failure());
   auto addresses = storage::advertised_peering_addresses(*state);
   if (addresses.empty() && !storage::peers_through_gateways(*state))
-    addresses = {host_and_port(config_.addresses.advertise, *port)};
+    addresses = {host_and_port(config_.addresses.advertise_wan, *port)};
   if (addresses.empty() && manual.empty())
     return call.reply(bad_input("PeerThroughMeshGateways is set, but no mesh "
                                 "gateway is registered"));

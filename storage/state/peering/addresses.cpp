@@ -5,6 +5,8 @@
 #include "storage/state/catalog/member_catalog.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
 
+#include <algorithm>
+
 namespace praetor::storage {
 namespace {
 
@@ -31,6 +33,23 @@ void add_dial_address(std::vector<std::string>& addresses,
     addresses.push_back(address);
 }
 
+std::string server_peering_port(const model::service& server) {
+  return server.meta && server.meta->contains("grpc_tls_port")
+             ? server.meta->at("grpc_tls_port")
+             : std::to_string(default_peering_port);
+}
+
+std::string server_wan_peering_address(const model::service_entry& server) {
+  if (const auto& meta = server.service->meta;
+      meta && meta->contains(peering_address_tag))
+    return meta->at(peering_address_tag);
+  const auto& tagged = server.node->tagged_addresses;
+  return health::join_host_port(tagged && tagged->contains("wan")
+                                    ? tagged->at("wan")
+                                    : server.node->address,
+                                server_peering_port(*server.service));
+}
+
 } // namespace
 
 bool peers_through_gateways(const state& from) {
@@ -53,11 +72,7 @@ std::string server_peering_address(const catalog_table& catalog,
     return {};
   auto host = catalog.node(node);
   PRAETOR_ASSERT(host);
-  auto& meta = server->meta;
-  return health::join_host_port(host->address,
-                                meta && meta->contains("grpc_tls_port")
-                                    ? meta->at("grpc_tls_port")
-                                    : std::to_string(default_peering_port));
+  return health::join_host_port(host->address, server_peering_port(*server));
 }
 
 std::vector<std::string> advertised_peering_addresses(const state& from) {
@@ -67,8 +82,19 @@ std::vector<std::string> advertised_peering_addresses(const state& from) {
       add_dial_address(addresses, gateway_dial_address(gateway, true));
   else
     for (auto& server : from.catalog.instances(server_service))
-      add_dial_address(addresses,
-                       server_peering_address(from.catalog, server->node));
+      add_dial_address(
+          addresses, server_wan_peering_address(from.catalog.entry_of(server)));
+  return addresses;
+}
+
+std::vector<std::string> peering_reconnect_addresses(const state& from) {
+  auto addresses = advertised_peering_addresses(from);
+  if (peers_through_gateways(from))
+    return addresses;
+  for (auto& server : from.catalog.instances(server_service))
+    if (auto lan = server_peering_address(from.catalog, server->node);
+        std::ranges::count(addresses, lan) == 0)
+      add_dial_address(addresses, lan);
   return addresses;
 }
 

@@ -171,7 +171,7 @@ std::vector<error> export_tracker::update(const state& from,
     mesh_errors_ = std::move(errors);
     exports.summary.bundle = own_trust_bundle(from);
     if (!record.is_dialer())
-      exports.summary.addresses = advertised_peering_addresses(from);
+      exports.summary.addresses = peering_reconnect_addresses(from);
   }
   std::vector<error> skipped;
   for (auto& key : found.instances) {
