@@ -8,6 +8,7 @@
 #include "actors/base/service_manager.hpp"
 #include "actors/base/spare_blocks.hpp"
 #include "actors/base/version.hpp"
+#include "actors/config/advertised_ports.hpp"
 #include "actors/config/config.hpp"
 #include "actors/config/template.hpp"
 #include "actors/config/validate.hpp"
@@ -86,9 +87,10 @@ void print_banner(const agent_config& c, const node& running,
       yes_or_no(c.bootstrap), join_with(c.addresses.client, " ").c_str(),
       c.ports.http, c.ports.https,
       c.ports.grpc > 0 ? c.ports.grpc : c.ports.grpc_tls, c.ports.dns,
-      c.addresses.advertise.c_str(), c.ports.serf_lan, c.ports.serf_wan,
-      yes_or_no(running.encrypts_gossip()), yes_or_no(c.tls.verify_outgoing),
-      yes_or_no(c.tls.rpc.verify_incoming), yes_or_no(c.tls.auto_encrypt_tls));
+      c.addresses.advertise.c_str(), lan_ports(c).serf_lan,
+      lan_ports(c).serf_wan, yes_or_no(running.encrypts_gossip()),
+      yes_or_no(c.tls.verify_outgoing), yes_or_no(c.tls.rpc.verify_incoming),
+      yes_or_no(c.tls.auto_encrypt_tls));
   std::fflush(stdout);
 }
 

@@ -4,6 +4,7 @@
 #include "actors/config/addresses.hpp"
 #include "actors/config/loop_plan.hpp"
 
+#include "actors/config/advertised_ports.hpp"
 #include "actors/config/draft.hpp"
 #include "actors/config/gateway_federation.hpp"
 #include "actors/config/node_settings.hpp"
@@ -452,6 +453,8 @@ status check_settings_of(config_draft& draft) {
   if (auto done = check_security(draft); !done)
     return done;
   if (auto done = check_listeners(config); !done)
+    return done;
+  if (auto done = check_advertised_ports(config); !done)
     return done;
   for (auto& definition : config.services)
     check_service(definition, draft.bad_values);

@@ -56,6 +56,15 @@ struct port_settings {
   friend bool operator==(const port_settings&, const port_settings&) = default;
 };
 
+/// 0 means the default: use `lan_ports` and `wan_ports` to read them.
+struct advertised_ports {
+  int server = 0;
+  int serf_lan = 0;
+  int serf_wan = 0;
+  int grpc_tls = 0;
+  bool operator==(const advertised_ports&) const = default;
+};
+
 /// Addresses, resolved: templates are expanded, defaults are filled in.
 struct address_settings {
   std::string bind;                // servers and gossip listen here
@@ -376,6 +385,8 @@ struct agent_config {
 
   // Where we are reached and whom we find.
   port_settings ports;
+  advertised_ports advertise_ports;
+  advertised_ports advertise_ports_wan;
   address_settings addresses;
   join_settings join;
   std::vector<std::string> recursors;

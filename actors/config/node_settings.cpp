@@ -3,6 +3,7 @@
 #include "actors/base/random.hpp"
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
+#include "actors/config/advertised_ports.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/json/hcl.hpp"
 #include "http/records/mesh/encode_stored.hpp"
@@ -165,9 +166,9 @@ server_record make_server_record(const agent_config& config,
   own.id = id;
   own.name = config.node_name;
   own.datacenter = config.datacenter;
-  own.address = host_and_port(config.addresses.advertise, config.ports.server);
+  own.address = advertised_server_address(config);
   own.lan_address =
-      host_and_port(config.addresses.advertise, config.ports.serf_lan);
+      host_and_port(config.addresses.advertise, lan_ports(config).serf_lan);
   own.expect = static_cast<std::uint64_t>(config.bootstrap_expect);
   return own;
 }

@@ -111,6 +111,27 @@ constexpr setting node_table[] = {
           "IPv4 address advertised to other datacenters."),
     FIXED("advertise_addr_wan_ipv6", addresses.advertise_wan_ipv6,
           "IPv6 address advertised to other datacenters."),
+    FIXED("advertise_ports.serf_lan", config.advertise_ports.serf_lan,
+          "LAN gossip port (UDP and TCP) at advertise_addr, if it is mapped. 0 "
+          "means ports.serf_lan."),
+    FIXED("advertise_ports.server", config.advertise_ports.server,
+          "Server RPC port at advertise_addr, if it is mapped. 0 means "
+          "ports.server."),
+    FIXED("advertise_ports_wan.server", config.advertise_ports_wan.server,
+          "Server RPC port at advertise_addr_wan. 0 means "
+          "advertise_ports.server."),
+    FIXED("advertise_ports.serf_wan", config.advertise_ports.serf_wan,
+          "WAN gossip port (UDP and TCP) at advertise_addr, if it is mapped. 0 "
+          "means ports.serf_wan."),
+    FIXED("advertise_ports_wan.serf_wan", config.advertise_ports_wan.serf_wan,
+          "WAN gossip port (UDP and TCP) at advertise_addr_wan. 0 means "
+          "advertise_ports.serf_wan."),
+    FIXED("advertise_ports.grpc_tls", config.advertise_ports.grpc_tls,
+          "Cluster peering port at advertise_addr, if it is mapped. 0 means "
+          "ports.grpc_tls."),
+    FIXED("advertise_ports_wan.grpc_tls", config.advertise_ports_wan.grpc_tls,
+          "Cluster peering port at advertise_addr_wan. 0 means "
+          "advertise_ports.grpc_tls."),
     FIXED("tagged_addresses", tagged_addresses,
           "Additional addresses that are stored with the node in the catalog, "
           "by tag."),

@@ -4,6 +4,7 @@
 #include "actors/base/random.hpp"
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
+#include "actors/config/advertised_ports.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/gossip/federation/gateway_locator.hpp"
 #include "actors/gossip/federation/tunnel.hpp"
@@ -197,17 +198,16 @@ gossip::tag_map make_tags(const agent_config& config, const std::string& id) {
     return tags;
   tags["ft_fs"] = "1"; // answers about the states of federated datacenters
   gossip::add_feature_tags(tags, {});
-  tags["port"] = std::to_string(config.ports.server);
+  auto ports = lan_ports(config);
+  tags["port"] = std::to_string(ports.server);
   tags["raft_vsn"] = "3";
-  if (config.ports.grpc_tls > 0)
-    tags["grpc_tls_port"] = std::to_string(config.ports.grpc_tls);
-  if (config.addresses.advertise_wan != config.addresses.advertise)
-    tags[storage::peering_address_tag] = host_and_port(
-        config.addresses.advertise_wan, config.ports.grpc_tls > 0
-                                            ? config.ports.grpc_tls
-                                            : storage::default_peering_port);
-  if (config.ports.serf_wan > 0)
-    tags["wan_join_port"] = std::to_string(config.ports.serf_wan);
+  if (config.ports.grpc_tls > 0 || config.advertise_ports.grpc_tls > 0)
+    tags["grpc_tls_port"] = std::to_string(ports.grpc_tls);
+  if (auto address = advertised_peering_address(config);
+      address != host_and_port(config.addresses.advertise, ports.grpc_tls))
+    tags[storage::peering_address_tag] = address;
+  if (ports.serf_wan > 0)
+    tags["wan_join_port"] = std::to_string(ports.serf_wan);
   if (config.connect.enable_mesh_gateway_wan_federation)
     tags[gossip::gateway_federation_tag] = "1";
   if (config.bootstrap)
@@ -223,8 +223,8 @@ gossip::identity make_identity(const agent_config& config,
                                const std::string& id) {
   gossip::identity self;
   self.name = config.node_name;
-  self.at = {config.addresses.advertise,
-             static_cast<std::uint16_t>(std::max(0, config.ports.serf_lan))};
+  self.at = {config.addresses.advertise, static_cast<std::uint16_t>(std::max(
+                                             0, lan_ports(config).serf_lan))};
   self.tags = make_tags(config, id);
   self.incarnation = new_incarnation();
   return self;
@@ -237,8 +237,12 @@ gossip::identity make_wan_identity(const agent_config& config,
   self.tags.erase(storage::peering_address_tag);
   self.tags.erase(gossip::agent_tokens_tag);
   self.name += "." + config.datacenter;
+  auto ports = wan_ports(config);
   self.at = {config.addresses.advertise_wan,
-             static_cast<std::uint16_t>(config.ports.serf_wan)};
+             static_cast<std::uint16_t>(ports.serf_wan)};
+  self.tags["port"] = std::to_string(ports.server);
+  if (self.tags.contains("grpc_tls_port"))
+    self.tags["grpc_tls_port"] = std::to_string(ports.grpc_tls);
   return self;
 }
 

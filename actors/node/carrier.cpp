@@ -3,6 +3,7 @@
 #include "actors/base/host_limits.hpp"
 #include "actors/base/random.hpp"
 #include "actors/certificates/signer.hpp"
+#include "actors/config/advertised_ports.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/gossip/federation/gateway_locator.hpp"
 #include "actors/gossip/federation/tunnel.hpp"
@@ -95,7 +96,7 @@ make_carrier(caf::actor_system& system, io::loop& on,
   std::vector<std::string> listen, ours;
   if (config.server) {
     listen.push_back(host_and_port(own.bind, config.ports.server));
-    ours.push_back(host_and_port(own.advertise, config.ports.server));
+    ours.push_back(advertised_server_address(config));
   }
   if (config.node_transport == "basp" && (tls->dials() || tls->demands()))
     return fail(errc::bad_input,

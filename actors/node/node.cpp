@@ -11,6 +11,7 @@
 #include "actors/base/random.hpp"
 #include "actors/base/version.hpp"
 #include "actors/base/wall_clock.hpp"
+#include "actors/config/advertised_ports.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/leader/acl_copier.hpp"
 #include "actors/metrics/sender.hpp"
@@ -121,8 +122,7 @@ void node::parts::spawn_state() {
   made.recovered = std::move(recovered);
   made.carrier = carrier.get();
   made.own_name = config.node_name;
-  made.own_address =
-      host_and_port(config.addresses.advertise, config.ports.server);
+  made.own_address = advertised_server_address(config);
   made.measured = measured;
   made.collected = collected;
   made.traces = traces;

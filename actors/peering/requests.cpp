@@ -1,6 +1,7 @@
 // The operator's requests: generate a token, establish and delete a peering.
 
 #include "actors/base/random.hpp"
+#include "actors/config/advertised_ports.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/peering/manager.hpp"
 #include "http/records/peering/token.hpp"
@@ -111,7 +112,7 @@ void peering_manager::generate_token(peer& remote,
     return call.reply(port.failure());
   auto addresses = storage::advertised_peering_addresses(*state);
   if (addresses.empty() && !storage::peers_through_gateways(*state))
-    addresses = {host_and_port(config_.addresses.advertise_wan, *port)};
+    addresses = {advertised_peering_address(config_)};
   if (addresses.empty() && manual.empty())
     return call.reply(bad_input("PeerThroughMeshGateways is set, but no mesh "
                                 "gateway is registered"));

@@ -3,6 +3,7 @@
 #include "actors/base/log_line.hpp"
 #include "actors/base/own_disk.hpp"
 #include "actors/base/random.hpp"
+#include "actors/config/advertised_ports.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/raft/peers_file.hpp"
 #include "storage/disk/memory_disk.hpp"
@@ -219,7 +220,7 @@ status take_peers(const agent_config& config, const node_id& self,
     return fail(errc::conflict,
                 "this server has no Raft data to recover: delete the file");
   auto known = find_servers(*made.state, found.log);
-  known[host_and_port(config.addresses.advertise, config.ports.server)] = self;
+  known[advertised_server_address(config)] = self;
   auto members = parse_peers(text, known);
   if (!members)
     return members.failure();

@@ -1,6 +1,7 @@
 #include "actors/agent/diagnostics/debug_config.hpp"
 
 #include "actors/agent/membership/coordinate_sender.hpp"
+#include "actors/config/advertised_ports.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/config/settings.hpp"
 #include "actors/leader/coordinate_batcher.hpp"
@@ -80,12 +81,13 @@ void add_addresses(settings& fields, const agent_config& config) {
       .set("HTTPPort", config.ports.http)
       .set("HTTPSAddrs", listeners(addresses.https, config.ports.https))
       .set("HTTPSPort", config.ports.https)
-      .set("RPCAdvertiseAddr", tcp(addresses.advertise, config.ports.server))
+      .set("RPCAdvertiseAddr",
+           tcp(addresses.advertise, lan_ports(config).server))
       .set("RPCBindAddr", tcp(addresses.bind, config.ports.server))
       .set("SerfAdvertiseAddrLAN",
-           tcp(addresses.advertise, config.ports.serf_lan))
+           tcp(addresses.advertise, lan_ports(config).serf_lan))
       .set("SerfAdvertiseAddrWAN",
-           tcp(addresses.advertise_wan, config.ports.serf_wan))
+           tcp(addresses.advertise_wan, wan_ports(config).serf_wan))
       .set("SerfAllowedCIDRsLAN", config.serf_lan_allowed_cidrs)
       .set("SerfAllowedCIDRsWAN", config.serf_wan_allowed_cidrs)
       .set("SerfBindAddrLAN",

@@ -1,6 +1,7 @@
 #include "actors/agent/membership/members.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/config/advertised_ports.hpp"
 #include "actors/gossip/member_tags.hpp"
 #include "actors/gossip/service.hpp"
 #include "http/records/agent/list_filter.hpp"
@@ -109,7 +110,8 @@ void join_gossip_pool(caf::scheduled_actor* self, const agent_context& context,
     address += port;
   auto& own_host =
       wan ? config.addresses.advertise_wan : config.addresses.advertise;
-  if (address == own_host + port)
+  int own_port = wan ? wan_ports(config).serf_wan : lan_ports(config).serf_lan;
+  if (address == own_host + ":" + std::to_string(own_port))
     return respond(http::empty_reply(200));
   auto& prober = wan ? context.wan : context.lan;
   if (!prober)

@@ -2,6 +2,7 @@
 
 #include "actors/agent/operator/execution.hpp"
 #include "actors/base/random.hpp"
+#include "actors/config/advertised_ports.hpp"
 #include "actors/config/node_settings.hpp"
 #include "http/records/agent/connect.hpp"
 #include "http/routes/orders.hpp"
@@ -33,7 +34,7 @@ void announce_command(operator_commands_ptr self, pending_command command,
   event.node_filter = command_node_filter;
   // The payload is "SERVER_ADDRESS NODE". NODE is empty for several targets.
   event.payload =
-      host_and_port(config.addresses.advertise, config.ports.server) + " " +
+      advertised_server_address(config) + " " +
       (command.results.size() == 1 ? command.results.begin()->first : "");
   command.unreported = command.results.size();
   state.pending[event.id] = std::move(command);
