@@ -42,6 +42,10 @@ struct read_action {
   bool is_allowed = false; // to who asks, without another look
 };
 
+/// An agent with `translate_wan_addrs` sends its datacenter in this header,
+/// because only the server learns where a prepared query fails over to.
+inline constexpr const char* lan_datacenter_header = "X-Praetor-LAN-Datacenter";
+
 /// Execute a prepared query, or tell only what would be looked for.
 struct query_action {
   model::query_run run;
@@ -51,6 +55,8 @@ struct query_action {
   std::string datacenter; // our own
   bool shows_wan_addresses = false;
   std::string cache_key;
+  /// If set, the instances of all other datacenters show their WAN addresses.
+  std::string lan_datacenter = {};
 };
 
 } // namespace praetor::http

@@ -69,6 +69,10 @@ action run(const call& c, std::string_view suffix, bool explain) {
   out.pretty = parsed.pretty;
   out.datacenter = c.node.datacenter;
   out.shows_wan_addresses = c.node.shows_wan_addresses;
+  if (const auto* datacenter = c.from.find_header(lan_datacenter_header))
+    out.lan_datacenter = *datacenter;
+  else if (c.node.translate_wan_addresses)
+    out.lan_datacenter = c.node.datacenter;
   out.cache_key = cache_key(c.from, out.pretty);
   return out;
 }

@@ -3,6 +3,7 @@
 #include "actors/transport/reply_parts.hpp"
 #include "http/intention_policy.hpp"
 #include "http/options.hpp"
+#include "http/read_action.hpp"
 #include "http/replies.hpp"
 #include "http/uri.hpp"
 
@@ -43,6 +44,9 @@ remote_request to_remote(const http_services& services,
   if (services.has_no_state &&
       services.node_context->intentions_deny_by_default)
     made.headers.push_back({http::intention_policy_header, "deny"});
+  if (services.node_context->translate_wan_addresses)
+    made.headers.push_back(
+        {http::lan_datacenter_header, services.node_context->datacenter});
   made.body = asked.body;
   return made;
 }

@@ -170,6 +170,7 @@ const http::node_context& context_of(rpc_server_state& state,
     if (!is_ours)
       kept.node_name = asked.node;
     kept.shows_wan_addresses = asked.shows_wan_addresses;
+    kept.translate_wan_addresses = false; // the forwarding agent decides
   }
   return kept;
 }

@@ -47,8 +47,11 @@ rendered_ptr render(const query_action& asked,
   json.field("Service", found.query.wanted.service);
   json.key("Nodes");
   json.begin_array();
+  bool shows_wan = asked.lan_datacenter.empty()
+                       ? asked.shows_wan_addresses
+                       : found.datacenter != asked.lan_datacenter;
   for (auto& one : found.entries)
-    write(json, asked.shows_wan_addresses ? with_wan_addresses(one) : one);
+    write(json, shows_wan ? with_wan_addresses(one) : one);
   json.end_array();
   json.key("DNS");
   json.begin_object();
