@@ -174,8 +174,7 @@ std::string_view address_of(const model::service& service, std::uint16_t type,
 int port_of(const model::service& service, bool use_wan) {
   if (use_wan && service.tagged_addresses) {
     auto found = service.tagged_addresses->find("wan");
-    if (found != service.tagged_addresses->end() &&
-        !found->second.address.empty() && found->second.port != 0)
+    if (found != service.tagged_addresses->end() && found->second.port != 0)
       return found->second.port;
   }
   return service.port;
