@@ -63,10 +63,11 @@ instance read_instance(const json::value& entry, bool only_passing,
     auto of_node = text_of(member_of(node, "TaggedAddresses"), "wan");
     if (auto address = text_of(wan, "Address"); !address.empty()) {
       out.address = address;
-      out.port = port_of(wan, "Port");
     } else if (text_of(service, "Address").empty() && !of_node.empty()) {
       out.address = of_node;
     }
+    if (auto port = port_of(wan, "Port"); port != 0)
+      out.port = port;
   }
   auto& checks = member_of(entry, "Checks");
   judge(checks, only_passing, out);

@@ -18,9 +18,11 @@ std::string dialed_address(const model::service_entry& gateway,
   const auto& service = *gateway.service;
   model::service_address chosen{.address = service.address,
                                 .port = service.port};
-  if (auto wan = value_under(service.tagged_addresses, "wan");
-      is_remote && !wan.address.empty())
-    chosen = wan;
+  auto wan = value_under(service.tagged_addresses, "wan");
+  if (is_remote && !wan.address.empty())
+    chosen.address = wan.address;
+  if (is_remote && wan.port != 0)
+    chosen.port = wan.port;
   if (is_remote && chosen.address.empty())
     chosen.address = value_under(gateway.node->tagged_addresses, "wan");
   if (chosen.address.empty())
