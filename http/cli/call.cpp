@@ -61,7 +61,8 @@ void call::declare_connection() {
   if (what_.takes == connection::none)
     return;
   add_text(flags, "http-addr", how.address, "address",
-           "Address of the agent's HTTP API: HOST:PORT, https://HOST:PORT or "
+           "Address of the agent's HTTP API: HOST:PORT, "
+           "https://HOST:PORT[/PREFIX] or "
            "unix://PATH. Defaults to 127.0.0.1:8500." +
                variable("HTTP_ADDR"));
   add_text(flags, "token", how.token, "value",

@@ -283,8 +283,8 @@ api_response to_api_response(result<response> received) {
 }
 
 std::string client::url(const request& what) const {
-  auto host =
-      how_.socket_path.empty() ? how_.host : escaped(how_.socket_path, "-_.~");
+  auto host = how_.socket_path.empty() ? how_.host + how_.path_prefix
+                                       : escaped(how_.socket_path, "-_.~");
   if (!what.target.empty())
     return how_.scheme + "://" + host + what.target;
   auto out =

@@ -24,14 +24,20 @@ bool boolean_variable(const environment& env, const std::string& name,
 }
 
 /// ":8500" is a port of this machine.
-std::string with_host(std::string address) {
-  return address.starts_with(':') ? "127.0.0.1" + address : address;
+void set_host_and_prefix(std::string address, settings& out) {
+  while (address.ends_with('/'))
+    address.pop_back();
+  if (auto slash = address.find('/'); slash != std::string::npos) {
+    out.path_prefix = address.substr(slash);
+    address.resize(slash);
+  }
+  out.host = address.starts_with(':') ? "127.0.0.1" + address : address;
 }
 
 status split_address(std::string address, settings& out) {
   auto mark = address.find("://");
   if (mark == std::string::npos) {
-    out.host = with_host(std::move(address));
+    set_host_and_prefix(std::move(address), out);
     return {};
   }
   auto scheme = address.substr(0, mark);
@@ -45,9 +51,7 @@ status split_address(std::string address, settings& out) {
   // Who asked for TLS is never led back to plain text.
   if (scheme == "https")
     out.scheme = scheme;
-  while (!rest.empty() && rest.back() == '/')
-    rest.pop_back();
-  out.host = with_host(std::move(rest));
+  set_host_and_prefix(std::move(rest), out);
   return {};
 }
 

@@ -56,6 +56,8 @@ struct settings {
   /// Whether the system's CA directory is trusted in addition to `authorities`.
   bool trusts_system_directory = true;
   bool uses_proxy = true; // the one that the environment names
+  /// Where a reverse proxy serves the agent, such as "/consul".
+  std::string path_prefix = {};
 };
 
 /// A variable of the environment, or nothing.

@@ -78,6 +78,8 @@ result<std::string> find_agent(const client::client& api,
                 "the agent's gRPC port is disabled: set ports.grpc or "
                 "ports.grpc_tls in its configuration");
   auto host = api.how().socket_path.empty() ? api.how().host : "127.0.0.1:0";
+  if (host.ends_with(']') || host.find(':') == std::string::npos)
+    host += ':'; // the scheme's default port
   host.resize(host.rfind(':') + 1);
   return secure != 0 && (knows_authority || plain == 0)
              ? "https://" + host + std::to_string(secure)
