@@ -11,7 +11,9 @@ void subscribe_to_log(http_session_ptr self, const http::monitor_action& action,
                       std::unique_ptr<streaming_log::acl_check> acl) {
   auto& state = self->state;
   http::response head;
-  head.headers = {{"Content-Type", "text/plain"}};
+  head.headers = {{"Content-Type", "text/plain"},
+                  // Otherwise nginx buffers the log lines.
+                  {"X-Accel-Buffering", "no"}};
   head.chunked_stream = true;
   state.connection->respond(std::move(head));
   auto weak_session = caf::actor_cast<caf::weak_actor_ptr>(self);
