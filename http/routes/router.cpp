@@ -3,6 +3,7 @@
 #include "http/record_path.hpp"
 #include "http/routes/bodies.hpp"
 #include "http/routes/origins.hpp"
+#include "http/routes/path_prefix.hpp"
 #include "http/routes/request_metric.hpp"
 #include "http/routes/routes.hpp"
 #include "http/routes/unsupported.hpp"
@@ -47,7 +48,7 @@ std::string escaped(const std::string& location) {
 }
 
 action redirect(const request& from, const std::string& path) {
-  auto location = encode_path(path);
+  auto location = redirect_location(encode_path(path), from);
   if (!from.raw_query.empty())
     location += "?" + from.raw_query;
   auto answer = std::make_shared<rendered>();

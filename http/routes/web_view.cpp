@@ -2,6 +2,7 @@
 // own the shell, so that each of the view's places has an address.
 
 #include "http/routes/custom_ui.hpp"
+#include "http/routes/path_prefix.hpp"
 #include "http/routes/routes.hpp"
 #include "http/ui/assets.hpp"
 
@@ -58,11 +59,15 @@ const std::vector<rendered_ptr>& kept_answers() {
   return made;
 }
 
-rendered_ptr shell(const asset& file, const std::string& ui_path) {
+rendered_ptr shell(const asset& file, const call& c) {
   std::string body(file.bytes);
-  for (auto at = body.find(ui::path_mark); at != std::string::npos;
-       at = body.find(ui::path_mark, at + ui_path.size()))
-    body.replace(at, ui::path_mark.size(), ui_path);
+  auto fill = [&](std::string_view mark, const std::string& value) {
+    for (auto at = body.find(mark); at != std::string::npos;
+         at = body.find(mark, at + value.size()))
+      body.replace(at, mark.size(), value);
+  };
+  fill(ui::content_path_mark, c.node.ui_path);
+  fill(ui::path_mark, relative_url_of(c.node.ui_path, c.from));
   return make(file, std::move(body));
 }
 
@@ -89,7 +94,7 @@ action web_view(const call& c) {
     return reply(std::move(unchanged));
   }
   auto& kept = kept_answers()[file - ui::assets.begin()];
-  return reply(kept ? kept : shell(*file, c.node.ui_path));
+  return reply(kept ? kept : shell(*file, c));
 }
 
 } // namespace

@@ -14,6 +14,16 @@ const RETRY_LAST_MS = 10_000;
 // for.
 const MISSING_APART_MS = 2_000;
 
+// The web UI is served from the directory above this script.
+export const root = new URL('..', import.meta.url).pathname;
+
+// What a reverse proxy puts before the agent's paths, such as '/consul'.
+const content_path = document.querySelector('meta[name=content-path]').content;
+const path_prefix = root.endsWith(content_path) ? root.slice(0, -content_path.length) : '';
+
+// Clusters below different prefixes of one host must not get each other's tokens.
+export const TOKEN_KEY = 'token' + path_prefix;
+
 // The datacenter that is shown, and the agent's own.
 export const place = { datacenter: '', own: '', clock_ahead_ms: 0 };
 
@@ -34,13 +44,13 @@ export const is_partial = () => access.filtered || (access.policy === 'deny' && 
 
 // A remembered token is shared by all tabs. A tab's own token takes precedence.
 export const token = {
-  get: () => sessionStorage.getItem('token') || localStorage.getItem('token') || '',
-  is_for_tab: () => Boolean(sessionStorage.getItem('token')),
+  get: () => sessionStorage.getItem(TOKEN_KEY) || localStorage.getItem(TOKEN_KEY) || '',
+  is_for_tab: () => Boolean(sessionStorage.getItem(TOKEN_KEY)),
   set(text, is_remembered) {
-    sessionStorage.removeItem('token');
-    if (text) (is_remembered ? localStorage : sessionStorage).setItem('token', text);
-    if (!text || (!is_remembered && localStorage.getItem('token') === text))
-      localStorage.removeItem('token');
+    sessionStorage.removeItem(TOKEN_KEY);
+    if (text) (is_remembered ? localStorage : sessionStorage).setItem(TOKEN_KEY, text);
+    if (!text || (!is_remembered && localStorage.getItem(TOKEN_KEY) === text))
+      localStorage.removeItem(TOKEN_KEY);
   },
 };
 
@@ -126,7 +136,7 @@ async function request(path, { query, method = 'GET', body, signal, raw, as }) {
   // Shows an agent behind a proxy that the request is not another site's.
   const headers = { 'X-Requested-With': 'praetor' };
   if (as || token.get()) headers['X-Consul-Token'] = as || token.get();
-  const answer = await fetch(with_query(path, query),
+  const answer = await fetch(path_prefix + with_query(path, query),
     { method, body, headers, signal, cache: 'no-store', redirect: 'error' });
   const index = Number(answer.headers.get('X-Consul-Index')) || 0;
   place.clock_ahead_ms = Date.parse(answer.headers.get('Date')) - Date.now() || 0;

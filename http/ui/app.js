@@ -1,9 +1,9 @@
 // The frame around the views: addresses, shortcuts, and what all views share.
 
 import { draw, h } from './view.js';
-import { access, follow, get, place, quorum, token } from './api.js';
+import { TOKEN_KEY, access, follow, get, place, quorum, root, token } from './api.js';
 import {
-  button, dialog, field, form, has_typed, heading, link, notice, root, row, submit_row, url,
+  button, dialog, field, form, has_typed, heading, link, notice, row, submit_row, url,
 } from './parts.js';
 import { access_view } from './access.js';
 import { changes } from './changes.js';
@@ -387,7 +387,7 @@ addEventListener('popstate', event => {
   else show({ scroll: event.state?.scroll || 0 });
 });
 addEventListener('beforeunload', event => has_work() && event.preventDefault());
-addEventListener('storage', event => event.key === 'token' && on_token_change());
+addEventListener('storage', event => event.key === TOKEN_KEY && on_token_change());
 addEventListener('copied', event => say(event.detail));
 addEventListener('keydown', on_key);
 addEventListener('click', on_click);

@@ -15,8 +15,10 @@ struct asset {
   std::string_view bytes;
 };
 
-/// In the shell, the place of the path under which the view is served.
+/// Placeholders in the shell: the UI's directory as a relative URL, and as the
+/// path at which the agent serves it.
 inline constexpr std::string_view path_mark = "{{ui}}";
+inline constexpr std::string_view content_path_mark = "{{content_path}}";
 
 extern const std::span<const asset> assets;
 

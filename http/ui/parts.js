@@ -1,10 +1,7 @@
 // Pieces that several views use.
 
 import { h } from './view.js';
-import { explain, fits_a_path, is_partial, place, token } from './api.js';
-
-// The web view is served from the folder above this script.
-export const root = new URL('..', import.meta.url).pathname;
+import { explain, fits_a_path, is_partial, place, root, token } from './api.js';
 
 // The address of a page: url('services', name). A name that no path can carry
 // goes into the query.

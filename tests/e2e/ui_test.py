@@ -24,9 +24,10 @@ def served(binary):
     contains(policy, "frame-ancestors 'none'")
     check("unsafe" not in policy, policy)
     equal(shell.headers["Cache-Control"], "no-cache", "how to keep the shell")
-    equal(node.http("GET", "/console/dc1/kv/a/b").ok().body, shell.body,
-          "a deep link's page")
-    names = re.findall(r'(?:src|href)="(/console/[^"]+)"', shell.text)
+    equal(node.http("GET", "/console/dc1/kv/a/b").ok().body,
+          shell.body.replace(b'"./', b'"../../../'), "a deep link's page")
+    names = ["/console/" + name for name in
+             re.findall(r'(?:src|href)="\./([^"]+)"', shell.text)]
     equal(sorted(name.rsplit(".", 1)[1] for name in names), ["css", "js"],
           "files of the shell")
     weight = len(zlib.compress(shell.body))

@@ -28,17 +28,24 @@ TEST_CASE("the shell names every other file of the view") {
   REQUIRE(shell->body);
   for (auto& file : ui::assets)
     if (!file.name.empty())
-      CHECK(shell->body->find('"' + path_of(file) + '"') != std::string::npos);
+      CHECK(shell->body->find("\"./" + std::string(file.name) + '"') !=
+            std::string::npos);
   CHECK(shell->body->find(ui::path_mark) == std::string::npos);
 }
 
 TEST_CASE("a path that is no file of the view gets the shell") {
   web_site at;
-  auto shell = at.get("/ui/");
-  for (auto* path : {"/ui/dc1/services", "/ui/dc1/kv/a/b", "/ui/assets/x.js"}) {
-    CAPTURE(path);
-    CHECK(at.get(path)->status == 200);
-    CHECK(*at.get(path)->body == *shell->body);
+  for (auto [path, up] : {std::pair("/ui/dc1/services", "../"),
+                          {"/ui/dc1/kv/a/b", "../../../"},
+                          {"/ui/dc1/kv/a%2Fb", "../../"},
+                          {"/ui/assets/x.js", "../"}}) {
+    auto expected = *at.get("/ui/")->body;
+    for (auto link = expected.find("\"./"); link != std::string::npos;
+         link = expected.find("\"./"))
+      expected.replace(link + 1, 2, up);
+    auto shell = at.get(path);
+    CHECK(shell->status == 200);
+    CHECK(*shell->body == expected);
   }
 }
 
@@ -46,7 +53,7 @@ TEST_CASE("the view moves as a whole to the path it is given") {
   web_site at;
   at.node.ui_path = "/console/";
   auto shell = at.get("/console/");
-  CHECK(shell->body->find("\"/console/assets/") != std::string::npos);
+  CHECK(shell->body->find("content=\"/console/\"") != std::string::npos);
   CHECK(shell->body->find("/ui/") == std::string::npos);
   CHECK(at.reply("GET", "/ui/") == "404");
 }
