@@ -3,7 +3,9 @@
 
 import { parse_json } from './format.js';
 
-const WAIT = '5m';
+// Shortened if a reverse proxy gives up on blocking queries earlier.
+let wait_ms = 300_000;
+const WAIT_MIN_MS = 1_000;
 // Time between two answers of a view at least, for storms of changes. A change
 // that comes alone is shown at once.
 const ANSWERS_APART_MS = 250;
@@ -78,7 +80,8 @@ export const is_unavailable = error => error instanceof Refusal && error.status 
 
 // Explains an error to a person: a title, and the agent's own words.
 export function explain(error) {
-  if (!(error instanceof Refusal))
+  // A reverse proxy reports an unreachable agent with an HTML page.
+  if (!(error instanceof Refusal) || (error.status >= 502 && error.message.startsWith('<')))
     return { title: 'The agent cannot be reached',
              text: 'The agent or the network is down. This page retries automatically.' };
   const text = error.message.replace(/^(rpc error making call: )+/, '');
@@ -235,12 +238,17 @@ function while_visible(signal) {
 
 // Reads once. If it blocks, waits for an answer that is newer.
 async function ask_newer(path, query, index, signal, blocks) {
-  const waiting = index && blocks ? { index, wait: WAIT, client: CLIENT } : {};
+  const waiting = index && blocks ? { index, wait: `${wait_ms}ms`, client: CLIENT } : {};
   if (typeof query === 'function') query = query(index);
+  const started = performance.now();
   try {
     return await ask(path, { query: { ...query, ...waiting }, signal });
   } catch (error) {
     if (is_missing(error)) return { body: null, index: error.index };
+    if (waiting.index && error.status === 504) {
+      wait_ms = Math.max(WAIT_MIN_MS, Math.round((performance.now() - started) * 0.8));
+      return ask_newer(path, query, index, signal, false);
+    }
     throw error;
   }
 }
