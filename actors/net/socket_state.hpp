@@ -32,4 +32,13 @@ inline span input_age(int socket) {
   return std::chrono::milliseconds(info.tcpi_last_data_recv);
 }
 
+/// The kernel's estimate, or 0 if it has none.
+inline span tcp_round_trip(int socket) {
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0)
+    return {};
+  return std::chrono::microseconds(info.tcpi_rtt);
+}
+
 } // namespace praetor::actors::io

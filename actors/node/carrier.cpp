@@ -39,6 +39,8 @@ void plan_handshakes(io::link_settings& settings, bool is_server) {
   }
   settings.handshake_workers = 0;
   settings.limits.connected_attempt_max = std::chrono::seconds(10);
+  // Certificate requests use this lane, and pause for long after a failure.
+  settings.limits.control_wait_min = std::chrono::seconds(3);
   settings.limits.busy_retry_max = std::chrono::seconds(4);
 }
 

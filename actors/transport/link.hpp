@@ -22,12 +22,16 @@ namespace praetor::actors::io {
 
 class link_tls;
 
+/// The times are for a LAN. Those of handshakes and of silence grow with the
+/// round-trip time (round_trip.hpp).
 struct link_limits {
-  /// The limit for a TCP connect, and for a message that waits for a
-  /// connection: its sender may know another server.
+  /// The limit for a message that waits for a connection: its sender may know
+  /// another server. A TCP connect may take twice as long.
   span attempt_max = std::chrono::seconds(1);
+  /// Messages of the control lane wait at least this long.
+  span control_wait_min{};
   /// The limit for the whole attempt if the TCP connect succeeds, since the
-  /// peer may be busy or far away.
+  /// peer may be busy. A name lookup has the same limit.
   span connected_attempt_max = std::chrono::seconds(3);
   /// The limit through mesh gateways, where it takes several WAN round trips.
   span gateway_attempt_max = std::chrono::seconds(3);

@@ -262,11 +262,9 @@ void channel::on_alarm() {
   std::string why = "timed out after " +
                     std::to_string(waited_ / std::chrono::milliseconds(1)) +
                     " ms";
-  // Starting over would waste the peer's work. A gateway accepts connections
-  // even if it cannot reach the server, so the next one is tried instead.
-  if (socket && socket->has_connected() && !behind_gateway_ &&
-      waited_ < core_->settings.limits.connected_attempt_max) {
-    fail_all(box_.take(), why);
+  if (waited_ < dial_time_max()) {
+    if (waited_ >= message_wait_max())
+      fail_all(box_.take(), why);
     set_alarm(attempt_max());
     return;
   }
@@ -279,6 +277,33 @@ void channel::on_alarm() {
 span channel::attempt_max() const {
   auto& limits = core_->settings.limits;
   return behind_gateway_ ? limits.gateway_attempt_max : limits.attempt_max;
+}
+
+span channel::round_trip() const {
+  return socket_ ? socket_->round_trip() : span{};
+}
+
+span channel::dial_time_max() const {
+  const auto& limits = core_->settings.limits;
+  const auto stall = stall_round_trips * round_trip();
+  // A gateway accepts connections even if it cannot reach the server.
+  if (behind_gateway_)
+    return limits.gateway_attempt_max + stall;
+  // TCP repeats its SYN after a second. Its later pauses are longer, and would
+  // delay the recovery from a partition.
+  if (socket_ && !socket_->has_connected())
+    return lookup_time_ + (2 * limits.attempt_max);
+  // Starting over would waste the peer's work.
+  return lookup_time_ + limits.connected_attempt_max + stall;
+}
+
+// The other servers of a distant datacenter would be no faster.
+span channel::message_wait_max() const {
+  constexpr int handshake_round_trips = 6; // TCP, TLS, the hello and a loss
+  return std::max(attempt_max() + (handshake_round_trips * round_trip()),
+                  by_ == priority::control
+                      ? core_->settings.limits.control_wait_min
+                      : span{});
 }
 
 // Tries each gateway once per round, beginning with the one that worked last.
@@ -309,6 +334,7 @@ void channel::dial() {
     return;
   now_ = phase::dialling;
   waited_ = {};
+  lookup_time_ = {};
   if (behind_gateway_)
     choose_gateway();
   else
@@ -350,6 +376,7 @@ void channel::on_addresses(const praetor::io::lookup_result& found) {
   auto& those = found.addresses;
   if (those.empty())
     return on_lost(found.failure);
+  lookup_time_ = waited_;
   connect(reinterpret_cast<const sockaddr*>(&those[attempts_ % those.size()]));
 }
 

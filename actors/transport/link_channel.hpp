@@ -24,6 +24,7 @@ public:
   void dial();
   void end();
   bool is_idle() const;
+  span round_trip() const;
   /// The IP address of the latest attempt.
   const std::string& host() const { return host_; }
 
@@ -41,6 +42,8 @@ private:
               caf::execution_unit* unit);
   void dial_soon();
   span attempt_max() const;
+  span dial_time_max() const;
+  span message_wait_max() const;
   void choose_gateway();
   void look_up(const std::string& host, int port);
   void on_addresses(const praetor::io::lookup_result& found);
@@ -69,7 +72,8 @@ private:
   std::set<std::string> tried_gateways_;   // in this round of attempts
   std::set<std::string> gateway_failures_; // logged since the last success
   std::string host_;
-  span waited_{}; // in this attempt, as of the last alarm
+  span waited_{};      // in this attempt, as of the last alarm
+  span lookup_time_{}; // the part of `waited_` before the connect
   span back_off_{};
   alarm* alarm_ = nullptr;
   praetor::io::name_lookup lookup_;

@@ -11,15 +11,10 @@
 
 #include <array>
 #include <cerrno>
-#include <netinet/tcp.h>
 #include <unistd.h>
 
 namespace praetor::actors::io {
 namespace {
-
-/// The kernel gives a connection up after this long without an acknowledgement;
-/// by default TCP would go on for many minutes.
-constexpr unsigned tcp_user_timeout_ms = 5'000;
 
 /// A peer without a certificate may send this much: some signing requests.
 constexpr std::size_t stranger_bytes_max = 64u << 10;
@@ -57,8 +52,7 @@ int connection::descriptor() const {
 
 void connection::set_options() {
   uv_tcp_nodelay(&tcp_, 1);
-  setsockopt(descriptor(), IPPROTO_TCP, TCP_USER_TIMEOUT, &tcp_user_timeout_ms,
-             sizeof tcp_user_timeout_ms);
+  set_tcp_timeout(distant_round_trip_max); // until the distance is known
 }
 
 void connection::accept(int socket) {
@@ -103,6 +97,7 @@ void connection::on_connected(int status) {
   if (!begun) {
     close(begun.failure().text);
   } else {
+    meter_.assume(tcp_round_trip(descriptor()));
     auto hello = encode(core_->hello(by_));
     auto& out = tail();
     out.insert(out.end(), hello.begin(), hello.end());
@@ -205,6 +200,8 @@ void connection::on_read(ssize_t size, const uv_buf_t* buffer) {
                          : uv_strerror(static_cast<int>(size)));
   } else {
     heard_ = link_clock();
+    if (dialled_ && !first_response_)
+      first_response_ = heard_ - born_;
     if (auto ok = on_wire({buffer->base, static_cast<std::size_t>(size)}); !ok)
       reject(ok.failure());
   }
@@ -259,6 +256,8 @@ result<std::size_t> connection::on_hello(std::string_view bytes) {
     return fail(errc::bad_input,
                 "protocol error: the peer responded for a different channel");
   greeted_ = true;
+  meter_.assume(tcp_round_trip(descriptor()));
+  set_tcp_timeout(round_trip());
   if (auto who = who_.lock())
     who->on_up();
   auto used = (*found)->size - before;
@@ -280,8 +279,10 @@ status connection::on_whole_frame(const frame_header& header,
   bool is_answer =
       header.kind == frame_kind::answer || header.kind == frame_kind::failure;
   bool has_id = is_answer || header.kind == frame_kind::request;
-  if (header.kind == frame_kind::ping)
+  if (header.kind == frame_kind::ping) {
+    on_ping(header.target);
     return {};
+  }
   // Requests come from the side that connected, answers from the other.
   if (is_answer != dialled_)
     return fail(
@@ -372,28 +373,6 @@ void connection::refuse(std::uint64_t id, caf::sec code, std::string why) {
   PRAETOR_ASSERT(ok);
   *gauge_ += out.size() - before;
   appended(out.size() - before, 0, {});
-}
-
-void connection::check_time(span now) {
-  auto& limits = core_->settings.limits;
-  if (closed_ || (step_ && close_if_abandoned()))
-    return;
-  if (!greeted_) {
-    // The side that connects has its own limit for the whole attempt.
-    if (!dialled_ && limits.handshake_max > span{} &&
-        now - born_ > limits.handshake_max)
-      close("timed out waiting for the handshake");
-    return;
-  }
-  if (is_stranger() && now - born_ > limits.stranger_max)
-    return close(
-        "the time limit for a connection without a certificate has expired");
-  if (now - heard_ > limits.silence_max && !has_unread_input(descriptor()))
-    close("no data received for " +
-          std::to_string((now - heard_) / std::chrono::milliseconds(1)) +
-          " ms");
-  else if (unsent_ == 0 && now - sent_ >= limits.ping_interval)
-    send_ping();
 }
 
 } // namespace praetor::actors::io

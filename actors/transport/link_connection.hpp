@@ -9,6 +9,7 @@
 #include "actors/transport/link.hpp"
 #include "actors/transport/link_codec.hpp"
 #include "actors/transport/link_tls.hpp"
+#include "actors/transport/round_trip.hpp"
 
 #include <caf/mailbox_element.hpp>
 #include <caf/monitorable_actor.hpp>
@@ -203,6 +204,8 @@ public:
   bool is_closed() const { return closed_; }
   /// Whether the TCP connect of a dialled connection has succeeded.
   bool has_connected() const { return has_connected_; }
+  /// 0 on a LAN. During the handshake, it may include the peer's queueing.
+  span round_trip() const;
   /// Whether the peer seems to be a server. This grants priority, not access.
   bool has_priority() const { return dialled_ || is_from_server_; }
   bool is_dialled() const { return dialled_; }
@@ -231,6 +234,8 @@ private:
 
   bool open(int family);
   void set_options();
+  void set_tcp_timeout(span round_trip);
+  span silence_max() const;
   int descriptor() const;
   void set_reading(bool on);
   void on_ready(std::uint32_t events) override;
@@ -254,7 +259,8 @@ private:
   void on_request(const frame_header& header, std::string_view payload);
   void on_answer(const frame_header& header, std::string_view payload);
   void refuse(std::uint64_t id, caf::sec code, std::string why);
-  void send_ping();
+  void send_ping(ping_kind kind);
+  void on_ping(std::uint64_t kind);
   std::size_t encrypt(std::vector<char>& into);
   void write_secure();
   void drop(std::size_t bytes);
@@ -303,6 +309,8 @@ private:
   span input_delay_{}; // how long the last input waited for its turn
   span sent_{};
   span born_{};
+  std::optional<span> first_response_; // time from the dial to the first input
+  round_trip_meter meter_;
 };
 
 /// The steady clock. Any thread.

@@ -69,13 +69,20 @@ std::string encode(const link_hello& hello);
 result<std::optional<decoded_hello>> decode_hello(std::string_view bytes);
 
 enum class frame_kind : std::uint8_t {
-  ping,    // keeps the connection alive; no id, target or payload
+  ping,    // keeps the connection alive; `target` is a `ping_kind`
   message, // to the actor `target`, without an answer
   request, // to the actor `target`
   answer,  // to the request with this id
   failure, // the same, if the answer is an error
 };
 inline constexpr std::uint8_t frame_kinds = 5;
+
+/// An unknown value counts as `keep_alive`, as all do in earlier releases.
+enum class ping_kind : std::uint8_t {
+  keep_alive,
+  echo_request,
+  echo,
+};
 
 struct frame_header {
   frame_kind kind = frame_kind::ping;

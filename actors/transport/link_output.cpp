@@ -226,11 +226,11 @@ void connection::queue(std::unique_ptr<write_request> request,
   }
 }
 
-void connection::send_ping() {
+void connection::send_ping(ping_kind kind) {
   auto& out = tail();
   auto at = out.size();
   out.resize(at + frame_header_bytes);
-  put_header(out, at, {});
+  put_header(out, at, {frame_kind::ping, 0, static_cast<std::uint64_t>(kind)});
   *gauge_ += frame_header_bytes;
   appended(frame_header_bytes, 0, {});
 }

@@ -1,0 +1,65 @@
+// The pings and time limits of a `link` connection.
+
+#include "actors/net/socket_state.hpp"
+#include "actors/transport/link_connection.hpp"
+
+namespace praetor::actors::io {
+
+span connection::round_trip() const {
+  if (greeted_ || !first_response_)
+    return meter_.value();
+  // One round trip was for the TCP handshake, also behind a proxy.
+  return counted_round_trip(*first_response_ / 2);
+}
+
+span connection::silence_max() const {
+  return core_->settings.limits.silence_max +
+         (stall_round_trips * round_trip());
+}
+
+// By default, TCP retransmits for many minutes.
+void connection::set_tcp_timeout(span round_trip) {
+  constexpr span lan_timeout = std::chrono::seconds(5);
+  const auto timeout_ms =
+      static_cast<unsigned>((lan_timeout + (stall_round_trips * round_trip)) /
+                            std::chrono::milliseconds(1));
+  setsockopt(descriptor(), IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms,
+             sizeof timeout_ms);
+}
+
+void connection::on_ping(std::uint64_t kind) {
+  if (kind == static_cast<std::uint64_t>(ping_kind::echo_request)) {
+    if (*gauge_ < core_->queue_max(by_))
+      send_ping(ping_kind::echo);
+  } else if (kind == static_cast<std::uint64_t>(ping_kind::echo)) {
+    meter_.on_echo(heard_);
+    set_tcp_timeout(round_trip());
+  }
+}
+
+void connection::check_time(span now) {
+  const auto& limits = core_->settings.limits;
+  if (closed_ || (step_ && close_if_abandoned()))
+    return;
+  if (!greeted_) {
+    // The side that connects has its own limit for the whole attempt.
+    if (!dialled_ && limits.handshake_max > span{} &&
+        now - born_ > limits.handshake_max)
+      close("timed out waiting for the handshake");
+    return;
+  }
+  if (is_stranger() && now - born_ > limits.stranger_max)
+    return close(
+        "the time limit for a connection without a certificate has expired");
+  if (now - heard_ > silence_max() && !has_unread_input(descriptor()))
+    close("no data received for " +
+          std::to_string((now - heard_) / std::chrono::milliseconds(1)) +
+          " ms");
+  else if (now - born_ >= limits.ping_interval &&
+           meter_.begin_echo(now, limits.ping_interval))
+    send_ping(ping_kind::echo_request);
+  else if (unsent_ == 0 && now - sent_ >= limits.ping_interval)
+    send_ping(ping_kind::keep_alive);
+}
+
+} // namespace praetor::actors::io
