@@ -387,7 +387,7 @@ void channel::connect(const sockaddr* where) {
   core_->connections.insert(socket_);
   // A copy, because an immediate failure resets `socket_`.
   auto socket = socket_;
-  socket->dial(where, weak_from_this());
+  socket->dial(where, weak_from_this(), prefers_tls_);
 }
 
 void channel::on_up() {
@@ -398,8 +398,8 @@ void channel::on_up() {
   if (behind_gateway_) {
     core_->working_gateways[behind_gateway_->datacenter] = gateway_;
     tried_gateways_ = {gateway_}; // another one is next if this one is lost
-    gateway_failures_.clear();
   }
+  logged_failures_.clear();
   uv_timer_stop(&alarm_->timer);
   log::write(by_ == priority::control ? log::level::info : log::level::debug,
              "agent.link: Connected: address={} lane={}", address_,
@@ -407,11 +407,29 @@ void channel::on_up() {
   flush();
 }
 
+void channel::on_retired() {
+  PRAETOR_ASSERT(now_ == phase::up);
+  now_ = phase::resting;
+  socket_ = nullptr;
+  prefers_tls_ = true;
+  dial();
+}
+
+bool channel::is_tls_optional() const {
+  const auto& tls = core_->settings.tls;
+  return tls && tls->can_dial() && !tls->dials();
+}
+
 void channel::on_lost(const std::string& why) {
   if (now_ == phase::ended)
     return;
   bool was_up = now_ == phase::up;
-  rest(!was_up && socket_ && socket_->has_connected());
+  const bool has_failed_handshake =
+      !was_up && socket_ && socket_->has_connected();
+  // While TLS is rolled out, a server may require it or lack a certificate.
+  if (has_failed_handshake && is_tls_optional())
+    prefers_tls_ = !prefers_tls_;
+  rest(has_failed_handshake);
   now_ = phase::resting;
   lookup_.cancel();
   socket_ = nullptr;
@@ -442,8 +460,8 @@ void channel::rest(bool has_failed_handshake) {
 
 // Logs a new failure once as a warning, not for each attempt or lane.
 void channel::tell_failure(const char* event, const std::string& why) {
-  bool is_new = behind_gateway_
-                    ? gateway_failures_.insert(gateway_ + why).second
+  bool is_new = behind_gateway_ || is_tls_optional()
+                    ? logged_failures_.insert(gateway_ + why).second
                     : std::exchange(core_->told[address_], why) != why;
   log::write(is_new ? log::level::warn : log::level::debug,
              "agent.link: {}: address={}{} lane={} error=\"{}\"", event,

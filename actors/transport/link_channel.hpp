@@ -30,6 +30,7 @@ public:
 
   // dialler
   void on_up() override;
+  void on_retired() override;
   void on_lost(const std::string& why) override;
 
 private:
@@ -44,6 +45,7 @@ private:
   span attempt_max() const;
   span dial_time_max() const;
   span message_wait_max() const;
+  bool is_tls_optional() const;
   void choose_gateway();
   void look_up(const std::string& host, int port);
   void on_addresses(const praetor::io::lookup_result& found);
@@ -68,10 +70,11 @@ private:
   phase now_ = phase::resting;
   std::shared_ptr<connection> socket_;
   std::uint64_t attempts_ = 0;
-  std::string gateway_;                    // of the latest attempt
-  std::set<std::string> tried_gateways_;   // in this round of attempts
-  std::set<std::string> gateway_failures_; // logged since the last success
+  std::string gateway_;                   // of the latest attempt
+  std::set<std::string> tried_gateways_;  // in this round of attempts
+  std::set<std::string> logged_failures_; // since the last success
   std::string host_;
+  bool prefers_tls_ = false;
   span waited_{};      // in this attempt, as of the last alarm
   span lookup_time_{}; // the part of `waited_` before the connect
   span back_off_{};

@@ -65,7 +65,9 @@ void connection::accept(int socket) {
   set_reading(true);
 }
 
-void connection::dial(const sockaddr* where, std::weak_ptr<dialler> who) {
+void connection::dial(const sockaddr* where, std::weak_ptr<dialler> who,
+                      bool prefers_tls) {
+  prefers_tls_ = prefers_tls;
   dialled_ = true;
   who_ = std::move(who);
   if (!open(where->sa_family))
@@ -92,7 +94,7 @@ void connection::on_connected(int status) {
     begun = fail(errc::io, uv_strerror(status));
   else if (auto server = gossip::parse_gateway_address(peer_))
     begun = begin_tls(tls ? tls->dial_through_gateway(*server) : nullptr);
-  else if (tls && tls->dials())
+  else if (tls && (tls->dials() || (prefers_tls_ && tls->can_dial())))
     begun = begin_tls(tls->dial(by_ == priority::control));
   if (!begun) {
     close(begun.failure().text);
@@ -324,7 +326,7 @@ void connection::on_request(const frame_header& header,
                    "the RPC endpoint \"" + caf::to_string(name) +
                        "\" does not exist on this agent");
   if (kind_ != peer_kind::server &&
-      core_->is_for_servers(name, kind_ == peer_kind::client))
+      core_->is_for_servers(name, kind_ == peer_kind::client, is_verified_))
     return unheard(
         caf::sec::remote_lookup_failed,
         "the RPC endpoint \"" + caf::to_string(name) +

@@ -116,13 +116,15 @@ public:
     return {settings.cluster, settings.node, settings.incarnation, by};
   }
   /// Whether a peer that has no server's certificate is refused that actor;
-  /// one with a client agent's (true) is no server for certain.
-  bool is_for_servers(caf::atom_value name, bool is_client) const {
+  /// one with a client agent's (true) is no server for certain. An unverified
+  /// peer connected before verify_incoming was set, and is about to reconnect.
+  bool is_for_servers(caf::atom_value name, bool is_client,
+                      bool is_verified) const {
     if (std::ranges::count(settings.for_proven_servers, name) > 0)
       return true;
     auto& those = settings.for_servers;
     return std::find(those.begin(), those.end(), name) != those.end() &&
-           (is_client || (settings.tls && settings.tls->tells_servers()));
+           (is_client || (is_verified && settings.tls->tells_servers()));
   }
   /// Whether this node dials that IP address. Only servers are dialled.
   bool is_server_host(const std::string& host);
@@ -186,6 +188,9 @@ class dialler {
 public:
   virtual ~dialler() = default;
   virtual void on_up() = 0;
+  /// The connection must be replaced by one with TLS. It completes its pending
+  /// requests, and closes without a call of `on_lost`.
+  virtual void on_retired() = 0;
   /// Called at most once, and from no method of the connection but `close`.
   virtual void on_lost(const std::string& why) = 0;
 };
@@ -197,8 +202,10 @@ public:
 
   /// Takes over an accepted socket.
   void accept(int socket);
-  /// Connects, and tells `who` the outcome.
-  void dial(const sockaddr* where, std::weak_ptr<dialler> who);
+  /// Connects, and tells `who` the outcome. With `prefers_tls`, it uses TLS
+  /// even without verify_outgoing.
+  void dial(const sockaddr* where, std::weak_ptr<dialler> who,
+            bool prefers_tls);
 
   bool is_up() const { return greeted_ && !closed_; }
   bool is_closed() const { return closed_; }
@@ -236,6 +243,8 @@ private:
   void set_options();
   void set_tcp_timeout(span round_trip);
   span silence_max() const;
+  bool needs_new_handshake() const;
+  void retire(span now);
   int descriptor() const;
   void set_reading(bool on);
   void on_ready(std::uint32_t events) override;
@@ -279,6 +288,9 @@ private:
   bool is_from_server_ = false;
   bool is_reading_ = false;
   bool has_tls_reply_ = false; // we have responded to the peer's TLS hello
+  bool prefers_tls_ = false;
+  bool is_verified_ = false;    // the handshake checked certificates
+  bool must_reconnect_ = false; // on the server's request
   bool greeted_ = false;
   bool closed_ = false;
   peer_kind kind_ = peer_kind::unknown; // by its certificate
@@ -310,6 +322,7 @@ private:
   span sent_{};
   span born_{};
   std::optional<span> first_response_; // time from the dial to the first input
+  std::optional<span> retired_at_;
   round_trip_meter meter_;
 };
 

@@ -82,6 +82,7 @@ enum class ping_kind : std::uint8_t {
   keep_alive,
   echo_request,
   echo,
+  reconnect, // the server now requires TLS with a client certificate
 };
 
 struct frame_header {

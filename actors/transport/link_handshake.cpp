@@ -120,6 +120,7 @@ status connection::check_peer() {
     ++core_->strangers;
   }
   kind_ = kind;
+  is_verified_ = SSL_get_verify_mode(secure_->raw()) != SSL_VERIFY_NONE;
   if (kind == peer_kind::service)
     return fail(errc::denied, "tls: the peer presented a service mesh "
                               "certificate, not an agent certificate");

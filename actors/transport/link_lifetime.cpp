@@ -34,7 +34,30 @@ void connection::on_ping(std::uint64_t kind) {
   } else if (kind == static_cast<std::uint64_t>(ping_kind::echo)) {
     meter_.on_echo(heard_);
     set_tcp_timeout(round_trip());
+  } else if (kind == static_cast<std::uint64_t>(ping_kind::reconnect)) {
+    must_reconnect_ = true;
   }
+}
+
+// Whether a reload has enabled a check that this connection has not passed.
+bool connection::needs_new_handshake() const {
+  const auto& tls = core_->settings.tls;
+  if (!tls)
+    return false;
+  if (!dialled_)
+    return !is_verified_ && tls->demands();
+  return must_reconnect_ || (tls->verifies_outgoing() &&
+                             (!is_verified_ || (kind_ != peer_kind::server &&
+                                                tls->names_servers())));
+}
+
+// Closing at once would leave the outcome of forwarded writes unknown.
+void connection::retire(span now) {
+  retired_at_ = now;
+  if (!dialled_)
+    send_ping(ping_kind::reconnect);
+  else if (auto owner = std::exchange(who_, {}).lock())
+    owner->on_retired();
 }
 
 void connection::check_time(span now) {
@@ -51,7 +74,11 @@ void connection::check_time(span now) {
   if (is_stranger() && now - born_ > limits.stranger_max)
     return close(
         "the time limit for a connection without a certificate has expired");
-  if (now - heard_ > silence_max() && !has_unread_input(descriptor()))
+  if (!retired_at_ && needs_new_handshake())
+    retire(now);
+  if (retired_at_ && now - *retired_at_ > silence_max())
+    close("TLS verification was enabled after the connection was opened");
+  else if (now - heard_ > silence_max() && !has_unread_input(descriptor()))
     close("no data received for " +
           std::to_string((now - heard_) / std::chrono::milliseconds(1)) +
           " ms");

@@ -100,6 +100,7 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
   std::lock_guard guard(mutex_);
   out_ = std::move(out);
   dials_ = dials;
+  verifies_outgoing_ = how.verify_outgoing;
   asking_ = std::move(asking);
   in_ = std::move(in);
   demands_ = how.rpc.verify_incoming;
@@ -111,6 +112,16 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
 bool link_tls::dials() const {
   std::lock_guard guard(mutex_);
   return dials_;
+}
+
+bool link_tls::can_dial() const {
+  std::lock_guard guard(mutex_);
+  return out_ != nullptr;
+}
+
+bool link_tls::verifies_outgoing() const {
+  std::lock_guard guard(mutex_);
+  return verifies_outgoing_;
 }
 
 bool link_tls::demands() const {

@@ -33,8 +33,8 @@ enum class peer_kind : std::uint8_t {
 /// Whether the connection has an SNI that mesh gateways route to a server.
 bool is_through_gateway(const SSL& connection);
 
-/// Any thread. Open connections keep their settings when `configure` is called
-/// again.
+/// Any thread. Open connections keep their certificates when `configure` is
+/// called again.
 class link_tls {
 public:
   /// The domain in the names of servers' certificates, with or without a final
@@ -45,6 +45,10 @@ public:
 
   /// Whether we use TLS on connections that we open.
   bool dials() const;
+  /// Whether we can use TLS if a server requires it.
+  bool can_dial() const;
+  /// Whether verify_outgoing forbids plain connections, including open ones.
+  bool verifies_outgoing() const;
   /// Whether we refuse connections to us without TLS.
   bool demands() const;
   /// Whether servers must prove that they are servers, by a certificate for
@@ -69,10 +73,11 @@ public:
 private:
   const std::string suffix_; // ".consul"
   mutable std::mutex mutex_;
-  tls_context_ptr out_;    // also without `dials_`, for mesh gateways
+  tls_context_ptr out_;    // also without `dials_`, see `can_dial`
   tls_context_ptr asking_; // for who has no certificate yet; none: has one
   tls_context_ptr in_;     // none: no certificate to present
   bool dials_ = false;
+  bool verifies_outgoing_ = false;
   bool demands_ = false;
   bool names_servers_ = false;
   bool trusts_mesh_ = false;
