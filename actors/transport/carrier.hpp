@@ -8,6 +8,8 @@
 // may be missing. Each lane keeps the order of the messages that arrive. When a
 // peer is lost, requests to it fail at once.
 
+#include "protocol/base/time.hpp"
+
 #include <caf/actor.hpp>
 #include <caf/atom.hpp>
 #include <caf/error.hpp>
@@ -55,6 +57,10 @@ public:
   /// Sets the routes for gateway addresses (gossip/gateway_address.hpp), the
   /// preferred gateway first. Must be called on the carrier's loop.
   virtual void set_gateways(const gateway_routes& routes) {}
+
+  /// The round-trip time of the bulk lane to a distant node; 0 if it is near or
+  /// not connected. Must be called on the carrier's loop.
+  virtual span round_trip(const std::string& address) { return {}; }
 
   /// Starts to listen and to connect.
   virtual void start() = 0;

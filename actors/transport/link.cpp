@@ -301,6 +301,13 @@ void link::set_gateways(const gateway_routes& routes) {
   core_->working_gateways.clear();
 }
 
+span link::round_trip(const std::string& address) {
+  PRAETOR_ASSERT(core_->on.on_thread());
+  const std::scoped_lock lock(core_->mutex);
+  auto found = core_->peers.find({address, priority::bulk});
+  return found == core_->peers.end() ? span{} : found->second.to->round_trip();
+}
+
 void link::start() {
   std::lock_guard guard(core_->mutex);
   PRAETOR_ASSERT(core_->now == link_core::phase::made);

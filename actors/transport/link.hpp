@@ -125,6 +125,7 @@ public:
   void offer(caf::atom_value name, caf::actor who) override;
   void limit_connections(int per_client) override;
   void set_gateways(const gateway_routes& routes) override;
+  span round_trip(const std::string& address) override;
   void start() override;
   void stop() override;
 

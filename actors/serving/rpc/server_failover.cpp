@@ -19,6 +19,19 @@ auto find_server(server_client_state& state, const node_id& id) {
   return std::ranges::find(state.servers, id, &server_client_state::server::id);
 }
 
+span round_trip_to(server_client_state& state, const node_id& id) {
+  auto server = find_server(state, id);
+  return server == state.servers.end()
+             ? span{}
+             : state.carrier->round_trip(server->address);
+}
+
+// What a distant server needs for a response with one retransmission.
+span travel_time(server_client_state& state, const node_id& id) {
+  constexpr int round_trips = 3;
+  return round_trips * round_trip_to(state, id);
+}
+
 bool is_suspected(const server_client_state& state, const node_id& id) {
   return state.suspect && state.suspect->server == id;
 }
@@ -100,7 +113,8 @@ void probe(server_client_ptr self, const node_id& suspect, const node_id& id) {
 void begin_suspicion(server_client_ptr self, const node_id& id) {
   auto& state = self->state;
   auto now = state.time->now();
-  server_client_state::suspicion suspect{id, now, {}, now + probe_after, {}};
+  server_client_state::suspicion suspect{
+      id, now, {}, now + probe_after + round_trip_to(state, id), {}};
   for (auto& server : state.servers)
     if (server.id != id)
       suspect.unprobed.push_back(server.id);
@@ -112,9 +126,9 @@ void begin_suspicion(server_client_ptr self, const node_id& id) {
 
 // Sending these writes again could execute them twice.
 void fail_lost_writes(server_client_state& state, const node_id& suspect) {
-  auto wait =
-      std::max(lost_write_wait, state.usual_response_time.value_or(span{}) *
-                                    lost_write_round_trips);
+  auto usual = std::max(state.usual_response_time.value_or(span{}),
+                        round_trip_to(state, suspect));
+  auto wait = std::max(lost_write_wait, usual * lost_write_round_trips);
   std::vector<server_client_state::job_ptr> lost;
   std::erase_if(state.attempts, [&](auto& entry) {
     auto& sent = entry.second;
@@ -220,10 +234,12 @@ void check_attempts(server_client_ptr self) {
   }
   tick_soon(self);
   auto server = oldest->second.server;
-  bool is_late = now >= oldest->second.sent_at + probe_after;
-  if (state.suspect && (state.suspect->server != server ||
-                        (!state.suspect->replaced_at &&
-                         now >= state.suspect->probed_at + probe_round_max)))
+  auto travel = travel_time(state, server);
+  bool is_late = now >= oldest->second.sent_at + probe_after + travel;
+  if (state.suspect &&
+      (state.suspect->server != server ||
+       (!state.suspect->replaced_at &&
+        now >= state.suspect->probed_at + probe_round_max + travel)))
     state.suspect.reset();
   if (state.suspect)
     pursue(self, *state.suspect);
