@@ -233,9 +233,11 @@ void ask_for_keys(
     auto ticket = state.next_key_ticket++;
     state.key_requests[ticket] = {round, whom.name};
     auto bytes = gossip::encode_stream(round->wanted);
+    constexpr int round_trips = 10; // with retransmissions
+    auto travel = round_trips * state.core->distant().round_trip(whom.name);
     state.port->exchange({ticket, route_to(state.core->self(), whom),
                           state.seal.seal(std::move(bytes)),
-                          key_request_timeout});
+                          key_request_timeout + travel});
   }
   if (round->pending == 0)
     round->promise.deliver(round->found);

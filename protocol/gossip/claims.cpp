@@ -320,6 +320,7 @@ void core::forget(const std::string& name, bool reported) {
   suspicions_.end(name);
   places_.forget(name);
   places_of_.erase(name);
+  distant_.forget(name);
   std::erase(ring_, name);
 }
 

@@ -14,6 +14,7 @@
 
 #include "protocol/base/prng.hpp"
 #include "protocol/gossip/broadcasts.hpp"
+#include "protocol/gossip/distant_members.hpp"
 #include "protocol/gossip/event_log.hpp"
 #include "protocol/gossip/output.hpp"
 #include "protocol/gossip/suspicion.hpp"
@@ -99,6 +100,7 @@ public:
   const member* find(const std::string& name) const;
   const member& self() const;
   bool is_suspect(const std::string& name) const;
+  const distant_members& distant() const { return distant_; }
   /// The number of alive and leaving members.
   std::size_t present() const { return present_; }
   /// Lifeguard's health score. 0 is healthy; a higher score makes our probes
@@ -254,6 +256,7 @@ private:
   int awareness_ = 0;
   coordinate_client places_;
   std::map<std::string, coordinate> places_of_;
+  distant_members distant_;
 
   ticket next_ticket_ = 1;
   std::map<ticket, open_exchange> open_;

@@ -92,8 +92,12 @@ void core::start_probe(const member& target) {
   if (auto usual = usual_answer(places_.own(), places_of_, target.name))
     patience =
         std::min(patience, std::max(*usual * late_round_trips, late_least));
-  begun.direct_until = now_ + patience;
-  begun.until = now_ + awareness_scaled(settings_.probe_interval);
+  // An indirect probe may cross the distance twice.
+  auto round_trip =
+      std::min(distant_.round_trip(target.name), settings_.probe_interval);
+  begun.direct_until = now_ + std::max(patience, round_trip * 3 / 2);
+  begun.until = now_ + std::max(awareness_scaled(settings_.probe_interval),
+                                round_trip * 4);
   PRAETOR_ASSERT(begun.direct_until < begun.until);
   probe_ = std::move(begun);
   ++counters_.probes;
@@ -232,6 +236,8 @@ void core::on(const ack& heard, const endpoint&) {
   }
   if (!probe_ || probe_->number != heard.number)
     return;
+  if (heard.place && members_.contains(probe_->target)) // not relayed
+    distant_.on_ack(probe_->target, now_ - probe_->sent);
   // The time of an indirect answer does not measure the distance.
   if (!probe_->indirect && heard.place && members_.count(probe_->target)) {
     auto round_trip = now_ - probe_->sent;
