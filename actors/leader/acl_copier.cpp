@@ -32,11 +32,12 @@ struct record_kind {
   const char* one;
   const char* id; // the name of its field
   const char* metric;
+  std::size_t batch_size; // small for policies, whose rules can be large
 };
 constexpr record_kind kinds[] = {
-    {"/v1/acl/policies", "/v1/acl/policy/", "ID", "acl-policies"},
-    {"/v1/acl/roles", "/v1/acl/role/", "ID", "acl-roles"},
-    {"/v1/acl/tokens", "/v1/acl/token/", "AccessorID", "acl-tokens"}};
+    {"/v1/acl/policies", "/v1/acl/policy/", "ID", "acl-policies", 16},
+    {"/v1/acl/roles", "/v1/acl/role/", "ID", "acl-roles", 64},
+    {"/v1/acl/tokens", "/v1/acl/token/", "AccessorID", "acl-tokens", 64}};
 
 // -- what differs ------------------------------------------------------------
 
@@ -294,8 +295,10 @@ void on_record(acl_copier_ptr self, std::size_t which,
   // Whoever may not read this record may not read the others: ends the round.
   auto refuse = [&](bool is_denied, const std::string& text) {
     note_failure(self, which, text);
-    if (is_denied)
+    if (is_denied) {
       self->state.copies[which].wanted.clear();
+      self->state.copies[which].fetched.clear();
+    }
     go_on();
   };
   if (!why.empty())
@@ -309,14 +312,34 @@ void on_record(acl_copier_ptr self, std::size_t which,
   propose(self, which, std::make_shared<changes>(*std::move(found)), 0, go_on);
 }
 
+// The records of a batch share one round trip to the primary datacenter.
+void fetch_batch(acl_copier_ptr self, std::size_t which) {
+  auto& copy = self->state.copies[which];
+  // One record shows whether the replication token may read them.
+  const std::size_t count =
+      std::exchange(copy.is_first_batch, false)
+          ? 1
+          : std::min(copy.wanted.size(), kinds[which].batch_size);
+  auto pending = std::make_shared<std::size_t>(count);
+  copy.fetched.resize(count);
+  for (std::size_t slot = 0; slot < count; ++slot) {
+    ask_primary(self, kinds[which].one + copy.wanted.front(),
+                [=](const http::api_response& response) {
+                  self->state.copies[which].fetched[slot] = response;
+                  if (--*pending == 0)
+                    fetch_next(self, which);
+                });
+    copy.wanted.pop_front();
+  }
+}
+
 void fetch_next(acl_copier_ptr self, std::size_t which) {
-  auto& wanted = self->state.copies[which].wanted;
-  if (wanted.empty())
-    return finish(self, which);
-  auto id = std::move(wanted.front());
-  wanted.pop_front();
-  ask_primary(self, kinds[which].one + id,
-              std::bind_front(on_record, self, which));
+  auto& copy = self->state.copies[which];
+  if (copy.fetched.empty())
+    return copy.wanted.empty() ? finish(self, which) : fetch_batch(self, which);
+  auto response = std::move(copy.fetched.front());
+  copy.fetched.pop_front();
+  on_record(self, which, response);
 }
 
 void on_list(acl_copier_ptr self, std::size_t which,
@@ -358,6 +381,7 @@ void on_list(acl_copier_ptr self, std::size_t which,
 void ask_list(acl_copier_ptr self, std::size_t which) {
   auto& copy = self->state.copies[which];
   copy.wanted.clear();
+  copy.is_first_batch = true;
   if (allows_current_acls(self->state) &&
       std::exchange(copy.waits_for_gate, false))
     copy.watch->forget_index();

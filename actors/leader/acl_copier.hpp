@@ -3,6 +3,7 @@
 #include "actors/acl/access.hpp"
 #include "actors/messages/acl_interfaces.hpp"
 #include "actors/messages/remote_interfaces.hpp"
+#include "actors/runtime/api_client.hpp"
 #include "actors/runtime/loop.hpp"
 #include "actors/transport/carrier.hpp"
 #include "protocol/base/prng.hpp"
@@ -44,9 +45,11 @@ struct acl_copier_state : acl_copier_parts {
     std::uint64_t ticket = 0;         // of the pause under way
     std::optional<query_watch> watch; // once its replication has begun
     modify_index index = 0; // of the latest list; 0 if its copy is incomplete
-    std::deque<std::string> wanted; // ids of records that differ
-    status outcome;                 // of the copy of that list
-    bool waits_for_gate = false;    // a record was copied without its templates
+    std::deque<std::string> wanted;         // ids of records that differ
+    std::deque<http::api_response> fetched; // records to be stored, in order
+    bool is_first_batch = true;
+    status outcome;              // of the copy of that list
+    bool waits_for_gate = false; // a record was copied without its templates
   };
   std::array<copy, 3> copies;
   bool leads = false;
