@@ -22,8 +22,9 @@ inline constexpr const char* takes_parts_header = "X-Praetor-Takes-Parts";
 inline constexpr std::size_t whole_body_bytes_max = std::size_t{12} << 20;
 inline constexpr std::size_t body_part_bytes = std::size_t{1} << 20;
 
-/// How long the rest waits to be fetched.
-inline constexpr span rest_kept_for = std::chrono::seconds(30);
+/// How long the rest waits to be fetched. On a distant link with packet loss,
+/// the previous part can take a minute.
+inline constexpr span rest_kept_for = std::chrono::minutes(2);
 
 /// The rests of long replies, at the server.
 class reply_rests {

@@ -128,12 +128,15 @@ struct command_execution {
         .then(std::move(done), [](caf::error&) {}); // the agent has exited
   }
 
-  void fetch() const {
-    call_server({}, {}, [*this](const http::api_response& command) {
+  // A request may fail while the connection to a distant server is opened.
+  void fetch(int retries = 2) const {
+    call_server({}, {}, [*this, retries](const http::api_response& command) {
       if (command.status == 200)
         with_summary([*this, command](const local_summary& local) {
           execute(command, local);
         });
+      else if (command.status == 0 && retries > 0)
+        fetch(retries - 1);
       else if (command.status == 403)
         log::warn("agent: failed to fetch an operator command, the agent token "
                   "needs node:write: {}",
