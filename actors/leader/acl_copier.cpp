@@ -278,6 +278,7 @@ void finish(acl_copier_ptr self, std::size_t which) {
     copy.index = 0;
   else
     state.last_success = state.wall();
+  copy.finished_index = copy.index;
   pause(self, which,
         copy.outcome ? copy.watch->on_success(copy.index)
                      : copy.watch->on_failure(copy.outcome.failure()));
@@ -409,9 +410,9 @@ http::acl_replication describe(const acl_copier_state& state) {
   out.enabled = true;
   out.running = state.leads;
   out.source = state.primary;
-  out.policies = state.copies[policies].index;
-  out.roles = state.copies[roles].index;
-  out.tokens = state.copies[tokens].index;
+  out.policies = state.copies[policies].finished_index;
+  out.roles = state.copies[roles].finished_index;
+  out.tokens = state.copies[tokens].finished_index;
   out.last_success = state.last_success;
   out.last_error = state.last_error;
   out.last_error_message = state.last_error_message;

@@ -45,7 +45,8 @@ struct acl_copier_state : acl_copier_parts {
     std::uint64_t ticket = 0;         // of the pause under way
     std::optional<query_watch> watch; // once its replication has begun
     modify_index index = 0; // of the latest list; 0 if its copy is incomplete
-    std::deque<std::string> wanted;         // ids of records that differ
+    modify_index finished_index = 0; // `index` when the last copy finished
+    std::deque<std::string> wanted;  // ids of records that differ
     std::deque<http::api_response> fetched; // records to be stored, in order
     bool is_first_batch = true;
     status outcome;              // of the copy of that list
