@@ -2,15 +2,34 @@
 // the autopilot, which watches over the servers.
 
 #include "actors/config/setting_rows.hpp"
+#include "http/json/hcl.hpp"
+#include "http/pki/mesh_certificates.hpp"
+
+#include <algorithm>
 
 namespace praetor::actors {
 namespace {
 
+// As in Consul, a later source replaces single keys, each as a whole.
 void read_ca_config(const setting& self, section_reader& in,
                     config_draft& into) {
-  if (auto* given = in.any_object(self.name()))
-    into.config.connect.ca_config_json =
-        boost::json::serialize(http::without_single_lists(*given));
+  auto* given = in.any_object(self.name());
+  if (given == nullptr)
+    return;
+  // leaf_cert_ttl and LeafCertTTL are the same key.
+  auto canonical = [](std::string_view key) {
+    auto name = http::authority_config_key(key);
+    return name.empty() ? key : name;
+  };
+  auto& text = into.config.connect.ca_config_json;
+  auto merged = http::without_single_lists(*given);
+  if (auto earlier = http::parse_json_object(text))
+    for (auto& member : *earlier)
+      if (std::ranges::none_of(*given, [&](auto& later) {
+            return canonical(later.key()) == canonical(member.key());
+          }))
+        merged[member.key()] = member.value();
+  text = boost::json::serialize(merged);
 }
 
 constexpr setting security_table[] = {

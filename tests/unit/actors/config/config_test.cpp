@@ -42,6 +42,15 @@ TEST_CASE("files of a directory are read by name and the last value wins") {
   CHECK(config.files_read.size() == 3);
 }
 
+TEST_CASE("ca_config is merged by key, in either spelling") {
+  auto config = good(
+      {R"(-hcl=connect { ca_config {LeafCertTTL="9h" root_cert_ttl="9999h"}})",
+       R"(-hcl=connect { ca_config { leaf_cert_ttl="36h" } })",
+       "-hcl=connect { ca_config {} }"});
+  CHECK(config.connect.ca_config_json ==
+        R"({"leaf_cert_ttl":"36h","root_cert_ttl":"9999h"})");
+}
+
 TEST_CASE("other names and deeper directories are not read") {
   scratch files;
   files.write("d/ok.json", R"({"service":{"name":"a"}})");
