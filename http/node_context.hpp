@@ -64,6 +64,7 @@ struct node_context {
   bool intentions_deny_by_default = false;
   bool validates_kv_keys = false;
   bool peering = true; // peering.enabled
+  bool disables_coordinates = false;
   /// True on servers that federate through mesh gateways.
   bool stores_federation_states = false;
 };

@@ -128,6 +128,7 @@ http::node_context make_node_context(const agent_config& config) {
   for (auto& [name, value] : config.http.response_headers)
     made.extra_headers.push_back({name, value});
   made.blocked = config.http.block_endpoints;
+  made.disables_coordinates = config.disable_coordinates;
   made.allowed_hosts = config.http.allowed_hosts;
   made.translate_wan_addresses = config.translate_wan_addresses;
   made.prometheus = config.telemetry.prometheus_retention_time > span{};

@@ -323,7 +323,8 @@ constexpr setting service_table[] = {
           "check_flap_limit."),
     FIXED(
         "disable_coordinates", config.disable_coordinates,
-        "Stops the agent from sending its network coordinates to the servers."),
+        "Stops the agent from sending its network coordinates to the servers, "
+        "and disables its /v1/coordinate endpoints."),
     FIXED("disable_remote_exec", config.disable_remote_exec,
           "Ignores the commands that `praetor exec` sends."),
     FIXED("enable_central_service_config", config.central_service_config,

@@ -45,19 +45,28 @@ action coordinate_update(const call& c) {
   return agent_action{agent::update_coordinate{std::move(given->where)}};
 }
 
+template <action (*Handler)(const call&)>
+action if_coordinates_enabled(const call& c) {
+  if (c.node.disables_coordinates)
+    return refuse(401, "Coordinate support disabled");
+  return Handler(c);
+}
+
 constexpr auto coordinate_rows = std::to_array({
-    route("/v1/coordinate/datacenters", coordinate_datacenters,
-          preset::node_data,
+    route("/v1/coordinate/datacenters",
+          if_coordinates_enabled<coordinate_datacenters>, preset::node_data,
           {{"GET", "List the coordinates of servers by datacenter", "array"}}),
-    route("/v1/coordinate/node/{node}", coordinate_node,
+    route("/v1/coordinate/node/{node}", if_coordinates_enabled<coordinate_node>,
           preset::node_data.with(path_name::record),
           {{"GET", "Read the coordinates of a node", "array:Coordinate",
             "+read", "", "404"}}),
-    route("/v1/coordinate/nodes", coordinate_nodes, preset::node_data,
+    route("/v1/coordinate/nodes", if_coordinates_enabled<coordinate_nodes>,
+          preset::node_data,
           {{"GET", "List the coordinates of nodes", "array:Coordinate",
             "+read"}}),
     route(
-        "/v1/coordinate/update", coordinate_update, preset::node_data,
+        "/v1/coordinate/update", if_coordinates_enabled<coordinate_update>,
+        preset::node_data,
         {{"PUT", "Set the coordinates of a node", "nothing", "dc", "object"}}),
 });
 

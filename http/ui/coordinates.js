@@ -19,7 +19,8 @@ export async function coordinates(signal) {
     const list = await get('/v1/coordinate/nodes', {}, signal);
     return new Map((list || []).map(one => [one.Node, one.Coord]));
   } catch (error) {
-    if (is_unavailable(error) || is_missing(error)) return null;
+    const is_disabled = error.status === 401; // disable_coordinates
+    if (is_disabled || is_unavailable(error) || is_missing(error)) return null;
     throw error;
   }
 }

@@ -96,7 +96,8 @@ http::self_info describe_self(const agent_context& context,
   info.release = product_version;
   info.debug_config = describe_config(
       {*context.current_config(), context.info->version, context.info->node});
-  info.coordinate = inputs.coordinate.place;
+  if (!config.disable_coordinates)
+    info.coordinate = inputs.coordinate.place;
   info.member = local_member(*context.info, false);
   if (auto& lan = inputs.lan) {
     info.lan = pool_stats(*lan, inputs.event_time);

@@ -160,7 +160,8 @@ const http::node_context& context_of(rpc_server_state& state,
                                      const remote_request& asked) {
   bool is_ours =
       asked.node.empty() || asked.node == state.with->node_context->node_name;
-  if (is_ours && !asked.shows_wan_addresses)
+  if (is_ours && !asked.shows_wan_addresses &&
+      !state.with->node_context->disables_coordinates)
     return *state.with->node_context;
   if (state.contexts.size() >= contexts_kept_max)
     state.contexts.clear();
@@ -171,6 +172,7 @@ const http::node_context& context_of(rpc_server_state& state,
       kept.node_name = asked.node;
     kept.shows_wan_addresses = asked.shows_wan_addresses;
     kept.translate_wan_addresses = false; // the forwarding agent decides
+    kept.disables_coordinates = false;    // here too
   }
   return kept;
 }

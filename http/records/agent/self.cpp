@@ -170,7 +170,10 @@ rendered_ptr render_self(const self_info& info, bool pretty) {
   json.key("DebugConfig");
   info.debug_config.write_to(json);
   json.key("Coord");
-  write(json, info.coordinate);
+  if (info.coordinate)
+    write(json, *info.coordinate);
+  else
+    json.null();
   json.key("Member");
   write_serf_member(json, info.member);
   json.key("Stats");

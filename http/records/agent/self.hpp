@@ -44,7 +44,7 @@ struct self_info {
   std::string version; // of Consul
   std::string release; // of praetor
   debug::settings debug_config;
-  model::coordinate coordinate;
+  std::optional<model::coordinate> coordinate; // absent if disabled
   model::member member;
 
   std::size_t services = 0;
