@@ -1,6 +1,7 @@
 #include "actors/acl/tokens_file.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "http/json/read.hpp"
 #include "http/json/write.hpp"
 #include "http/options.hpp"
 #include "storage/disk/posix_disk.hpp"
@@ -64,13 +65,11 @@ own_tokens with_persisted_tokens(own_tokens out, const agent_config& config) {
   auto bytes = disk.read_all(path, bytes_max);
   if (!bytes && bytes.failure().code == errc::not_found)
     return out;
-  boost::json::error_code failed;
-  auto value =
-      bytes ? boost::json::parse(*bytes, failed) : boost::json::value();
-  auto* all = value.if_object();
+  auto value = bytes ? http::parse_json_document(*bytes) : bytes.failure();
+  auto* all = value ? value->if_object() : nullptr;
   if (!all) {
     log::warn("agent: unable to load persisted tokens: file={} error=\"{}\"",
-              path, bytes ? "not a JSON object" : bytes.failure().text);
+              path, value ? "not a JSON object" : value.failure().text);
     return out;
   }
   for (auto& [name, token] : kept_tokens) {

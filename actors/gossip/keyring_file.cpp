@@ -16,12 +16,14 @@ result<gossip::keyring> keyring_file::load() const {
   auto broken = [&](const std::string& why) {
     return fail(errc::corrupt, path() + ": " + why);
   };
-  boost::json::error_code failed;
-  auto list = boost::json::parse(*bytes, failed);
-  if (failed || !list.is_array())
+  auto list = http::parse_json_document(*bytes);
+  if (!list)
+    return broken("the keyring file is not a JSON list of keys: " +
+                  list.failure().text);
+  if (!list->is_array())
     return broken("the keyring file is not a JSON list of keys");
   gossip::keyring ring;
-  for (auto& one : list.get_array()) {
+  for (auto& one : list->get_array()) {
     if (!one.is_string())
       return broken("a key in the keyring file is not a string");
     auto key = http::decode_base64(std::string_view(one.get_string()));

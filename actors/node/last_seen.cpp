@@ -24,9 +24,11 @@ status check_last_seen(const agent_config& config) {
   auto text = disk.read_all(path, last_seen_bytes_max);
   if (!text)
     return text.failure().code == errc::not_found ? status() : text.failure();
-  auto json = http::parse_json(*text);
-  const auto* last_seen =
-      json ? http::member_of(*json, "last_seen_unix").if_int64() : nullptr;
+  auto json = http::parse_json_document(*text);
+  if (!json)
+    return named("failed to check server_rejoin_age_max: " + path,
+                 json.failure());
+  const auto* last_seen = http::member_of(*json, "last_seen_unix").if_int64();
   if (last_seen == nullptr)
     return bad_input("failed to check server_rejoin_age_max: " + path +
                      ": last_seen_unix is not an integer");

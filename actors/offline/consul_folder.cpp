@@ -4,6 +4,7 @@
 #include "actors/config/host_node_id.hpp"
 #include "http/json/base64.hpp"
 #include "http/json/members.hpp"
+#include "http/json/read.hpp"
 #include "storage/consul/replay.hpp"
 #include "storage/disk/posix_disk.hpp"
 
@@ -147,10 +148,12 @@ result<snapshot> read_meta(const std::string& folder) {
   auto text = storage::posix_disk().read_all(path, meta_bytes_max);
   if (!text)
     return text.failure();
-  json::error_code failed;
-  auto value = json::parse(*text, failed);
-  auto* meta = value.if_object();
-  if (failed || !meta)
+  auto value = http::parse_json_document(*text);
+  if (!value)
+    return fail(errc::corrupt,
+                path + " is not a JSON object: " + value.failure().text);
+  auto* meta = value->if_object();
+  if (!meta)
     return fail(errc::corrupt, path + " is not a JSON object");
   return snapshot{folder,
                   http::text_at(*meta, "ID"),
@@ -158,7 +161,7 @@ result<snapshot> read_meta(const std::string& folder) {
                   number_in(*meta, "Term"),
                   number_in(*meta, "Size"),
                   http::text_at(*meta, "CRC"),
-                  voters_in(value)};
+                  voters_in(*value)};
 }
 
 result<storage::consul_state> read_state(const snapshot& from) {

@@ -1,6 +1,7 @@
 #include "actors/raft/peers_file.hpp"
 
 #include "actors/config/node_settings.hpp"
+#include "http/json/read.hpp"
 #include "storage/state/catalog/member_catalog.hpp"
 
 #include <boost/json.hpp>
@@ -95,13 +96,12 @@ result<listed_peer> read_peer(const boost::json::value& from,
 
 result<raft::configuration> parse_peers(std::string_view text,
                                         const server_addresses& known) {
-  boost::json::error_code failed;
-  auto value = boost::json::parse(text, failed);
-  auto* list = value.if_array();
-  if (failed || !list)
-    return fail(errc::bad_input,
-                failed ? "invalid JSON: " + failed.message()
-                       : "the file must contain a JSON array of servers");
+  auto value = http::parse_json_document(text);
+  if (!value)
+    return named("invalid JSON", value.failure());
+  auto* list = value->if_array();
+  if (!list)
+    return bad_input("the file must contain a JSON array of servers");
   raft::configuration made;
   for (auto& one : *list) {
     auto read = read_peer(one, known);

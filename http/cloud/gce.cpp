@@ -65,7 +65,7 @@ result<external_request> gce_token_request(const std::string& credentials_json,
                                            std::int64_t now) {
   auto credentials = parse_json(credentials_json);
   if (!credentials)
-    return bad_input("it is not JSON");
+    return json_syntax_error(credentials_json, 0, credentials.failure().text);
   auto field = [&](const char* name) {
     return text_at_path(*credentials, name);
   };

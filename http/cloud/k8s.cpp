@@ -98,6 +98,8 @@ result<external_request> api_server_request(const join_arguments& args,
   // Not every JSON document is valid in YAML 1.1.
   auto json = parse_json(*file);
   auto config = json ? std::move(json) : parse_yaml(*file);
+  if (!config && trimmed(*file).starts_with('{'))
+    config = json_syntax_error(*file, 0, config.failure().text);
   auto call = config ? kubeconfig_request(io, path, *config) : config.failure();
   return call ? call
               : named("failed to load kubeconfig: " + path, call.failure());

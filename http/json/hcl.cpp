@@ -105,22 +105,6 @@ const char* go_kind(const json::value& value) {
   return value.is_bool() ? "bool" : "number";
 }
 
-std::string syntax_error(std::string_view text, std::size_t at,
-                         const json::error_code& why) {
-  bool is_blank = text.find_first_not_of(" \t\r\n", at) == text.npos;
-  if (why == json::error::incomplete || at >= text.size() || is_blank)
-    return "unexpected end of JSON input";
-  at = text.find_first_not_of(" \t\r\n", at);
-  auto found = "invalid character '" + std::string(1, text[at]) + "' ";
-  if (why == json::error::extra_data)
-    return found + "after top-level value";
-  // The API's reader has Go's words for what both refuse.
-  if (auto read = parse_json(text);
-      !read && !read.failure().text.ends_with("EOF"))
-    return read.failure().text;
-  return found + "at byte " + std::to_string(at) + ": " + why.message();
-}
-
 } // namespace
 
 result<json::object> parse_json_object(std::string_view text) {
@@ -136,7 +120,7 @@ result<json::object> parse_json_object(std::string_view text) {
   if (!why)
     parser.finish(why);
   if (why)
-    return fail(errc::bad_input, syntax_error(text, used, why));
+    return json_syntax_error(text, used, "invalid JSON: " + why.message());
   auto value = parser.release();
   if (value.is_null())
     return json::object();
@@ -151,7 +135,7 @@ result<json::object> parse_hcl(std::string_view text) {
   // JSON is taken as well: a file of either kind opens unmistakably.
   auto first = text.find_first_not_of(" \t\r\n");
   if (first != text.npos && text[first] == '{')
-    return parse_json_object(text.substr(first));
+    return parse_json_object(text);
   auto parsed = praetor::parse_hcl(text);
   if (!parsed)
     return parsed.failure();

@@ -41,6 +41,15 @@ inline constexpr std::size_t json_bytes_max = 8u << 20;
 /// are not UTF-8 and lone surrogates are read as U+FFFD.
 result<boost::json::value> parse_json(std::string_view text);
 
+/// Parses a whole file, whose size the caller limits. Nothing may follow the
+/// value, and a syntax error ends with "(line 3, column 5)".
+result<boost::json::value> parse_json_document(std::string_view text);
+
+/// Describes, with its line and column, why Boost.JSON rejected `text`. It
+/// stopped at `offset` with `cause`.
+error json_syntax_error(std::string_view text, std::size_t offset,
+                        std::string cause);
+
 /// Writes a value with sorted keys and all numbers as doubles: what a
 /// document becomes that passes through Go without a type.
 void write_value(json_writer& json, const boost::json::value& value);

@@ -5,10 +5,13 @@
 
 #include "http/json/read.hpp"
 
+#include "http/text_layout.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <boost/json/basic_parser_impl.hpp>
+#include <boost/json/parser.hpp>
 
+#include <algorithm>
 #include <charconv>
 
 namespace praetor::http {
@@ -386,6 +389,45 @@ result<bj::value> parse_json(std::string_view text) {
   if (failed) // a number that no double holds
     return fail(errc::bad_input, "json: " + failed.message());
   return value;
+}
+
+error json_syntax_error(std::string_view text, std::size_t offset,
+                        std::string cause) {
+  constexpr std::string_view blanks = " \t\r\n";
+  syntax_check check(text);
+  if (auto valid = check.run(); !valid && check.at() >= text.size()) {
+    cause = "unexpected end of JSON input";
+    offset = text.find_last_not_of(blanks) + 1;
+  } else if (!valid) {
+    cause = valid.failure().text;
+    offset = check.at();
+  } else if (auto extra = text.find_first_not_of(blanks, check.at());
+             extra != text.npos) {
+    cause = "invalid character " +
+            quoted(static_cast<unsigned char>(text[extra])) +
+            " after top-level value";
+    offset = extra;
+  }
+  if (text.empty())
+    return bad_input(std::move(cause));
+  auto before = text.substr(0, offset);
+  auto line = std::ranges::count(before, '\n') + 1;
+  auto column = display_width(before.substr(before.rfind('\n') + 1)) + 1;
+  return bad_input(cause + " (line " + std::to_string(line) + ", column " +
+                   std::to_string(column) + ")");
+}
+
+result<bj::value> parse_json_document(std::string_view text) {
+  bj::parser parser;
+  boost::system::error_code failed;
+  auto offset = parser.write(text.data(), text.size(), failed);
+  if (!failed)
+    return parser.release();
+  // Like Go, `parse_json` accepts characters that Boost.JSON rejects.
+  if (failed != bj::error::extra_data)
+    if (auto lenient = parse_json(text))
+      return lenient;
+  return json_syntax_error(text, offset, "invalid JSON: " + failed.message());
 }
 
 } // namespace praetor::http

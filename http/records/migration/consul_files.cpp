@@ -18,7 +18,11 @@ constexpr const char* api_source = "remote";
 
 result<boost::json::object> parse_state_file(std::string_view text) {
   auto document = parse_json(text);
-  if (!document || !document->is_object())
+  if (!document)
+    return fail(errc::corrupt,
+                "the file is not a JSON object: " +
+                    json_syntax_error(text, 0, document.failure().text).text);
+  if (!document->is_object())
     return fail(errc::corrupt, "the file is not a JSON object");
   return std::move(document->get_object());
 }

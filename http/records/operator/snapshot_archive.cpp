@@ -163,7 +163,7 @@ result<archive_facts> read_meta(std::string_view text) {
   auto value = parse_json(text);
   if (!value)
     return bad_file("failed to decode snapshot metadata: " +
-                    value.failure().text);
+                    json_syntax_error(text, 0, value.failure().text).text);
   archive_facts out;
   decode_errors errors;
   read_object(*value, {"SnapshotMeta", {}}, errors, unknown::ignored,

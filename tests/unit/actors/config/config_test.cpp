@@ -3,6 +3,7 @@
 #include "actors/config/files.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/config/validate.hpp"
+#include "http/json/read.hpp"
 #include "tests/support/scratch.hpp"
 
 #include <doctest/doctest.h>
@@ -125,13 +126,20 @@ TEST_CASE("JSON must be one object and nothing else") {
         "json: cannot unmarshal array into Go value of type "
         "map[string]interface {}");
   CHECK(parse_json_object("{bad").failure().text ==
-        "invalid character 'b' looking for beginning of object key string");
+        "invalid character 'b' looking for beginning of object key string "
+        "(line 1, column 2)");
   CHECK(parse_json_object("{\"a\" 1}").failure().text ==
-        "invalid character '1' after object key");
-  CHECK(parse_json_object("{\"a\":1 \"b\":2}").failure().text ==
-        "invalid character '\"' after object key:value pair");
+        "invalid character '1' after object key (line 1, column 6)");
+  CHECK(
+      parse_json_object("{\"a\":1 \"b\":2}").failure().text ==
+      "invalid character '\"' after object key:value pair (line 1, column 8)");
   CHECK(parse_json_object("{\"a\":\"b").failure().text ==
-        "unexpected end of JSON input");
+        "unexpected end of JSON input (line 1, column 8)");
+  for (auto text : {"\n{\n x}", "\n{}\n x", "\n{\"a\":\n[\n\n"}) {
+    CHECK(http::parse_hcl(text).failure().text.ends_with("(line 3, column 2)"));
+    CHECK(http::parse_json_document(text).failure().text.ends_with(
+        "(line 3, column 2)"));
+  }
   std::string deep = "{\"a\":";
   for (std::size_t i = 0; i < 2 * config_depth_max; ++i)
     deep += "[";

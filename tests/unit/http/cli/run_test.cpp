@@ -165,7 +165,8 @@ TEST_CASE("kv import checks its words before it asks") {
   check_refused({"kv", "import", "x", "y"},
                 "Error! Too many arguments (expected 1, got 2)\n");
   check_refused({"kv", "import", "[1,"},
-                "Cannot unmarshal data: unexpected end of JSON input\n");
+                "Cannot unmarshal data: unexpected end of JSON input (line 1, "
+                "column 4)\n");
 }
 
 TEST_CASE("a certificate is for one kind of agent, and for some days") {

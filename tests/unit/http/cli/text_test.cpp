@@ -40,7 +40,7 @@ TEST_CASE("base 64 that is none is refused where it breaks") {
 TEST_CASE("JSON that ends early says so") {
   CHECK(cli::parse_json("").failure().text == "unexpected end of JSON input");
   CHECK(cli::parse_json("[1,").failure().text ==
-        "unexpected end of JSON input");
+        "unexpected end of JSON input (line 1, column 4)");
   CHECK_FALSE(cli::parse_json("{bad"));
 }
 

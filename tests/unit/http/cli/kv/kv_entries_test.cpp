@@ -81,8 +81,9 @@ TEST_CASE("text that is no JSON is refused with line and column") {
   CHECK(fault_of("[] x") ==
         "Cannot unmarshal data: invalid character 'x' after "
         "top-level value (line 1, column 4)");
-  CHECK(fault_of("[1,") ==
-        "Cannot unmarshal data: unexpected end of JSON input");
+  CHECK(
+      fault_of("[1,") ==
+      "Cannot unmarshal data: unexpected end of JSON input (line 1, column 4)");
   CHECK(fault_of("hello") == "Cannot unmarshal data: invalid character 'h' "
                              "looking for beginning of value (line 1, column "
                              "1)");
