@@ -1,9 +1,7 @@
 #include "http/client/json.hpp"
 
 #include "http/json/read.hpp"
-#include "http/text_layout.hpp"
 
-#include <algorithm>
 #include <boost/json.hpp>
 
 namespace praetor::http::client {

@@ -5,6 +5,7 @@
 #include "http/xds/envoy/route.hpp"
 #include "http/xds/format_string.hpp"
 #include "http/xds/parts.hpp"
+#include "protocol/base/assert.hpp"
 #include "protocol/model/expansion_limits.hpp"
 
 namespace praetor::http::xds {
@@ -169,9 +170,13 @@ encoded_route route_to(mesh& all, const chain& in,
     if (!policies || policies->empty())
       policies = &or_empty(resolver.load_balancer).hash_policies;
   }
+  encoded_route route{
+      pattern_of(step.definition), !target.prefix_rewrite.empty(), {}};
+  route.match.path.ignores_case =
+      or_empty(or_empty(entry.match).http).case_insensitive;
   auto action =
       action_to(all, in, step.next)
-          .string(envoy::route_action::prefix_rewrite, target.prefix_rewrite);
+          .merge(path_rewrite(route.match.path, target.prefix_rewrite));
   add_timeout(action, protocol, timeout);
   if (auto idle = route_timeout(details.idle_timeout))
     action.duration_ms(envoy::route_action::idle_timeout, *idle);
@@ -183,10 +188,6 @@ encoded_route route_to(mesh& all, const chain& in,
     action.embed(envoy::route_action::retry_policy, retries);
   if (policies)
     add_hash_policies(action, *policies);
-  encoded_route route{
-      pattern_of(step.definition), !target.prefix_rewrite.empty(), {}};
-  route.match.path.ignores_case =
-      or_empty(or_empty(entry.match).http).case_insensitive;
   route.fields.embed(envoy::route::match, request_match(route.match))
       .embed(envoy::route::route, action);
   change_headers(route.fields,
@@ -267,6 +268,23 @@ message request_match(request_pattern pattern) {
   if (pattern.path.how == text_pattern::form::regex)
     pattern.path.text.insert(0, "(?i)");
   return match_of(pattern).wrapper(envoy::route_match::case_sensitive, 0);
+}
+
+message path_rewrite(const text_pattern& path, const std::string& new_prefix) {
+  if (path.how != text_pattern::form::prefix || path.text.ends_with('/') ||
+      !new_prefix.ends_with('/'))
+    return message().string(envoy::route_action::prefix_rewrite, new_prefix);
+  // Replacing only "/v1" with "/" would turn "/v1/a" into "//a".
+  auto pattern =
+      (path.ignores_case ? "(?i)^" : "^") + regex_escaped(path.text) + "/?";
+  std::string literal; // a single backslash would refer to a group
+  for (char c : new_prefix)
+    literal.append(c == '\\' ? 2 : 1, c);
+  return message().embed(
+      envoy::route_action::regex_rewrite,
+      message()
+          .embed(envoy::regex_substitution::pattern, regex(pattern))
+          .string(envoy::regex_substitution::substitution, literal));
 }
 
 void change_route_headers(message& route, const header_changes& how) {

@@ -34,6 +34,9 @@ std::vector<encoded_route> chain_routes(mesh& all, const chain& by,
                                         std::string_view protocol);
 /// config.route.v3.RouteMatch.
 protobuf::message request_match(request_pattern pattern);
+/// The field of a RouteAction that replaces the matched part of the path.
+protobuf::message path_rewrite(const text_pattern& path,
+                               const std::string& new_prefix);
 /// config.route.v3.RetryPolicy.
 protobuf::message retry_policy_of(const model::http_retry_filter& retries);
 void change_route_headers(protobuf::message& route, const header_changes& how);

@@ -71,7 +71,14 @@ inline constexpr int timeout = 8;
 inline constexpr int retry_policy = 9;
 inline constexpr int hash_policy = 15;
 inline constexpr int idle_timeout = 24;
+inline constexpr int regex_rewrite = 32;
 } // namespace route_action
+
+/// envoy.type.matcher.v3.RegexMatchAndSubstitute
+namespace regex_substitution {
+inline constexpr int pattern = 1;
+inline constexpr int substitution = 2;
+} // namespace regex_substitution
 
 /// envoy.config.route.v3.RouteAction.HashPolicy
 namespace hash_policy {

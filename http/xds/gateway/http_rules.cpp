@@ -104,14 +104,18 @@ model::header_modifiers merged_headers(const Filters& of_rule,
 }
 
 // The filters override the settings of the service's router and resolver.
-std::string filtered_action(std::string action, const std::string& new_prefix,
+std::string filtered_action(std::string action, const message& rewrite,
                             const model::http_filters& rule,
                             const model::http_filters& service) {
   auto replace = [&](int field, const std::string& payload) {
     action = with_payloads(action, field, {payload}).bytes();
   };
-  if (!new_prefix.empty())
-    replace(envoy::route_action::prefix_rewrite, new_prefix);
+  if (!rewrite.bytes().empty()) {
+    for (int field : {envoy::route_action::prefix_rewrite,
+                      envoy::route_action::regex_rewrite})
+      action = with_payloads(action, field, {}).bytes();
+    action += rewrite.bytes();
+  }
   if (const auto& retries =
           (service.retry_filter ? service : rule).retry_filter)
     replace(envoy::route_action::retry_policy,
@@ -169,9 +173,9 @@ message routes_to_service(mesh& all, const request_pattern& match,
       merged_headers(rule.response_filters, backend.response_filters);
   message routes;
   for (const auto& inner : chain_routes(all, *target, target->protocol)) {
-    auto action =
-        filtered_action(payload_of(inner.fields.bytes(), envoy::route::route),
-                        new_prefix, rule.filters, backend.filters);
+    auto action = filtered_action(
+        payload_of(inner.fields.bytes(), envoy::route::route),
+        path_rewrite(match.path, new_prefix), rule.filters, backend.filters);
     auto fields =
         with_payloads(inner.fields.bytes(), envoy::route::route, {action});
     fields = with_payloads(
