@@ -214,7 +214,7 @@ def bootstrap(binary):
                      "-envoy-binary=/none")
     contains(wrong.err, "Couldn't start envoy binary /none: No such file")
     contains(node.cli("connect", "envoy", "-sidecar-for=web",
-                      "-envoy-version=1.20.1").err, "versions, 1.36 to 1.40")
+                      "-envoy-version=1.20.1").err, "versions, 1.34 to 1.40")
     register(node, "web", 8080, 21000, proxy={"Config": {
         "envoy_bootstrap_json_tpl": '{"node": {"id": "{{ .ProxyID }}"}}'}})
     equal(json.loads(node.cli("connect", "envoy", "-sidecar-for=web",
