@@ -123,7 +123,7 @@ error status_error(const external_request& call, const response& reply) {
 
 result<boost::json::value> parse_response(const external_request& call,
                                           std::string_view body) {
-  auto document = parse_json(body);
+  auto document = parse_json_document(body);
   if (!document)
     return fail(errc::io, describe_call(call) + ": the response is not JSON");
   return document;

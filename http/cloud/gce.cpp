@@ -17,6 +17,10 @@ namespace praetor::http::cloud {
 namespace {
 
 constexpr std::int64_t assertion_seconds = 600;
+// A whole instance includes its metadata, such as startup scripts.
+constexpr const char* gce_instance_fields =
+    "nextPageToken,items/*/instances(tags/items,labels,networkInterfaces/"
+    "networkIP)";
 
 external_request gce_metadata(const external_io& io, const char* path) {
   auto host = first_nonempty(
@@ -132,6 +136,37 @@ void add_gce_instance(address_list& addresses,
     add_address(addresses, text_at_path(interfaces.front(), "networkIP"));
 }
 
+std::string gce_filter(const join_arguments& args) {
+  auto literal = [&](const char* key) {
+    return canonical_json(boost::json::value(args[key]));
+  };
+  auto by_tag = "tags.items:" + literal("tag_value");
+  auto by_label = "labels." + args["label_key"] + "=" + literal("label_value");
+  if (args.has("tag_value") && args.has("label_key"))
+    return "(" + by_tag + ") AND (" + by_label + ")";
+  return args.has("tag_value") ? by_tag : by_label;
+}
+
+// Compute Engine has been reported to reject filters on tags. `filter` is then
+// cleared, which is safe because `add_gce_instance` checks each instance.
+result<boost::json::value> fetch_gce_page(const external_io& io,
+                                          external_request call,
+                                          std::string& filter) {
+  auto unfiltered_url = call.url;
+  if (!filter.empty())
+    call.url += "&" + encode_form({{"filter", filter}});
+  auto reply = io.send(call);
+  if (!reply)
+    return reply.failure();
+  if (reply->status == 200)
+    return client::parse_response(call, reply->body);
+  if (reply->status != 400 || filter.empty())
+    return client::status_error(call, *reply);
+  filter.clear();
+  call.url = unfiltered_url;
+  return io.fetch_json(call);
+}
+
 } // namespace
 
 status check_gce(const join_arguments& args) {
@@ -159,12 +194,14 @@ result<address_list> discover_gce(const join_arguments& args,
       "/compute/v1/projects/" + client::escape_path(trimmed(*project)) +
           "/aggregated/instances?");
   address_list addresses;
+  auto filter = gce_filter(args);
   auto listed =
       for_each_page([&](const std::string& cursor) -> result<std::string> {
-        auto query = encode_form(
-            {{"returnPartialSuccess", "true"}, {"pageToken", cursor}});
-        auto page =
-            io.fetch_json({"GET", url + query, {{"Authorization", *bearer}}});
+        auto query = encode_form({{"returnPartialSuccess", "true"},
+                                  {"fields", gce_instance_fields},
+                                  {"pageToken", cursor}});
+        auto page = fetch_gce_page(
+            io, {"GET", url + query, {{"Authorization", *bearer}}}, filter);
         if (!page)
           return page.failure();
         if (auto* by_zone = member_of(*page, "items").if_object())

@@ -154,18 +154,27 @@ result<address_list> discover_k8s(const join_arguments& args,
     return call.failure();
   auto name_space =
       client::escape_query(first_nonempty({args["namespace"], "default"}));
-  auto query = encode_form({{"labelSelector", args["label_selector"]},
-                            {"fieldSelector", args["field_selector"]}});
-  call->url = url_with_path(call->url, "/api/v1/namespaces/" + name_space +
-                                           "/pods?" + query);
+  auto url =
+      url_with_path(call->url, "/api/v1/namespaces/" + name_space + "/pods?");
   call->headers["Accept"] = "application/json";
-  auto pods = io.fetch_json(*call);
-  if (!pods)
-    return pods.failure();
-  bool on_host = parse_bool(args["host_network"]).value_or(false);
+  bool on_host = client::parse_boolean(args["host_network"]).value_or(false);
   address_list addresses;
-  for (auto& pod : items_of(member_of(*pods, "items")))
-    add_pod(addresses, pod, on_host);
+  auto listed =
+      for_each_page([&](const std::string& cursor) -> result<std::string> {
+        call->url =
+            url + encode_form({{"labelSelector", args["label_selector"]},
+                               {"fieldSelector", args["field_selector"]},
+                               {"limit", "100"},
+                               {"continue", cursor}});
+        auto pods = io.fetch_json(*call);
+        if (!pods)
+          return pods.failure();
+        for (auto& pod : items_of(member_of(*pods, "items")))
+          add_pod(addresses, pod, on_host);
+        return text_at_path(*pods, "metadata/continue");
+      });
+  if (!listed)
+    return listed.failure();
   return addresses;
 }
 

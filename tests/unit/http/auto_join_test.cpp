@@ -36,7 +36,8 @@ TEST_CASE("auto-join in a pod uses the pod's service account") {
   auto addresses = praetor::http::cloud::discover("provider=k8s", io);
   REQUIRE(addresses.has_value());
   CHECK(*addresses == std::vector<std::string>{"[::1]"});
-  CHECK(sent.url == "https://127.0.0.1:443/api/v1/namespaces/default/pods?");
+  CHECK(sent.url ==
+        "https://127.0.0.1:443/api/v1/namespaces/default/pods?limit=100");
   CHECK(sent.headers["Authorization"] == "Bearer token");
   CHECK(sent.tls.authorities == "ca.crt");
 }
@@ -64,3 +65,52 @@ users:
   CHECK(praetor::http::cloud::discover("provider=k8s", io).has_value());
   CHECK(sent.headers["Authorization"] == "Bearer secret");
 }
+
+namespace auto_join_test {
+
+namespace client = praetor::http::client;
+namespace cloud = praetor::http::cloud;
+
+// Grants every token, and gives the queued replies to the other requests.
+struct scripted_cloud {
+  std::vector<client::response> replies;
+  std::vector<std::string> urls = {};
+  std::int64_t now = 1'000'000'000; // 2001-09-09 01:46:40 UTC
+
+  client::external_io io() {
+    return {[this](auto& call) {
+              if (call.is_metadata)
+                return client::response{200, R"({"access_token":"t"})"};
+              urls.push_back(call.url);
+              return replies.at(urls.size() - 1);
+            },
+            [](auto& path) -> praetor::result<std::string> {
+              if (path != "kube")
+                return praetor::bad_input("no such file");
+              return std::string(R"({"users":[{"user":{"token":"t"}}],
+                "clusters":[{"cluster":{"server":"https://127.0.0.1"}}]})");
+            },
+            [](auto&) { return ""; }, [this] { return now; }};
+  }
+  bool sent(std::size_t request, const char* text) const {
+    return urls.at(request).find(text) != std::string::npos;
+  }
+};
+
+constexpr auto gce_entry = "provider=gce project_name=p tag_value=a";
+
+TEST_CASE("a GCE lookup sends a filter, and drops it if it is rejected") {
+  scripted_cloud gce{{{400, ""}, {200, "{}"}}};
+  CHECK(cloud::discover(gce_entry, gce.io()).has_value());
+  CHECK(gce.sent(0, "filter=tags.items%3A%22a%22"));
+  CHECK(!gce.sent(1, "filter="));
+  CHECK(gce.sent(1, "fields=nextPageToken"));
+}
+
+TEST_CASE("pods are listed in pages") {
+  scripted_cloud k8s{{{200, R"({"metadata":{"continue":"2"}})"}, {200, "{}"}}};
+  CHECK(cloud::discover("provider=k8s kubeconfig=kube", k8s.io()).has_value());
+  CHECK(k8s.sent(1, "continue=2"));
+}
+
+} // namespace auto_join_test
