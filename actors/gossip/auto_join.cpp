@@ -4,6 +4,7 @@
 #include "actors/base/random.hpp"
 #include "actors/gossip/prober.hpp"
 #include "http/cloud/discover.hpp"
+#include "http/cloud/throttle.hpp"
 
 #include <algorithm>
 #include <random>
@@ -12,7 +13,8 @@ namespace praetor::actors {
 
 auto_join::address_list
 discover_join_addresses(const auto_join::address_list& entries,
-                        const char* pool) {
+                        const char* pool,
+                        http::cloud::lookup_throttle& throttle) {
   if (std::ranges::none_of(entries, http::cloud::is_auto_join))
     return entries;
   auto_join::address_list addresses;
@@ -20,8 +22,7 @@ discover_join_addresses(const auto_join::address_list& entries,
   for (auto& entry : entries) {
     if (!http::cloud::is_auto_join(entry))
       addresses.push_back(entry);
-    else if (auto found =
-                 http::cloud::discover(entry, http::client::system_io()))
+    else if (auto found = throttle.discover(entry, http::client::system_io()))
       discovered.insert(discovered.end(), found->begin(), found->end());
     else
       log::error("agent: failed to discover servers: cluster={}: {}", pool,
@@ -43,8 +44,13 @@ void auto_join::resolve(caf::scheduled_actor* self, const address_list& entries,
                         const std::function<void(const address_list&)>& done) {
   if (std::ranges::none_of(entries, http::cloud::is_auto_join))
     return done(entries);
+  if (!throttle_)
+    throttle_ = std::make_shared<http::cloud::lookup_throttle>();
   worker_.run<address_list>(
-      self, [entries, pool] { return discover_join_addresses(entries, pool); },
+      self,
+      [entries, pool, throttle = throttle_] {
+        return discover_join_addresses(entries, pool, *throttle);
+      },
       [done](auto& addresses) {
         done(addresses ? *addresses : address_list());
       });

@@ -2,8 +2,13 @@
 
 #include "actors/runtime/blocking_worker.hpp"
 
+#include <memory>
 #include <string>
 #include <vector>
+
+namespace praetor::http::cloud {
+class lookup_throttle;
+}
 
 namespace praetor::actors {
 
@@ -20,11 +25,14 @@ public:
 
 private:
   blocking_worker worker_;
+  /// Only the jobs of `worker_` use the object.
+  std::shared_ptr<http::cloud::lookup_throttle> throttle_;
 };
 
 /// The blocking form of `auto_join::resolve`, for callers outside an actor.
 auto_join::address_list
 discover_join_addresses(const auto_join::address_list& entries,
-                        const char* pool);
+                        const char* pool,
+                        http::cloud::lookup_throttle& throttle);
 
 } // namespace praetor::actors

@@ -11,6 +11,7 @@
 #include "actors/node/certificates.hpp"
 #include "actors/node/system_config.hpp"
 #include "actors/offline/consul_folder.hpp"
+#include "http/cloud/throttle.hpp"
 #include "http/pki/agent_certificates.hpp"
 #include "storage/disk/posix_disk.hpp"
 
@@ -94,10 +95,11 @@ result<auto_config_response> retry_auto_config(const agent_config& config,
     return event == agent_event::interrupt || event == agent_event::terminate;
   };
   auto interrupted = fail(errc::unavailable, "interrupted by a signal");
+  http::cloud::lookup_throttle throttle;
   for (auto pause = certificate_retry_min;;
        pause = std::min(pause * 2, certificate_retry_max)) {
-    auto servers =
-        discover_join_addresses(config.tls.auto_config.server_addresses, "LAN");
+    auto servers = discover_join_addresses(
+        config.tls.auto_config.server_addresses, "LAN", throttle);
     for (const auto& address : join_addresses(servers, config.ports.server)) {
       auto response =
           request_auto_config(config, system,

@@ -2,6 +2,7 @@
 
 #include "http/cloud/aws_account.hpp"
 #include "http/cloud/discover.hpp"
+#include "http/cloud/throttle.hpp"
 
 #include <doctest/doctest.h>
 
@@ -111,6 +112,21 @@ TEST_CASE("pods are listed in pages") {
   scripted_cloud k8s{{{200, R"({"metadata":{"continue":"2"}})"}, {200, "{}"}}};
   CHECK(cloud::discover("provider=k8s kubeconfig=kube", k8s.io()).has_value());
   CHECK(k8s.sent(1, "continue=2"));
+}
+
+TEST_CASE("a lookup is not repeated before Retry-After has passed") {
+  for (auto [header, seconds] :
+       {std::pair("20", 20), std::pair("Sun, 09 Sep 2001 01:47:40 GMT", 60),
+        std::pair("99999999999999999999", 3600)}) {
+    scripted_cloud gce{{{429, "", {{"retry-after", header}}}, {200, "{}"}}};
+    cloud::lookup_throttle throttle;
+    CHECK(!throttle.discover(gce_entry, gce.io()));
+    gce.now += seconds;
+    CHECK(!throttle.discover(gce_entry, gce.io()));
+    CHECK(gce.urls.size() == 1);
+    gce.now += 1;
+    CHECK(throttle.discover(gce_entry, gce.io()).has_value());
+  }
 }
 
 } // namespace auto_join_test
