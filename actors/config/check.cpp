@@ -180,6 +180,15 @@ status check_joins(const join_settings& join) {
   return {};
 }
 
+void add_auto_join_warnings(agent_config& config) {
+  for (auto* entries : {&config.join.retry_join, &config.join.retry_join_wan,
+                        &config.join.primary_gateways,
+                        &config.tls.auto_config.server_addresses})
+    for (auto& entry : *entries)
+      for (auto& warning : http::cloud::auto_join_warnings(entry))
+        config.warnings.push_back("cloud auto-join: " + warning);
+}
+
 /// An alternative domain must not look like a name inside the first one.
 status check_alt_domain(const agent_config& config) {
   auto dot = config.alt_domain.find('.');
@@ -445,6 +454,7 @@ status check_settings_of(config_draft& draft) {
     return done;
   if (auto done = check_bootstrap(config); !done)
     return done;
+  add_auto_join_warnings(config);
   if (auto done = check_joins(config.join); !done)
     return done;
   if (auto done = check_numbers(config); !done)

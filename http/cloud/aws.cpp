@@ -11,13 +11,13 @@
 namespace praetor::http::cloud {
 namespace {
 
-// The element of DescribeInstances that holds an `addr_type`; null if unknown.
+// The element of DescribeInstances that holds an `addr_type`.
 const char* ec2_address_path(const std::string& type) {
-  if (type.empty() || type == "private_v4")
-    return "/instancesSet/item/privateIpAddress";
   if (type == "public_v4")
     return "/instancesSet/item/ipAddress";
-  return type == "public_v6" ? "/ipv6AddressesSet/item/ipv6Address" : nullptr;
+  if (type == "public_v6")
+    return "/ipv6AddressesSet/item/ipv6Address";
+  return "/instancesSet/item/privateIpAddress";
 }
 
 struct aws_search {
@@ -129,23 +129,30 @@ struct aws_search {
 } // namespace
 
 status check_aws(const join_arguments& args) {
-  bool is_ecs = args["service"] == "ecs";
   if (!args.has("tag_key") || !args.has("tag_value"))
     return bad_input("tag_key and tag_value are required");
-  if (args.has("service") && !is_ecs && args["service"] != "ec2")
-    return bad_input("service must be ec2 or ecs");
-  if (!ec2_address_path(args["addr_type"]))
-    return bad_input("addr_type must be private_v4, public_v4 or public_v6");
-  if (is_ecs && args["addr_type"].starts_with("public"))
-    return bad_input("addr_type must be private_v4 with service=ecs");
-  if (!is_ecs && (args.has("ecs_cluster") || args.has("ecs_family")))
-    return bad_input("ecs_cluster and ecs_family require service=ecs");
   if (args.has("access_key_id") != args.has("secret_access_key"))
     return bad_input(
         "access_key_id and secret_access_key must be set together");
   if (!consists_of(args["region"], "-"))
     return bad_input("region must consist of letters, digits and hyphens");
   return {};
+}
+
+std::vector<std::string> aws_warnings(const join_arguments& args) {
+  std::vector<std::string> warnings;
+  bool is_ecs = args["service"] == "ecs";
+  if (args.has("service") && !is_ecs && args["service"] != "ec2")
+    warnings.emplace_back("service must be ec2 or ecs; using ec2");
+  auto type = first_nonempty({args["addr_type"], "private_v4"});
+  if (type != "private_v4" &&
+      (is_ecs || (type != "public_v4" && type != "public_v6")))
+    warnings.emplace_back("addr_type must be private_v4 or, for EC2, public_v4 "
+                          "or public_v6; using private_v4");
+  if (!is_ecs && (args.has("ecs_cluster") || args.has("ecs_family")))
+    warnings.emplace_back(
+        "ecs_cluster and ecs_family have no effect without service=ecs");
+  return warnings;
 }
 
 result<address_list> discover_aws(const join_arguments& args,

@@ -24,7 +24,7 @@ constexpr provider_row provider_table[] = {
      check_aws, discover_aws, "access_key_id secret_access_key session_token"},
     {"azure",
      "tenant_id client_id subscription_id secret_access_key tag_name tag_key "
-     "tag_value resource_group vm_scale_set endpoint",
+     "tag_value resource_group vm_scale_set endpoint msft_telemetry_opt_in",
      check_azure, discover_azure, "secret_access_key"},
     {"gce",
      "project_name tag_value label_key label_value zone_pattern "
@@ -121,6 +121,17 @@ bool is_auto_join(std::string_view entry) {
 status check_auto_join(std::string_view entry) {
   auto provider = checked_provider(parse_join_entry(entry));
   return provider ? status() : named("cloud auto-join", provider.failure());
+}
+
+std::vector<std::string> auto_join_warnings(std::string_view entry) {
+  auto args = parse_join_entry(entry);
+  if (!args)
+    return {};
+  if ((*args)["provider"] == "aws")
+    return aws_warnings(*args);
+  if (client::parse_boolean((*args)["msft_telemetry_opt_in"]).value_or(false))
+    return {"msft_telemetry_opt_in has no effect: praetor sends no telemetry"};
+  return {};
 }
 
 result<address_list> discover(std::string_view entry, const external_io& io) {

@@ -34,6 +34,8 @@ status check_azure(const join_arguments& args);
 status check_gce(const join_arguments& args);
 status check_k8s(const join_arguments& args);
 
+std::vector<std::string> aws_warnings(const join_arguments& args);
+
 result<address_list> discover_aws(const join_arguments& args,
                                   const external_io& io);
 result<address_list> discover_azure(const join_arguments& args,

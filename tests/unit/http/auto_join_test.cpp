@@ -129,4 +129,16 @@ TEST_CASE("a lookup is not repeated before Retry-After has passed") {
   }
 }
 
+TEST_CASE("values that go-discover tolerates are accepted with a warning") {
+  for (std::string keys :
+       {"azure msft_telemetry_opt_in=true", "aws service=eks",
+        "aws addr_type=private", "aws service=ecs addr_type=public_v4",
+        "aws ecs_family=f"}) {
+    auto entry = "tag_key=a tag_value=b provider=" + keys;
+    CHECK(cloud::check_auto_join(entry).has_value());
+    CHECK(cloud::auto_join_warnings(entry).size() == 1);
+  }
+  CHECK(cloud::auto_join_warnings("provider=aws addr_type=public_v6").empty());
+}
+
 } // namespace auto_join_test
