@@ -295,7 +295,8 @@ status check_authority(const agent_config& config) {
   bool is_primary = config.primary_datacenter.empty() ||
                     config.primary_datacenter == config.datacenter;
   auto settings =
-      http::ca::check_provider(provider, connect.ca_config_json, is_primary);
+      http::ca::check_provider(provider, connect.ca_config_json, is_primary,
+                               http::client::system_io().variable);
   if (!settings)
     return bad_input("connect.ca_config: " + settings.failure().text);
   return {};

@@ -21,9 +21,10 @@ bool has_signing_certificate(const model::mesh_authority& ca) {
 }
 
 status check_provider(const std::string& provider,
-                      const std::string& config_json, bool is_primary) {
+                      const std::string& config_json, bool is_primary,
+                      const client::variable_lookup& variable) {
   if (provider == vault_provider) {
-    auto settings = read_vault_settings(config_json, is_primary);
+    auto settings = read_vault_settings(config_json, is_primary, variable);
     return settings ? status() : settings.failure();
   }
   if (provider == "aws-pca")
@@ -52,10 +53,12 @@ result<providers::vault_ptr> providers::connect(const std::string& config_json,
     std::rotate(cached, cached + 1, vaults_.end());
     return vaults_.back().second;
   }
-  auto settings = read_vault_settings(config_json, false);
+  auto settings = read_vault_settings(config_json, false, io_.variable);
   if (!settings)
     return settings.failure();
-  if (auto allowed = check_login_files(*settings, local_config_json_); !allowed)
+  if (auto allowed =
+          check_local_secrets(*settings, local_config_json_, io_.variable);
+      !allowed)
     return allowed.failure();
   if (vaults_.size() == vault_clients_max)
     vaults_.erase(vaults_.begin());

@@ -31,7 +31,8 @@ inline bool can_sign(const model::mesh_authority& ca) {
 
 /// Validates a provider's name and configuration. Contacts nothing.
 status check_provider(const std::string& provider,
-                      const std::string& config_json, bool is_primary);
+                      const std::string& config_json, bool is_primary,
+                      const client::variable_lookup& variable = {});
 
 /// The command that stores `root` and leaves the configuration as it is.
 model::authority_set root_update(const model::mesh_authority& ca,

@@ -178,7 +178,7 @@ result<model::authority_set>
 providers::plan_update(const config_update& update) {
   auto command = update.command;
   if (auto valid = check_provider(command.provider, command.config_json,
-                                  update.is_primary);
+                                  update.is_primary, io_.variable);
       !valid)
     return valid.failure();
   if (!update.is_primary)

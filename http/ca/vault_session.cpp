@@ -14,8 +14,10 @@ constexpr std::int64_t token_refresh_seconds_max = 3600;
 
 // The files are read for each call, so that replacing them needs no restart.
 result<client::external_tls> vault_session::load_tls() const {
-  client::external_tls tls{.server_name = settings_.tls_server_name,
-                           .verify = !settings_.tls_skip_verify};
+  client::external_tls tls{.authorities = settings_.ca_pem,
+                           .server_name = settings_.tls_server_name,
+                           .verify =
+                               !settings_.tls_skip_verify.value_or(false)};
   status loading;
   auto append = [&](std::string& pem, const std::string& path) {
     if (path.empty())
@@ -40,9 +42,7 @@ result<client::external_tls> vault_session::load_tls() const {
     if (tls.authorities.empty())
       return bad_input("CAPath has no certificates: " + settings_.ca_path);
   } else {
-    append(tls.authorities,
-           client::first_nonempty(
-               {settings_.ca_file, io_.variable("VAULT_CACERT")}));
+    append(tls.authorities, settings_.ca_file);
   }
   if (!loading)
     return loading.failure();
@@ -64,6 +64,9 @@ vault_session::send(const char* method, const std::string& name_space,
       {{"X-Vault-Request", "true"}, {"Content-Type", "application/json"}},
       body.empty() ? "" : canonical_json(body),
       *std::move(tls)};
+  message.headers.insert(settings_.headers.begin(), settings_.headers.end());
+  message.proxy_url = settings_.proxy_url;
+  message.timeout = settings_.timeout;
   if (!token_.empty())
     message.headers["X-Vault-Token"] = token_;
   if (!name_space.empty())
@@ -72,6 +75,7 @@ vault_session::send(const char* method, const std::string& name_space,
   // A standby redirects to the active node. The token never goes from HTTPS to
   // plain HTTP.
   if (reply && reply->status == 307 &&
+      !settings_.disables_redirects.value_or(false) &&
       (message.url.starts_with("http://") ||
        reply->headers["location"].starts_with("https://"))) {
     message.url = reply->headers["location"];

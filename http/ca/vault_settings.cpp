@@ -1,5 +1,6 @@
 #include "http/ca/vault_settings.hpp"
 
+#include "http/ca/vault_environment.hpp"
 #include "http/client/external.hpp"
 #include "http/json/hcl.hpp"
 #include "http/json/lenient_read.hpp"
@@ -92,11 +93,9 @@ status read_vault_fields(const boost::json::object& config,
   read("TLSSkipVerify", settings.tls_skip_verify);
   if (auto text = faults.text(); !text.empty())
     return bad_input("error decoding config: " + text);
-  if (settings.token.empty() != method.has_value())
-    return bad_input(
-        method ? "only one of Vault token or Vault auth method can be "
-                 "provided, but not both"
-               : "must provide a Vault token or configure a Vault auth method");
+  if (method && !settings.token.empty())
+    return bad_input("only one of Vault token or Vault auth method can be "
+                     "provided, but not both");
   if (!method)
     return {};
   auto login = plan_vault_login(*method);
@@ -110,6 +109,9 @@ status check_vault_settings(const vault_settings& settings, bool is_primary) {
   auto is_valid = [](const vault_mount& mount) {
     return !mount.path.empty() && is_clean_path("/" + mount.path);
   };
+  if (settings.token.empty() && settings.login.path.empty())
+    return bad_input(
+        "must provide a Vault token or configure a Vault auth method");
   if (auto url = client::split_url(settings.address); !url)
     return named("Address", url.failure());
   if (is_primary && !is_valid(settings.root))
@@ -135,8 +137,9 @@ status check_vault_settings(const vault_settings& settings, bool is_primary) {
 
 } // namespace
 
-result<vault_settings> read_vault_settings(const std::string& config_json,
-                                           bool is_primary) {
+result<vault_settings>
+read_vault_settings(const std::string& config_json, bool is_primary,
+                    const client::variable_lookup& variable) {
   auto common = read_authority_settings(config_json);
   auto config = common ? parse_json_object(config_json) : common.failure();
   if (!config)
@@ -144,6 +147,8 @@ result<vault_settings> read_vault_settings(const std::string& config_json,
   vault_settings settings;
   settings.common = *std::move(common);
   auto valid = read_vault_fields(*config, settings);
+  if (valid && variable)
+    valid = apply_vault_environment(settings, variable);
   for (auto* mount : {&settings.root, &settings.intermediate}) {
     mount->path = std::string(trimmed(mount->path, "/"));
     if (mount->name_space.empty())
@@ -156,10 +161,23 @@ result<vault_settings> read_vault_settings(const std::string& config_json,
   return settings;
 }
 
-status check_login_files(const vault_settings& settings,
-                         const std::string& local_config_json) {
+status check_local_secrets(const vault_settings& settings,
+                           const std::string& local_config_json,
+                           const client::variable_lookup& variable) {
+  auto local = read_vault_settings(local_config_json, false, variable);
+  auto goes_to = [&](const std::string& address) {
+    return trimmed(address, "/") == trimmed(settings.address, "/");
+  };
+  bool is_trusted = (local && goes_to(local->address)) ||
+                    goes_to(variable("VAULT_ADDR")) ||
+                    goes_to(variable("VAULT_AGENT_ADDR"));
+  if (!is_trusted &&
+      (settings.has_token_from_environment || !settings.headers.empty()))
+    return bad_input(
+        "Address: to use VAULT_TOKEN or VAULT_HEADERS, every server must also "
+        "name this address in VAULT_ADDR or connect.ca_config");
   std::set<std::string> allowed = {service_account_token_file};
-  if (auto local = read_vault_settings(local_config_json, false))
+  if (local)
     for (auto& [field, path] : local->login.files)
       allowed.insert(path);
   for (auto& [field, path] : settings.login.files)

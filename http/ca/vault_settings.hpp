@@ -2,6 +2,7 @@
 
 // The configuration of the Vault CA provider.
 
+#include "http/client/external.hpp"
 #include "http/pki/mesh_certificates.hpp"
 
 #include <boost/json/object.hpp>
@@ -37,19 +38,31 @@ struct vault_settings {
   std::string cert_file;
   std::string key_file;
   std::string tls_server_name;
-  bool tls_skip_verify = false;
+  std::optional<bool> tls_skip_verify;
+  // Only environment variables set the remaining members.
+  std::string ca_pem;
+  std::string proxy_url;
+  std::map<std::string, std::string> headers;
+  std::optional<std::chrono::milliseconds> timeout;
+  std::optional<bool> disables_redirects;
+  bool has_token_from_environment = false;
 };
 
 inline constexpr const char* service_account_token_file =
     "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
-result<vault_settings> read_vault_settings(const std::string& config_json,
-                                           bool is_primary);
+/// `variable`, unless it is null, supplies the VAULT_* defaults.
+result<vault_settings>
+read_vault_settings(const std::string& config_json, bool is_primary,
+                    const client::variable_lookup& variable);
 
 /// A login sends files to the configured address, so the HTTP API must not be
 /// able to name any file. It may name the Kubernetes service account token and
 /// the files in `local_config_json`, the server's own `connect.ca_config`.
-status check_login_files(const vault_settings& settings,
-                         const std::string& local_config_json);
+/// Likewise, VAULT_TOKEN and VAULT_HEADERS go only to an address that the
+/// server's own configuration or environment names.
+status check_local_secrets(const vault_settings& settings,
+                           const std::string& local_config_json,
+                           const client::variable_lookup& variable);
 
 } // namespace praetor::http::ca

@@ -221,8 +221,11 @@ std::string target(const client& self, const request& what,
     return how.scheme + "://localhost" + url.substr(slash);
   }
   auto bare = host_without_port(how.host);
-  if (!how.uses_proxy || bare == "localhost" || bare == "[::1]" ||
-      bare.rfind("127.", 0) == 0)
+  if (!how.proxy_url.empty()) {
+    curl().easy_setopt(handle, CURLOPT_PROXY, how.proxy_url.c_str());
+    curl().easy_setopt(handle, CURLOPT_NOPROXY, "");
+  } else if (!how.uses_proxy || bare == "localhost" || bare == "[::1]" ||
+             bare.rfind("127.", 0) == 0)
     curl().easy_setopt(handle, CURLOPT_PROXY, "");
   if (how.scheme == "https" && !how.tls_server_name.empty()) {
     auto there = host_and_port(how);

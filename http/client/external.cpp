@@ -32,11 +32,13 @@ result<response> send_external(const external_request& call) {
   connection.tls_server_name = call.tls.server_name;
   connection.verify = call.tls.verify;
   connection.uses_proxy = !call.is_metadata;
+  connection.proxy_url = call.proxy_url;
   request message;
   message.method = call.method;
   message.target = url->target;
   message.body = call.body;
-  message.timeout = call.is_metadata ? metadata_timeout : external_timeout;
+  message.timeout = call.timeout.value_or(call.is_metadata ? metadata_timeout
+                                                           : external_timeout);
   message.response_bytes_max = external_response_bytes_max;
   for (auto& [name, value] : call.headers) {
     if (value.find_first_of("\r\n") != value.npos)

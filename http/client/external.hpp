@@ -24,7 +24,12 @@ struct external_request {
   external_tls tls = {};
   /// Instance metadata is never fetched through a proxy, and times out sooner.
   bool is_metadata = false;
+  std::string proxy_url = {}; // empty: the proxy of the environment
+  std::optional<std::chrono::milliseconds> timeout = {};
 };
+
+/// Returns an environment variable; empty if it is not set.
+using variable_lookup = std::function<std::string(const std::string&)>;
 
 /// All effects of the Vault provider and of cloud auto-join. Tests replace
 /// them.
@@ -33,8 +38,7 @@ struct external_io {
   std::function<result<response>(const external_request&)> send;
   /// Reads a regular file of limited size.
   std::function<result<std::string>(const std::string&)> read_file;
-  /// An environment variable; empty if it is not set.
-  std::function<std::string(const std::string&)> variable;
+  variable_lookup variable;
   std::function<std::int64_t()> unix_seconds;
 
   /// Returns the response's body. A status other than 2xx is an error.

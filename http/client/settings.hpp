@@ -58,6 +58,7 @@ struct settings {
   bool uses_proxy = true; // the one that the environment names
   /// Where a reverse proxy serves the agent, such as "/consul".
   std::string path_prefix = {};
+  std::string proxy_url = {}; // overrides the environment
 };
 
 /// A variable of the environment, or nothing.

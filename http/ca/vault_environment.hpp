@@ -1,0 +1,12 @@
+#pragma once
+
+#include "http/ca/vault_settings.hpp"
+
+namespace praetor::http::ca {
+
+/// Fills in what the CA configuration omits from the environment variables of
+/// Vault's client.
+status apply_vault_environment(vault_settings& settings,
+                               const client::variable_lookup& variable);
+
+} // namespace praetor::http::ca
