@@ -2,8 +2,7 @@
 
 // Address templates: `{{ GetPrivateIP }}`, `{{ GetAllInterfaces | include
 // "name" "^eth" | attr "address" }}`. The text around them stays. The syntax is
-// that of Go's templates as far as one expression goes; `range`, `with` and
-// their like are refused by name.
+// that of Go's templates, without `define`, `template` and `block`.
 
 #include "actors/config/addresses.hpp"
 

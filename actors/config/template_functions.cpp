@@ -2,6 +2,7 @@
 
 #include "actors/config/rfc_networks.hpp"
 #include "actors/config/template_attributes.hpp"
+#include "actors/config/template_builtins.hpp"
 #include "http/pattern.hpp"
 #include "protocol/base/strings.hpp"
 
@@ -380,7 +381,7 @@ result<template_value> call_function(const std::string& name,
   auto found = std::find_if(std::begin(functions), std::end(functions),
                             [&](auto& one) { return one.name == name; });
   if (found == std::end(functions))
-    return fail(errc::unsupported, "function \"" + name + "\" not defined");
+    return call_builtin(name, given);
   auto wanted = found->texts + (found->call ? 1 : 0);
   if (given.size() != wanted)
     return bad_input("wrong number of args for " + name + ": want " +
@@ -388,11 +389,10 @@ result<template_value> call_function(const std::string& name,
                      std::to_string(given.size()));
   arguments texts;
   for (std::size_t i = 0; i < found->texts; ++i) {
-    auto* text = std::get_if<std::string>(&given[i]);
-    if (!text)
+    if (std::holds_alternative<template_list>(given[i]))
       return bad_input(name + ": argument " + std::to_string(i + 1) +
                        " must be a string");
-    texts.push_back(std::move(*text));
+    texts.push_back(shown(given[i]));
   }
   if (!found->call)
     return source(name, texts, all);
@@ -405,6 +405,10 @@ result<template_value> call_function(const std::string& name,
 std::string shown(const template_value& value) {
   if (auto* text = std::get_if<std::string>(&value))
     return *text;
+  if (auto* number = std::get_if<std::int64_t>(&value))
+    return std::to_string(*number);
+  if (auto* flag = std::get_if<bool>(&value))
+    return *flag ? "true" : "false";
   auto all = joined({"address", " "}, std::get<template_list>(value));
   return all ? std::get<std::string>(*all) : "";
 }

@@ -18,8 +18,9 @@ struct template_address {
 };
 
 using template_list = std::vector<template_address>;
-/// What a function takes and gives: text, numbers included, or addresses.
-using template_value = std::variant<std::string, template_list>;
+/// An argument or a result. A single address is a list of one.
+using template_value =
+    std::variant<std::string, template_list, std::int64_t, bool>;
 
 template_list make_template_list(const std::vector<interface_address>& all);
 

@@ -104,13 +104,39 @@ TEST_CASE("Go's syntax of one expression is known") {
   CHECK(expand("127.0.0.1 {{ GetPrivateIP }}") == "127.0.0.1 10.1.2.3");
 }
 
+TEST_CASE("address templates have Go's functions") {
+  CHECK(expand("{{ GetPrivateIP | printf `%s:8301` }}") == "10.1.2.3:8301");
+  CHECK(expand("{{ printf `%03d%%%x%-2v%q` 7 255 1 `a` }}") == "007%ff1 \"a\"");
+  CHECK(expand("{{ print `a` 1 (len .) (slice `abcd` 1 3) }}") == "a1 8bc");
+  CHECK(expand("{{ index . 2 | attr `address` }}") == "172.17.0.1");
+  CHECK(expand("{{ or (GetInterfaceIP `x`) `b` (index . 99) }}") == "b");
+  CHECK(expand("{{ and (lt 9 10) (eq 1 2 1) (not false) }}") == "true");
+}
+
+TEST_CASE("address templates have variables, conditions and loops") {
+  CHECK(expand("{{ if 0 }}a{{ else if 1 }}b{{ else }}c{{ end }}d") == "bd");
+  CHECK(expand("{{ with GetPrivateIP }}{{ . }}{{ end }}") == "10.1.2.3");
+  CHECK(expand("{{ $a := 1 }}{{ if 1 }}{{ $a = 2 }}{{ $a := 3 }}{{ end }}"
+               "{{/* ` */}}{{ $a }}") == "2");
+  CHECK(expand("{{ range $i, $a := . }}{{ if eq .Name `lo` }}{{ continue }}"
+               "{{ end }}{{ $i }}{{ $a.Name }}{{ break }}{{ end }}") ==
+        "2docker0");
+  for (auto* text :
+       {"{{ if 1 }}", "{{ end }}", "{{ break }}", "{{ $a }}", "{{ index . 8 }}",
+        "{{ slice . 2 1 }}", "{{ printf `%s` }}", "{{ printf `%` 1 }}",
+        "{{ eq 1 `1` }}",
+        "{{ $a := `a` }}{{ range . }}{{ range $ }}{{ $a = print $a $a }}{{ end "
+        "}}{{ end }}"})
+    CHECK_MESSAGE(expand(text).starts_with("error: "), text);
+}
+
 TEST_CASE("what is not known is refused by name") {
   CHECK(expand("{{ GetPublicAdress }}") ==
         "error: function \"GetPublicAdress\" not defined");
   CHECK(expand("{{ GetAllInterfaces | first }}") ==
         "error: function \"first\" not defined");
-  CHECK(expand("{{ range GetAllInterfaces }}{{ end }}") ==
-        "error: \"range\" is not supported in address templates");
+  CHECK(expand("{{ define `a` }}{{ end }}") ==
+        "error: \"define\" is not supported in address templates");
   CHECK(expand("{{ GetAllInterfaces | include \"rfc\" \"1\" }}") ==
         "error: unsupported RFC 1");
   CHECK(expand("{{ GetAllInterfaces | include \"colour\" \"1\" }}") ==
