@@ -3,6 +3,7 @@
 #include "actors/config/settings.hpp"
 #include "actors/config/template.hpp"
 
+#include "http/cloud/discover.hpp"
 #include "protocol/base/ip_address.hpp"
 
 #include <ifaddrs.h>
@@ -19,6 +20,7 @@
 #include <map>
 #include <memory>
 #include <sstream>
+#include <utility>
 
 namespace praetor::actors {
 
@@ -117,6 +119,32 @@ public:
       else
         out().client.push_back(one.host);
     }
+  }
+
+  /// Expands the templates in the lists of other hosts. Earlier releases
+  /// accepted any entry, so a failure is only a warning.
+  void remote_hosts() {
+    auto& config = draft_.config;
+    auto& join = config.join;
+    for (auto* entries :
+         {&join.retry_join, &join.retry_join_wan, &join.start_join,
+          &join.start_join_wan, &join.primary_gateways, &config.recursors})
+      for (auto& entry : std::exchange(*entries, {})) {
+        if (entry.find("{{") == entry.npos ||
+            http::cloud::is_auto_join(entry)) {
+          entries->push_back(entry);
+        } else if (auto text = expand_template(entry, interfaces_);
+                   text && !text->empty()) {
+          std::istringstream words(*text);
+          for (std::string word; words >> word;)
+            entries->push_back(word);
+        } else {
+          config.warnings.push_back(
+              "failed to expand the address template " + entry + ": " +
+              (text ? "it yields no address" : text.failure().text));
+          entries->push_back(entry);
+        }
+      }
   }
 
   void listeners() {
@@ -367,6 +395,7 @@ status resolve_addresses(config_draft& draft, interfaces_view interfaces) {
   draft.config.addresses = {};
   if (auto done = resolve.bind(); !done)
     return done;
+  resolve.remote_hosts();
   resolve.clients();
   resolve.listeners();
   return resolve.advertised();

@@ -31,7 +31,7 @@ void drop_invalid_gateways(agent_config& config) {
                      ? http::cloud::check_auto_join(entry)
                      : status();
     if (entry.starts_with("{{"))
-      valid = bad_input("address templates are not supported");
+      valid = bad_input("the address template yields no address");
     if (!valid)
       config.warnings.push_back("ignoring an entry of 'primary_gateways': " +
                                 valid.failure().text);
