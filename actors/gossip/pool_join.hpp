@@ -8,6 +8,7 @@
 #include "actors/gossip/auto_join.hpp"
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "protocol/gossip/duplicates.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -32,14 +33,19 @@ struct pool_join {
   auto_join discovery = {};
 };
 
-/// Makes one attempt to join `at_start`; the node stops if it fails.
+inline bool waits_for_name(const gossip_joined& attempt) {
+  return std::ranges::any_of(attempt.failures, gossip::is_name_in_use);
+}
+
+/// Makes one attempt to join `at_start`; the node stops if it fails, unless its
+/// name is in use, which may be by its own former address.
 template <class Self>
 void join_at_start(Self self, const gossip_prober_actor& prober,
                    pool_join& wanted, const char* pool) {
   auto whom = std::exchange(wanted.at_start, {});
   if (whom.empty())
     return;
-  request(self, prober, at::join::value, gossip_join{std::move(whom)})
+  request(self, prober, at::join::value, gossip_join{whom})
       .then(
           [=, &wanted](const gossip_joined& done) {
             if (done.reached > 0)
@@ -48,7 +54,12 @@ void join_at_start(Self self, const gossip_prober_actor& prober,
                                pool, done.reached);
             for (auto& why : done.failures)
               log::error("agent: {}", why);
-            if (wanted.give_up)
+            if (waits_for_name(done)) {
+              if (wanted.addresses.empty())
+                self->send(self, at::join::value);
+              wanted.addresses.insert(wanted.addresses.end(), whom.begin(),
+                                      whom.end());
+            } else if (wanted.give_up)
               wanted.give_up();
           },
           [](caf::error&) {
@@ -62,8 +73,9 @@ void join_pool(Self self, const gossip_prober_actor& prober, pool_join& wanted,
                clock& time, const char* pool) {
   if (wanted.addresses.empty())
     return;
-  auto again = [=, &wanted, &time] {
-    if (wanted.failures_max > 0 && ++wanted.failures > wanted.failures_max) {
+  auto again = [=, &wanted, &time](bool counts = true) {
+    if (counts && wanted.failures_max > 0 &&
+        ++wanted.failures > wanted.failures_max) {
       log::error("agent: max join retry exhausted, exiting: cluster={}", pool);
       return wanted.give_up ? wanted.give_up() : void();
     }
@@ -82,7 +94,7 @@ void join_pool(Self self, const gossip_prober_actor& prober, pool_join& wanted,
               for (auto& why : done.failures)
                 log::warn("agent: {}", why);
               log::warn("agent: Join failed, will retry: cluster={}", pool);
-              again();
+              again(!waits_for_name(done));
             },
             [=](caf::error&) { again(); });
   };

@@ -11,6 +11,9 @@
 namespace praetor::gossip {
 namespace {
 
+// Some member suspects a silent address within this many probe intervals.
+constexpr int silent_intervals_max = 10;
+
 // That a member has left frees its name for another address. Members who have
 // not heard it refuse the new owner, whose claim must therefore not take the
 // place of this rumour.
@@ -99,6 +102,15 @@ bool core::may_move(const member& known, const alive& heard) const {
   bool is_failed = known.status == member_status::failed;
   if (is_failed && now_ - known.since >= settings_.dead_reclaim)
     return true;
+  // A claimant that ran at the same time as the member is a copy, which must
+  // not take over because of a lost probe or a restart.
+  if (auto found = contests_.find(known.name); found != contests_.end()) {
+    auto& rival = found->second;
+    if (rival.claim.at == heard.at &&
+        (rival.has_holder_responded ||
+         now_ - rival.first > silent_intervals_max * settings_.probe_interval))
+      return false;
+  }
   auto id = tag_of(heard.tags, "id");
   return (is_failed || is_suspect(known.name)) && !id.empty() &&
          id == tag_of(known.tags, "id") &&
@@ -107,10 +119,15 @@ bool core::may_move(const member& known, const alive& heard) const {
 
 // The claimant may have no reason to repeat its claim when the name is free, so
 // the newest claim is kept for a while.
-void core::contest(const member& known, const alive& heard) {
+void core::contest(const member& known, const alive& heard, bool is_rejected) {
   auto& kept = contests_[known.name];
-  if (kept.claim.name.empty() || heard.incarnation >= kept.claim.incarnation)
-    kept = {heard, now_};
+  if (kept.claim.name.empty() || heard.incarnation >= kept.claim.incarnation) {
+    if (kept.claim.at != heard.at)
+      kept = {.first = now_};
+    kept.claim = heard;
+    kept.since = now_;
+    kept.was_rejected |= is_rejected;
+  }
   report(note::level::warning, "serf: Name conflict for '" + known.name +
                                    "' both " + to_text(known.at) + " and " +
                                    to_text(heard.at) + " are claiming");
@@ -127,7 +144,12 @@ void core::settle_contests() {
       return true;
     if (!may_move(known, one.claim))
       return false;
-    won.push_back(one.claim);
+    // A rejected agent may have stopped since, and it knows no members.
+    if (!one.was_rejected)
+      won.push_back(one.claim);
+    else if (open_.size() < exchanges_max)
+      open(open_exchange::purpose::sync, one.claim.at,
+           encode_stream(own_state(true)), settings_.stream_timeout);
     return true;
   });
   for (auto& one : won)

@@ -159,6 +159,9 @@ private:
   struct contest_for_name {
     alive claim;
     instant since{};
+    instant first{};                   // the first claim from this address
+    bool has_holder_responded = false; // to a probe sent after `first`
+    bool was_rejected = false;         // the claimant has not joined
     friend bool operator==(const contest_for_name&,
                            const contest_for_name&) = default;
   };
@@ -205,7 +208,8 @@ private:
   bool is_let_in(const alive& heard);
   void meet(const alive& heard);
   bool may_move(const member& known, const alive& heard) const;
-  void contest(const member& known, const alive& heard);
+  void contest(const member& known, const alive& heard,
+               bool is_rejected = false);
   void settle_contests();
   void renew(member& known, const alive& heard);
   void begin_suspicion(const member& known, const suspect& heard);
@@ -228,6 +232,12 @@ private:
   void sync_next();
   void reconnect();
   span push_pull_after() const;
+
+  // -- duplicates.cpp
+  const member* holder_against(const alive& claimant, bool is_alone) const;
+  status reject_duplicates(const push_pull& theirs);
+  status check_own_name(const push_pull& theirs);
+  void report_rejection(const std::string& prefix, const std::string& failure);
 
   // -- leaving.cpp
   void tick_farewell();

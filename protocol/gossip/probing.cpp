@@ -136,6 +136,9 @@ void core::end_probe(bool answered) {
   if (answered) {
     be_aware(-1);
     ++counters_.probes_answered;
+    if (auto rival = contests_.find(probe_->target);
+        rival != contests_.end() && probe_->sent > rival->second.first)
+      rival->second.has_holder_responded = true;
     counters_.last_round_trip = now_ - probe_->sent;
   }
   probe_.reset();

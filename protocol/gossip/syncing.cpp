@@ -4,6 +4,7 @@
 
 #include "protocol/gossip/codec.hpp"
 #include "protocol/gossip/core.hpp"
+#include "protocol/gossip/duplicates.hpp"
 #include "protocol/gossip/gateway_address.hpp"
 
 #include <algorithm>
@@ -159,6 +160,8 @@ std::string core::take_state(const open_exchange& asked,
   if (asked.why == open_exchange::purpose::join) {
     if (auto fits = admit(*theirs); !fits)
       return fits.failure().text;
+    if (auto is_free = check_own_name(*theirs); !is_free)
+      return is_free.failure().text;
     // Events from before we joined are not delivered here.
     events_.ignore_before(theirs->event_time);
     // When many members join at once, some miss rumours about the others:
@@ -172,6 +175,8 @@ std::string core::take_state(const open_exchange& asked,
 }
 
 void core::end_join(ticket which, const endpoint& whom, std::string failure) {
+  if (is_identity_in_use(failure))
+    report_rejection("serf: failed to join " + to_text(whom) + ": ", failure);
   out_.events.push_back(join_ended{which, whom, std::move(failure)});
 }
 
@@ -191,16 +196,28 @@ std::string core::serve(std::string_view request, const endpoint& from,
     return encode_stream(
         refusal{"the ping reached a node other than " + asked->target});
   }
+  if (auto* notice = std::get_if<refusal>(&*read);
+      notice && is_identity_in_use(notice->why)) {
+    std::ranges::replace_if(
+        notice->why, [](unsigned char c) { return c < ' '; }, ' ');
+    report_rejection("serf: another agent has this agent's identity: ",
+                     notice->why);
+  }
   auto* theirs = std::get_if<push_pull>(&*read);
   if (!theirs)
     return encode_stream(
         refusal{"the request is neither a push/pull message nor a ping"});
   if (farewell_ >= farewell::said)
     return encode_stream(refusal{"the agent is leaving the cluster"});
-  if (auto fits = admit(*theirs); theirs->join && !fits) {
-    report(note::level::warning, "memberlist: rejected a join from " +
-                                     to_text(from) + ": " +
-                                     fits.failure().text);
+  auto fits = theirs->join ? admit(*theirs) : status();
+  // An agent that is alone cannot hold its name against a whole pool.
+  if (fits && theirs->members.size() > 1)
+    fits = check_own_name(*theirs);
+  if (fits && theirs->join)
+    fits = reject_duplicates(*theirs);
+  if (!fits) {
+    report_rejection("memberlist: rejected a join from " + to_text(from) + ": ",
+                     fits.failure().text);
     return encode_stream(refusal{fits.failure().text});
   }
   auto answer = encode_stream(own_state(false));
@@ -244,6 +261,11 @@ status core::admit(const push_pull& theirs) {
 void core::merge(const push_pull& theirs) {
   const endpoint nowhere;
   for (auto& [what, state] : theirs.members) {
+    // The failure or leave of a namesake says nothing about our member.
+    if (auto* known = find(what.name);
+        state != claim::alive && what.name != name_ && known &&
+        is_present(*known) && known->at != what.at && !may_move(*known, what))
+      continue;
     switch (state) {
     case claim::alive:
       on(what, nowhere);

@@ -294,7 +294,8 @@ void judge_node_names(const std::vector<agent_facts>& agents, findings& out) {
                    "Node name conflict: " + name +
                        " is used by the agents at " +
                        listed({addresses.begin(), addresses.end()}) + ".",
-                   "Give each agent a unique node_name and restart it. If one "
+                   "Give each agent a unique node_name and node ID, and "
+                   "restart it. If one "
                    "has replaced the other, run: praetor force-leave NODE"});
 }
 
