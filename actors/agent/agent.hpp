@@ -67,6 +67,7 @@ struct agent_state {
   /// Records whose sync was denied by ACLs since the last anti-entropy run.
   std::set<std::string> blocked;
   std::size_t syncs_in_progress = 0;
+  bool is_displaced = false; // another live host has this node in the catalog
   bool has_blocked_tag = false; // see `gossip::sync_blocked_tag`
 
   std::map<std::string, health_checker_actor> checkers; // by check ID

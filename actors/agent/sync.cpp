@@ -5,8 +5,10 @@
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/submit.hpp"
+#include "protocol/gossip/duplicates.hpp"
 #include "protocol/gossip/member_incidents.hpp"
 #include "storage/state/catalog/agent_catalog.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -105,10 +107,36 @@ model::stamp stamp_of_change(const agent_state& state, model::author by,
           std::make_shared<const model::author>(std::move(by))};
 }
 
+// Gossip cannot reject namesakes that join different members at the same time.
+// The leader registers one of them, and the other must not modify its records.
+bool yields_to_namesake(agent_ptr self, const storage::catalog_table& catalog) {
+  auto& state = self->state;
+  auto owner = catalog.node(state.node.name);
+  auto health = catalog.check(state.node.name, storage::alive_check);
+  bool was_displaced = std::exchange(
+      state.is_displaced, owner && health &&
+                              health->status == model::check_status::passing &&
+                              !owner->id.empty() &&
+                              !model::equal_folded(owner->id, state.node.id) &&
+                              owner->address != state.node.address);
+  if (!state.is_displaced)
+    return false;
+  if (!was_displaced)
+    log::error("agent.anti_entropy: failed to sync: node name \"{}\" is in use "
+               "at {}. {}",
+               owner->name, owner->address, gossip::duplicate_remedy);
+  auto& time = *state.context->time;
+  time.cancel(state.next_sync);
+  state.next_sync = time.remind(self, agent::sync_again, at::sync::value);
+  return true;
+}
+
 void repair(agent_ptr self) {
   auto& state = self->state;
   auto& context = *state.context;
   auto newest = context.published->state.newest();
+  if (yields_to_namesake(self, newest->catalog))
+    return;
   state.blocked.clear();
   state.core.on_catalog(
       storage::repairs_of(state.local, state.node, newest->catalog),
@@ -194,6 +222,8 @@ void propose(agent_ptr self, const agent::proposal& what) {
       std::visit([](auto& one) { return model::command(one); }, what.command),
       what.text, what.by});
   ++self->state.syncs_in_progress;
+  if (self->state.is_displaced)
+    return finish(self, *sync);
   // The leader takes out a node that leaves, which this would bring back.
   if (self->state.context->published->shutdown.is_leaving() &&
       std::holds_alternative<model::catalog_register>(sync->command))

@@ -48,4 +48,26 @@ def clones(binary, home):
     until("the new address", lambda: shop_addresses(server) == [moved.address])
 
 
+@test("an agent does not sync over the node of another live host")
+def displaced(binary, home):
+    server = Node(binary, *ALONE, data_dir=home / "server").start()
+    worker = start_worker(binary, home, f"-retry-join={server.address}")
+    until("the service", lambda: shop_addresses(server))
+
+    def is_displaced():
+        # This is the catalog after the leader has registered a namesake.
+        server.put("/v1/catalog/deregister", {"Node": "worker"})
+        server.http("PUT", "/v1/catalog/register", {
+            "Node": "worker", "Address": "127.0.0.2",
+            "ID": "11111111-2222-3333-4444-555555555555",
+            "Service": {"Service": "ledger"},
+            "Check": {"Name": "serfHealth", "Status": "passing"}})
+        return server.get("/v1/catalog/service/ledger")
+
+    until("the other host", is_displaced)
+    worker.put("/v1/agent/reload")
+    worker.until_log(REMEDY)
+    equal(list(server.get("/v1/catalog/node/worker")["Services"]), ["ledger"])
+
+
 main()
