@@ -142,7 +142,25 @@ void on_news(datacenter_router_ptr self, const pool_event& news) {
   sort_by_distance(self);
 }
 
+// True if no other datacenter is reachable, or all servers of one have failed.
+bool lacks_datacenter(const datacenter_router_state& state) {
+  bool has_remote_server = false;
+  for (auto& [name, member] : state.members) {
+    auto way = state.ways.find(tag(member, "dc"));
+    if (way == state.ways.end())
+      continue;
+    if (!way->second.servers.servers.empty())
+      has_remote_server = true;
+    else if (member.status == gossip::member_status::failed)
+      return true;
+  }
+  return !has_remote_server;
+}
+
 void tick(datacenter_router_ptr self) {
+  auto& state = self->state;
+  repeat_join(self, state.wan, state.wanted, state.time->now(), "WAN",
+              lacks_datacenter(state));
   flood(self);
   rejoin(self);
   sort_by_distance(self);

@@ -402,8 +402,23 @@ void tell_own(member_reconciler_ptr self) {
             });
 }
 
+bool lacks_servers(const member_reconciler_state& state) {
+  if (state.readers->shutdown.is_leaving())
+    return false;
+  if (!state.raft)
+    return state.servers.servers.empty();
+  return !state.leads &&
+         !state.readers->raft.current_leadership()->leader_known;
+}
+
 void tick(member_reconciler_ptr self) {
   auto& state = self->state;
+  repeat_join(self, state.prober, state.wanted, state.time->now(), "LAN",
+              lacks_servers(state));
+  if (!state.raft) {
+    state.time->remind(self, autopilot_interval, at::tick::value);
+    return;
+  }
   follow_upgrade(self);
   follow_token_mode(state);
   tell_own(self);
@@ -426,8 +441,7 @@ member_reconciler(member_reconciler_ptr self,
   gossip::add_feature_tags(state.told, state.upgrades);
   state.told[gossip::agent_tokens_tag] = to_text(state.agent_tokens);
   state.members_due = state.time->now() + member_return_time_max;
-  if (state.raft)
-    self->send(self, at::tick::value);
+  self->send(self, at::tick::value);
   if (state.prober) {
     self->send(state.prober, at::subscribe::value,
                caf::actor_cast<gossip_listener_actor>(self));

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <optional>
 #include <utility>
 
 namespace praetor::actors {
@@ -19,6 +20,10 @@ namespace praetor::actors {
 /// Pause before the second attempt to join. It doubles each time, up to the
 /// configured maximum.
 inline constexpr span join_retry_least = std::chrono::milliseconds(100);
+
+/// How long an agent is without servers before it repeats a successful join.
+/// It outlasts an election, and doubles like the pause above.
+inline constexpr span join_repeat_least = std::chrono::seconds(5);
 
 /// An actor's data for joining a pool. The actor must handle `at::join` by
 /// calling `join_pool` again.
@@ -31,6 +36,9 @@ struct pool_join {
   int failures = 0;
   span pause = join_retry_least;
   auto_join discovery = {};
+  bool is_joining = false;
+  std::optional<instant> repeat_due = {}; // set while servers are missing
+  span repeat_pause = join_repeat_least;
 };
 
 inline bool waits_for_name(const gossip_joined& attempt) {
@@ -73,6 +81,7 @@ void join_pool(Self self, const gossip_prober_actor& prober, pool_join& wanted,
                clock& time, const char* pool) {
   if (wanted.addresses.empty())
     return;
+  wanted.is_joining = true;
   auto again = [=, &wanted, &time](bool counts = true) {
     if (counts && wanted.failures_max > 0 &&
         ++wanted.failures > wanted.failures_max) {
@@ -83,10 +92,11 @@ void join_pool(Self self, const gossip_prober_actor& prober, pool_join& wanted,
     wanted.pause = std::min(pause * 2, wanted.retry_max);
     time.remind(self, pause, at::join::value);
   };
-  auto join = [=](const std::vector<std::string>& addresses) {
+  auto join = [=, &wanted](const std::vector<std::string>& addresses) {
     request(self, prober, at::join::value, gossip_join{addresses})
         .then(
-            [=](const gossip_joined& done) {
+            [=, &wanted](const gossip_joined& done) {
+              wanted.is_joining = done.reached == 0;
               if (done.reached > 0)
                 return log::info("agent: Join completed. Synced with initial "
                                  "agents: cluster={} num_agents={}",
@@ -97,6 +107,43 @@ void join_pool(Self self, const gossip_prober_actor& prober, pool_join& wanted,
               again(!waits_for_name(done));
             },
             [=](caf::error&) { again(); });
+  };
+  wanted.discovery.resolve(self, wanted.addresses, pool, join);
+}
+
+/// Repeats a join that has succeeded before, since its addresses may now lead
+/// to other servers. The actor calls this periodically. Failures do not count
+/// towards `failures_max`: an outage must not stop a running agent.
+template <class Self>
+void repeat_join(Self self, const gossip_prober_actor& prober,
+                 pool_join& wanted, instant now, const char* pool,
+                 bool lacks_servers) {
+  if (!lacks_servers) {
+    wanted.repeat_due.reset();
+    wanted.repeat_pause = join_repeat_least;
+    return;
+  }
+  if (!prober || wanted.addresses.empty() || wanted.is_joining)
+    return;
+  auto pause = std::min(wanted.repeat_pause, wanted.retry_max);
+  wanted.repeat_due = wanted.repeat_due.value_or(now + pause);
+  if (now < *wanted.repeat_due)
+    return;
+  if (wanted.repeat_pause == join_repeat_least)
+    log::info("agent: servers are missing, repeating the join: cluster={}",
+              pool);
+  wanted.repeat_due.reset();
+  wanted.repeat_pause = pause * 2;
+  wanted.is_joining = true;
+  auto join = [=, &wanted](const std::vector<std::string>& addresses) {
+    request(self, prober, at::join::value, gossip_join{addresses})
+        .then(
+            [&wanted](const gossip_joined& done) {
+              wanted.is_joining = false;
+              for (auto& why : done.failures)
+                log::warn("agent: {}", why);
+            },
+            [&wanted](caf::error&) { wanted.is_joining = false; });
   };
   wanted.discovery.resolve(self, wanted.addresses, pool, join);
 }

@@ -70,4 +70,16 @@ def displaced(binary, home):
     equal(list(server.get("/v1/catalog/node/worker")["Services"]), ["ledger"])
 
 
+@test("a client agent repeats retry_join when its servers are replaced")
+def replaced_servers(binary, home):
+    old = Node(binary, *ALONE, "-node=old", data_dir=home / "old").start()
+    new = Node(binary, *ALONE, "-node=new", data_dir=home / "new")
+    worker = start_worker(binary, home, "-retry-interval=1s", "-retry-max=1",
+                          *(f"-retry-join={s.address}" for s in (old, new)))
+    old.kill()
+    worker.until_log("repeating the join")
+    new.start()
+    until("the service", lambda: shop_addresses(new) == [worker.address])
+
+
 main()
