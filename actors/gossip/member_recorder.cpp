@@ -1,6 +1,7 @@
 #include "actors/gossip/member_recorder.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/gossip/member_tags.hpp"
 #include "storage/disk/framed_file.hpp"
 
 namespace praetor::actors {
@@ -46,7 +47,11 @@ void on_news(member_recorder_ptr self, const pool_event& news) {
   if (known == now)
     return;
   known = std::move(now);
-  write_soon(self);
+  if (!is_server(who))
+    return write_soon(self);
+  // After a crash, this address may be the only way back into the cluster.
+  state.due = true;
+  self->send(self, at::flush::value);
 }
 
 } // namespace
@@ -93,8 +98,7 @@ member_recorder(member_recorder_ptr self, std::shared_ptr<member_file> file,
   return {
       [=](at::report, const pool_event& news) { on_news(self, news); },
       [=](at::flush) {
-        self->state.due = false;
-        if (!self->state.left)
+        if (std::exchange(self->state.due, false) && !self->state.left)
           write(self);
       },
       [=](at::leave) {

@@ -16,7 +16,7 @@
 namespace praetor::actors {
 
 /// Changes are collected for this long and written together: when a cluster
-/// starts, all its members join within a moment.
+/// starts, all its members join within a moment. Servers are written at once.
 inline constexpr span member_write_delay = std::chrono::seconds(1);
 
 /// More than `known_members_max` members with the longest names need.

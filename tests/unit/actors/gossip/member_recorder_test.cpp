@@ -63,6 +63,14 @@ TEST_CASE_FIXTURE(recorder_fixture, "others are kept until they leave, failed "
   CHECK(!file->load().left);
 }
 
+TEST_CASE_FIXTURE(recorder_fixture, "a server is stored without a delay") {
+  auto server = make_member("s");
+  server.tags = gossip::pack_tags({{"role", "consul"}});
+  world.tell(recorder, at::report::value,
+             pool_event{"lan", gossip::member_change{change::joined, server}});
+  CHECK(kept() == "s");
+}
+
 TEST_CASE_FIXTURE(recorder_fixture, "a member without a port is not stored") {
   auto portless = make_member("b");
   portless.at.port = 0;
