@@ -62,6 +62,8 @@ void start_checker(agent_ptr self, const std::string& id) {
   made.status = model::check_status::is_known(status) ? status : "";
   made.output = found->second.record.output;
   made.seed = state.rng.next();
+  if (kind == "ttl")
+    made.ttl_left = state.core.resume_ttl(id, state.context->wall_ms());
   state.checkers.emplace(id,
                          io::spawn_small(self->system(), state.context->loop,
                                          health_checker, made));

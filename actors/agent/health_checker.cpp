@@ -101,6 +101,8 @@ void health_checker(health_checker_ptr self,
       parts.status, prng(parts.seed), parts.means->time->now());
   if (!parts.output.empty() && !parts.status.empty())
     state.check->restore(parts.status, parts.output);
+  if (parts.ttl_left)
+    state.check->resume_ttl(parts.means->time->now() + *parts.ttl_left);
   if (state.check->rules().interval > span{})
     later(self, state.check->first_delay(), at::probe::value);
   arm_deadline(self);

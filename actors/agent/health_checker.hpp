@@ -30,6 +30,7 @@ struct health_checker_parts {
   std::string status = {}; // what is known of it so far
   std::string output = {};
   std::uint64_t seed = 1;
+  std::optional<span> ttl_left = {}; // default: the whole TTL
 };
 
 struct health_checker_state;

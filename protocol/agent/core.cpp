@@ -109,8 +109,10 @@ void core::follow(const model::probe_changes& changes) {
   add(out_.stop, changes.stop);
   add(out_.start, changes.start);
   for (auto& id : changes.stop)
-    if (!local_.checks.contains(id))
+    if (!local_.checks.contains(id)) {
       new_aliases_.erase(id);
+      expiries_.by_check.erase(id);
+    }
   for (auto& id : changes.start)
     if (auto found = local_.checks.find(id);
         found != local_.checks.end() &&
@@ -135,8 +137,10 @@ status core::add_service(model::service_definition definition,
   }
   tell(task_kind::service, id, whose);
   keep_service(id, whose);
-  for (auto& check : changes->start)
+  for (auto& check : changes->start) {
+    expiries_.by_check.erase(check);
     keep_check(check, whose);
+  }
   follow(*changes);
   settle(whose);
   return {};
@@ -180,6 +184,7 @@ status core::add_check(model::check_definition definition,
     return changes.failure();
   if (!type.empty())
     local_.checks.at(id).record.type = type;
+  expiries_.by_check.erase(id);
   hold(whose);
   tell(task_kind::check, id, whose);
   keep_check(id, whose);

@@ -128,6 +128,9 @@ public:
                  const std::string& output, waiter whose = 0);
   /// A client has renewed a TTL check.
   void on_renewal(const std::string& id, std::uint64_t wall_ms);
+  /// The time until a TTL check whose checker starts now expires. A restart or
+  /// a reload continues the running TTL, and a registration begins a new one.
+  span resume_ttl(const std::string& id, std::uint64_t wall_ms);
   void save_expiries(waiter whose = 0);
 
   void on_seen(std::uint64_t ticket, result<sight> what);
@@ -261,7 +264,7 @@ private:
   std::set<std::string> new_aliases_;
   std::map<std::string, alias_source> sources_; // by node, in lower case
 
-  model::kept_expiries expiries_; // of TTL checks that the API made
+  model::kept_expiries expiries_; // of TTL checks
   bool expiries_are_new_ = false;
 };
 

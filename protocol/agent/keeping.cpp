@@ -73,13 +73,36 @@ bool core::is_renewed(const std::string& id) const {
 }
 
 void core::on_renewal(const std::string& id, std::uint64_t wall_ms) {
-  if (!settings_.keeps_files || !is_renewed(id))
+  auto found = local_.checks.find(id);
+  if (found == local_.checks.end() || !has_ttl(found->second))
     return;
   auto ttl = std::chrono::ceil<std::chrono::milliseconds>(
       std::min(local_.checks.at(id).definition.ttl(), health::wait_max));
+  bool is_first = !expiries_.by_check.contains(id);
   expiries_.by_check[id] = wall_ms + static_cast<std::uint64_t>(ttl.count());
-  if (!std::exchange(expiries_are_new_, true))
-    out_.expiries_due = true;
+  if (!settings_.keeps_files || std::exchange(expiries_are_new_, true))
+    return;
+  out_.expiries_due = true;
+  // A crash must not leave a saved status without any expiry time.
+  if (is_first)
+    save({expiries_, 0});
+}
+
+span core::resume_ttl(const std::string& id, std::uint64_t wall_ms) {
+  auto& check = local_.checks.at(id);
+  PRAETOR_ASSERT(has_ttl(check));
+  auto ttl = std::min(check.definition.ttl(), health::wait_max);
+  if (check.record.status == model::check_status::critical)
+    return ttl;
+  auto expiry = expiries_.by_check.find(id);
+  if (expiry == expiries_.by_check.end()) {
+    on_renewal(id, wall_ms);
+    return ttl;
+  }
+  // The wall clock may have been set back.
+  auto ttl_ms = std::chrono::ceil<std::chrono::milliseconds>(ttl).count();
+  return std::chrono::milliseconds(std::min<std::uint64_t>(
+      std::max(expiry->second, wall_ms) - wall_ms, ttl_ms));
 }
 
 void core::save_expiries(waiter whose) {
@@ -146,8 +169,11 @@ void core::restore(const model::kept_local& kept, const kept_rules& rules,
                    std::uint64_t wall_ms) {
   model::probe_changes changes;
   // At a reload nothing was read from the disk, and what is known stays.
-  expiries_.by_check.insert(kept.expiries.by_check.begin(),
-                            kept.expiries.by_check.end());
+  for (auto& [id, expires_ms] : kept.expiries.by_check)
+    // As in Consul, an expired check of a configuration file starts over with
+    // its configured status.
+    if (expires_ms > wall_ms || !local_.checks.contains(id))
+      expiries_.by_check.emplace(id, expires_ms);
   for (auto& one : kept.services) {
     auto& id = one.service.id;
     auto why = restore_service(one, rules, changes);

@@ -108,6 +108,9 @@ public:
   /// saved. Reports nothing.
   void restore(std::string status, std::string output);
 
+  /// Makes the running TTL of a TTL check expire at `end`.
+  void resume_ttl(instant end) { ttl_end_ = end; }
+
   /// The delay before the first probe: random and below the interval, so that
   /// checks which are registered together spread evenly.
   span first_delay();

@@ -329,6 +329,20 @@ TEST_CASE_FIXTURE(kept_fixture, "what cannot be taken up loses its file") {
   CHECK(status_of("defined") == "critical");
 }
 
+TEST_CASE_FIXTURE(kept_fixture, "only a registration restarts a running TTL") {
+  keep("a", "passing");
+  saved.expiries.by_check = {{"a", 25'000}};
+  own.restore(saved, all_fine(), 21'000);
+  CHECK(own.resume_ttl("a", 21'000) == 4s);
+  CHECK(own.resume_ttl("a", 26'000) == 0s);
+  CHECK(own.resume_ttl("a", 1000) == 10s); // the clock was set back
+  auto definition = saved.checks[0].definition;
+  definition.status = "passing";
+  REQUIRE(own.add_check(definition, ""));
+  CHECK(own.resume_ttl("a", 24'000) == 10s);
+  CHECK(own.resume_ttl("a", 27'000) == 7s);
+}
+
 TEST_CASE_FIXTURE(kept_fixture, "a reload does not forget when TTL checks "
                                 "end") {
   keep("a", "passing");
