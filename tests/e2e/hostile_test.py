@@ -517,7 +517,7 @@ def connection_flood(binary):
             with node.connect(source=source) as client:
                 with contextlib.suppress(OSError):
                     client.sendall(head("GET", "/v1/status/leader"))
-                    return client.recv(8) == b"HTTP/1.1"
+                    return client.recv(12) == b"HTTP/1.1 200"
                 return False
 
         until("the free place", is_free)
@@ -533,6 +533,8 @@ def configured_limit(binary):
             client.sendall(head("GET", "/v1/status/leader"))
             equal(read_answer(client)[0], 200, "status")
         with node.connect(source=source) as refused:
+            refused.sendall(head("GET", "/v1/status/leader"))
+            equal(read_answer(refused)[0], 429, "the status of the fourth")
             check(is_closed(refused), "the fourth is not closed")
 
 

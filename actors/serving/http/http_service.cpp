@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/serving/http/bind_order.hpp"
+#include "actors/serving/http/excess_connection.hpp"
 
 #include <caf/send.hpp>
 
@@ -11,6 +12,7 @@
 #include <grp.h>
 #include <optional>
 #include <pwd.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <utility>
@@ -77,6 +79,8 @@ status set_owner(const std::string& path, const unix_socket_settings& to) {
 status http_service::open(const agent_config& config) {
   counts_ = std::make_shared<io::connection_counts>(
       config.limits.http_max_conns_per_client);
+  excess_counts_ = std::make_shared<io::connection_counts>(
+      excess_connections_per_client_max);
   has_https_ = !config.addresses.https.empty();
   has_grpc_tls_ = !config.addresses.grpc_tls.empty();
   if (auto ok = configure(config.tls); !ok)
@@ -184,7 +188,15 @@ void http_service::on_socket(int socket, std::string peer, bool is_secure) {
 
 void http_service::begin(const http_loop& where, int socket,
                          const std::string& peer, const secure_ptr& secure) {
-  if (!counts_->add(peer)) {
+  bool is_excess = !counts_->add(peer);
+  auto& counts = is_excess ? excess_counts_ : counts_;
+  if (is_excess &&
+      (counts->total() >= excess_connections_max || !counts->add(peer))) {
+    if (!secure) {
+      auto response = excess_connection_response();
+      ::send(socket, response.data(), response.size(),
+             MSG_NOSIGNAL | MSG_DONTWAIT);
+    }
     ::close(socket);
     return;
   }
@@ -192,16 +204,19 @@ void http_service::begin(const http_loop& where, int socket,
   if (secure) {
     auto ssl = secure->accept();
     if (!ssl) { // no memory
-      counts_->remove(peer);
+      counts->remove(peer);
       ::close(socket);
       return;
     }
     pipe = std::make_unique<io::tls_pipe>(std::move(ssl));
   }
-  auto session = io::spawn_on(*system_, where.on, http_session, where.services);
+  auto session =
+      is_excess
+          ? io::spawn_on(*system_, where.on, excess_connection, where.services)
+          : io::spawn_on(*system_, where.on, http_session, where.services);
   auto stream =
       std::make_shared<std::unique_ptr<io::byte_stream>>(io::make_stream(
-          *where.on, socket, peer, counts_, session, std::move(pipe)));
+          *where.on, socket, peer, counts, session, std::move(pipe)));
   caf::anon_send(session, at::adopt::value, stream_handover{stream});
 }
 

@@ -60,6 +60,7 @@ private:
   std::size_t loops_for_few_ = 1;
   std::size_t next_loop_ = 0;
   std::shared_ptr<io::connection_counts> counts_;
+  std::shared_ptr<io::connection_counts> excess_counts_; // being rejected
   std::vector<std::unique_ptr<io::listener>> listeners_;
   std::vector<std::string> greetings_; // for the log, once they accept
   bool has_https_ = false;
