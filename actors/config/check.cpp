@@ -16,6 +16,7 @@
 #include "http/records/mesh/decode_mesh.hpp"
 #include "http/records/mesh/mesh_checks.hpp"
 #include "http/records/mesh/proxies.hpp"
+#include "http/routes/bodies.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
 #include "protocol/base/ip_network.hpp"
@@ -364,13 +365,10 @@ void lower(std::uint64_t& setting, const char* name, std::uint64_t most,
 }
 
 void lower_limits(agent_config& config) {
-  constexpr std::uint64_t others = std::uint64_t{64} << 10; // key and session
-  constexpr std::uint64_t value_max = model::command_bytes_max - others;
-  lower(config.limits.kv_max_value_size, "limits.kv_max_value_size", value_max,
-        config.warnings);
-  // In JSON, values are longer by a third.
+  lower(config.limits.kv_max_value_size, "limits.kv_max_value_size",
+        http::body_settings_max.kv_value, config.warnings);
   lower(config.limits.txn_max_req_len, "limits.txn_max_req_len",
-        value_max / 3 * 4, config.warnings);
+        http::body_settings_max.transaction, config.warnings);
 }
 
 /// No two listeners on one address and port.

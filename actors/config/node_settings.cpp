@@ -51,13 +51,25 @@ dns::settings make_dns_settings(const agent_config& config,
   return rules;
 }
 
+namespace {
+
+// As in Consul, raising the limit of values also raises that of transactions.
+std::uint64_t transaction_limit_of(const agent_config& config) {
+  auto& limits = config.limits;
+  return limits.kv_max_value_size > limit_settings().kv_max_value_size
+             ? std::max(limits.kv_max_value_size, limits.txn_max_req_len)
+             : limits.txn_max_req_len;
+}
+
+} // namespace
+
 http::limits make_bounds(const agent_config& config) {
   http::limits made;
   constexpr std::size_t header_slack = 4096; // as Go's HTTP server
   if (auto bytes = config.http.max_header_bytes; bytes > 0)
     made.header_bytes = static_cast<std::size_t>(bytes) + header_slack;
   http::body_settings set{config.limits.kv_max_value_size,
-                          config.limits.txn_max_req_len};
+                          transaction_limit_of(config)};
   made.body_bytes_for = [set](const http::request& head) {
     // What only reads has no use for a body.
     return http::body_bytes_max(http::is_write(head) ? head.policy().body
@@ -113,7 +125,7 @@ http::node_context make_node_context(const agent_config& config) {
   made.validates_kv_keys = !config.disable_kv_key_validation;
   made.command_line = read_command_line();
   made.kv_value_bytes_max = config.limits.kv_max_value_size;
-  made.txn_bytes_max = config.limits.txn_max_req_len;
+  made.txn_bytes_max = transaction_limit_of(config);
   if (!config.server)
     made.session_ttl_min = {}; // the servers decide
   else if (config.session_ttl_min > span{})

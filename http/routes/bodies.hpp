@@ -6,6 +6,7 @@
 #include "http/node_context.hpp"
 #include "http/route_policy.hpp"
 #include "protocol/model/acl/authorizer.hpp"
+#include "protocol/model/command.hpp"
 
 namespace praetor::http {
 
@@ -18,6 +19,13 @@ struct body_settings {
   std::uint64_t kv_value = 512 * 1024;    // limits.kv_max_value_size
   std::uint64_t transaction = 512 * 1024; // limits.txn_max_req_len
 };
+
+/// The highest settings that fit into a Raft log entry.
+inline constexpr body_settings body_settings_max = [] {
+  constexpr std::uint64_t others = std::uint64_t{64} << 10; // key and session
+  constexpr std::uint64_t value = model::command_bytes_max - others;
+  return body_settings{value, value / 3 * 4}; // base64 adds a third
+}();
 
 std::uint64_t body_bytes_max(body_class body, const body_settings& set);
 

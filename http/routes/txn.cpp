@@ -38,11 +38,14 @@ constexpr verb_name verbs[] = {
 std::optional<action> too_large(const call& c) {
   if (!c.from.body_too_large && c.from.body.size() <= c.node.txn_bytes_max)
     return std::nullopt;
-  return refuse(413, "Request body(" + std::to_string(c.from.body_length) +
-                         " bytes) too large, max size: " +
-                         std::to_string(c.node.txn_bytes_max) +
-                         " bytes. See https://www.consul.io/docs/agent/"
-                         "options.html#txn_max_req_len.");
+  auto limit = c.from.body_too_large && c.from.body_max > 0
+                   ? c.from.body_max
+                   : c.node.txn_bytes_max;
+  return refuse(413,
+                "Request body(" + std::to_string(c.from.body_length) +
+                    " bytes) too large, max size: " + std::to_string(limit) +
+                    " bytes. See https://www.consul.io/docs/agent/"
+                    "options.html#txn_max_req_len.");
 }
 
 const verb_name* find_verb(const kv_operation& given) {

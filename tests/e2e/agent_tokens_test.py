@@ -132,18 +132,20 @@ def _(binary, home):
     equal(instances(root, "ledger"), ["database"], "the instances of ledger")
 
 
-@test("a server applies its own body limits to what an agent forwards")
+@test("the receiving agent limits values, and the server other bodies")
 def _(binary, home):
     root = start_with_acls(binary, *ALONE, data_dir=home / "server")
-    limits = {"kv_max_value_size": 4 << 20, "txn_max_req_len": 4 << 20}
+    limits = {"kv_max_value_size": 4 << 20}
     guest = root.at(join(binary, home, root, "guest", {"limits": limits}))
     large = "x" * (1 << 20)
-    for path, body in (
-            ("/v1/kv/large", large),
-            ("/v1/catalog/register",
-             {"Node": "a", "Address": "::1",
-              "Check": {"Name": "a", "Output": large}})):
-        equal(guest.http("PUT", path, body).status, 413, path)
+    txn = [{"KV": {"Verb": "set", "Key": "large", "Value": large}}]
+    for path, body in (("/v1/kv/large", large), ("/v1/txn", txn)):
+        equal(guest.http("PUT", path, body).status, 200, path)
+        equal(root.http("PUT", path, body).status, 413, path)
+    equal(guest.node.http("PUT", "/v1/txn", txn).status, 413, "without a token")
+    equal(guest.http("PUT", "/v1/catalog/register", {
+        "Node": "a", "Address": "::1",
+        "Check": {"Name": "a", "Output": large}}).status, 413, "a registration")
 
 
 @test("a new cluster never trusts an agent of an earlier release",

@@ -9,6 +9,7 @@
 #include "actors/serving/rpc/forwarding.hpp"
 #include "actors/serving/views/view_protocol.hpp"
 #include "http/options.hpp"
+#include "http/routes/bodies.hpp"
 #include "http/routes/router.hpp"
 #include "http/uri.hpp"
 
@@ -160,9 +161,6 @@ const http::node_context& context_of(rpc_server_state& state,
                                      const remote_request& asked) {
   bool is_ours =
       asked.node.empty() || asked.node == state.with->node_context->node_name;
-  if (is_ours && !asked.shows_wan_addresses &&
-      !state.with->node_context->disables_coordinates)
-    return *state.with->node_context;
   if (state.contexts.size() >= contexts_kept_max)
     state.contexts.clear();
   auto& kept = state.contexts[{asked.node, asked.shows_wan_addresses}];
@@ -170,6 +168,8 @@ const http::node_context& context_of(rpc_server_state& state,
     kept = *state.with->node_context;
     if (!is_ours)
       kept.node_name = asked.node;
+    kept.kv_value_bytes_max = http::body_settings_max.kv_value;
+    kept.txn_bytes_max = http::body_settings_max.transaction;
     kept.shows_wan_addresses = asked.shows_wan_addresses;
     kept.translate_wan_addresses = false; // the forwarding agent decides
     kept.disables_coordinates = false;    // here too
@@ -210,11 +210,29 @@ std::string acl_datacenter_of(const serving_parts& with,
   return datacenter == with.node_context->datacenter ? "" : datacenter;
 }
 
+// As in Consul, the agent that receives a value or a transaction limits its
+// size. Decoding a large transaction is expensive, so it needs a writer's
+// token.
+bool is_limited_by_sender(const serving_parts& with,
+                          const http::request& request) {
+  auto body = request.policy().body;
+  if (body != http::body_class::transaction)
+    return body == http::body_class::value;
+  return !with.access ||
+         http::may_send_body(request, rights_of(with, http::token_of(request)),
+                             *with.node_context)
+             .has_value();
+}
+
 // The agent that has read the body may have higher limits than this server.
 void limit_body(const rpc_server_state& state, http::request& request) {
   if (!state.body_bytes_max)
     return;
   request.body_max = state.body_bytes_max(request);
+  if (request.body_length > request.body_max &&
+      is_limited_by_sender(*state.with, request))
+    request.body_max =
+        http::body_bytes_max(request.policy().body, http::body_settings_max);
   request.body_too_large = request.body_length > request.body_max;
   if (request.body_too_large)
     request.body.clear();
