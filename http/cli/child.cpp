@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -101,6 +102,8 @@ result<child> child::start(const child_options& options) {
     return fail(errc::io, "failed to start the child process: " + reason);
   }
   if (pid == 0) {
+    if (options.stops_with_parent)
+      ::prctl(PR_SET_PDEATHSIG, SIGTERM);
     ::dup2(input, STDIN_FILENO);
     for (const auto& [name, value] : options.environment)
       ::setenv(name.c_str(), value.c_str(), 1);

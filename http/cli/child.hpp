@@ -17,6 +17,7 @@ struct child_options {
   std::vector<std::pair<std::string, std::string>> environment; // added
   std::optional<std::string> input; // written to it; else ours or none
   bool pass_input = false;
+  bool stops_with_parent = false; // gets SIGTERM if this process is killed
 };
 
 class child {

@@ -3,6 +3,7 @@
 #include "http/cli/child.hpp"
 #include "http/cli/commands.hpp"
 #include "http/cli/lock_holder.hpp"
+#include "http/cli/process_tree.hpp"
 #include "http/cli/session.hpp"
 
 #include <csignal>
@@ -131,17 +132,23 @@ private:
 };
 
 /// Ends the child, gently and then not, and returns how it ended.
-std::string end(child& process) {
+std::string end(child& process, span grace) {
+  auto until = clock::now() + grace;
+  process_tree tree(process.pid());
   // A child may know the signal that ended us, such as Ctrl-C's.
   if (stop_requested())
     process.send(stop_signal());
-  process.send(SIGTERM);
-  auto until = clock::now() + kill_grace;
-  while (clock::now() < until) {
-    if (auto ending = process.ended())
-      return *ending;
+  std::optional<std::string> ending;
+  do {
+    tree.terminate();
     std::this_thread::sleep_for(child_poll);
-  }
+    tree.refresh();
+    if (!ending)
+      ending = process.ended();
+  } while (!(ending && tree.empty()) && clock::now() < until);
+  tree.kill();
+  if (ending)
+    return *ending;
   process.send(SIGKILL);
   return process.wait();
 }
@@ -164,6 +171,7 @@ struct runner {
     child_options how;
     how.words = words;
     how.shell = options.shell;
+    how.stops_with_parent = true;
     how.pass_input = options.pass_stdin;
     how.environment = {{"CONSUL_LOCK_HELD", "true"}};
     auto started = child::start(how);
@@ -187,7 +195,7 @@ struct runner {
     note(held.lost() ? "Lock lost, killing child"
                      : "Shutdown triggered, killing child");
     note("Terminating child pid " + std::to_string(started->pid()));
-    if (auto ending = end(*started); !ending.empty())
+    if (auto ending = end(*started, kill_grace); !ending.empty())
       c.refuse("Error running handler: " + ending);
     note("Child terminated");
     return held.lost() ? 1 : 0;
