@@ -19,6 +19,14 @@ using clock = std::chrono::steady_clock;
 constexpr std::chrono::milliseconds child_poll(20);
 // Time between SIGTERM and SIGKILL.
 constexpr std::chrono::seconds kill_grace(5);
+// SIGKILL is sent this long before the session can expire.
+constexpr std::chrono::seconds kill_margin(1);
+
+// A failed agent invalidates the session before its TTL, but the lock delay of
+// 15 s then blocks other contenders for at least as long.
+bool is_expiring(const kept_session& session) {
+  return session.time_left() <= kill_grace;
+}
 
 struct lock_options {
   bool child_exit_code = false;
@@ -78,7 +86,8 @@ result<bool> acquire(lock_holder& wanted, const kept_session& session,
     auto got = wanted.attempt(wait);
     if (stop_requested())
       return false;
-    if (!got || *got)
+    // After an outage, the command starts only once the session is renewed.
+    if (!got || (*got && !is_expiring(session)))
       return got;
     // An attempt that fails at once means that the key has a lock delay.
     if (clock::now() - asked < child_poll)
@@ -159,6 +168,7 @@ struct runner {
   const lock_options& options;
   std::string prefix;
   std::vector<std::string> words;
+  bool is_cut_off = false; // the session could not be renewed
 
   void note(const std::string& text) {
     if (options.verbose)
@@ -166,7 +176,7 @@ struct runner {
   }
 
   /// Runs the command; returns our exit code.
-  int run_child(lock_holder& mine) {
+  int run_child(lock_holder& mine, const kept_session& session) {
     note("Starting handler");
     child_options how;
     how.words = words;
@@ -181,7 +191,8 @@ struct runner {
       return failed;
     }
     guard held(mine, options.monitor_retry);
-    while (!stop_requested() && !held.lost()) {
+    while (!stop_requested() && !held.lost() && !session.lost() &&
+           !is_cut_off) {
       if (auto ending = started->ended()) {
         if (!ending->empty())
           c.refuse("Error running handler: " + *ending);
@@ -189,20 +200,28 @@ struct runner {
         return ending->empty() ? 0 : failed;
       }
       std::this_thread::sleep_for(child_poll);
+      is_cut_off = is_expiring(session);
     }
+    bool is_lost = held.lost() || session.lost() || is_cut_off;
+    if (is_cut_off)
+      c.refuse("Failed to renew the session in time; stopping the command "
+               "before the lock can expire");
     if (held.lost() && !held.failure().empty())
       c.refuse("Failed to monitor the lock: " + held.failure());
-    note(held.lost() ? "Lock lost, killing child"
-                     : "Shutdown triggered, killing child");
+    note(is_lost ? "Lock lost, killing child"
+                 : "Shutdown triggered, killing child");
     note("Terminating child pid " + std::to_string(started->pid()));
-    if (auto ending = end(*started, kill_grace); !ending.empty())
+    auto grace = std::min<span>(kill_grace, session.time_left() - kill_margin);
+    if (auto ending = end(*started, grace); !ending.empty())
       c.refuse("Error running handler: " + ending);
     note("Child terminated");
-    return held.lost() ? 1 : 0;
+    return is_lost ? 1 : 0;
   }
 
   /// Releases the lock, and deletes its key unless others wait for it.
   int give_back(lock_holder& mine, int code) {
+    if (is_cut_off)
+      return code; // the requests could block indefinitely
     if (auto released = mine.release(); !released)
       return c.refuse("Lock release failed: " + released.failure().text);
     auto clean = mine.clean_up();
@@ -222,6 +241,8 @@ int run_locked(runner& r, const std::string& session_name) {
                 : "Setting up lock at path: " + key);
   kept_session::options how;
   how.name = session_name;
+  // Semaphores have no lock delay, so only the TTL may free a slot.
+  how.has_node_check = !shared;
   auto session = kept_session::create(r.api, how);
   if (!session)
     return r.c.refuse("Lock setup failed: failed to create session: " +
@@ -237,7 +258,7 @@ int run_locked(runner& r, const std::string& session_name) {
     return r.c.refuse("Lock acquisition failed: " + ours.failure().text);
   if (!*ours)
     return r.c.refuse("Shutdown triggered or timeout during lock acquisition");
-  return r.give_back(*wanted, r.run_child(*wanted));
+  return r.give_back(*wanted, r.run_child(*wanted, **session));
 }
 
 } // namespace

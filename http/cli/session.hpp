@@ -3,6 +3,7 @@
 // A session of the cluster. A thread renews it, and the destructor destroys it.
 
 #include "http/client/client.hpp"
+#include "protocol/base/time.hpp"
 
 #include <atomic>
 #include <chrono>
@@ -21,6 +22,7 @@ public:
     std::string node;     // empty: the agent's own
     std::string behavior; // empty: the cluster's default, "release"
     std::chrono::seconds ttl = std::chrono::seconds(15);
+    bool has_node_check = true; // is invalidated when its agent fails
   };
 
   static result<std::unique_ptr<kept_session>> create(const client::client& api,
@@ -33,15 +35,18 @@ public:
   const std::string& id() const { return id_; }
   /// The cluster says that the session is no more.
   bool lost() const { return lost_; }
+  /// For how long the TTL cannot expire, by the local clock. May be negative.
+  span time_left() const;
 
 private:
   kept_session(const client::client& api, std::string id,
-               std::chrono::seconds ttl);
+               std::chrono::seconds ttl, span requested_at);
   void renew();
 
   client::client api_;
   std::string id_;
   std::chrono::seconds ttl_;
+  std::atomic<span> renewed_at_; // when the last confirmed request was sent
   std::atomic<bool> lost_ = false;
   std::atomic<bool> stopping_ = false;
   std::mutex lock_;

@@ -40,4 +40,19 @@ def descendants(binary):
         until_commands_exit(lock)
 
 
+@test("lock kills its command when the agent freezes")
+def frozen_agent(binary):
+    node = Node(binary).start()
+    stubborn = "trap '' TERM; echo; cat; true"
+    with (holding(node, "-name=lock", "a", stubborn) as lock,
+          holding(node, "-name=slot", "-n=2", "b", stubborn) as slot):
+        equal({session["Name"]: bool(session["NodeChecks"])
+               for session in node.get("/v1/session/list")},
+              {"lock": True, "slot": False}, "the sessions with node checks")
+        node.send(signal.SIGSTOP)
+        for holder in (lock, slot):
+            equal(holder.wait(60), 1, "the exit code")
+            until_commands_exit(holder)
+
+
 main()
