@@ -108,18 +108,21 @@ rendered_ptr parse_consistency(const request& from, read_options& options) {
 void apply_settings(const request& from, const node_context& node,
                     read_options& options) {
   options.cached = options.cached && node.uses_cache;
-  if (node.discovery_max_stale <= span{})
-    return;
-  bool wishes = options.cached || from.has_query("stale") ||
-                from.has_query("consistent") || from.has_query("leader") ||
-                from.has_query("max_stale");
-  if (wishes || !from.policy().has(trait::max_stale))
+  if (!uses_discovery_max_stale(from, node))
     return;
   options.level = consistency::stale;
   options.max_stale = node.discovery_max_stale;
 }
 
 } // namespace
+
+bool uses_discovery_max_stale(const request& from, const node_context& node) {
+  return node.discovery_max_stale > span{} &&
+         from.policy().has(trait::max_stale) &&
+         !(node.uses_cache && from.has_query("cached")) &&
+         !from.has_query("stale") && !from.has_query("consistent") &&
+         !from.has_query("leader") && !from.has_query("max_stale");
+}
 
 std::variant<read_options, rendered_ptr>
 parse_waiting(const request& from, const node_context& node) {

@@ -57,4 +57,7 @@ std::string token_of(const request& from);
 /// long to wait.
 std::string cache_key(const request& from, bool pretty);
 
+/// Whether the setting `discovery_max_stale` chooses the consistency mode.
+bool uses_discovery_max_stale(const request& from, const node_context& node);
+
 } // namespace praetor::http

@@ -32,6 +32,13 @@ remote_request to_remote(const http_services& services,
   made.node = services.node_context->node_name;
   made.method = asked.method_text;
   made.target = asked.target;
+  // The server does not know this agent's setting.
+  if (auto& node = *services.node_context;
+      http::uses_discovery_max_stale(asked, node))
+    made.target +=
+        (asked.target.find('?') == std::string::npos ? "?" : "&") +
+        ("max_stale=" + std::to_string(node.discovery_max_stale.count()) +
+         "ns");
   made.policy = &asked.policy();
   constexpr std::size_t usual_headers = 4;
   made.headers.reserve(usual_headers);

@@ -157,6 +157,9 @@ std::optional<view_query> view_query_of(const http::request& request,
   if (auto* remote = std::get_if<http::forward_action>(&action))
     query.datacenter = remote->datacenter;
   query.request.target = view_target(request, *mode);
+  if (http::uses_discovery_max_stale(request, node))
+    query.request.target +=
+        "max_stale=" + std::to_string(node.discovery_max_stale.count()) + "ns&";
   auto parsed = query.datacenter.empty()
                     ? action_key(action)
                     : remote_action_key(request, node, query.datacenter);
