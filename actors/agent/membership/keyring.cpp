@@ -60,8 +60,6 @@ forwarded_keyring_request(const agent_context& context,
                         .ticket = rng.next() | 1};
   if (call.pretty)
     forwarded.target += "?pretty";
-  // Limits the operation to the LAN pool of the receiving datacenter.
-  forwarded.headers.push_back({http::own_agents_header, "1"});
   if (call.request.verb != keyring_verb::list)
     forwarded.body = http::encode_keyring_request(call.request.key);
   return forwarded;
@@ -71,6 +69,8 @@ void run_in_datacenter(caf::scheduled_actor* self,
                        const datacenters_actor& router,
                        const std::string& datacenter, api_request forwarded,
                        const keyring_operation_ptr& operation) {
+  // Limits the operation to the LAN pool of the receiving datacenter.
+  forwarded.headers.push_back({http::own_agents_header, "1"});
   auto slot = operation->results.remote_datacenters.size();
   operation->results.remote_datacenters.emplace_back();
   ++operation->pending;
@@ -111,6 +111,36 @@ void run_in_pool(caf::scheduled_actor* self, const agent_context& context,
           });
 }
 
+// Only servers reach the WAN pool and the other datacenters.
+void run_on_server(caf::scheduled_actor* self, const agent_context& context,
+                   const authorized<http::agent::keyring>& call,
+                   const reply_callback& respond, prng& rng) {
+  auto forwarded = forwarded_keyring_request(context, call, rng);
+  if (call.request.local_only)
+    forwarded.headers.push_back({http::own_agents_header, "1"});
+  auto relay = [respond](const http::api_response& response) {
+    if (response.status != 200)
+      respond(http::error_reply(response.status == 0 ? 500 : response.status,
+                                response.body));
+    else if (response.body.empty())
+      respond(http::empty_reply(200));
+    else
+      respond(http::json_reply(response.body, false));
+  };
+  request(self, context.lan, at::read::value)
+      .then(
+          [=, cluster = context.cluster](const gossip_members_ptr& pool) {
+            if (pool->encrypted)
+              return call_api(self, {.receiver = cluster}, forwarded, relay);
+            // This agent has no keyring, so every operation would fail on it.
+            respond(http::error_reply(
+                500, "keyring operations must run against a server node"));
+          },
+          [=](caf::error& failure) {
+            respond(http::error_reply(500, self->system().render(failure)));
+          });
+}
+
 } // namespace
 
 void run_keyring_operation(caf::scheduled_actor* self,
@@ -119,8 +149,7 @@ void run_keyring_operation(caf::scheduled_actor* self,
                            const reply_callback& respond, prng rng) {
   auto& config = context.config();
   if (!config.server)
-    return respond(http::error_reply(
-        500, "keyring operations must run against a server node"));
+    return run_on_server(self, context, call, respond, rng);
   auto operation = std::make_shared<keyring_operation>();
   operation->results.datacenter = config.datacenter;
   operation->lists_keys = call.request.verb == keyring_verb::list;
