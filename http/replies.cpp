@@ -86,4 +86,14 @@ rendered_ptr with_index(const rendered_ptr& answer, modify_index index) {
   return out;
 }
 
+rendered_ptr without_source(const rendered_ptr& failure) {
+  auto copy = std::make_shared<rendered>(*failure);
+  copy->headers.insert(copy->headers.end(),
+                       {{"X-Consul-Index", "1"},
+                        {"X-Consul-Knownleader", "false"},
+                        {"X-Consul-Lastcontact", "0"},
+                        {"X-Consul-Query-Backend", "blocking-query"}});
+  return copy;
+}
+
 } // namespace praetor::http

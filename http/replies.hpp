@@ -30,4 +30,7 @@ int status_of(errc code);
 /// The same answer with another index in its headers.
 rendered_ptr with_index(const rendered_ptr& answer, modify_index index);
 
+/// Adds the query headers of a failed read, which has no index and no leader.
+rendered_ptr without_source(const rendered_ptr& failure);
+
 } // namespace praetor::http

@@ -215,7 +215,7 @@ e2e_extended = e2e_sanitized + [
   'busy_test', 'crowd_test', 'hostile_test', 'large_commands_test',
   'scale_test',
   # Hundreds of processes.
-  'cli_help_test', 'consul_inventory_test', 'lab_test',
+  'cli_help_test', 'consul_inventory_test', 'responses_test', 'lab_test',
   # A minute or more.
   'advisories_limits_test', 'bad_days_test', 'journal_expiry_test',
   'journal_test', 'lost_servers_test', 'members_test', 'permissions_test',

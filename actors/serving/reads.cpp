@@ -25,7 +25,7 @@ void show(const open_request& to, const serving_parts& with,
       asked.query.global)
     return respond_with_global_usage(to, with, asked, *what);
   auto source = source_of(with, asked, *what);
-  source.is_cache_only = !tells_source(asked, *what);
+  source.is_cache_only = !asked.tells_source;
   to.answer(what, &source);
 }
 

@@ -68,15 +68,6 @@ bool is_fresh(const serving_parts& with, const http::read_options& options) {
              : source.raft.permanent_lease_covers(applied);
 }
 
-bool tells_source(const http::read_action& asked, const http::rendered& what) {
-  auto kind = asked.query.kind;
-  bool is_no_node =
-      what.status == 404 && (kind == model::query_kind::node_info ||
-                             kind == model::query_kind::coordinate_node ||
-                             kind == model::query_kind::acl_record);
-  return asked.tells_source && !is_no_node;
-}
-
 span replica_age(const serving_parts& with) {
   auto& raft = with.readers->source().raft;
   if (raft.is_leader() || raft.current_leadership()->leader_known)

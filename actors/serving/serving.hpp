@@ -84,10 +84,6 @@ http::read_source source_of(const serving_parts& with,
 /// leads.
 bool is_fresh(const serving_parts& with, const http::read_options& options);
 
-/// Whether the answer says where it comes from. Of a node that is not there,
-/// web views are told nothing at all.
-bool tells_source(const http::read_action& asked, const http::rendered& what);
-
 /// How long this server's state may have missed changes: 0 while it has a
 /// leader.
 span replica_age(const serving_parts& with);

@@ -284,7 +284,7 @@ rendered_ptr render(const read_action& asked,
       return instead;
   auto* queries = std::get_if<model::prepared_list>(&answer.records);
   if (asked.query.kind == model::query_kind::prepared_get && queries->empty())
-    return error_reply(404, "Query not found");
+    return without_source(error_reply(404, "Query not found"));
   if (auto* instances = std::get_if<model::entry_list>(&answer.records);
       instances && asked.form != read_form::summaries) {
     bool has_checks = asked.query.kind != model::query_kind::catalog_service &&

@@ -214,9 +214,6 @@ action intention_match(const call& c) {
     return lacks("name");
   auto asked = read(c, query_kind::intention_match, intention_reads);
   auto* wanted = std::get_if<read_action>(&asked);
-  // As Consul, unless the client waits for changes: it has to know the index.
-  if (wanted && !c.from.has_query("index"))
-    wanted->tells_source = false;
   model::intention_selector selector{.by_source = by == "source"};
   for (auto& [key, value] : c.from.query) {
     if (key != "name")

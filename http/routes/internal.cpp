@@ -80,7 +80,7 @@ action internal_ui_gateway_services(const call& c) {
 action internal_federation_state(const call& c) {
   if (!c.rest.empty() && !c.node.stores_federation_states)
     if (auto other = other_datacenter(std::string(c.rest), c.node)) {
-      other->refused = empty_reply(404);
+      other->refused = without_source(empty_reply(404));
       return *other;
     }
   return own_federation(c, read_form::federation_state,

@@ -2,6 +2,7 @@
 
 // What all reads of the catalogue, of health and of sessions have in common.
 
+#include "http/replies.hpp"
 #include "http/routes/routes.hpp"
 #include "http/uri.hpp"
 
@@ -20,16 +21,6 @@ struct read_rules {
   /// Whether `?merge-central-config` is understood.
   bool merges = false;
 };
-
-/// The answer to a read that failed behind the route: it knows no leader.
-inline rendered_ptr without_source(const rendered_ptr& why) {
-  auto answer = std::make_shared<rendered>(*why);
-  answer->headers.insert(answer->headers.end(),
-                         {{"X-Consul-Index", "1"},
-                          {"X-Consul-Knownleader", "false"},
-                          {"X-Consul-Lastcontact", "0"}});
-  return answer;
-}
 
 inline action failed_read(const rendered_ptr& why) {
   return reply(without_source(why));

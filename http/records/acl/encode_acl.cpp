@@ -170,7 +170,7 @@ rendered_ptr missing(const read_action& asked, modify_index index) {
         index);
   if (kind == acl_kind::token || kind == acl_kind::token_of_secret)
     return with_index(error_reply(403, model::token_not_found().text), index);
-  return empty_reply(404);
+  return with_index(empty_reply(404), index);
 }
 
 // The rules of a token of the old interface, in the current syntax.

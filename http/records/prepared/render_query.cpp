@@ -82,13 +82,9 @@ rendered_ptr query_failure(const query_action& asked, const error& why) {
   // Asked through the cache, Consul does not tell that it is not there.
   bool missing = why.code == errc::not_found;
   if (missing && !(asked.options.cached && !asked.explain))
-    return error_reply(404, why.text);
-  auto out = std::make_shared<rendered>(
-      *error_reply(why.code == errc::denied ? 403 : 500, why.text));
-  out->headers.insert(out->headers.end(), {{"X-Consul-Index", "1"},
-                                           {"X-Consul-Knownleader", "false"},
-                                           {"X-Consul-Lastcontact", "0"}});
-  return out;
+    return without_source(error_reply(404, why.text));
+  return without_source(
+      error_reply(why.code == errc::denied ? 403 : 500, why.text));
 }
 
 } // namespace praetor::http

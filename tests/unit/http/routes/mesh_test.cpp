@@ -257,7 +257,7 @@ TEST_CASE("intentions match by one side") {
   CHECK(asked.query.intentions->by_source);
   CHECK_FALSE(asked.query.intentions->source);
   CHECK(asked.query.default_intention == model::intention_default::allow);
-  CHECK_FALSE(asked.tells_source);
+  CHECK(asked.tells_source);
 }
 
 TEST_CASE("whether a connection is allowed is asked of both sides") {

@@ -126,7 +126,7 @@ TEST_CASE("an execution that finds nothing still tells what was looked for") {
         R"("KnownLeader":true,"ConsistencyLevel":"leader"})");
   auto missing = query_failure(asked, fail(errc::not_found, "Query not found"));
   CHECK(missing->status == 404);
-  CHECK(missing->headers.empty());
+  CHECK(header_of(*missing, "X-Consul-Index") == "1");
   asked.options.cached = true;
   missing = query_failure(asked, fail(errc::not_found, "Query not found"));
   CHECK(missing->status == 500);

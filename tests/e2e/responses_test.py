@@ -1,0 +1,35 @@
+#!/usr/bin/env python3
+"""Details of responses that current client libraries rely on."""
+
+import contextlib
+import http.client
+
+from node import DEADLINE, HTTP_PORT, Node, contains, equal, main, test, until
+
+UNKNOWN = "11111111-2222-3333-4444-555555555555"
+ACL = {"acl": {"enabled": True, "default_policy": "deny", "tokens": {
+    "initial_management": "root", "default": "root"}}}
+
+
+def start_cluster(binary, home, config):
+    server = Node(binary, "-node=server", "-server", "-bootstrap",
+                  config=config, data_dir=home / "server").start()
+    return server, Node(binary, "-node=client", f"-retry-join={server.address}",
+                        config=config, data_dir=home / "client").start()
+
+
+@test("a missing record has an index, also in a blocking query")
+def missing_records(binary, home):
+    for node in start_cluster(binary, home, ACL):
+        for path in ("acl/role/name/x", "acl/auth-method/x", "query/x/execute",
+                     "coordinate/node/x", f"query/{UNKNOWN}"):
+            first = node.http("GET", f"/v1/{path}")
+            again = node.http("GET", f"/v1/{path}?index={first.index}&wait=9ms")
+            equal((first.status, again.status), (404, 404), path)
+            equal(len(again.headers.get_all("X-Consul-Index")), 1, path)
+        path = "/v1/connect/intentions/match?by=source&name=x"
+        contains(str(node.http("GET", path).headers), "X-Consul-Index")
+
+
+if __name__ == "__main__":
+    main()
