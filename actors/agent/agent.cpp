@@ -156,6 +156,10 @@ struct call_handler {
       return answer_now(self, error_reply(400, fault));
     if (auto ok = check_local_copies(state().local, definition); !ok)
       return answer_now(self, error_reply(413, ok.failure().text));
+    if (auto& id = definition.service_id;
+        !id.empty() && !state().local.services.contains(id))
+      return answer_now(
+          self, error_reply(404, "ServiceID \"" + id + "\" does not exist"));
     return put_check(with_token(definition));
   }
 

@@ -340,7 +340,7 @@ constexpr auto agent_rows = std::to_array({
         {{"PUT", "Set a TTL check to passing", "nothing", "note", "", "404"}}),
     route("/v1/agent/check/register", agent_check_register,
           preset::registration,
-          {{"PUT", "Register a check", "nothing", "", "object"}}),
+          {{"PUT", "Register a check", "nothing", "", "object", "404"}}),
     route("/v1/agent/check/update/{check_id}", agent_check_update,
           preset::registration,
           {{"PUT", "Update a TTL check", "nothing", "", "object", "404"}}),

@@ -158,7 +158,7 @@ constexpr auto catalog_rows = std::to_array({
           {{"PUT", "Deregister catalog entries", "boolean", "", "object"}}),
     route("/v1/catalog/gateway-services/{gateway}", catalog_gateway_services,
           preset::catalog.with(catalog_counter{"gateway_services"}),
-          {{"GET", "List the services of a gateway", "array?", "+read"}}),
+          {{"GET", "List the services of a gateway", "array", "+read"}}),
     route("/v1/catalog/node-services/{node}", catalog_node_services,
           preset::discovery.with(catalog_counter{"node_service_list"}),
           {{"GET", "Read a node and a list of its services", "object?",

@@ -31,5 +31,15 @@ def missing_records(binary, home):
         contains(str(node.http("GET", path).headers), "X-Consul-Index")
 
 
+@test("an unknown service gets status 404 or an empty list")
+def unknown_service(binary):
+    node = Node(binary).start()
+    equal(node.http("PUT", "/v1/agent/check/register", {
+        "Name": "c", "TTL": "1m", "ServiceID": "x"}).status, 404)
+    equal(node.http("GET", "/v1/agent/health/service/id/x?format=text").text,
+          "ServiceId x not found")
+    equal(node.get("/v1/catalog/gateway-services/x"), [])
+
+
 if __name__ == "__main__":
     main()

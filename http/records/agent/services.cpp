@@ -75,19 +75,17 @@ void write_service_health(json_writer& json, const model::local_state& local,
 rendered_ptr render_unknown_service(const agent::health_by_id& query,
                                     bool pretty) {
   auto reason = "ServiceId " + query.id + " not found";
+  if (query.text)
+    return with_reason(text_reply(reason, 404), reason);
   std::string body;
   json_writer json(body, pretty);
-  if (query.text) {
-    json.string(reason); // Consul sends JSON here even for ?format=text
-  } else {
-    json.begin_object();
-    json.field("AggregatedStatus", model::check_status::critical);
-    json.key("Service");
-    json.null();
-    json.key("Checks");
-    json.null();
-    json.end_object();
-  }
+  json.begin_object();
+  json.field("AggregatedStatus", model::check_status::critical);
+  json.key("Service");
+  json.null();
+  json.key("Checks");
+  json.null();
+  json.end_object();
   return with_reason(json_reply(std::move(body), pretty, 404), reason);
 }
 

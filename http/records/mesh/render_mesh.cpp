@@ -82,8 +82,6 @@ struct mesh_writer {
     if (asked.form == read_form::summaries)
       return write_gateway_summaries(json, all, asked.datacenter,
                                      asked.query.responder->domain);
-    if (all.empty() && !asked.query.name.empty())
-      return json.null();
     json.begin_array();
     for (auto& one : all)
       write(json, one);
