@@ -3,6 +3,7 @@
 #include "actors/runtime/api_client.hpp"
 #include "http/json/members.hpp"
 #include "http/json/read.hpp"
+#include "http/records/operator/encode_operator.hpp"
 #include "http/replies.hpp"
 
 namespace praetor::actors {
@@ -31,7 +32,11 @@ void survey_next_datacenter(const open_request& call, const serving_parts& with,
   if (survey->pending_datacenters.empty()) {
     std::string body;
     http::json_writer json(body, survey->pretty);
-    http::write_value(json, boost::json::object{{"Usage", survey->usage}});
+    json.begin_object();
+    json.key("Usage");
+    http::write_value(json, survey->usage);
+    http::write_usage_meta(json, survey->source.index);
+    json.end_object();
     call.answer(http::json_reply(std::move(body), survey->pretty),
                 &survey->source);
     return;

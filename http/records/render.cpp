@@ -119,7 +119,7 @@ struct record_writer {
       write_list(json, nodes, [&](auto& one) { write(json, one); });
   }
   void operator()(const model::usage_counts& found) {
-    write_usage(json, asked.datacenter, found);
+    write_usage(json, asked.datacenter, found, answer.index);
   }
   void operator()(const model::autopilot_ptr& config) {
     write(json, config ? *config : model::autopilot_config{});

@@ -41,5 +41,15 @@ def unknown_service(binary):
     equal(node.get("/v1/catalog/gateway-services/x"), [])
 
 
+@test("self and usage have the fields of current Consul")
+def agent_fields(binary):
+    node = Node(binary, config={"primary_datacenter": "east"}).start()
+    equal(node.get("/v1/agent/self")["Config"]["PrimaryDatacenter"], "east")
+    for query in "", "?global":
+        usage = node.http("GET", f"/v1/operator/usage{query}")
+        equal(usage.json()["Index"], usage.index)
+        equal(usage.json()["KnownLeader"], True)
+
+
 if __name__ == "__main__":
     main()

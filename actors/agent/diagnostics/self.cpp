@@ -92,6 +92,7 @@ http::self_info describe_self(const agent_context& context,
   http::self_info info;
   info.node = inputs.local.node;
   info.datacenter = config.datacenter;
+  info.primary_datacenter = config.primary_datacenter;
   info.version = context.info->version;
   info.release = product_version;
   info.debug_config = describe_config(

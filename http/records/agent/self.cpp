@@ -1,5 +1,6 @@
 #include "http/records/agent/self.hpp"
 
+#include "http/records/acl/decode_acl.hpp"
 #include "http/records/agent/members.hpp"
 #include "http/records/catalog/encode_coordinate.hpp"
 #include "http/replies.hpp"
@@ -105,6 +106,7 @@ void write_agent_stats(json_writer& json, const self_info& info) {
   json.field("prerelease", "");
   json.field("revision", "");
   json.field("version", info.version);
+  json.field("version_metadata", "");
   json.end_object();
   json.key("consul");
   write_consul_stats(json, info);
@@ -161,11 +163,13 @@ rendered_ptr render_self(const self_info& info, bool pretty) {
   json.key("Config");
   json.begin_object();
   json.field("Datacenter", info.datacenter);
+  json.field("PrimaryDatacenter", info.primary_datacenter);
   json.field("NodeName", info.node.name);
   json.field("NodeID", info.node.id);
   json.field("Revision", "");
   json.field("Server", info.raft.has_value());
   json.field("Version", info.version);
+  json.field("BuildDate", no_time);
   json.end_object();
   json.key("DebugConfig");
   info.debug_config.write_to(json);

@@ -41,6 +41,7 @@ struct raft_stats {
 struct self_info {
   model::node node;
   std::string datacenter;
+  std::string primary_datacenter;
   std::string version; // of Consul
   std::string release; // of praetor
   debug::settings debug_config;

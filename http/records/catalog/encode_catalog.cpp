@@ -185,7 +185,9 @@ struct agent_check_writer : catalog_writer {
     json.key(name);
     json.raw(R"({"Interval":"0s","Timeout":"0s",)"
              R"("DeregisterCriticalServiceAfter":"0s","HTTP":"","Header":null,)"
-             R"("Method":"","Body":"","TLSSkipVerify":false,"TCP":""})");
+             R"("Method":"","Body":"","TLSServerName":"",)"
+             R"("TLSSkipVerify":false,"TCP":"","TCPUseTLS":false,"UDP":"",)"
+             R"("GRPC":"","OSService":"","GRPCUseTLS":false})");
   }
 };
 

@@ -242,7 +242,7 @@ void write_overview(json_writer& json, const model::node_info_list& nodes,
 }
 
 void write_usage(json_writer& json, const std::string& datacenter,
-                 const model::usage_counts& found) {
+                 const model::usage_counts& found, modify_index index) {
   json.begin_object();
   json.key("Usage");
   json.begin_object();
@@ -265,7 +265,19 @@ void write_usage(json_writer& json, const std::string& datacenter,
   json.field("BillableServiceInstances", found.billable);
   json.end_object();
   json.end_object();
+  write_usage_meta(json, index);
   json.end_object();
+}
+
+// Bodies are cached, so only the headers follow the contact with the leader.
+void write_usage_meta(json_writer& json, modify_index index) {
+  json.field("Index", index);
+  json.field("LastContact", 0);
+  json.field("KnownLeader", true);
+  json.field("ConsistencyLevel", "");
+  json.field("NotModified", false);
+  json.field("Backend", 0);
+  json.field("ResultsFilteredByACLs", false);
 }
 
 } // namespace praetor::http

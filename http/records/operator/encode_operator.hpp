@@ -23,6 +23,8 @@ void write_summary(json_writer& json, const std::string& name,
 void write_overview(json_writer& json, const model::node_info_list& nodes,
                     const model::catalog_totals* totals = nullptr);
 void write_usage(json_writer& json, const std::string& datacenter,
-                 const model::usage_counts& found);
+                 const model::usage_counts& found, modify_index index);
+/// The members of a usage response that follow "Usage".
+void write_usage_meta(json_writer& json, modify_index index);
 
 } // namespace praetor::http

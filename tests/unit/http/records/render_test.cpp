@@ -316,13 +316,16 @@ TEST_CASE("usage names our datacenter and every kind of mesh instance") {
   asked.query.kind = model::query_kind::usage;
   asked.datacenter = "dc7";
   model::read_answer answer;
+  answer.index = 7;
   answer.records = model::usage_counts{1, 2, 3, 1, {{"connect-proxy", 2}}};
   CHECK(*render(asked, answer)->body ==
         R"({"Usage":{"dc7":{"Nodes":1,"Services":2,"ServiceInstances":3,)"
         R"("ConnectServiceInstances":{"api-gateway":0,)"
         R"("connect-native":0,"connect-proxy":2,)"
         R"("ingress-gateway":0,"mesh-gateway":0,"terminating-gateway":0},)"
-        R"("BillableServiceInstances":1}}})");
+        R"("BillableServiceInstances":1}},"Index":7,"LastContact":0,)"
+        R"("KnownLeader":true,"ConsistencyLevel":"","NotModified":false,)"
+        R"("Backend":0,"ResultsFilteredByACLs":false})");
 }
 
 TEST_CASE("services are summed up by name, with their nodes and checks") {
