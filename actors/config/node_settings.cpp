@@ -148,10 +148,10 @@ http::node_context make_node_context(const agent_config& config) {
   made.wall_time = wall_now;
   made.acl = config.acl.enabled;
   made.copies_acl = copies_acl(config);
-  // As later releases of Consul tell it.
-  if (made.acl)
-    made.extra_headers.push_back(
-        {"X-Consul-Default-ACL-Policy", config.acl.default_policy});
+  // Proxies derive the default intention from this header.
+  made.extra_headers.push_back(
+      {"X-Consul-Default-ACL-Policy",
+       made.acl ? config.acl.default_policy : "allow"});
   made.primary_datacenter = config.primary_datacenter;
   return made;
 }

@@ -51,5 +51,20 @@ def agent_fields(binary):
         equal(usage.json()["KnownLeader"], True)
 
 
+@test("streams and other responses have the agent's common headers")
+def common_headers(binary):
+    node = Node(binary, config={
+        "acl": {"enabled": False, "default_policy": "deny"},
+        "http_config": {"response_headers": {"X-Site": "a"}}}).start()
+    for path in "self", "monitor", "metrics/stream":
+        with contextlib.closing(http.client.HTTPConnection(
+                node.address, HTTP_PORT, timeout=DEADLINE)) as client:
+            client.request("GET", f"/v1/agent/{path}")
+            headers = client.getresponse().headers
+        equal(headers["X-Site"], "a", path)
+        equal(headers["X-Consul-Default-ACL-Policy"], "allow", path)
+    contains(node.cli("connect", "explain", "a", "b").out, "ACLs are disabled")
+
+
 if __name__ == "__main__":
     main()

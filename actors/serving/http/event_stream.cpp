@@ -37,6 +37,8 @@ void begin_event_stream(http_session_state& state,
                   {"Cache-Control", "no-cache"},
                   // Otherwise nginx buffers the events.
                   {"X-Accel-Buffering", "no"}};
+  for (const auto& [name, value] : state.services->node_context->extra_headers)
+    head.headers.add(name, value);
   head.chunked_stream = true;
   state.connection->respond(std::move(head));
 }

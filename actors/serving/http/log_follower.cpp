@@ -14,6 +14,8 @@ void subscribe_to_log(http_session_ptr self, const http::monitor_action& action,
   head.headers = {{"Content-Type", "text/plain"},
                   // Otherwise nginx buffers the log lines.
                   {"X-Accel-Buffering", "no"}};
+  for (const auto& [name, value] : state.services->node_context->extra_headers)
+    head.headers.add(name, value);
   head.chunked_stream = true;
   state.connection->respond(std::move(head));
   auto weak_session = caf::actor_cast<caf::weak_actor_ptr>(self);

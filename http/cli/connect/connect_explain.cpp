@@ -30,6 +30,11 @@ json::value read_if_permitted(const client::client& api, std::string path) {
   return body ? *std::move(body) : json::value();
 }
 
+bool are_acls_disabled(const client::client& api) {
+  auto response = api.call(api.read("/v1/acl/replication"));
+  return response && response->status == 401;
+}
+
 struct destination_proxies {
   std::string closing_setting; // why they deny all clients, despite intentions
   bool see_requests = false;
@@ -214,9 +219,10 @@ int connect_explain(call& c) {
     return 1;
   }
   auto policy = xds::default_intention_policy(client::to_api_response(*got));
-  return explain_call(c, rules, policy,
-                      got->headers["x-consul-default-acl-policy"],
-                      sees_requests, refusing);
+  auto acl_policy = got->headers["x-consul-default-acl-policy"];
+  if (acl_policy == "allow" && are_acls_disabled(*api))
+    acl_policy.clear();
+  return explain_call(c, rules, policy, acl_policy, sees_requests, refusing);
 }
 
 } // namespace praetor::http::cli
