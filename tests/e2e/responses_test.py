@@ -66,5 +66,17 @@ def common_headers(binary):
     contains(node.cli("connect", "explain", "a", "b").out, "ACLs are disabled")
 
 
+@test("a token that is used before the ACL bootstrap gets the reason")
+def before_bootstrap(binary, home):
+    def error(node, token):
+        return node.http("GET", f"/v1/kv/k?token={token}").text
+
+    nodes = start_cluster(binary, home, {"acl": {"enabled": True}})
+    for node in nodes:
+        contains(error(node, "early"), "ACL system must be bootstrapped")
+    nodes[0].put("/v1/acl/bootstrap")
+    equal(error(nodes[0], "late"), "ACL not found")
+
+
 if __name__ == "__main__":
     main()

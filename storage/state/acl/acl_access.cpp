@@ -403,6 +403,13 @@ result<token_rules> rules_of(const acl_table& table, const std::string& secret,
       table.token_of_secret(secret.empty() ? model::anonymous_secret : secret);
   if (!token && secret.empty())
     return token_rules(); // new cluster, without the built-in tokens
+  // Replicated tokens can arrive without the index of the bootstrap.
+  if (!token && table.indexes().bootstrap == 0 &&
+      table.tokens().size() ==
+          (table.token(model::anonymous_token_id) ? 1U : 0U))
+    return fail(errc::denied, "ACL system must be bootstrapped before making "
+                              "any requests that require authorization: " +
+                                  model::token_not_found().text);
   if (!token || (token->expires > 0 && token->expires <= now) ||
       !is_valid_in(*token, datacenter,
                    stored_in.empty() ? datacenter : stored_in))
