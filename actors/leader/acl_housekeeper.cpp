@@ -6,6 +6,8 @@
 #include "actors/base/log_line.hpp"
 #include "actors/writes/submit.hpp"
 
+#include <utility>
+
 namespace praetor::actors {
 namespace {
 
@@ -16,6 +18,24 @@ bool has_begun(const acl_housekeeper_state& state,
          acl.token_of_secret(model::anonymous_secret) &&
          (state.master_secret.empty() ||
           acl.token_of_secret(state.master_secret));
+}
+
+// `acl_begin` has to set the old description, as it does in earlier releases.
+std::optional<model::acl_token_put>
+plan_management_description(const acl_housekeeper_state& state,
+                            const storage::acl_table& acl) {
+  auto token = acl.token_of_secret(state.master_secret);
+  if (!token || token->description != "Master Token" ||
+      token->modified != token->created)
+    return std::nullopt;
+  model::acl_token_put update;
+  update.how = model::acl_token_put::kind::update;
+  update.now = state.wall();
+  update.token.accessor = token->accessor;
+  update.token.type = token->type;
+  update.token.description = "Initial Management Token";
+  update.policies.push_back({model::management_policy_id, {}});
+  return update;
 }
 
 void look(acl_housekeeper_ptr self);
@@ -45,7 +65,13 @@ void look(acl_housekeeper_ptr self) {
   if (storage::is_fenced(*newest))
     return;
   auto now = state.wall();
+  if (std::exchange(state.is_management_token_new, false))
+    if (auto update = plan_management_description(state, newest->acl))
+      return propose(self, {*std::move(update)});
   if (!has_begun(state, newest->acl)) {
+    state.is_management_token_new =
+        !state.master_secret.empty() &&
+        !newest->acl.token_of_secret(state.master_secret);
     log::info("agent.server: initializing acls");
     propose(self, {model::acl_begin{state.master_secret, state.master_accessor,
                                     now}});

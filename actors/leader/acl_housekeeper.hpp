@@ -34,6 +34,7 @@ struct acl_housekeeper_state : acl_housekeeper_parts {
   bool leads = false;
   bool proposes = false; // a proposal is under way
   bool ticks = false;
+  bool is_management_token_new = false;
 };
 
 using acl_housekeeper_ptr =

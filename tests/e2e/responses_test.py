@@ -78,5 +78,13 @@ def before_bootstrap(binary, home):
     equal(error(nodes[0], "late"), "ACL not found")
 
 
+@test("the initial management token has its current description")
+def management_token(binary):
+    node = Node(binary, config=ACL).start()
+    until("the description", lambda: node.get("/v1/acl/token/self")[
+        "Description"] == "Initial Management Token")
+    equal(node.get("/v1/acl/info/root")[0]["Type"], "management")
+
+
 if __name__ == "__main__":
     main()
