@@ -4,6 +4,7 @@
 #include "actors/agent/agent.hpp"
 #include "actors/base/log_line.hpp"
 #include "actors/runtime/caf/ask.hpp"
+#include "actors/writes/first_mesh_write.hpp"
 #include "actors/writes/submit.hpp"
 #include "protocol/gossip/duplicates.hpp"
 #include "protocol/gossip/member_incidents.hpp"
@@ -57,20 +58,22 @@ void send(agent_ptr self, const model::command& command, std::string what,
   if (write)
     write->credentials = std::make_shared<const agent_credentials>(
         agent_credentials{token, context.agent_token()});
-  submit(
-      self, context.cluster, std::move(write),
-      [what, done](const model::outcome& outcome) {
-        bool is_denied = outcome.failure.code == errc::denied;
-        if (outcome.failure.code == errc::ok)
-          log::info("agent: Synced {}", what);
-        else if (!is_denied)
-          log::warn("agent: Syncing {} failed: {}", what, outcome.failure.text);
-        done(is_denied);
-      },
-      [what, done](caf::error&) {
-        log::warn("agent: Syncing {} failed: no server responded", what);
-        done(false);
-      });
+  outcome_handler on_outcome = [what, done](const model::outcome& outcome) {
+    bool is_denied = outcome.failure.code == errc::denied;
+    if (outcome.failure.code == errc::ok)
+      log::info("agent: Synced {}", what);
+    else if (!is_denied)
+      log::warn("agent: Syncing {} failed: {}", what, outcome.failure.text);
+    done(is_denied);
+  };
+  if (context.config().server && context.config().connect.enabled)
+    on_outcome = after_virtual_ips(self, context.cluster, *context.published,
+                                   command, std::move(on_outcome));
+  submit(self, context.cluster, std::move(write), std::move(on_outcome),
+         [what, done](caf::error&) {
+           log::warn("agent: Syncing {} failed: no server responded", what);
+           done(false);
+         });
 }
 
 // Whether the token lacks a permission for the command. On a server this is the

@@ -5,6 +5,7 @@
 #include "actors/serving/admission.hpp"
 #include "actors/serving/execution.hpp"
 #include "actors/serving/home.hpp"
+#include "actors/writes/first_mesh_write.hpp"
 #include "actors/writes/mesh_writes.hpp"
 #include "actors/writes/submit.hpp"
 #include "http/records/acl/render_acl.hpp"
@@ -217,9 +218,13 @@ void send_write(const open_request& to, const serving_parts& with,
         permitted(*who, seen.results);
         conclude_write(to, spec, seen, warning);
       };
-  auto awaited = if_awaited<model::outcome>(
+  outcome_handler awaited = if_awaited<model::outcome>(
       to, migrating ? retry_if_fenced(to, with, migrating, std::move(done))
                     : outcome_handler(std::move(done)));
+  if (with.node_context->connect)
+    awaited =
+        after_virtual_ips(to.actor(), with.cluster, with.readers->source(),
+                          asked.command, std::move(awaited));
   propose(to, with, *std::move(write), std::move(awaited));
 }
 

@@ -86,5 +86,20 @@ def management_token(binary):
     equal(node.get("/v1/acl/info/root")[0]["Type"], "management")
 
 
+@test("the first mesh service has its virtual IP when the write returns")
+def first_virtual_ip(binary, home):
+    entry = "/v1/config", {"Kind": "service-resolver", "Name": "db"}
+    service = "/v1/agent/service/register", {
+        "Name": "db", "Port": 1, "Connect": {"Native": True}}
+    for run, (agent, write) in enumerate([(1, entry), (0, service),
+                                          (1, service)]):
+        node = start_cluster(binary, home / str(run),
+                             {"connect": {"enabled": True}})[agent]
+        node.put(*write)
+        equal(node.put("/v1/internal/service-virtual-ip", {
+            "Service": "db", "ManualVIPs": ["127.0.0.9"]}).json()["Found"],
+            True, f"run {run}")
+
+
 if __name__ == "__main__":
     main()
