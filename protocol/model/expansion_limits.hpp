@@ -66,6 +66,10 @@ inline constexpr request_limit balancer_bytes{
     "the load balancers that one discovery chain shows; proxies also get the "
     "others",
     "each subset and splitter repeats one"};
+inline constexpr request_limit definition_bytes{
+    "definition_bytes", 1 << 20, "bytes",
+    "the split definitions that one discovery chain shows",
+    "nested splitters repeat them"};
 
 } // namespace limit_on
 
@@ -78,6 +82,7 @@ inline constexpr const request_limit* expansion_limits[] = {
     &limit_on::route_bytes,         &limit_on::rbac_bytes,
     &limit_on::proxy_service_bytes, &limit_on::proxy_bytes,
     &limit_on::upstream_bytes,      &limit_on::balancer_bytes,
+    &limit_on::definition_bytes,
 };
 
 /// Counts the bytes of a result while it is built.

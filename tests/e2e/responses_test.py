@@ -101,5 +101,29 @@ def first_virtual_ip(binary, home):
             True, f"run {run}")
 
 
+@test("a discovery chain shows timeouts and the merged headers of splits")
+def discovery_chain(binary):
+    def split(name, **fields):
+        headers = {"Set": {"by": name, name: "1"}, "Remove": ["x"]}
+        return {"Kind": "service-splitter", "Name": name, "Splits": [{
+            "Weight": 100, "RequestHeaders": headers,
+            "ResponseHeaders": headers, **fields}]}
+
+    node = Node(binary).start()
+    for entry in ({"Kind": "proxy-defaults", "Name": "global",
+                   "Config": {"protocol": "http"}},
+                  {"Kind": "service-resolver", "Name": "in",
+                   "ConnectTimeout": "7s"},
+                  split("in"), split("out", Service="in")):
+        node.put("/v1/config", entry)
+    until("the CA", lambda: node.get("/v1/connect/ca/roots")["Roots"])
+    chain = node.get("/v1/discovery-chain/out")["Chain"]
+    equal(chain["Targets"]["in.default.dc1"]["ConnectTimeout"], "7s")
+    merged = chain["Nodes"][chain["StartNode"]]["Splits"][0]["Definition"]
+    for field, last in ("RequestHeaders", "in"), ("ResponseHeaders", "out"):
+        equal(merged[field], {"Set": {"by": last, "in": "1", "out": "1"},
+                              "Remove": ["x"]})
+
+
 if __name__ == "__main__":
     main()

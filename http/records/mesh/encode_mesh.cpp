@@ -79,6 +79,7 @@ struct entry_field_writer : field_writer {
 
 struct node_writer {
   json_writer& json;
+  const std::vector<model::service_split>& split_definitions;
 
   void operator()(const model::chain_routes& routes) const {
     json.key("Routes");
@@ -95,8 +96,13 @@ struct node_writer {
   void operator()(const model::chain_splits& splits) const {
     json.key("Splits");
     json.begin_array();
+    auto definition = split_definitions.begin();
     for (auto& one : splits) {
       json.begin_object();
+      if (definition != split_definitions.end()) {
+        json.key("Definition");
+        field_writer{json}.value(*definition++);
+      }
       if (one.weight.hundredths != 0) {
         json.key("Weight");
         field_writer{json}.value(one.weight);
@@ -112,6 +118,8 @@ struct node_writer {
     json.field("ConnectTimeout", format_duration(x.connect_timeout));
     if (x.is_default)
       json.field("Default", true);
+    if (x.request_timeout != span{})
+      json.field("RequestTimeout", x.request_timeout.count());
     json.field("Target", x.target);
     if (!x.failover.empty()) {
       json.key("Failover");
@@ -128,7 +136,7 @@ void write(json_writer& json, const model::chain_node& node) {
   json.begin_object();
   json.field("Type", model::type_of(node));
   json.field("Name", node.name);
-  std::visit(node_writer{json}, node.what);
+  std::visit(node_writer{json, node.split_definitions}, node.what);
   field_writer{json}.field("LoadBalancer", node.load_balancer, blank::left_out);
   json.end_object();
 }
@@ -149,6 +157,12 @@ void write(json_writer& json, const model::chain_target& target) {
       model::mesh_gateway_choice{target.mesh_gateway_mode});
   json.key("Subset");
   field_writer{json}.value(target.how);
+  if (target.is_dialed_directly) {
+    json.key("TransparentProxy");
+    json.raw(R"({"DialedDirectly":true})");
+  }
+  if (target.connect_timeout != span{})
+    json.field("ConnectTimeout", format_duration(target.connect_timeout));
   if (target.external)
     json.field("External", true);
   json.field("SNI", target.sni);

@@ -62,7 +62,9 @@ bool merge_inner_splits(const compiled_chain& chain, chain_splits& splits) {
     for (const auto& split : *inner) {
       auto share = std::lround(static_cast<double>(outer.weight.hundredths) *
                                split.weight.hundredths / whole_traffic);
-      flat.push_back({{static_cast<int>(share)}, split.next});
+      flat.push_back({{static_cast<int>(share)}, split.next, outer.origins});
+      auto& origins = flat.back().origins;
+      origins.insert(origins.end(), split.origins.begin(), split.origins.end());
     }
     if (flat.size() > chain_splits_max)
       break;
@@ -83,6 +85,34 @@ void drop_unreachable(compiled_chain& chain) {
   }
   std::erase_if(chain.nodes,
                 [&](auto& node) { return !reached.contains(node.first); });
+}
+
+void override_headers(std::optional<header_modifiers>& merged,
+                      const std::optional<header_modifiers>& later) {
+  if (!later)
+    return;
+  auto& headers = merged ? *merged : merged.emplace();
+  for (const auto& [name, value] : later->add)
+    headers.add[name] = value;
+  for (const auto& [name, value] : later->set)
+    headers.set[name] = value;
+  std::set<std::string> removed(headers.remove.begin(), headers.remove.end());
+  for (const auto& name : later->remove)
+    if (removed.insert(name).second)
+      headers.remove.push_back(name);
+}
+
+// A request passes the outermost split first, and a response passes it last.
+service_split merged_split(const std::vector<const service_split*>& origins) {
+  PRAETOR_ASSERT(!origins.empty());
+  auto merged = *origins.back();
+  merged.request_headers.reset();
+  for (std::size_t i = 0; i < origins.size(); ++i) {
+    override_headers(merged.request_headers, origins[i]->request_headers);
+    override_headers(merged.response_headers,
+                     origins[origins.size() - 1 - i]->response_headers);
+  }
+  return merged;
 }
 
 } // namespace
@@ -139,6 +169,45 @@ void add_load_balancers(compiled_chain& chain, const entry_source& entries) {
             inner.is_hash_based() && !node.load_balancer)
           copy(inner, node);
     }
+}
+
+void add_definitions(compiled_chain& chain, const entry_source& entries) {
+  expansion_budget budget(limit_on::definition_bytes);
+  auto fits = [&](const service_split* split) {
+    return budget.spend(sizeof(service_split) + split->service.size() +
+                        split->subset.size() + split->name_space.size() +
+                        split->partition.size() + header_change_bytes(*split));
+  };
+  for (auto& [key, node] : chain.nodes)
+    if (auto* splits = std::get_if<chain_splits>(&node.what))
+      for (auto& split : *splits)
+        if (auto origins = std::exchange(split.origins, {});
+            !budget.is_exceeded() && std::ranges::all_of(origins, fits))
+          node.split_definitions.push_back(merged_split(origins));
+  auto dials_directly = [](const auto* defaults) {
+    return defaults != nullptr && defaults->transparent_proxy.dialed_directly;
+  };
+  const auto* global =
+      entries.body<proxy_defaults>(entry_kind::proxy_defaults, global_defaults);
+  for (auto& [id, target] : chain.targets)
+    target.is_dialed_directly =
+        target.peer.empty() &&
+        (dials_directly(global) ||
+         dials_directly(entries.body<service_defaults>(
+             entry_kind::service_defaults, target.service)));
+}
+
+status check_external(const std::string& service,
+                      const service_resolver& body) {
+  auto* what = body.redirect            ? "redirects"
+               : !body.subsets.empty()  ? "subsets"
+               : !body.failover.empty() ? "failover"
+                                        : nullptr;
+  if (!what)
+    return {};
+  return bad_input("service " + quoted(service) +
+                   " has an external SNI set; cannot define " + what +
+                   " for external services");
 }
 
 std::size_t header_change_bytes(const service_split& split) {

@@ -18,6 +18,13 @@ status flatten_chain(compiled_chain& chain, const expansion_budget& budget);
 /// Copies the load balancers of the resolver entries into a flattened chain.
 void add_load_balancers(compiled_chain& chain, const entry_source& entries);
 
+/// Replaces the origins of splits by their merged definitions, and marks the
+/// targets that transparent proxies dial directly.
+void add_definitions(compiled_chain& chain, const entry_source& entries);
+
+/// Rejects the parts of a resolver that a service with an external SNI lacks.
+status check_external(const std::string& service, const service_resolver& body);
+
 /// What a split or a resolver (or null) adds to each route that leads to it.
 std::size_t header_change_bytes(const service_split& split);
 std::size_t hash_policy_bytes(const config_entry_ptr& resolver);

@@ -22,6 +22,7 @@ constexpr span connect_timeout_default = std::chrono::seconds(5);
 constexpr std::size_t plain_id_bytes_max = 256;
 // What a node, a target or a route takes beside its text.
 constexpr std::size_t chain_item_bytes = 384;
+constexpr std::size_t chain_split_bytes = 40;
 
 // How much of a chain the compiler builds.
 enum class chain_detail : std::uint8_t {
@@ -199,9 +200,11 @@ private:
       auto [clusters, bytes] = route_sizes_[*next];
       bytes += clusters * header_change_bytes(one);
       total = {total.clusters + clusters, total.bytes + bytes};
-      if (!budget_.spend(sizeof(chain_split) + next->size() + bytes))
+      if (!budget_.spend(chain_split_bytes + next->size() + bytes))
         return over_budget();
       all.push_back({one.weight, *std::move(next)});
+      if (detail_ == chain_detail::complete)
+        all.back().origins = {&one};
     }
     route_sizes_[key] = total;
     PRAETOR_ASSERT(depth_ > 0);
@@ -261,7 +264,7 @@ private:
     if (!resolver)
       return resolver.failure();
     keep({id, *resolver});
-    route_sizes_[key] = {1, sizeof(chain_split) + where.id().size() +
+    route_sizes_[key] = {1, chain_split_bytes + where.id().size() +
                                 hash_policy_bytes(entry)};
     budget_.spend(chain_item_bytes + route_sizes_[key].bytes);
     auto targets = fail_over(where, entry);
@@ -383,12 +386,19 @@ private:
     ++described_;
     if (detail_ != chain_detail::nodes)
       target_ids_.insert(compact(target.id));
-    chain_resolver made;
+    auto made = resolver_for(body);
     if (detail_ == chain_detail::complete) {
       made.target = target.id;
+      target.connect_timeout = made.connect_timeout;
       out_.targets.insert_or_assign(made.target, std::move(target));
     }
-    made.is_default = body == usual;
+    return made;
+  }
+
+  chain_resolver resolver_for(const service_resolver& body) {
+    chain_resolver made;
+    made.request_timeout = body.request_timeout;
+    made.is_default = body == service_resolver();
     made.connect_timeout = body.connect_timeout > span{}
                                ? body.connect_timeout
                                : connect_timeout_default;
@@ -398,19 +408,6 @@ private:
       changed_.is_any = true;
     }
     return made;
-  }
-
-  static status check_external(const std::string& service,
-                               const service_resolver& body) {
-    auto* what = body.redirect            ? "redirects"
-                 : !body.subsets.empty()  ? "subsets"
-                 : !body.failover.empty() ? "failover"
-                                          : nullptr;
-    if (!what)
-      return {};
-    return bad_input("service " + quoted(service) +
-                     " has an external SNI set; cannot define " + what +
-                     " for external services");
   }
 
   std::string gateway_mode(const service_defaults* own) {
@@ -458,8 +455,10 @@ result<compiled_chain> compile_chain(const chain_request& asked,
   limit.max *= 2;
   expansion_budget budget(limit);
   auto chain = compiler(asked, entries, chain_detail::complete, budget).run();
-  if (chain)
+  if (chain) {
     add_load_balancers(*chain, entries);
+    add_definitions(*chain, entries);
+  }
   return chain;
 }
 

@@ -62,6 +62,8 @@ struct chain_target {
   std::string sni;
   std::string name;
   std::string peer = {}; // if set, there is no datacenter and no SNI
+  span connect_timeout{};
+  bool is_dialed_directly = false;
   friend bool operator==(const chain_target&, const chain_target&) = default;
 };
 
@@ -74,6 +76,9 @@ struct chain_route {
 struct chain_split {
   traffic_share weight;
   std::string next;
+  /// The nested splits that lead here, outermost first. They point into the
+  /// entries, so this is empty once the chain is compiled.
+  std::vector<const service_split*> origins = {};
   friend bool operator==(const chain_split&, const chain_split&) = default;
 };
 
@@ -82,6 +87,7 @@ struct chain_resolver {
   bool is_default = false;
   std::string target;
   std::vector<std::string> failover; // targets
+  span request_timeout{};
   friend bool operator==(const chain_resolver&,
                          const chain_resolver&) = default;
 };
@@ -94,6 +100,8 @@ struct chain_node {
   std::variant<chain_routes, chain_splits, chain_resolver> what;
   /// A splitter has the first hash-based one among its resolvers.
   std::optional<load_balancer_config> load_balancer = {};
+  /// One for each split, unless the chain exceeds `definition_bytes`.
+  std::vector<service_split> split_definitions = {};
   friend bool operator==(const chain_node&, const chain_node&) = default;
 };
 

@@ -113,6 +113,18 @@ TEST_CASE("a subset, a redirect and a failover lead elsewhere") {
         "-> b.default.dc1]");
 }
 
+TEST_CASE("a chain shows split definitions up to their limit") {
+  some_entries all;
+  all.http({"a", "b", "c"});
+  service_split large{{10000}};
+  large.request_headers.emplace().set["x"] = std::string(600'000, 'x');
+  REQUIRE(all.put("b", split({large})) == "");
+  REQUIRE(all.put("c", split({{{10000}, "b"}})) == "");
+  REQUIRE(all.put("a", split({{{5000}, "b"}, {{5000}, "c"}})) == "");
+  auto chain = compiled(ask("a"), all);
+  CHECK(chain.nodes.at(chain.start).split_definitions == std::vector{large});
+}
+
 TEST_CASE("splits of splits are splits of the first") {
   some_entries all;
   all.http({"a", "b", "c"});
