@@ -254,6 +254,7 @@ std::string_view authority_config_key(std::string_view key) {
 std::string complete_authority_config(const std::string& config_json) {
   boost::json::object all = {{"IntermediateCertTTL", "8760h"},
                              {"LeafCertTTL", "72h"},
+                             {"RootCertTTL", "87600h"},
                              {"RotationPeriod", "2160h"}};
   auto given = parse_json(config_json.empty() ? "{}" : config_json);
   auto* object = given ? given->if_object() : nullptr;

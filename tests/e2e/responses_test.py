@@ -125,5 +125,16 @@ def discovery_chain(binary):
                               "Remove": ["x"]})
 
 
+@test("the CA configuration shows the default root TTL and the test state")
+def ca_configuration(binary):
+    node = Node(binary).start()
+    path = "/v1/connect/ca/configuration"
+    until("the CA", lambda: node.http("GET", path).status == 200)
+    equal(node.get(path)["Config"]["RootCertTTL"], "87600h")
+    for given, shown in ({"a": "b"}, {"a": "b"}), ({"a": 1}, None):
+        node.put(path, {"Provider": "consul", "Config": {"test_state": given}})
+        equal(node.get(path)["State"], shown)
+
+
 if __name__ == "__main__":
     main()

@@ -1,6 +1,8 @@
 #include "http/records/mesh/encode_mesh.hpp"
 
 #include "http/json/field_writer.hpp"
+#include "http/json/members.hpp"
+#include "http/json/read.hpp"
 #include "http/records/entries/service_intentions.hpp"
 #include "http/records/mesh/decode_mesh.hpp"
 #include "http/records/operator/encode_operator.hpp"
@@ -418,8 +420,20 @@ void write_authority(json_writer& json,
   json.field("Provider", authority.provider);
   json.key("Config");
   field_writer{json}.value(model::free_object{authority.config_json});
+  // Providers have no state here. Consul's built-in one returns `test_state`,
+  // which client libraries use to test this field.
+  auto config = parse_json(authority.config_json);
+  auto state = config && authority.provider == "consul"
+                   ? member_of(*config, "test_state")
+                   : boost::json::value();
   json.key("State");
-  json.null();
+  if (state.is_object() &&
+      std::ranges::all_of(state.get_object(), [](auto& member) {
+        return member.value().is_string();
+      }))
+    write_value(json, state);
+  else
+    json.null();
   json.field("ForceWithoutCrossSigning", authority.without_cross_signing);
   json.field("CreateIndex", authority.created);
   json.field("ModifyIndex", authority.modified);

@@ -114,6 +114,7 @@ TEST_CASE("the authority's configuration has its bounds") {
         begins + "must provide a private key when providing a root cert");
   CHECK(complete_authority_config(R"({"leaf_cert_ttl":"24h"})") ==
         R"({"IntermediateCertTTL":"8760h","LeafCertTTL":"24h",)"
+        R"("RootCertTTL":"87600h",)"
         R"("RotationPeriod":"2160h"})");
 }
 
