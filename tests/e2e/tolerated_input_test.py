@@ -13,6 +13,9 @@ ENTRIES = [
       "Services": [{"Name": "db", "SNI": "db.test"}]}, "requires CAFile"),
     ({"Kind": "service-resolver", "LoadBalancer": {"Policy": "a\r\nb: c"}},
      "is not supported"),
+    ({"Kind": "jwt-provider", "JSONWebKeySet": {"Remote": {
+        "URI": "http://idp.test", "JWKSCluster": {"DiscoveryType": "STATIC"}}}},
+     "use STRICT_DNS"),
     ({"Kind": "tcp-route", "Services": [{"Name": ""}]}, "required Name"),
     ({"Kind": "proxy-defaults", "Name": "global",
       "Config": {"protocol": "udp"}}, "Config.protocol")]

@@ -87,4 +87,12 @@ std::string error_in(const model::jwt_provider& provider) {
   return failure_text(xds::jwt::read_provider({}, provider));
 }
 
+std::string warning_in(const model::jwt_provider& provider) {
+  if (!xds::jwt::has_static_host_name(
+          or_empty(or_empty(provider.key_set).remote)))
+    return {};
+  return "JSONWebKeySet.Remote.JWKSCluster.DiscoveryType: STATIC requires an "
+         "IP address in URI, so proxies use STRICT_DNS";
+}
+
 } // namespace praetor::http::entries

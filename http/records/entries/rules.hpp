@@ -43,6 +43,7 @@ std::string warning_in(const model::terminating_gateway& gateway);
 std::string warning_in(const model::api_gateway& gateway);
 std::string warning_in(const model::http_route& route);
 std::string warning_in(const model::tcp_route& route);
+std::string warning_in(const model::jwt_provider& provider);
 
 // -- shared by the rules ------------------------------------------------------
 

@@ -35,8 +35,7 @@ std::string entry_warning(const model::config_entry& entry) {
   auto warning = [&]<class Body>(const Body& body) {
     if constexpr (is_kind_among<Body, model::exported_services,
                                 model::file_system_certificate,
-                                model::inline_certificate, model::jwt_provider,
-                                model::mesh_config>)
+                                model::inline_certificate, model::mesh_config>)
       return std::string();
     else if constexpr (is_kind_among<Body, model::service_defaults,
                                      model::service_resolver>)

@@ -70,17 +70,23 @@ message key_server_tls(const message& ca, const std::string& host,
           .string(envoy::upstream_tls_context::sni, uses_sni ? host : ""));
 }
 
+std::optional<callout_address> key_server_address(const std::string& uri) {
+  bool has_tls = uri.starts_with("https://");
+  if ((!has_tls && !uri.starts_with("http://")) || uri.find(' ') != uri.npos)
+    return std::nullopt;
+  auto rest = uri.substr(uri.find("//") + 2);
+  auto host = rest.substr(0, rest.find_first_of("/?"));
+  if (host.empty())
+    return std::nullopt;
+  return parse_callout_address(host, has_tls ? 443 : 80);
+}
+
 message key_server_cluster(const std::string& name,
                            const model::remote_jwks& remote,
                            const strict_json& at) {
   auto uri = at.field("URI", remote.uri).header_text();
   bool has_tls = uri.starts_with("https://");
-  std::optional<callout_address> address;
-  if ((has_tls || uri.starts_with("http://")) && uri.find(' ') == uri.npos) {
-    auto rest = uri.substr(uri.find("//") + 2);
-    if (auto host = rest.substr(0, rest.find_first_of("/?")); !host.empty())
-      address = parse_callout_address(host, has_tls ? 443 : 80);
-  }
+  auto address = key_server_address(uri);
   if (!address) {
     at.field("URI").reject("must be an http:// or https:// URL with a host");
     return {};
@@ -89,8 +95,8 @@ message key_server_cluster(const std::string& name,
   auto discovery =
       at.field("JWKSCluster.DiscoveryType", options.discovery_type);
   auto type = discovery.choice({"STRICT_DNS", "LOGICAL_DNS", "STATIC"});
-  if (type == "STATIC" && !parse_ip_address(address->host))
-    discovery.reject("STATIC requires an IP address in URI");
+  if (has_static_host_name(remote))
+    type = "STRICT_DNS";
   auto cluster = callout_cluster(
       name, *address,
       type == "STATIC"        ? envoy::discovery_type::static_
@@ -177,6 +183,12 @@ void add_location(message& config, const model::jwt_location& location,
 }
 
 } // namespace
+
+bool has_static_host_name(const model::remote_jwks& remote) {
+  auto address = key_server_address(remote.uri);
+  return or_empty(remote.cluster).discovery_type == "STATIC" && address &&
+         !parse_ip_address(address->host);
+}
 
 result<provider> read_provider(const std::string& name,
                                const model::jwt_provider& entry) {

@@ -16,6 +16,9 @@ struct provider {
   bool lacks_keys = false;
 };
 
+/// Consul accepts a STATIC cluster with a host name, but Envoy does not.
+bool has_static_host_name(const model::remote_jwks& remote);
+
 /// The error begins with the field's path.
 result<provider> read_provider(const std::string& name,
                                const model::jwt_provider& entry);
