@@ -130,11 +130,6 @@ inline constexpr int regex_value_rewrite = 6;
 } // namespace metadata_pair
 
 /// envoy.type.matcher.v3.RegexMatchAndSubstitute
-namespace regex_substitution {
-inline constexpr int pattern = 1;
-inline constexpr int substitution = 2;
-} // namespace regex_substitution
-
 /// envoy.extensions.access_loggers.open_telemetry.v3.
 /// OpenTelemetryAccessLogConfig
 namespace otel_access_log {
