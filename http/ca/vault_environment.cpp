@@ -1,6 +1,7 @@
 #include "http/ca/vault_environment.hpp"
 
 #include "http/json/hcl.hpp"
+#include "http/options.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/base/duration.hpp"
 
@@ -70,8 +71,7 @@ status apply_vault_environment(vault_settings& settings,
   for (auto [flag, name] :
        {std::pair(&settings.tls_skip_verify, "VAULT_SKIP_VERIFY"),
         std::pair(&settings.disables_redirects, "VAULT_DISABLE_REDIRECTS")}) {
-    auto value = client::parse_boolean(
-        client::first_nonempty({variable(name), "false"}));
+    auto value = parse_bool(client::first_nonempty({variable(name), "false"}));
     if (!value)
       return bad_input(std::string(name) + " must be true or false");
     if (!flag->has_value())

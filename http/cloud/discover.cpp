@@ -2,6 +2,7 @@
 
 #include "http/cloud/provider.hpp"
 #include "http/json/read.hpp"
+#include "http/options.hpp"
 #include "protocol/base/ascii.hpp"
 
 #include <algorithm>
@@ -129,7 +130,7 @@ std::vector<std::string> auto_join_warnings(std::string_view entry) {
     return {};
   if ((*args)["provider"] == "aws")
     return aws_warnings(*args);
-  if (client::parse_boolean((*args)["msft_telemetry_opt_in"]).value_or(false))
+  if (parse_bool((*args)["msft_telemetry_opt_in"]).value_or(false))
     return {"msft_telemetry_opt_in has no effect: praetor sends no telemetry"};
   return {};
 }

@@ -157,7 +157,7 @@ result<address_list> discover_k8s(const join_arguments& args,
   auto url =
       url_with_path(call->url, "/api/v1/namespaces/" + name_space + "/pods?");
   call->headers["Accept"] = "application/json";
-  bool on_host = client::parse_boolean(args["host_network"]).value_or(false);
+  bool on_host = parse_bool(args["host_network"]).value_or(false);
   address_list addresses;
   auto listed =
       for_each_page([&](const std::string& cursor) -> result<std::string> {

@@ -129,7 +129,6 @@ inline constexpr int key = 2;
 inline constexpr int regex_value_rewrite = 6;
 } // namespace metadata_pair
 
-/// envoy.type.matcher.v3.RegexMatchAndSubstitute
 /// envoy.extensions.access_loggers.open_telemetry.v3.
 /// OpenTelemetryAccessLogConfig
 namespace otel_access_log {
