@@ -14,6 +14,7 @@ import re
 import sys
 import tempfile
 
+from consul_responses import compare_responses
 from documented_metrics_test import documented, name_pattern
 from node import Node, kill_all, run
 from packages import SOURCES
@@ -132,13 +133,27 @@ def probe_fields(binary):
         yield f"{request}.{line}", verdict
 
 
+def reasons_in(name, split):
+    """Maps the patterns in a file of paragraphs to their reasons."""
+    reasons = {}
+    for paragraph in "\n".join(lines_of(name)).split("\n\n"):
+        patterns, reason = paragraph.split("\n: ")
+        reasons |= dict.fromkeys(split(patterns), " ".join(reason.split()))
+    return reasons
+
+
+def probe_responses(binary, through_client=False):
+    reasons = reasons_in("response_differences", str.splitlines)
+    for name, difference in compare_responses(binary, through_client).items():
+        yield name, difference and next(
+            (reason for pattern, reason in reasons.items()
+             if fnmatch.fnmatchcase(name, pattern)), Unexplained(difference))
+
+
 def probe_metrics(_binary):
     # A name that matches a row with a variable part can still be absent.
     present = re.compile("|".join(map(name_pattern, documented())))
-    reasons = {}
-    for paragraph in "\n".join(lines_of("absent_metrics")).split("\n\n"):
-        patterns, reason = paragraph.split("\n: ")
-        reasons |= dict.fromkeys(patterns.split(), " ".join(reason.split()))
+    reasons = reasons_in("absent_metrics", str.split)
     for name in lines_of("metrics"):
         yield name, next(
             (reason for pattern, reason in reasons.items()
@@ -149,7 +164,7 @@ def probe_metrics(_binary):
 
 PROBES = {"Settings": probe_settings, "Commands and flags": probe_commands,
           "Routes": probe_routes, "Request fields": probe_fields,
-          "Metrics": probe_metrics}
+          "Responses": probe_responses, "Metrics": probe_metrics}
 
 
 def abbreviate(name, verdicts):

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """Every name of current Consul is known, or unsupported for a stated reason."""
 
-from consul_inventory import PAGE, PROBES, Unexplained, render
+from consul_inventory import (PAGE, PROBES, Unexplained, probe_responses,
+                              probe_routes, render)
+from consul_responses import records_of
 from node import check, equal, main, test
 
 
@@ -17,6 +19,23 @@ def add_test(title, probe):
 
 for entry in PROBES.items():
     add_test(*entry)
+
+
+@test("the response inventory has a request for every supported route")
+def every_route(binary):
+    routes = dict(probe_routes(binary))
+    requests = [" ".join(record.split()[:2])
+                for record in records_of("responses")]
+    covered = {max(filter(request.startswith, routes), key=len, default="")
+               for request in requests}
+    equal({route for route in routes if not routes[route]} - covered, set())
+
+
+@test("responses through a client agent have no further differences")
+def through_client(binary):
+    equal({name: verdict for name, verdict in probe_responses(binary, True)
+           if isinstance(verdict, Unexplained)}, {})
+
 
 if __name__ == "__main__":
     main()
