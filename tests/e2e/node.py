@@ -115,7 +115,7 @@ class Output:
 def clean_environment(**more):
     """The environment without the settings of the user who runs the tests."""
     kept = {name: value for name, value in os.environ.items()
-            if not name.startswith(("CONSUL_", "PRAETOR_"))
+            if not name.startswith(("CONSUL_", "PRAETOR_", "VAULT_"))
             or name == "PRAETOR_LOOPS"}
     kept.update(more)
     return kept

@@ -214,6 +214,18 @@ def rotation(binary, home):
     verify(home, leaf(node, "web"), active_root(node))
 
 
+@test("a server reaches Vault with the settings in its environment",
+      extended=True)
+def from_environment(binary, home):
+    with Vault(home, tls=True) as vault:
+        node = Node(binary, config=vault.connect(address="", token=""))
+        node.environment = {
+            "VAULT_ADDR": vault.url, "VAULT_TOKEN": "root",
+            "VAULT_CACERT_BYTES": vault.ca_file.read_text(),
+            "VAULT_TLS_SERVER_NAME": "localhost"}
+        verify(home, leaf(node.start(), "web"), vault.certificate("root"))
+
+
 @test("the leader waits for Vault, and renews the token and the intermediate",
       extended=True)
 def renewal(binary, home):
