@@ -110,7 +110,7 @@ def matches(node):
     route(node, 9003, rule("a"), rule("b", Path=text("prefix", "/b/")))
     route(node, 9003, rule("a", "/new/", Path=text("prefix", "/b/old/")),
           rule("b", Path=text("exact", "/exact")),
-          rule("a", "/", Path=text("prefix", "/v1.0")),
+          rule("a", "/n/", Path=text("prefix", "/v1.0")),
           rule("b", Path=text("regex", "/[0-9]+")),
           rule("b", Path=text("prefix", "/post"), Method="POST"),
           rule("b", Headers=[text("suffix", "ta", Name="Stage")]),
@@ -123,7 +123,7 @@ def matches(node):
     expect(node, 9003, "/", "b /", Stage="beta")
     expect(node, 9003, "/b/old/page", "a /new/page")
     for rest in "", "/", "/v1.0/page?to=/v1.0":
-        expect(node, 9003, f"/v1.0{rest}", f"a {rest or '/'}")
+        expect(node, 9003, f"/v1.0{rest}", f"a /n{rest or '/'}")
     expect(node, 9003, "/b/../admin", "a /admin")
 
 

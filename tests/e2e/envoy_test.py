@@ -75,7 +75,10 @@ def requests(binary):
         define(node, "service-router", "db", Routes=[{
             "Match": {"HTTP": {"PathPrefix": "/new/"}},
             "Destination": {"Service": "new", "PrefixRewrite": "/",
-                            "RequestHeaders": {"Set": {"x-way": "new"}}}}])
+                            "RequestHeaders": {"Set": {"x-way": "new"}}}}, {
+            "Match": {"HTTP": {"PathPrefix": "/v1", "CaseInsensitive": True}},
+            "Destination": {"Service": "new", "PrefixRewrite": "/a/"}}])
+        until("one slash", lambda: answers(node, 9191, "/V1/x") == "new /a/x")
         until("a route", lambda: ask(node, 9191, "/new/x")[1] == "new /x")
         equal(ask(node, 9191, "/x")[1], "db /x")
         until("its header", lambda: answers(node, 9191, "/new/x")
