@@ -158,9 +158,6 @@ private:
       return operand(depth);
     }
     auto name = word();
-    if (name == "define" || name == "template" || name == "block")
-      return fail(errc::unsupported,
-                  "\"" + name + "\" is not supported in address templates");
     std::vector<template_value> given;
     bool was_skipping = is_skipping_;
     while (at_operand()) {
@@ -250,6 +247,10 @@ result<template_action> take_template_action(std::string_view& text) {
         std::min(text.find_first_not_of(" \t\r\n"), text.size()));
   }
   inner = trimmed(inner);
+  for (std::string name : {"define", "template", "block"})
+    if (take_keyword(inner, name))
+      return fail(errc::unsupported,
+                  "\"" + name + "\" is not supported in address templates");
   action.is_else = take_keyword(inner, "else");
   if (inner.starts_with("/*"))
     action.keyword = "/*";
