@@ -100,7 +100,7 @@ def rejoin_age(binary, home):
     node.restart().kill()
     path = home / "server_metadata.json"
     old = json.loads(path.read_text())["last_seen_unix"] - 7 * 3600
-    for text, error in (("[", "not an integer"),
+    for text, error in (("[]", "not an integer"), ("[", "line 1, column 2"),
                         (f'{{"last_seen_unix": {old}}}', "refusing to rejoin")):
         path.write_text(text)
         equal(node.launch().wait(), 1)

@@ -38,7 +38,7 @@ TEST_CASE_FIXTURE(keyring_fixture, "a key ring comes back from its file, the "
 TEST_CASE_FIXTURE(keyring_fixture, "a damaged file is told with its path") {
   CHECK(failure_of("{") ==
         "/data/serf/local.keyring: the keyring file is not a JSON list of "
-        "keys");
+        "keys: unexpected end of JSON input (line 1, column 2)");
   CHECK(failure_of("[1]") ==
         "/data/serf/local.keyring: a key in the keyring file is not a string");
   CHECK(failure_of("[]") ==
