@@ -91,6 +91,31 @@ def _(binary, home):
         equal(node.dns(name + ".consul").data("A"), [address], name)
 
 
+@test("the queried agent decides whether a failover returns WAN addresses")
+def failover_addresses(binary, home):
+    translating = {"translate_wan_addrs": True}
+    east, west = pair(binary, home, config=translating)
+    plain, client = (
+        Node(binary, f"-node={name}", f"-retry-join={east.address}",
+             config=config, data_dir=home / name).start()
+        for name, config in (("plain", None), ("client", translating)))
+    west.put("/v1/catalog/register", {
+        "Node": "n", "Address": "10.0.0.1",
+        "TaggedAddresses": {"wan": "198.51.100.1"},
+        "Service": {"Service": "db", "Port": 5,
+                    "TaggedAddresses": {"wan": {"Port": 6}}}})
+    for node in east, west:
+        node.http("POST", "/v1/query", {"Name": "q", "Service": {
+            "Service": "db", "Failover": {"NearestN": 1}}}).ok()
+    lan, wan = ("10.0.0.1", 5), ("198.51.100.1", 6)
+    for node, expected in (east, wan), (client, wan), (plain, lan), (west, lan):
+        for query in "", "?cached", "?dc=dc1", "?dc=dc2":
+            entry, = node.get(f"/v1/query/q/execute{query}")["Nodes"]
+            equal((entry["Node"]["Address"], entry["Service"]["Port"]),
+                  expected, f"{node.flags} {query}")
+        equal(node.dns("q.query.consul", "SRV").data("SRV")[0][0], expected[1])
+
+
 @test("keys of gossip are changed on all agents, and outlive a restart")
 def _(binary, home):
     first, second = KEYS

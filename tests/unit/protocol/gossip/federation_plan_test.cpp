@@ -51,6 +51,21 @@ TEST_CASE("healthy local gateways come first, and failing ones last") {
   CHECK(routes["dc3"] == addresses{"up:1", "down:1"});
 }
 
+TEST_CASE("a gateway's WAN address may lack its host or its port") {
+  auto dialed = [](const model::service_address& wan) {
+    auto entry = gateway("lan", "passing");
+    auto service = std::make_shared<model::service>(*entry.service);
+    service->tagged_addresses.emplace()["wan"] = wan;
+    entry.service = service;
+    auto routes =
+        plan_gateway_routes({.datacenter = "dc2", .primary = "dc1"}, {},
+                            {{.datacenter = "dc1", .gateways = {entry}}});
+    return routes.at("dc1").at(0);
+  };
+  CHECK(dialed({.address = "wan", .port = 0}) == "wan:1");
+  CHECK(dialed({.address = "", .port = 2}) == "lan:2");
+}
+
 TEST_CASE("a federation state outlasts failures and a short absence") {
   model::federation_state_list states{{.datacenter = "absent"},
                                       {.datacenter = "failed"},
