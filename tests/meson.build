@@ -200,6 +200,7 @@ e2e_extended = e2e_sanitized + [
   # A browser.
   'picture_test', 'ui_changes_test', 'ui_forms_test', 'ui_incidents_test',
   'ui_paging_test', 'ui_peers_test', 'ui_test', 'ui_work_test',
+  'reverse_proxy_test',
   # Several clusters.
   'gateway_federation_test', 'live_migration_test', 'migration_cutover_test',
   'migration_forward_test', 'migration_mirror_test', 'peering_api_test',
@@ -207,6 +208,7 @@ e2e_extended = e2e_sanitized + [
   # Packages, containers, namespaces or root.
   'auto_join_test', 'btrfs_test', 'bundles_test', 'container_test',
   'docker_test', 'failing_disk_test', 'faults_test', 'package_test',
+  'nat_test',
   # Third-party programs, or an earlier release.
   'advisories_mesh_test', 'allocator_test', 'clients_test', 'envoy_test',
   'gateways_test', 'model_test', 'monitoring_test', 'nomad_test',

@@ -1,5 +1,6 @@
 // One case for each rule on values. The texts are what users search for.
 
+#include "actors/config/advertised_ports.hpp"
 #include "actors/config/draft.hpp"
 #include "actors/config/files.hpp"
 #include "protocol/model/command.hpp"
@@ -43,6 +44,30 @@ std::string one(const std::string& text) {
 
 TEST_CASE("the necessary keys are enough") {
   CHECK(error_of("") == "");
+}
+
+TEST_CASE("WAN ports default to the LAN's, and these to the bound ports") {
+  auto config = config_of(R"("server":true,"ports":{"serf_lan":1},
+      "advertise_addr_wan":"2001:db8::1","advertise_ports_wan":{"server":4},
+      "advertise_ports":{"server":2,"serf_wan":3})");
+  CHECK(lan_ports(config) == advertised_ports{2, 1, 3, 8503});
+  CHECK(wan_ports(config) == advertised_ports{4, 1, 3, 8503});
+  CHECK(advertised_server_address(config) == "127.0.0.1:2");
+  CHECK(advertised_peering_address(config) == "[2001:db8::1]:8503");
+}
+
+TEST_CASE("an advertised port that cannot work is rejected by name") {
+  CHECK(error_of(R"("advertise_ports":{"serf_lan":65536})") ==
+        "advertise_ports.serf_lan: invalid port: 65536");
+  CHECK(error_of(R"("advertise_ports":{"server":1})") ==
+        "advertise_ports.server requires 'server = true'");
+  CHECK(error_of(R"("server":true,"ports":{"grpc_tls":-1},)"
+                 R"("advertise_ports_wan":{"grpc_tls":1})") ==
+        "advertise_ports_wan.grpc_tls cannot be set, because ports.grpc_tls is "
+        "disabled");
+  CHECK(error_of(R"("server":true,"advertise_ports":{"server":8301})") ==
+        "advertise_ports.server: 127.0.0.1:8301 is also advertised for "
+        "ports.serf_lan");
 }
 
 TEST_CASE("numbers out of range are refused by name") {

@@ -38,6 +38,14 @@ TEST_CASE("an address may have a scheme, and a socket a path") {
   CHECK(bad.failure().text == "Unknown protocol scheme: ftp");
 }
 
+TEST_CASE("a path prefix is not a part of the host") {
+  for (const auto* address : {"a/b/c", "a/b/c/", "https://a/b/c/"}) {
+    auto connection = resolved({}, {{"CONSUL_HTTP_ADDR", address}});
+    CHECK(connection.host == "a");
+    CHECK(connection.path_prefix == "/b/c");
+  }
+}
+
 TEST_CASE("a flag beats our variable, and ours beats the other") {
   std::map<std::string, std::string> both{{"CONSUL_HTTP_TOKEN", "theirs"},
                                           {"PRAETOR_HTTP_TOKEN", "ours"}};

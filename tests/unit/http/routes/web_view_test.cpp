@@ -58,6 +58,21 @@ TEST_CASE("the view moves as a whole to the path it is given") {
   CHECK(at.reply("GET", "/ui/") == "404");
 }
 
+TEST_CASE("redirects stay below the prefix of a reverse proxy") {
+  web_site at;
+  auto location = [&](const char* path, const header& sent) {
+    return header_of(*answer_of(at.ask("GET", path, "", {sent})), "Location");
+  };
+  CHECK(location("/", {"Accept", "*/*"}) == "/ui/");
+  CHECK(location("/", {"Accept", "text/html,*/*"}) == "./ui/");
+  CHECK(location("/v1/kv?keys", {"Via", "1.1 proxy"}) == "../v1/kv/?keys");
+  for (const auto* prefix : {"/a/b", "/a/b/"})
+    CHECK(location("/ui", {"X-Forwarded-Prefix", prefix}) == "/a/b/ui/");
+  for (const auto* prefix :
+       {"", "/", "//host", "/\\host", "http://host", "/.."})
+    CHECK(location("/ui", {"X-Forwarded-Prefix", prefix}) == "/ui/");
+}
+
 TEST_CASE("files with a checksum in their names are kept for ever") {
   web_site at;
   for (auto& file : ui::assets) {
