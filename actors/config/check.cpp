@@ -11,6 +11,7 @@
 #include "actors/config/runnable.hpp"
 #include "http/ca/config_keys.hpp"
 #include "http/ca/providers.hpp"
+#include "http/ca/vault_environment.hpp"
 #include "http/cloud/discover.hpp"
 #include "http/json/base64.hpp"
 #include "http/records/mesh/decode_mesh.hpp"
@@ -281,7 +282,7 @@ status check_numbers(const agent_config& config) {
 }
 
 /// What a leader would find out only when it begins the mesh.
-status check_authority(const agent_config& config) {
+status check_authority(agent_config& config) {
   auto& connect = config.connect;
   auto provider = connect.ca_provider.empty() ? "consul" : connect.ca_provider;
   if (provider == "aws-pca")
@@ -300,6 +301,10 @@ status check_authority(const agent_config& config) {
                                http::client::system_io().variable);
   if (!settings)
     return bad_input("connect.ca_config: " + settings.failure().text);
+  if (http::ca::vault_settings unused; provider == "vault")
+    for (const auto& warning :
+         apply_vault_environment(unused, http::client::system_io().variable))
+      config.warnings.push_back("ignoring an environment variable: " + warning);
   return {};
 }
 

@@ -38,8 +38,10 @@ status read_vault_timeout(const std::string& text, vault_settings& settings) {
 
 } // namespace
 
-status apply_vault_environment(vault_settings& settings,
-                               const client::variable_lookup& variable) {
+std::vector<std::string>
+apply_vault_environment(vault_settings& settings,
+                        const client::variable_lookup& variable) {
+  std::vector<std::string> warnings;
   auto fill = [&](std::string& value, const char* name) {
     if (value.empty())
       value = variable(name);
@@ -57,10 +59,15 @@ status apply_vault_environment(vault_settings& settings,
   if (settings.cert_file.empty() && settings.key_file.empty()) {
     settings.cert_file = variable("VAULT_CLIENT_CERT");
     settings.key_file = variable("VAULT_CLIENT_KEY");
-    if (settings.cert_file.empty() != settings.key_file.empty())
-      return bad_input(
+    if (settings.cert_file.empty() != settings.key_file.empty()) {
+      settings.cert_file = settings.key_file = "";
+      warnings.emplace_back(
           "VAULT_CLIENT_CERT and VAULT_CLIENT_KEY must be set together");
+    }
   }
+  // The environment must not weaken a configuration that names its CAs.
+  if (!settings.ca_file.empty() || !settings.ca_path.empty())
+    settings.tls_skip_verify = settings.tls_skip_verify.value_or(false);
   // Only the first source of CAs is trusted.
   for (auto [source, name] : {std::pair(&settings.ca_file, "VAULT_CACERT"),
                               std::pair(&settings.ca_pem, "VAULT_CACERT_BYTES"),
@@ -73,13 +80,20 @@ status apply_vault_environment(vault_settings& settings,
         std::pair(&settings.disables_redirects, "VAULT_DISABLE_REDIRECTS")}) {
     auto value = parse_bool(client::first_nonempty({variable(name), "false"}));
     if (!value)
-      return bad_input(std::string(name) + " must be true or false");
+      warnings.push_back(std::string(name) + " must be true or false");
     if (!flag->has_value())
-      *flag = value;
+      *flag = value.value_or(false);
   }
-  auto valid = read_vault_timeout(variable("VAULT_CLIENT_TIMEOUT"), settings);
-  return valid ? read_vault_headers(variable("VAULT_HEADERS"), settings)
-               : valid;
+  for (const auto& valid :
+       {read_vault_timeout(variable("VAULT_CLIENT_TIMEOUT"), settings),
+        read_vault_headers(variable("VAULT_HEADERS"), settings)})
+    if (!valid)
+      warnings.push_back(valid.failure().text);
+  for (const auto* name : {"VAULT_MAX_RETRIES", "VAULT_RATE_LIMIT",
+                           "VAULT_SRV_LOOKUP", "VAULT_MFA", "VAULT_WRAP_TTL"})
+    if (!variable(name).empty())
+      warnings.push_back(std::string(name) + " is not supported");
+  return warnings;
 }
 
 } // namespace praetor::http::ca

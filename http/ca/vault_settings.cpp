@@ -148,7 +148,7 @@ read_vault_settings(const std::string& config_json, bool is_primary,
   settings.common = *std::move(common);
   auto valid = read_vault_fields(*config, settings);
   if (valid && variable)
-    valid = apply_vault_environment(settings, variable);
+    apply_vault_environment(settings, variable);
   for (auto* mount : {&settings.root, &settings.intermediate}) {
     mount->path = std::string(trimmed(mount->path, "/"));
     if (mount->name_space.empty())

@@ -2,6 +2,7 @@
 
 #include "http/xds/envoy/extensions.hpp"
 #include "http/xds/envoy/listener.hpp"
+#include "http/xds/envoy/route.hpp"
 #include "http/xds/message_edit.hpp"
 #include "http/xds/parts.hpp"
 

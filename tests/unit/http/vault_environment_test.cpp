@@ -1,5 +1,6 @@
 // The requests are recorded and never sent.
 
+#include "http/ca/vault_environment.hpp"
 #include "http/ca/vault_session.hpp"
 
 #include <doctest/doctest.h>
@@ -56,8 +57,7 @@ TEST_CASE_FIXTURE(vault_host, "VAULT_* variables supply the defaults") {
 }
 
 TEST_CASE_FIXTURE(vault_host, "the CA configuration overrides VAULT_*") {
-  REQUIRE(connect(R"("Token":"t","CAFile":"ca","TLSSkipVerify":false,)")
-              .has_value());
+  REQUIRE(connect(R"("Token":"t","CAFile":"ca",)").has_value());
   CHECK(sent.headers["X-Vault-Token"] == "t");
   CHECK(sent.tls.authorities == "ca\n");
   CHECK(sent.tls.verify);
@@ -71,12 +71,16 @@ TEST_CASE_FIXTURE(vault_host, "the API cannot redirect VAULT_* secrets") {
   CHECK(connect(elsewhere + R"("Token":"t",)").has_value());
 }
 
-TEST_CASE("an invalid VAULT_* variable is rejected by name") {
-  for (const auto* name :
-       {"VAULT_SKIP_VERIFY", "VAULT_CLIENT_TIMEOUT", "VAULT_HEADERS"}) {
+TEST_CASE("an invalid VAULT_* variable causes a warning") {
+  for (const auto* name : {"VAULT_SKIP_VERIFY", "VAULT_CLIENT_TIMEOUT",
+                           "VAULT_HEADERS", "VAULT_MFA"}) {
     vault_host host;
     host.variables[name] = "?";
-    CHECK(host.connect().failure().text.find(name) != std::string::npos);
+    CHECK(host.connect().has_value());
+    ca::vault_settings settings;
+    auto warnings = apply_vault_environment(
+        settings, [&](auto& key) { return host.variables[key]; });
+    CHECK(warnings.at(0).find(name) != std::string::npos);
   }
 }
 
