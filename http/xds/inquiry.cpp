@@ -2,6 +2,7 @@
 
 #include "http/intention_policy.hpp"
 #include "http/route_policy.hpp"
+#include "http/uri.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -10,7 +11,8 @@ namespace praetor::http::xds {
 namespace {
 
 const route_policy& policy_of_question(std::string_view target) {
-  return *find_route(target.substr(0, target.find('?'))).policy;
+  auto path = percent_decode(target.substr(0, target.find('?')));
+  return *find_route(path.value_or("")).policy;
 }
 
 } // namespace

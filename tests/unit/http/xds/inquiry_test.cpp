@@ -22,9 +22,11 @@ TEST_CASE("a question waits for what is newer than its last answer") {
 }
 
 TEST_CASE("a prepared query, which cannot be waited for, is repeated") {
-  follower one("/v1/query/a/execute", ignore_report);
-  CHECK(one.take({200, "x", 5}).pause == look_interval);
-  CHECK(!one.waits());
+  for (const auto* target : {"/v1/query/a/execute", "/v1/query/a/%2Fexecute"}) {
+    follower one(target, ignore_report);
+    CHECK(one.take({200, "x", 5}).pause == look_interval);
+    CHECK(!one.waits());
+  }
 }
 
 TEST_CASE("queries of intentions report the default policy that they saw") {
