@@ -14,6 +14,7 @@ import resource
 import select
 import signal
 import socket
+import ssl
 import subprocess
 import sys
 
@@ -536,6 +537,26 @@ def configured_limit(binary):
             refused.sendall(head("GET", "/v1/status/leader"))
             equal(read_answer(refused)[0], 429, "the status of the fourth")
             check(is_closed(refused), "the fourth is not closed")
+
+
+@test("a connection beyond the limit gets status 429 over HTTPS")
+def limit_over_https(binary, home):
+    for words in (("ca", "create"), ("cert", "create", "-server")):
+        subprocess.run([binary, "tls", *words], cwd=home, check=True,
+                       capture_output=True)
+    node = Node(binary, config={
+        "cert_file": str(home / "dc1-server-consul-0.pem"),
+        "key_file": str(home / "dc1-server-consul-0-key.pem"),
+        "ports": {"https": 8501},
+        "limits": {"http_max_conns_per_client": 3}}).start()
+    context = ssl.create_default_context(cafile=home / "consul-agent-ca.pem")
+    source = random_address()
+    with contextlib.ExitStack() as stack:
+        for status in (200, 200, 200, 429):
+            client = stack.enter_context(context.wrap_socket(
+                node.connect(8501, source), server_hostname="localhost"))
+            client.sendall(head("GET", "/v1/status/leader"))
+            equal(read_answer(client)[0], status, "status")
 
 
 @test("out of file descriptors the node neither ends nor spins, and recovers")
