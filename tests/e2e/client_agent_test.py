@@ -13,7 +13,8 @@ def max_stale(binary, home):
     client = Node(binary, "-node=client", f"-retry-join={server.address}",
                   config={"discovery_max_stale": "5s"},
                   data_dir=home / "client").start()
-    for query, mode in (("", "stale"), ("?pretty", "stale"), ("?index=1", "stale"),
+    for query, mode in (("", "stale"), ("?pretty", "stale"),
+                        ("?index=1", "stale"),
                         ("?consistent", "consistent")):
         response = client.http("GET", "/v1/catalog/nodes" + query).ok()
         equal(response.headers["X-Consul-Effective-Consistency"], mode, query)
