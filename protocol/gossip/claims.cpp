@@ -97,20 +97,23 @@ void core::meet(const alive& heard) {
 // for `dead_reclaim`, or does not answer and the claim is its own: a later run
 // with the same node id.
 bool core::may_move(const member& known, const alive& heard) const {
+  // A claimant that ran at the same time as the member is a copy, which must
+  // not take over because of a lost probe or a restart. Of several copies, only
+  // the latest is recorded.
+  if (auto found = contests_.find(known.name); found != contests_.end()) {
+    auto& rival = found->second;
+    if (rival.was_rejected &&
+        (rival.claim.at == heard.at ||
+         heard.incarnation < rival.claim.incarnation) &&
+        (rival.has_holder_responded ||
+         now_ - rival.first > silent_intervals_max * settings_.probe_interval))
+      return !is_present(known) && now_ - known.since >= settings_.dead_reclaim;
+  }
   if (known.status == member_status::left)
     return true;
   bool is_failed = known.status == member_status::failed;
   if (is_failed && now_ - known.since >= settings_.dead_reclaim)
     return true;
-  // A claimant that ran at the same time as the member is a copy, which must
-  // not take over because of a lost probe or a restart.
-  if (auto found = contests_.find(known.name); found != contests_.end()) {
-    auto& rival = found->second;
-    if (rival.claim.at == heard.at &&
-        (rival.has_holder_responded ||
-         now_ - rival.first > silent_intervals_max * settings_.probe_interval))
-      return false;
-  }
   auto id = tag_of(heard.tags, "id");
   return (is_failed || is_suspect(known.name)) && !id.empty() &&
          id == tag_of(known.tags, "id") &&
@@ -296,6 +299,13 @@ void core::on(const leave_intent& heard, const endpoint&) {
     if (farewell_ == farewell::none)
       refute(heard.incarnation, "a leave message (from: " + heard.from + ")");
     return;
+  }
+  // A forced leave states that the member will not restart.
+  if (auto rival = contests_.find(heard.name); rival != contests_.end() &&
+                                               heard.from != heard.name &&
+                                               !is_present(known)) {
+    rival->second.first = now_;
+    rival->second.has_holder_responded = false;
   }
   bool prunes = heard.prune && !is_present(known);
   if (!prunes && known.status != member_status::alive &&

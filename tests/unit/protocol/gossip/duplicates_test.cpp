@@ -88,6 +88,24 @@ TEST_CASE_FIXTURE(pool, "a copy does not take over from a suspected member") {
   CHECK(server.find("web")->at.host == "old");
 }
 
+TEST_CASE_FIXTURE(pool, "copies wait while the member restarts") {
+  auto older = start("web", "1", "other", 8);
+  auto copy = start("web", "1", "new", 9);
+  join(copy);
+  now += 11s;
+  hear(dead{.incarnation = 1, .name = "web", .from = "web"});
+  deliver(server, copy);
+  CHECK(is_name_in_use(join(older)));
+  CHECK(is_name_in_use(join(copy)));
+  SUBCASE("for 30 s") {
+    now += 30s;
+  }
+  SUBCASE("until force-leave") {
+    REQUIRE(server.force_leave("web", false, now));
+  }
+  CHECK(join(copy).empty());
+}
+
 TEST_CASE_FIXTURE(pool, "a duplicate that has stopped does not get the name") {
   auto copy = start("web", "2", "new", 9);
   join(copy);
