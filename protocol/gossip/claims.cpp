@@ -5,6 +5,7 @@
 
 #include "protocol/gossip/codec.hpp"
 #include "protocol/gossip/core.hpp"
+#include "protocol/gossip/gateway_address.hpp"
 
 #include <algorithm>
 
@@ -150,8 +151,9 @@ void core::settle_contests() {
     // A rejected agent may have stopped since, and it knows no members.
     if (!one.was_rejected)
       won.push_back(one.claim);
-    else if (open_.size() < exchanges_max)
-      open(open_exchange::purpose::sync, one.claim.at,
+    else if (open_.size() < exchanges_max && is_let_in(one.claim))
+      open(open_exchange::purpose::sync,
+           route_to(self(), {name, one.claim.at, one.claim.tags}),
            encode_stream(own_state(true)), settings_.stream_timeout);
     return true;
   });

@@ -24,6 +24,9 @@ struct pool {
              std::uint64_t incarnation = 1) const {
     auto chosen = lan_settings();
     chosen.stall = {};
+    chosen.admit.lets_in =
+        std::make_shared<const std::function<bool(const std::string&)>>(
+            [](const std::string& address) { return address != "denied"; });
     return {chosen,
             {.name = name,
              .at = {.host = host, .port = 8301},
@@ -86,6 +89,14 @@ TEST_CASE_FIXTURE(pool, "a copy does not take over from a suspected member") {
   deliver(server, copy);
   CHECK(is_name_in_use(join(copy)));
   CHECK(server.find("web")->at.host == "old");
+}
+
+TEST_CASE_FIXTURE(pool, "a claimant in a denied network is not contacted") {
+  auto moved = start("web", "1", "denied", 9);
+  join(moved);
+  suspect_holder();
+  deliver(server, moved);
+  CHECK(moved.members().size() == 1);
 }
 
 TEST_CASE_FIXTURE(pool, "copies wait while the member restarts") {
