@@ -143,6 +143,8 @@ def _(binary, home):
         equal(guest.http("PUT", path, body).status, 200, path)
         equal(root.http("PUT", path, body).status, 413, path)
     equal(guest.node.http("PUT", "/v1/txn", txn).status, 413, "without a token")
+    equal(guest.node.http("PUT", "/v1/txn?dc=dc2&token=unknown", txn).status,
+          413, "with an unknown token")
     equal(guest.http("PUT", "/v1/catalog/register", {
         "Node": "a", "Address": "::1",
         "Check": {"Name": "a", "Output": large}}).status, 413, "a registration")

@@ -218,10 +218,9 @@ bool is_limited_by_sender(const serving_parts& with,
   auto body = request.policy().body;
   if (body != http::body_class::transaction)
     return body == http::body_class::value;
-  return !with.access ||
-         http::may_send_body(request, rights_of(with, http::token_of(request)),
-                             *with.node_context)
-             .has_value();
+  auto who =
+      with.access ? rights_of(with, http::token_of(request)) : model::rights();
+  return who && (!*who || (*who)->allows_any_write());
 }
 
 // The agent that has read the body may have higher limits than this server.
