@@ -12,6 +12,7 @@ from networks import Network, NetworkNode, PortForward
 from node import DEADLINE, check, contains, equal, main, run, test, text64
 from node import until as wait_until
 from proxies import Service, Sidecar, answers, define, intend, register
+from slow_link import FAR, NEAR, SlowLink
 
 STATES = "/v1/internal/federation-states"
 ENABLED = {"enabled": True, "enable_mesh_gateway_wan_federation": True}
@@ -43,6 +44,7 @@ class Datacenter:
         self.name = f"dc{number}"
         self.wan_host = f"127.9.0.{number}"
         self.network = Network()
+        self.prefix = "127.1.0"
         self.agents = []
 
     def launch(self, name, certificate_flags, **settings):
@@ -54,7 +56,8 @@ class Datacenter:
                 "datacenter": self.name, "primary_datacenter": "dc1",
                 "acl": acl_settings(replication=ROOT, dns=ROOT)
                 | {"enable_token_replication": True},
-                "encrypt": text64("k" * 32), "retry_join": ["127.1.0.1"],
+                "encrypt": text64("k" * 32),
+                "retry_join": [f"{self.prefix}.1"],
                 "ports": {"grpc": 8502, "grpc_tls": -1},
                 "tls": {"internal_rpc": tls | {
                     # Gateways use mutual TLS even without these.
@@ -63,7 +66,7 @@ class Datacenter:
                     "verify_server_hostname": self.name != "dc3"}},
                 **settings})
         self.agents.append(agent)
-        agent.address = f"127.1.0.{len(self.agents)}"
+        agent.address = f"{self.prefix}.{len(self.agents)}"
         self.agent = agent  # runs the gateways, and receives the requests
         self.api = Client(agent, ROOT)
         self.api.address = agent.address
@@ -253,6 +256,25 @@ def federation(binary, home):
         third.api.put("/v1/agent/leave")
         until("a datacenter that has left loses its state",
               lambda: not second.gateways_of(third))
+
+
+@test("datacenters federate through gateways at 600 ms with packet loss")
+def distant_gateways(binary, home):
+    link = SlowLink()
+    with contextlib.ExitStack() as cleanup:
+        near, far = (Datacenter(binary, home, number, cleanup)
+                     for number in (1, 2))
+        near.network, near.wan_host = link.near, f"{NEAR}.1"
+        far.network, far.wan_host = link.far, f"{FAR}.1"
+        near.prefix, far.prefix = NEAR, FAR
+        for datacenter, gateways in (near, []), (far, [f"{NEAR}.1:9443"]):
+            datacenter.launch_servers(1, primary_gateways=gateways)
+            until("a leader", datacenter.agent.is_ready)
+            datacenter.publish_ports(datacenter)
+            datacenter.start_gateway(ROOT)
+        for source, target in (near, far), (far, near):
+            source.await_route(target)
+            source.api.put(f"/v1/kv/distant?dc={target.name}", "value")
 
 
 @test("a server's certificate must be valid for the datacenter that was dialed")

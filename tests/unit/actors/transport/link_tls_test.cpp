@@ -240,5 +240,33 @@ TEST_CASE_FIXTURE(secure_world, "a stranger who sends much loses its "
         caf::sec::request_receiver_down);
 }
 
+TEST_CASE_FIXTURE(
+    secure_world,
+    "without verify_outgoing, TLS is used only for servers that require it") {
+  auto client = start(tls("client.dc1.consul", {}));
+  CHECK(call(*client, *tests::echo_node("plain")).text == "heard you");
+  auto server = start(tls("server.dc1.consul", strict));
+  for (auto end = steady_now() + tests::deadline; !call(*client, *server).text;)
+    REQUIRE(bool(steady_now() < end));
+}
+
+TEST_CASE_FIXTURE(
+    secure_world,
+    "enabling verification ends the plain connections of both directions") {
+  auto reloaded = tls("server.dc1.consul", {});
+  auto settings = tests::settings_of("server");
+  settings.tls = reloaded;
+  settings.limits.silence_max = std::chrono::seconds(1);
+  auto server = tests::start_echo(settings);
+  auto plain = tests::echo_node("plain");
+  REQUIRE(call(*plain, *server).text);
+  REQUIRE(call(*server, *plain).text);
+  auto own = tests::make_certificate(authority, "server.dc1.consul");
+  REQUIRE(reloaded->configure(tests::make_identity(own, &authority), strict));
+  auto end = steady_now() + tests::deadline;
+  while (call(*plain, *server).text || call(*server, *plain).text)
+    REQUIRE(bool(steady_now() < end));
+}
+
 } // namespace link_tls_test
 } // namespace praetor::actors::io

@@ -533,4 +533,29 @@ TEST_SUITE("gossip core") {
   }
 }
 
+TEST_CASE("distant members get coordinates, and lost packets accuse none") {
+  pool_of world(5, 58);
+  world.weather = {0, 300ms, 310ms};
+  world.run(30s);
+  world.weather.loss = 0.02;
+  auto before = world.core(0).counted().probes_failed;
+  world.run(200s);
+  CHECK(world.core(0).counted().probes_failed <= before + 1);
+  const auto* first = world.core(0).coordinate_of("m1");
+  const auto* second = world.core(0).coordinate_of("m2");
+  REQUIRE(first);
+  REQUIRE(second);
+  CHECK(distance(*first, *second) > 300ms);
+}
+
+TEST_CASE("only consecutive slow acks make a member distant") {
+  distant_members members;
+  members.on_ack("a", 900ms);
+  CHECK(members.round_trip("a") == span{});
+  members.on_ack("a", 600ms);
+  CHECK(members.round_trip("a") == 600ms);
+  members.on_ack("a", 1ms);
+  CHECK(members.round_trip("a") == span{});
+}
+
 } // namespace core_test

@@ -55,12 +55,14 @@ struct fake_server {
 
 struct fake_servers final : io::carrier {
   std::map<std::string, fake_server> by_address;
+  span distance{};
 
   caf::actor reach(const std::string& address, caf::atom_value /*name*/,
                    io::priority /*lane*/) override {
     return by_address.at(address).actor;
   }
   void offer(caf::atom_value /*name*/, caf::actor /*actor*/) override {}
+  span round_trip(const std::string& /*address*/) override { return distance; }
   void start() override {}
   void stop() override {}
 };
@@ -239,6 +241,19 @@ TEST_CASE_FIXTURE(failover_fixture, "a shared RPC moves to another server") {
   CHECK(response_of(early).status == 200);
   CHECK(response_of(late).status == 200);
   CHECK(elsewhere(&fake_server::requests) == 1);
+}
+
+TEST_CASE_FIXTURE(failover_fixture,
+                  "a distant server has time for retransmissions") {
+  servers.distance = 600ms;
+  auto write = call("PUT");
+  world.pass(3 * servers.distance);
+  CHECK(current->probes == 0);
+  world.pass(5s);
+  CHECK(write->pending());
+  CHECK(response_of(call("PUT")).status == 200);
+  world.pass(5s);
+  CHECK(response_of(write).failure.code == errc::in_doubt);
 }
 
 } // namespace server_failover_test
