@@ -167,7 +167,7 @@ def _(binary, home):
     equal([line for line in pretty.text.splitlines()
            if not line.startswith("     ")],
           ["[", "    {", "    },", "    {", "    },", "    {", "    }", "]"])
-    equal(client.http("GET", keyring).status, 500, "a client's answer")
+    equal(client.http("GET", keyring).status, 200, "through a client agent")
     body = b'{"Key":"%s"}' % second.encode()
     failed = east.http("PUT", keyring, body)
     equal(failed.status, 500, "a key that nobody has")
