@@ -36,18 +36,15 @@ void node::parts::hand_over() {
   if (!core.raft || !core.readers->raft.current_leadership()->is_leader)
     return;
   caf::scoped_actor self(system);
-  bool taken = false;
+  bool has_begun = true;
   self->request(core.raft, hand_over_max, at::transfer::value, node_id())
-      .receive([&](const error& why) { taken = why.code == errc::ok; },
-               [](caf::error&) {});
-  if (!taken)
+      .receive(
+          [&](const error& why) {
+            has_begun = why.code == errc::ok || why.code == errc::in_doubt;
+          },
+          [](caf::error&) {});
+  if (!has_begun)
     return;
-  self->send(core.raft, at::subscribe::value,
-             caf::actor_cast<leadership_listener_actor>(self));
-  bool leads = true;
-  self->receive_while(leads)([&](at::lead, bool now) { leads = now; },
-                             caf::after(hand_over_max) >>
-                                 [&] { leads = false; });
   // Once the next leader's commits have arrived, every write that this server
   // took as the leader has its outcome.
   caf::scoped_actor reader(system);

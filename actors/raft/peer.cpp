@@ -420,6 +420,7 @@ void perform(raft_peer_ptr self) {
     answer_changers(self);
   for (auto& news : out.reports)
     on_report(self, news);
+  conclude_transfers(state);
   resume_proposals(self);
 }
 

@@ -100,6 +100,13 @@ struct pending_change {
   caf::typed_response_promise<error> whom;
 };
 
+/// A request to transfer leadership, which succeeds when a later term begins.
+struct pending_handover {
+  caf::typed_response_promise<error> promise;
+  term in_term;
+  instant deadline;
+};
+
 /// Entries up to this one were proposed since.
 struct proposed_entries {
   log_index upto;
@@ -138,6 +145,7 @@ struct raft_peer_state : raft_peer_parts {
       readers_by;
   std::uint64_t next_ticket = 1;
   std::vector<pending_change> changes;
+  std::vector<pending_handover> transfers;
 
   // -- what is on its way to the disk: one request at a time, and meanwhile
   // the next one gathers
@@ -276,7 +284,10 @@ void watch_disk(raft_peer_ptr self);
 /// Tells the operator what to do when a majority may never come back.
 void warn_without_leader(raft_peer_ptr self);
 error bootstrap(raft_peer_ptr self, const std::vector<node_id>& voters);
-error transfer(raft_peer_ptr self, const node_id& to);
+/// Responds when this server has stepped down, or the transfer has timed out.
+caf::typed_response_promise<error> transfer(raft_peer_ptr self,
+                                            const node_id& to);
+void conclude_transfers(raft_peer_state& state);
 cluster_view view_members(raft_peer_ptr self, bool stale);
 /// Answers when the change is committed.
 caf::typed_response_promise<error>

@@ -77,10 +77,34 @@ error bootstrap(raft_peer_ptr self, const std::vector<node_id>& voters) {
   return ok ? error{errc::ok, {}} : ok.failure();
 }
 
-error transfer(raft_peer_ptr self, const node_id& to) {
-  auto ok = self->state.core->transfer_leadership(to);
+caf::typed_response_promise<error> transfer(raft_peer_ptr self,
+                                            const node_id& to) {
+  auto promise = self->make_response_promise<error>();
+  // A slow successor can still take over after the leader has resumed writes.
+  constexpr span late_takeover_wait = std::chrono::seconds(2);
+  if (auto ok = self->state.core->transfer_leadership(to); ok)
+    self->state.transfers.push_back(
+        {promise, self->state.core->current_term(),
+         self->state.time->now() + late_takeover_wait});
+  else
+    promise.deliver(ok.failure());
   perform(self);
-  return ok ? error{errc::ok, {}} : ok.failure();
+  return promise;
+}
+
+void conclude_transfers(raft_peer_state& state) {
+  std::erase_if(state.transfers, [&](auto& pending) {
+    auto& [promise, in_term, deadline] = pending;
+    if (state.core->current_term() != in_term)
+      promise.deliver(error{errc::ok, {}});
+    else if (!state.core->is_transferring() && state.time->now() >= deadline)
+      promise.deliver(
+          fail(errc::in_doubt, "failed to transfer leadership: the other "
+                               "server did not take over in time"));
+    else
+      return false;
+    return true;
+  });
 }
 
 void observe_health(raft_peer_ptr self) {

@@ -331,6 +331,21 @@ TEST_CASE_FIXTURE(handover_fixture, "a write stays in doubt when the next "
   CHECK(in_flight->value->failure.code == errc::in_doubt);
 }
 
+TEST_CASE_FIXTURE(handover_fixture, "a transfer responds with its result") {
+  auto reply = world.ask<error>(peer, at::transfer::value, node_id("b"));
+  CHECK(!reply->value);
+  auto expected = errc::ok;
+  SUBCASE("success") {
+    commit_in_next_term(last);
+  }
+  SUBCASE("timeout") {
+    world.pass(std::chrono::seconds(3));
+    expected = errc::in_doubt;
+  }
+  REQUIRE(reply->value);
+  CHECK(reply->value->code == expected);
+}
+
 TEST_CASE_FIXTURE(handover_fixture, "a write waits for a transfer") {
   world.ask<error>(peer, at::transfer::value, node_id("b"));
   auto deferred = write("deferred");
