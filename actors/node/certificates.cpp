@@ -6,6 +6,7 @@
 #include "actors/certificates/keeper.hpp"
 #include "actors/certificates/signer.hpp"
 #include "actors/config/auto_config_data.hpp"
+#include "actors/config/intro_token.hpp"
 #include "actors/node/auto_config_server.hpp"
 #include "actors/node/parts.hpp"
 #include "http/pki/maker.hpp"
