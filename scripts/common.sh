@@ -79,7 +79,7 @@ compiler_kib=2500000
 # source first to learn them.
 export CCACHE_DEPEND=1
 # Huge pages spare the compiler most of its page faults.
-compile() { GLIBC_TUNABLES=glibc.malloc.hugetlb=1 meson compile "$@"; }
+compile=(env GLIBC_TUNABLES=glibc.malloc.hugetlb=1 meson compile)
 
 # One for each core, as far as the memory goes. Ninja would start two more.
 count_compilers() {
@@ -101,7 +101,7 @@ build_release() {
   [ -x build/actors/praetor ] ||
     say "first build: at least $((first_build_seconds / 60 / jobs + 1))" \
       "minutes; parallel jobs: $jobs"
-  compile -C build -j "$jobs" praetor >&2
+  "${compile[@]}" -C build -j "$jobs" praetor >&2
 }
 
 # Meson wants to know all units, so it runs again after a source came or went.
