@@ -156,7 +156,7 @@ TEST_CASE_FIXTURE(peer_fixture,
   raft::entry old{{1},
                   {1},
                   raft::entry_kind::command,
-                  encoded(set_operation("old", "v")).data};
+                  encoded(set_operation("old", "v")).data.shared()};
   auto log = raft::log::recover({}, {}, {old});
   REQUIRE(log);
   start(std::make_unique<raft::core>(tests::make_sole_core()->chosen(),
@@ -181,7 +181,7 @@ TEST_CASE_FIXTURE(peer_fixture, "after a restart, a long log is applied in "
                    raft::entry_kind::command,
                    encoded(set_operation("k" + std::to_string(i),
                                          std::string(300'000, 'x')))
-                       .data});
+                       .data.shared()});
   auto log = raft::log::recover({}, {}, old);
   REQUIRE(log);
   start(std::make_unique<raft::core>(tests::make_sole_core()->chosen(),
