@@ -163,9 +163,11 @@ def node_case(binary, home):
             "GET", f"/v1/catalog/node/{name}").text)
         return client
 
-    former, _ = join("web"), join("WEB")
+    join("web").cli("leave").ok()
+    until("the departure", lambda: node.get("/v1/catalog/node/web") is None)
+    join("WEB")
     created = node.get("/v1/catalog/node/web")["Node"]["CreateIndex"]
-    former.cli("leave").ok()
+    node.cli("force-leave", "-prune", "web").ok()
     join("later")  # the leader has handled the departure by then
     equal(node.get("/v1/catalog/node/web")["Node"]["CreateIndex"], created)
 
