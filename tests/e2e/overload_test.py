@@ -53,8 +53,10 @@ def abandoned(binary, home):
                   config=tls["server"] | limits).start()
     hello = client_hello()
     equal(send_and_leave(server, SERVER_PORT, hello), 0, "handshakes")
+    push_pull = (1000).to_bytes(4, "little") + bytes(1000)
     until("a gossip call is skipped",
-          lambda: send_and_leave(server, GOSSIP_PORT, b"\1\0\0\0x") < 20)
+          lambda: send_and_leave(server, GOSSIP_PORT, push_pull) < 20)
+    equal(send_and_leave(server, GOSSIP_PORT, b"\1\0\0\0x"), 20, "pings")
     silent = [server.connect(SERVER_PORT) for _ in range(40)]
     for number, client in enumerate(silent):
         client.sendall(hello if number % 2 else hello[:50])
