@@ -7,8 +7,9 @@
 namespace praetor::gossip {
 
 inline constexpr const char* duplicate_remedy =
-    "Give the new agent a unique node_name and node_id and an empty data_dir, "
-    "and restart it. If it replaces the other agent, stop that one";
+    "If the agent has moved, it joins once its old address is found silent. "
+    "If both hosts are running, stop one, or give the copy a unique node_name "
+    "and node_id and an empty data_dir";
 
 /// Whether a join failed because the node name is in use. An agent that has
 /// changed its address fails this way until the old address is found silent.

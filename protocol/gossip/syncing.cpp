@@ -216,7 +216,7 @@ std::string core::serve(std::string_view request, const endpoint& from,
   if (fits && theirs->join)
     fits = reject_duplicates(*theirs);
   if (!fits) {
-    report_rejection("memberlist: rejected a join from " + to_text(from) + ": ",
+    report_rejection("memberlist: rejected a join from " + from.host + ": ",
                      fits.failure().text);
     return encode_stream(refusal{fits.failure().text});
   }
