@@ -102,6 +102,9 @@ def commands(binary, home):
     def cli(*args):
         return run(binary, *args, **environment).ok().out
 
+    wrong = run(binary, "kv", "export",
+                f"-http-addr=http://{node.address}:8500/v1")
+    equal((wrong.code, wrong.out), (1, ""), "an export below a wrong prefix")
     with nginx(home, node.address, config):
         contains(cli("members"), node.address)
         node.put("/v1/kv/a/%2Fb%20c?literal", "value")

@@ -20,7 +20,14 @@ result<json::value> fetch_keys(client::client& api, const std::string& key,
   if (*mode != '\0')
     ask.query.emplace_back(mode, "");
   ask.add_unless_empty("separator", separator);
-  return client::json_body_or(api.call(ask), json::array());
+  auto response = api.call(ask);
+  // A wrong prefix must not pass for an empty tree, as in an export.
+  const auto& prefix = api.how().path_prefix;
+  if (response && response->status == 404 && !prefix.empty() &&
+      !response->headers.contains("x-consul-index"))
+    return bad_input("no agent serves the path prefix " + prefix +
+                     "; check -http-addr");
+  return client::json_body_or(response, json::array());
 }
 
 struct entry {
