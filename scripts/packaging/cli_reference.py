@@ -18,7 +18,7 @@ API_HEADING = "HTTP API Options"
 API_COMMAND = ("kv", "get")
 # Text that is already code, or a flag or placeholder that should be.
 CODE = re.compile(r"`[^`]*`|(?<!\S)(?:-+[a-z][\w-]*(?:=\w+)?|@FILE|-(?= for)"
-                  r"|\$\{\.\.\.\}|\$SHELL|_[a-z]+|(?:https|unix)://[A-Z:]+"
+                  r"|\$\{\.\.\.\}|\$SHELL|_[a-z]+|(?:https|unix)://[][A-Z:/]+"
                   r"|(?:PRAETOR|CONSUL)_[A-Z_]+)")
 
 INTRODUCTION = """\
