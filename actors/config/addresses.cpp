@@ -119,6 +119,10 @@ public:
       else
         out().client.push_back(one.host);
     }
+    if (out().client.empty())
+      draft_.config.warnings.emplace_back(
+          "client_addr is empty: the HTTP, DNS and gRPC services listen only "
+          "where `addresses` says");
   }
 
   /// Expands the templates in the lists of other hosts. Earlier releases

@@ -52,6 +52,10 @@ TEST_CASE("ca_config is merged by key, in either spelling") {
         R"({"leaf_cert_ttl":"36h","root_cert_ttl":"9999h"})");
 }
 
+TEST_CASE("a client address that expands to nothing causes a warning") {
+  CHECK(good({"-client={{ print `` }}"}).warnings.size() == 1);
+}
+
 TEST_CASE("join addresses may be templates") {
   auto config = good({"-retry-join={{ printf `a:%d b` 1 }}", "-retry-join=c"});
   CHECK(config.join.retry_join == std::vector<std::string>{"a:1", "b", "c"});
