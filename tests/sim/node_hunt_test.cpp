@@ -204,7 +204,7 @@ TEST_CASE("a run with members is the same in every build") {
   CHECK(done.passed());
   INFO("meant to change? praetor sim --seed 5 --nodes 3 --seconds 1 "
        "--profile members");
-  CHECK(done.hash == 0xAEC9CDE1A969BF18ull);
+  CHECK(done.hash == 0xC1B076EB40B91516ull);
 }
 
 } // namespace node_hunt_test

@@ -45,7 +45,7 @@ struct world {
     static const auto root = tests::make_authority().certificate;
     side.other = &other;
     side.config.datacenter = name;
-    side.config.addresses.advertise = "127.0.0.1";
+    side.config.addresses.advertise_wan = "127.0.0.1";
     side.elect();
     change_mesh(side,
                 model::authority_set{name,

@@ -235,7 +235,7 @@ TEST_CASE_FIXTURE(agent_fixture, "a faulty registration changes nothing") {
   CHECK(call(script)->status == 500); // scripts are off unless allowed
   model::check_definition stray = ttl_check("c");
   stray.service_id = "nobody";
-  CHECK(call(http::agent::register_check{stray})->status == 500);
+  CHECK(call(http::agent::register_check{stray})->status == 404);
   CHECK(raft.commands.empty());
 }
 

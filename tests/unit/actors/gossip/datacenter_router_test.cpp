@@ -242,7 +242,7 @@ TEST_CASE("datacenters are sorted by the median round trip to their servers") {
         std::vector<std::string>{"near", "far", "lost"});
 }
 
-TEST_CASE("the WAN is joined until somebody was reached") {
+TEST_CASE("the WAN is joined while no other datacenter is reachable") {
   router_fixture fixture({"10.9.9.9:8302"});
   CHECK(fixture.joins.size() == 1);
   router_fixture alone({"10.9.9.9:8302"});
@@ -254,8 +254,12 @@ TEST_CASE("the WAN is joined until somebody was reached") {
   alone.reached = 1;
   alone.world.pass(2 * join_retry_least);
   CHECK(alone.joins.size() == before + 2);
+  alone.news(wan_pool, server_of("a.dc2", "dc2"));
   alone.world.pass(60s);
   CHECK(alone.joins.size() == before + 2);
+  alone.news(wan_pool, server_of("a.dc2", "dc2"), member_status::failed);
+  alone.world.pass(60s);
+  CHECK(alone.joins.size() > before + 2);
 }
 
 TEST_CASE("servers that an earlier life knew are asked until one answers") {

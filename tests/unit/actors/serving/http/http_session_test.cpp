@@ -37,7 +37,7 @@ TEST_CASE_FIXTURE(session_fixture, "a prepared query is executed on the newest "
   one.client->got.clear();
   send_get(one, "/v1/query/nobody/execute");
   CHECK(has(one.client->got, "404"));
-  CHECK_FALSE(has(one.client->got, "X-Consul-Index"));
+  CHECK(has(one.client->got, "X-Consul-Index"));
 }
 
 TEST_CASE_FIXTURE(session_fixture, "a query that does not exist is not waited "
