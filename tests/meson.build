@@ -193,7 +193,8 @@ e2e_alone = ['bundles_test', 'busy_test', 'churn_test', 'cluster_test',
 # The suite `churn` also runs under the sanitizers.
 e2e_sanitized = ['churn_test', 'generated_input_test']
 # The longest of each tier begin first.
-e2e_long = {'bad_days_test': 3, 'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
+e2e_long = {'large_snapshot_test': 4, 'bad_days_test': 3, 'model_test': 1,
+  'package_test': 2, 'ui_test': 1, 'ttl_test': 1}
 # The files whose tests are all in the extended tier. Other files mark single
 # tests with `extended=True`.
 e2e_extended = e2e_sanitized + [
