@@ -4,10 +4,14 @@
 #include "actors/serving/rate_limiter.hpp"
 #include "http/replies.hpp"
 
+#include <algorithm>
+
 namespace praetor::actors {
 namespace {
 
 constexpr const char* overload_metric = "rpc.overload.rejected";
+constexpr const char* write_overload_text =
+    "the servers are overloaded with writes, try again later";
 
 // Measuring the wait of a socket takes a system call.
 constexpr std::uint64_t requests_per_delay_sample = 64;
@@ -43,11 +47,25 @@ bool knows_leader(const serving_parts& with) {
 
 error write_overload(const serving_parts& with) {
   with.measured->count(overload_metric, with.time->now());
-  return fail(errc::unavailable,
-              "the servers are overloaded with writes, try again later");
+  return fail(errc::unavailable, write_overload_text);
 }
 
 } // namespace
+
+void note_server_response(const serving_parts& with,
+                          const remote_reply& reply) {
+  constexpr int rejections_per_response = 8;
+  // More would let the server's queue run empty.
+  constexpr int rejections_max = 128;
+  constexpr span rejection_time = std::chrono::milliseconds(100);
+  if (reply.status != 503 || !with.admission ||
+      !reply.body.ends_with(write_overload_text))
+    return;
+  auto& gates = *with.admission;
+  gates.local_rejections = std::min(
+      gates.local_rejections + rejections_per_response, rejections_max);
+  gates.local_rejections_end = with.time->now() + rejection_time;
+}
 
 http::rendered_ptr admit_body(const serving_parts& with,
                               const http::request& request) {
@@ -58,8 +76,13 @@ http::rendered_ptr admit_body(const serving_parts& with,
   };
   if (!with.admission || request.body.size() <= cheap_body_bytes_max ||
       request.policy().body != http::body_class::transaction ||
-      is_for_other_datacenter() ||
-      !with.admission->writes.is_full(with.time->now()) || !knows_leader(with))
+      is_for_other_datacenter())
+    return nullptr;
+  auto& gates = *with.admission;
+  auto now = with.time->now();
+  if (gates.local_rejections > 0 && now < gates.local_rejections_end)
+    --gates.local_rejections;
+  else if (!gates.writes.is_full(now) || !knows_leader(with))
     return nullptr;
   return http::error_reply(503, write_overload(with).text);
 }

@@ -16,12 +16,19 @@ struct admission_gates {
   delay_gate forwarded; // the mailbox of `rpc_server`
   backlog_gate writes;
   std::uint64_t socket_requests = 0;
+  /// Large transactions to reject without forwarding, until that time.
+  int local_rejections = 0;
+  instant local_rejections_end;
 };
 
 /// Rejects a large transaction before it is decoded, while writes are being
 /// rejected. Decoding the excess would starve the admitted writes.
 http::rendered_ptr admit_body(const serving_parts& with,
                               const http::request& request);
+
+/// If a server has rejected a write for overload, `admit_body` rejects the next
+/// few. The rest still reach the server, and so detect the end of the overload.
+void note_server_response(const serving_parts& with, const remote_reply& reply);
 
 /// Returns the response that rejects a client's request, or null.
 http::rendered_ptr admit_request(const serving_parts& with,

@@ -214,7 +214,9 @@ void forward_to_server(http_session_ptr self, bool is_for_other_dc = false) {
   auto rpc = begin_forwarding(self, forward_relay::cluster_client);
   rpc.shows_wan_addresses =
       is_for_other_dc && services.node_context->translate_wan_addresses;
-  auto handle_reply = [self, &services](const remote_reply& reply) {
+  auto handle_reply = [=, &services](const remote_reply& reply) {
+    if (!is_for_other_dc)
+      note_server_response(services, reply);
     if (reply.failure.code != errc::ok)
       services.measured->count(reply.failure.text == rate_exceeded
                                    ? "client.rpc.exceeded"

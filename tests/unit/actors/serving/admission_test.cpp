@@ -24,13 +24,25 @@ TEST_CASE_FIXTURE(session_fixture, "a backlog of writes rejects only writes") {
   };
   CHECK(has(response_to("PUT"), "HTTP/1.1 503"));
   CHECK(has(response_to("GET"), "HTTP/1.1 404"));
-  auto undecoded = connect();
-  send(undecoded,
-       "PUT /v1/txn HTTP/1.1\r\nHost: x\r\nContent-Length: 2000\r\n\r\n" +
-           std::string(2000, '?'));
-  CHECK(has(undecoded.client->got, "HTTP/1.1 503"));
+  auto transact = [&] {
+    auto session = connect();
+    send(session,
+         "PUT /v1/txn HTTP/1.1\r\nHost: x\r\nContent-Length: 2000\r\n\r\n" +
+             std::string(2000, '?'));
+    return session.client->got;
+  };
+  auto rejection = transact();
+  CHECK(has(rejection, "HTTP/1.1 503"));
   pending.clear();
   CHECK(has(response_to("PUT"), "HTTP/1.1 200"));
+
+  remote_reply from_server;
+  from_server.status = 503;
+  from_server.body = rejection.substr(rejection.find("\r\n\r\n") + 4);
+  note_server_response(services, from_server);
+  CHECK(has(transact(), "HTTP/1.1 503"));
+  world.pass(200ms);
+  CHECK(has(transact(), "HTTP/1.1 400"));
 }
 
 TEST_CASE_FIXTURE(session_fixture, "late forwarded requests are rejected, "
