@@ -36,9 +36,11 @@
 #include <atomic>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <iostream>
+#include <malloc.h>
 #include <sstream>
 #include <sys/wait.h>
 #include <thread>
@@ -284,6 +286,16 @@ void log_startup_warnings(const agent_config& config) {
     log::warn("agent: {}", few);
 }
 
+// Raft's thread must not wait for the allocator while a large state is freed.
+// glibc merges all freed blocks of its fast bins under one lock, and lets
+// threads share that lock once there are more than eight per core.
+void tune_allocator_for_raft() {
+  constexpr int arenas_max = 256;
+  ::mallopt(M_MXFAST, 0);
+  if (std::getenv("MALLOC_ARENA_MAX") == nullptr)
+    ::mallopt(M_ARENA_MAX, arenas_max);
+}
+
 int run_agent(const arguments& args, const http::cli::product& self) {
   if (auto ok = events.open(); !ok)
     return fail_start(ok.failure().text);
@@ -305,6 +317,8 @@ int run_agent(const arguments& args, const http::cli::product& self) {
   if (descriptors_max() < descriptors_min)
     return fail_start("Error starting agent: " +
                       few_descriptors(descriptors_max(), 0));
+  if (config->server)
+    tune_allocator_for_raft();
   auto hub = std::make_shared<log_hub>();
   if (auto ok = start_log(make_log_options(config->log), hub); !ok)
     return fail_start("Failed to setup logging: " + ok.failure().text);
