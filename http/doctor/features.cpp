@@ -28,6 +28,7 @@ std::vector<known_feature> features_of(const json::value& members,
   }
   bool has_way_back = !truth_of(autopilot, "DisableUpgradeMigration");
   std::vector<known_feature> found;
+  found.reserve(std::size(gossip::features));
   for (const auto& which : gossip::features)
     found.push_back({which, use_of(which, servers, has_way_back)});
   return found;
