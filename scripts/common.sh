@@ -73,7 +73,7 @@ configure() {
 # A first build takes this many seconds of one core.
 first_build_seconds=900
 # The largest unit takes the compiler so much memory.
-compiler_kib=2500000
+compiler_kib=2600000
 
 # Compilers list the headers that they read, so ccache need not preprocess each
 # source first to learn them.
