@@ -195,6 +195,8 @@ TEST_CASE("a wildcard puts all usual services behind a gateway") {
   CHECK(wakes(query_kind::health_connect, "new"));
   CHECK(ask(on, query_kind::health_connect, "new").index > index_of_new);
   CHECK_FALSE(wakes(query_kind::health_connect, "web"));
+  CHECK(ask(on, query_kind::health_connect, "web").index ==
+        ask(on, query_kind::health_connect, "new").index);
   CHECK_FALSE(wakes(query_kind::ingress_service, "web"));
   CHECK(names(links(on, "gw")) == "db:0 new:0 web:0 ");
   CHECK(ask(on, query_kind::gateway_services, "gw").index > before);
