@@ -113,7 +113,7 @@ def term_of(server):
 
 def overload(leader, nodes, requests):
     load = Load(nodes, requests, PEAK_CONNECTIONS)
-    peak = load.run(5)
+    peak = load.run(OVERLOAD_SECONDS)  # as long, so that both include snapshots
     load.finish()
     load = Load(nodes, requests, CONNECTIONS)
     term, lock = term_of(leader), LockHolder(nodes[0])
