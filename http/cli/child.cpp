@@ -105,6 +105,10 @@ result<child> child::start(const child_options& options) {
     if (options.stops_with_parent)
       ::prctl(PR_SET_PDEATHSIG, SIGTERM);
     ::dup2(input, STDIN_FILENO);
+    if (options.output_descriptor >= 0)
+      ::dup2(options.output_descriptor, STDOUT_FILENO);
+    if (options.error_descriptor >= 0)
+      ::dup2(options.error_descriptor, STDERR_FILENO);
     for (const auto& [name, value] : options.environment)
       ::setenv(name.c_str(), value.c_str(), 1);
     ::execvp(raw[0], raw.data());

@@ -1,6 +1,6 @@
 #pragma once
 
-// Child processes of lock and watch.
+// Child processes of commands.
 
 #include "protocol/base/result.hpp"
 
@@ -18,6 +18,8 @@ struct child_options {
   std::optional<std::string> input; // written to it; else ours or none
   bool pass_input = false;
   bool stops_with_parent = false; // gets SIGTERM if this process is killed
+  int output_descriptor = -1;     // replaces its standard output, unless -1
+  int error_descriptor = -1;      // replaces its standard error, unless -1
 };
 
 class child {
