@@ -4,6 +4,7 @@
 // its agents state. `praetor doctor` gathers the facts and prints the findings.
 
 #include "protocol/health/federation_diagnosis.hpp"
+#include "protocol/health/severity.hpp"
 
 #include <cstdint>
 #include <map>
@@ -117,7 +118,6 @@ struct cluster_facts {
 
 // -- findings -----------------------------------------------------------------
 
-enum class severity : std::uint8_t { error, warning, note };
 const char* to_text(severity level);
 
 struct finding {
