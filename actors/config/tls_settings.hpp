@@ -59,6 +59,17 @@ struct auto_config_settings {
                          const auto_config_settings&) = default;
 };
 
+/// For hosts that `praetor cluster` has enrolled.
+struct enrollment_settings {
+  bool enabled = false;
+  /// Whether the data directory has an identity, whose settings are included.
+  bool is_applied = false;
+  std::vector<std::string> dns_sans;
+  std::vector<std::string> ip_sans;
+  friend bool operator==(const enrollment_settings&,
+                         const enrollment_settings&) = default;
+};
+
 struct tls_settings {
   tls_protocol_settings rpc;
   tls_protocol_settings https;
@@ -74,6 +85,7 @@ struct tls_settings {
   std::vector<std::string> auto_encrypt_dns_san;
   std::vector<std::string> auto_encrypt_ip_san;
   auto_config_settings auto_config;
+  enrollment_settings enrollment;
 
   /// Whether this client agent gets a certificate from the servers.
   bool requests_certificate() const {

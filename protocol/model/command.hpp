@@ -293,6 +293,12 @@ struct peering_command {
   bool operator==(const peering_command&) const = default;
 };
 
+/// An encoded `enrollment_change` (enrollment/records.hpp).
+struct enrollment_command {
+  std::string bytes;
+  bool operator==(const enrollment_command&) const = default;
+};
+
 using any_command =
     std::variant<kv_operation, transaction, catalog_register,
                  catalog_deregister, session_create, session_destroy,

@@ -26,6 +26,7 @@ inline constexpr std::size_t kv_shards_default = 4;
 
 class mesh_table;
 class restore_decoder;
+struct enrollment_table;
 struct peering_table;
 
 std::size_t shard_of(std::string_view key, std::size_t shard_count);
@@ -84,6 +85,8 @@ struct state {
   std::shared_ptr<const model::migration> migration;
   /// Null until the first peering is created (peering/table.hpp).
   std::shared_ptr<const peering_table> peerings;
+  /// Null unless `praetor cluster` manages the hosts (enrollment/table.hpp).
+  std::shared_ptr<const enrollment_table> enrollment;
 };
 
 /// The same, but an empty table instead of null.
