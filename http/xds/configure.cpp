@@ -86,13 +86,9 @@ result<configuration> configure_proxy(mesh& all,
   extensions::apply_all(made);
   made.complain(all.budget.fault());
   made.complain(all.ignored_setting);
-  for (const std::string field :
-       {"AccessLogs", "RateLimits", "Expose", "MeshGateway", "TransparentProxy",
-        "MutualTLSMode", "UpstreamConfig"})
-    if (!made.own.config.value(field).is_null())
-      made.complain(
-          "Proxy." + field +
-          " is ignored inside Config; set the field of that name instead");
+  if (!made.own.config.value("MutualTLSMode").is_null())
+    made.complain("MutualTLSMode is ignored inside Config; set it in "
+                  "service-defaults instead");
   if (!made.own.extensions.empty()) // they may edit endpoints
     made.out.sources.clear();
   return std::move(made.out);

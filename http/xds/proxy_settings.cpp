@@ -2,9 +2,10 @@
 
 #include "http/xds/read_json.hpp"
 #include "protocol/base/ascii.hpp"
-#include "protocol/model/mesh/entries/proxy_fields.hpp"
+#include "protocol/model/mesh/config_fields.hpp"
 
 #include <algorithm>
+#include <climits>
 
 namespace praetor::http::xds {
 namespace {
@@ -66,10 +67,53 @@ settings upstream_config_of(model::upstream_settings central) {
   return config_builder().build(central);
 }
 
-// Earlier releases also applied EnvoyExtensions in a `Config`. Ignoring them
-// could remove an authorizer.
+// The inverse of `config_builder`. A field without a key keeps its value.
+struct config_reader {
+  settings config;
+
+  template <class T>
+  void field(const char* name, T& value,
+             model::blank = model::blank::shown) const {
+    const auto& json = config.value(name);
+    if (json.is_null())
+      return;
+    if constexpr (model::is_optional<T>::value) {
+      field(name, value.emplace());
+    } else if constexpr (std::is_same_v<T, std::string>) {
+      value = config.text(name);
+    } else if constexpr (std::is_same_v<T, bool>) {
+      value = config.flag(name);
+    } else if constexpr (std::is_same_v<T, int>) {
+      // Validation rejects -1 and names the field.
+      const auto number = config.number(name);
+      value = !number || (json.is_number() && whole_number(json) < 0)
+                  ? -1
+                  : static_cast<int>(std::min<std::uint64_t>(*number, INT_MAX));
+    } else if constexpr (model::is_list<T>::value) {
+      value.clear();
+      for (const auto& item : elements_of(json)) {
+        const config_reader block{{&item}};
+        describe(block, value.emplace_back());
+      }
+    } else {
+      const config_reader block{config.part(name)};
+      describe(block, value);
+    }
+  }
+};
+
+// Released configurations may set these fields inside `Config`. MutualTLSMode
+// is excluded, because it would bypass AllowEnablingPermissiveMutualTLS.
 void set_config(proxy_settings& layer, const std::string& json) {
   layer.config = settings::parse(json);
+  const auto& config = layer.config;
+  config_reader{config}.field("AccessLogs", layer.access_logs);
+  config_reader{config}.field("RateLimits", layer.rate_limits);
+  config_reader{config.part("Expose")}.field("Paths", layer.expose.paths);
+  config_reader{config.part("MeshGateway")}.field("Mode", layer.gateway_mode);
+  config_reader{config.part("TransparentProxy")}.field(
+      "OutboundListenerPort", layer.transparent_proxy.outbound_listener_port);
+  layer.upstream_defaults = config.part("UpstreamConfig").part("Defaults");
   for (const auto& item : elements_of(layer.config.value("EnvoyExtensions"))) {
     const settings fields{&item};
     layer.extensions.push_back(
@@ -194,6 +238,11 @@ upstream_options effective_settings(const model::upstream& upstream,
   auto config = settings::parse(upstream.config.json);
   auto mode =
       config.part("mesh_gateway").text("mode", upstream.mesh_gateway.mode);
+  for (const auto& item :
+       elements_of(proxy.config.part("UpstreamConfig").value("Overrides")))
+    if (text_of(item, "Name") == upstream.destination_name &&
+        text_of(item, "Peer") == upstream.destination_peer)
+      config.inherit(settings::owning(item));
   for (const auto& central : proxy.upstream_overrides)
     if (central.name == upstream.destination_name &&
         central.peer == upstream.destination_peer)
@@ -221,6 +270,12 @@ proxy_registration::proxy_registration(model::service service)
     : instance(std::move(service)), own(settings_in(*instance.proxy)),
       upstreams(instance.proxy->upstreams_json.decode()),
       local_socket_path(instance.proxy->later_json.decode().local_socket_path) {
+  auto proxy = *instance.proxy;
+  const config_reader keys{own.config};
+  keys.field("LocalServiceAddress", proxy.local_address);
+  keys.field("LocalServicePort", proxy.local_port);
+  keys.field("LocalServiceSocketPath", local_socket_path);
+  instance.proxy = std::move(proxy);
 }
 
 } // namespace praetor::http::xds

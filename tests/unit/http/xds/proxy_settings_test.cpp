@@ -40,6 +40,26 @@ TEST_CASE("an upstream outranks its override and the defaults") {
   CHECK(other.gateway_mode == "local");
 }
 
+TEST_CASE("Config keys set the fields of the same name, except MutualTLSMode") {
+  model::service instance;
+  instance.proxy = model::service_proxy{.config_json = R"({
+    "rate_limits":{"instance_level":{"requests_per_second":5}},
+    "access_logs":[{"enabled":true}], "mesh_gateway":{"mode":"local"},
+    "expose":{"paths":[{"path":"/ready"}]}, "local_service_port":"81",
+    "upstream_config":{"Overrides":[{"Name":"db","ConnectTimeoutMs":1}]},
+    "mutual_tls_mode":"permissive"})"};
+  const proxy_registration proxy(instance);
+  CHECK(or_empty(proxy.own.rate_limits).instance_level.requests_per_second ==
+        5);
+  CHECK(proxy.own.access_logs.enabled);
+  CHECK(proxy.own.gateway_mode == "local");
+  CHECK(proxy.own.expose.paths.at(0).path == "/ready");
+  CHECK(proxy.instance.proxy->local_port == 81);
+  CHECK(effective_settings({.destination_name = "db"}, proxy.own)
+            .config.number("connect_timeout_ms") == 1);
+  CHECK(proxy.own.mutual_tls_mode.empty());
+}
+
 TEST_CASE("a response may have unknown fields and whitespace, but no damage") {
   CHECK(read_entry<model::mesh_config>(
             R"({ "Unknown": [1], "ValidateClusters": true })")
