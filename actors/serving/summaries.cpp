@@ -1,6 +1,7 @@
 #include "actors/serving/summaries.hpp"
 
 #include "http/pattern.hpp"
+#include "http/records/catalog/failure_report.hpp"
 #include "http/records/catalog/instance_health.hpp"
 #include "http/records/catalog/wan_addresses.hpp"
 #include "http/records/operator/encode_operator.hpp"
@@ -9,6 +10,7 @@
 #include "protocol/model/filter/filter.hpp"
 #include "protocol/model/list_page.hpp"
 #include "storage/state/catalog/catalog_summary.hpp"
+#include "storage/state/history/failure_onset.hpp"
 #include "storage/state/kv/key_search.hpp"
 #include "storage/state/peering/table.hpp"
 #include "storage/state/virtual_ips/reads.hpp"
@@ -57,7 +59,19 @@ struct summary_writer {
     return hides_nodes || summary.acls_hide_instances();
   }
 
+  bool write_failures() const {
+    const storage::catalog_summary summary(catalog, who);
+    const auto subjects = summary.subjects();
+    write_failure_report(json, health::group_failures(subjects),
+                         [this](const model::health_subject& failing) {
+                           return storage::find_onset(state, failing, who);
+                         });
+    return summary.acls_hide_instances();
+  }
+
   bool write() const {
+    if (read.query.kind == model::query_kind::failures)
+      return write_failures();
     if (read.form == http::read_form::instance_health)
       return read.query.kind == model::query_kind::node_dump ? write_nodes()
                                                              : write_services();
@@ -85,7 +99,8 @@ bool is_summary(const http::read_action& read, const model::authorizer* who) {
     return !read.query.page->search.empty();
   if (read.form == http::read_form::overview)
     return read.query.filter.empty() && storage::reads_whole_catalog(who);
-  return read.form == http::read_form::instance_health;
+  return read.form == http::read_form::instance_health ||
+         read.query.kind == model::query_kind::failures;
 }
 
 summary_response render_summary(const http::read_action& read,

@@ -63,6 +63,10 @@ action internal_ui_overview(const call& c) {
   return of_form(read(c, query_kind::node_dump, quiet), read_form::overview);
 }
 
+action internal_ui_failures(const call& c) {
+  return read(c, query_kind::failures, quiet);
+}
+
 action internal_ui_gateway_services(const call& c) {
   auto asked = of_form(
       read(c, query_kind::gateway_dump,
@@ -109,6 +113,9 @@ constexpr auto internal_rows = std::to_array({
     route("/v1/internal/ui/catalog-overview", internal_ui_overview,
           preset::strict,
           {{"GET", "Count nodes, services and checks", "object", "+read"}}),
+    route("/v1/internal/ui/failures", internal_ui_failures, preset::strict,
+          {{"GET", "Group failures by what they have in common", "object",
+            "+read"}}),
     route("/v1/internal/ui/gateway-services-nodes/{gateway}",
           internal_ui_gateway_services, preset::strict.with(path_name::record),
           {{"GET", "List the services of a gateway for the web UI", "array",

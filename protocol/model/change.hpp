@@ -130,6 +130,13 @@ struct change_answer {
   std::map<std::string, std::string> token_descriptions;
 };
 
+struct failure_onset {
+  wall_ns at = 0; // 0: the history does not have it
+  /// The last change before it that concerns what fails.
+  std::optional<change> preceding;
+  std::string token_description; // of that change's author
+};
+
 /// Makes a list of keys or instances the difference to an earlier answer.
 struct list_delta {
   /// The records that changed since. One that the list lacks is gone, or is no

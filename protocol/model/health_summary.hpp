@@ -49,6 +49,14 @@ struct node_summary : health_summary {
   std::vector<std::string_view> services;
 };
 
+/// A node or an instance. The records belong to the catalog.
+struct health_subject {
+  const model::node* node = nullptr;
+  const service* instance = nullptr; // null: the node itself
+  const check* cause = nullptr;      // a critical check; null: healthy
+  bool has_checks = true;
+};
+
 /// The number of nodes, and of instances and checks by name.
 struct catalog_totals {
   std::uint64_t nodes = 0;

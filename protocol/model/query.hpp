@@ -68,6 +68,7 @@ enum class query_kind : std::uint8_t {
   federation_states,
   // The services that the named one may call.
   intention_upstreams,
+  failures, // only an index; see actors/serving/summaries.cpp
   // Cluster peering (mesh_answer.hpp):
   peerings, // only an index; callers read the state
   mesh_peers,

@@ -255,6 +255,8 @@ query_descriptor descriptor_of(query_kind kind) {
   case query_kind::service_dump:
     return {none, on_catalog, record_kind::service_entry, catalog_rules,
             authorize_dump};
+  case query_kind::failures:
+    return {none, on_catalog, no_filter, token, anyone};
   case query_kind::usage:
     return {none, on_catalog, no_filter, token, needs<resource::operators>};
   case query_kind::autopilot:

@@ -37,6 +37,10 @@ bool changes_after(const read_budget& read, modify_index after) {
   return !is_quick;
 }
 
+bool always(const read_budget&) {
+  return true;
+}
+
 bool never(const read_budget&) {
   return false; // one record, or the few that belong to one
 }

@@ -27,8 +27,8 @@ struct read_budget {
 /// Whether a read exceeds its budget, by the kind of record that it visits.
 namespace many {
 using estimate = bool(const read_budget& read);
-estimate never, keys, key_names, key_versions, changes, instances, proxies,
-    ingress_gateways, nodes, on_node, checks, sessions, node_sessions,
+estimate never, always, keys, key_names, key_versions, changes, instances,
+    proxies, ingress_gateways, nodes, on_node, checks, sessions, node_sessions,
     coordinates, in_catalog, prepared_queries, acl_records, entries,
     wildcard_matches, intentions, upstreams, exported_chains;
 bool changes_after(const read_budget& read, modify_index after);

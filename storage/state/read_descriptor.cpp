@@ -347,6 +347,8 @@ read_descriptor row_of(query_kind kind) {
   case query_kind::service_dump:
     return {any_catalog, records<dump_entries>, dump_index, by_index,
             many::in_catalog};
+  case query_kind::failures:
+    return {local, read_index_only, dump_index, by_index, many::always};
   case query_kind::usage:
     return {any_catalog, records<&catalog_table::usage>, dump_index, by_index,
             many::never};

@@ -193,6 +193,40 @@ catalog_summary::nodes(const std::string& near, bool with_services) const {
   return rows;
 }
 
+std::vector<model::health_subject> catalog_summary::subjects() const {
+  using model::health_level;
+  std::vector<model::health_subject> subjects;
+  auto is_critical = [](const auto& entry) {
+    return entry.second.level == health_level::critical;
+  };
+  if (std::ranges::none_of(failing_nodes_, is_critical) &&
+      std::ranges::none_of(failing_instances_, is_critical))
+    return subjects;
+  auto add = [&](model::health_subject subject, auto& failures, auto key) {
+    if (auto found = failures.find(key); found != failures.end()) {
+      if (found->second.level == health_level::maintenance)
+        return;
+      if (is_critical(*found))
+        subject.cause = found->second.cause.get();
+    } else if (subject.instance) {
+      subject.has_checks =
+          !catalog_.checks_of_instance(*subject.instance).empty();
+    }
+    subjects.push_back(subject);
+  };
+  catalog_.node_records().each_from("", [&](auto& name, auto& node) {
+    if (who_ && !may_see_result(*who_, *node))
+      return true;
+    add({node.get()}, failing_nodes_, name);
+    // The health of the servers is a matter of quorum, not of instances.
+    for (const auto& instance : catalog_.services_of_node(name))
+      if (is_counted(*instance) && instance->name != "consul")
+        add({node.get(), instance.get()}, failing_instances_, instance.get());
+    return true;
+  });
+  return subjects;
+}
+
 model::catalog_totals totals_of(const catalog_table& catalog) {
   model::catalog_totals totals;
   totals.nodes = catalog.records().nodes.size();

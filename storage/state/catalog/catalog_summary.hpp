@@ -31,6 +31,8 @@ public:
   /// Round-trip times are from the node `near`.
   std::vector<model::node_summary> nodes(const std::string& near,
                                          bool with_services) const;
+  /// The nodes and instances outside maintenance, or nothing if none fails.
+  std::vector<model::health_subject> subjects() const;
   bool acls_hide_instances() const { return acls_hide_instances_; }
 
 private:
