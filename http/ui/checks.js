@@ -7,7 +7,7 @@ import { quiet, shown, status } from './parts.js';
 
 const RANK = { critical: 0, warning: 1, passing: 2 };
 
-const output = text => h('pre', {
+export const check_output = text => h('pre', {
   class: 'output', tabindex: '0', role: 'group', 'aria-label': 'Output' }, text);
 
 const check_item = witness => check => h('li', {
@@ -17,7 +17,7 @@ const check_item = witness => check => h('li', {
     h('small', null, check.Type || 'untyped', check.ServiceID ? '' : ', node check'),
     h('small', null, witness.since(check), `, index ${check.ModifyIndex}`)),
   check.Notes && h('p', null, shown(check.Notes)),
-  check.Output && output(check.Output));
+  check.Output && check_output(check.Output));
 
 // The worst come first.
 export const check_list = (checks, witness) => checks.length

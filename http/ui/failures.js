@@ -21,8 +21,15 @@ async function from_pages(services, limit, signal) {
   }
   const first_rows = (path, { Counts }) => health =>
     Counts[health] ? read(path, { health, limit }) : { Matches: 0, Items: [] };
-  return { services, ...await by_state(SERVICE_STATES, first_rows(service_list.path, services)),
-    ...await by_state(NODE_STATES, first_rows(NODES, await read(NODES, { limit: 0 }))) };
+  // Servers of earlier releases do not group failures.
+  const report = await get('/v1/internal/ui/failures', {}, signal).catch(error => {
+    if (error.status !== 404) throw error;
+  });
+  return { services, report,
+    ...await by_state(report ? ['drained'] : SERVICE_STATES,
+      first_rows(service_list.path, services)),
+    ...await by_state(report ? ['maintenance'] : NODE_STATES,
+      first_rows(NODES, await read(NODES, { limit: 0 }))) };
 }
 
 // For servers of earlier releases.

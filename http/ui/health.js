@@ -42,12 +42,17 @@ function reason(check) {
   return `${whose} “${check.Name || check.CheckID}” is ${check.Status}`;
 }
 
-const OUTPUT_MAX = 200; // characters
+const OUTPUT_HEAD = 100, OUTPUT_TAIL = 200; // characters
 
-// With the first line of the check's output.
+// Omits the middle, because an output usually ends with the cause.
+function excerpt(output) {
+  const line = output.trim().replace(/\s+/g, ' ');
+  return line.length <= OUTPUT_HEAD + OUTPUT_TAIL ? line
+    : `${line.slice(0, OUTPUT_HEAD)} … ${line.slice(-OUTPUT_TAIL)}`;
+}
+
 export const failure_reason = check =>
-  [reason(check), check.Output.trim().split('\n')[0].slice(0, OUTPUT_MAX)]
-    .filter(Boolean).join(': ');
+  [reason(check), excerpt(check.Output)].filter(Boolean).join(': ');
 
 // DNS reads a name with a dot as a tag and a service, and a label has 63
 // characters at most.

@@ -42,11 +42,10 @@ function details(view, instance) {
     check_list(instance.all_checks, view.witness));
 }
 
-function tags_or_cause({ Service, all_checks }) {
+function cause({ all_checks }) {
   const check = ['critical', 'warning'].map(state =>
     all_checks.find(({ Status }) => Status === state)).find(Boolean);
-  return check ? h('small', { title: failure_reason(check) }, shown(failure_reason(check)))
-    : fitting_chips(Service.Tags);
+  return check && h('small', { class: 'cause' }, shown(failure_reason(check)));
 }
 
 // A single row starts expanded.
@@ -64,7 +63,8 @@ export function instance_table(view, instances) {
       cell: ({ Node }) => link_to('nodes', Node.Node) },
     { title: 'Address', class: 'second endpoint', sort: endpoint,
       cell: instance => copyable(endpoint(instance), `the address of ${instance.Service.ID}`) },
-    { title: 'Problem or tags', class: 'second tags', cell: tags_or_cause },
+    { title: 'Tags', class: 'second tags', cell: ({ Service }) => fitting_chips(Service.Tags) },
   ], instances, instance_id,
-  { details: instance => is_open(instance) && details(view, instance), limit: view.limit });
+  { details: instance => is_open(instance) ? details(view, instance) : cause(instance),
+    limit: view.limit });
 }

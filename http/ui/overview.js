@@ -3,11 +3,12 @@
 import { h } from './view.js';
 import { explain, get, is_partial, place, poll, quorum } from './api.js';
 import { change_strip, follow_strip } from './changes.js';
+import { check_output } from './checks.js';
 import { follow_failures } from './failures.js';
-import { by, clock, count, number } from './format.js';
+import { by, clock, count, moment, number } from './format.js';
 import { failure_reason, in_maintenance } from './health.js';
 import {
-  button, command, heading, link, link_to, not_yet, notice, shown, status, url,
+  button, command, heading, link, link_to, not_yet, notice, quiet, shown, status, url,
 } from './parts.js';
 import { follow_servers, missing_servers, server_table } from './servers.js';
 import { with_totals } from './service_health.js';
@@ -37,13 +38,15 @@ function open(view) {
   };
 }
 
-// A problem is { level, topic, what, advice }.
+// A problem is { level, topic, what, advice, details }.
 
 const PAGES = { quorum: 'cluster', servers: 'cluster', members: 'cluster', proxies: 'mesh' };
 
+const level_of = Level => ({ error: 'critical', warning: 'warning' })[Level] || 'none';
+
 function from_finding({ Level, Check, What, Advice }) {
   const [text, shell] = Advice.split(/: ((?:praetor|systemctl|timedatectl) (?:(?!\. ).)*)$/);
-  return { level: { error: 'critical', warning: 'warning' }[Level] || 'none', topic: Check,
+  return { level: level_of(Level), topic: Check,
     what: shown(What), advice: [shown(text), shell && [': ', command(shell)], ' ',
       PAGES[Check] && link(url(PAGES[Check]), `Open the ${PAGES[Check]} page`)] };
 }
@@ -53,6 +56,20 @@ const lost_quorum = view => ({ level: 'critical', topic: 'quorum',
   what: ['The cluster has no leader. ', missing_servers(view)],
   advice: ['Start the missing servers. If they cannot come back, follow the ',
     link(url('cluster'), 'recovery steps'), '.'] });
+
+const from_group = group => ({
+  level: level_of(group.Level), topic: group.Topic, what: shown(group.Summary),
+  advice: shown(group.Cause),
+  details: [
+    group.Since && quiet(`Failing since ${moment(group.Since)}. `, shown(group.Change)),
+    !group.Cause.includes(group.Output.trim()) && h('details', null,
+      h('summary', null, 'Full output'), check_output(group.Output)),
+    h('p', { class: 'line quiet' }, group.Services.map(name => link_to('services', name)),
+      group.Nodes.map(name => link_to('nodes', name)))] });
+
+const grouped_failures = ({ Groups, Omitted }) => [...Groups.map(from_group), Omitted > 0 && {
+  level: 'none', topic: 'services', what: link(url('services', '', { status: 'critical' }),
+    `${count(Omitted, 'more group')} of failures`) }];
 
 function dead_service(row) {
   const service = with_totals(row), check = row.Cause;
@@ -90,18 +107,20 @@ function degraded_services({ Items, Matches }) {
 
 function problems_of(view) {
   const { data } = view;
-  const listed = (state, describe, to) => data ? limited(data[state], describe, to) : [];
+  const listed = (state, describe, to) => data?.[state] ? limited(data[state], describe, to) : [];
   // Without a leader, `lost_quorum` says the same and names the servers.
-  const findings = (view.doctor?.findings || []).filter(({ Check }) =>
-    !quorum.is_lost || !['quorum', 'servers'].includes(Check));
+  // The grouped failures in `data` are more recent than doctor's copy.
+  const repeated = ['services', 'nodes', ...quorum.is_lost ? ['quorum', 'servers'] : []];
+  const findings = (view.doctor?.findings || []).filter(({ Check }) => !repeated.includes(Check));
   return [
     quorum.is_lost && lost_quorum(view),
+    ...data?.report ? grouped_failures(data.report) : [],
     ...['failed', 'drained'].flatMap(state =>
       listed(state, dead_service, url('services', '', { status: 'down' }))),
     ...findings.map(from_finding),
     ...['critical', 'maintenance'].flatMap(state =>
       listed(state, node => node_problem(node.Cause), url('nodes', '', { status: state }))),
-    data?.degraded.Matches > 0 && degraded_services(data.degraded),
+    data?.degraded?.Matches > 0 && degraded_services(data.degraded),
   ].filter(Boolean).sort(by(problem => LEVELS.indexOf(problem.level)));
 }
 
@@ -119,9 +138,15 @@ function verdict(view, problems) {
     : status('passing', 'No problems found');
 }
 
-const problem_item = ({ level, topic, what, advice }) => h('li', { class: `problem ${level}` },
-  h('div', null, status(level, level === 'none' ? 'note' : level), h('small', null, topic)),
-  h('div', null, h('p', { class: 'what' }, what), advice && h('p', { class: 'quiet' }, advice)));
+const problem_item = ({ level, topic, what, advice, details }) =>
+  h('li', { class: `problem ${level}` },
+    h('div', null, status(level, level === 'none' ? 'note' : level), h('small', null, topic)),
+    h('div', null, h('p', { class: 'what' }, what), advice && quiet(advice), details));
+
+const service_totals = (total, { down = 0, degraded = 0 }) => [
+  `${number(total - down - degraded)} of ${count(total, 'service')} healthy`,
+  degraded && `${number(degraded)} degraded`, down && `${number(down)} down`,
+].filter(Boolean).join(', ');
 
 function draw(view) {
   const problems = problems_of(view);
@@ -130,8 +155,7 @@ function draw(view) {
   return [heading(view, 'Overview'), view.error && not_yet(view),
     h('div', { class: 'line verdict', key: 'verdict' },
       h('span', { role: 'status', class: 'line' }, verdict(view, problems)),
-      Total > 0 && link(url('services'),
-        `${number(Total - (Counts.down || 0))} of ${count(Total, 'service')} available`),
+      Total > 0 && link(url('services'), service_totals(Total, Counts)),
       h('small', null, !doctor ? 'Running doctor'
         : doctor.at && `doctor ran at ${clock(doctor.at)}`),
       button('Check again', view.refresh_doctor)),

@@ -73,7 +73,7 @@ def dead_service_and_maintenance(binary):
     with Service(node, "shop", 8080):
         node.put("/v1/agent/service/register", {"Name": "shop", "Check": {
             "TCP": f"{node.address}:8080", "Interval": "1s"}})
-        tab = see(node, "", "3 of 3 services available")
+        tab = see(node, "", "3 of 3 services healthy")
     tab.until_text("shop has no healthy instance (0 of 1)", ".problem")
     tab.until_text("connection refused", ".problem")
     tab.press("g", "s")

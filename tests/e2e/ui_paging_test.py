@@ -44,8 +44,8 @@ def browse(node):
     until_rows(tab, "app-118", 5)
     see(node, "kv/?find=caf%C3%A9+noir", "1 key found")
     until_rows(tab, "menu", 1)
-    see(node, "overview", "110 of 121 services available")
-    for text in "On host-110", "5 more like these", "in maintenance: disks":
+    see(node, "overview", "110 of 121 services healthy, 11 down")
+    for text in "On host-110", "in maintenance: disks":
         tab.until_text(text)
     tab.keep_picture("paged-overview")
     return tab
