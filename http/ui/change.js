@@ -2,6 +2,7 @@
 
 import { bytes_of_base64, size, text_of_bytes } from './format.js';
 import { url } from './parts.js';
+import { masked } from './private_keys.js';
 
 const SHORT_MAX = 40; // longer values are told by their size
 const COMPARED_MAX = 16384; // of a value in base 64, whose lines are compared
@@ -16,7 +17,7 @@ export function short_value(entry) {
 // Of two texts, the line that differs, if it is one short line.
 function value_change(before, after) {
   const [old, now] = [before, after].map(one => one.Value?.length > COMPARED_MAX ? []
-    : text_of_bytes(bytes_of_base64(one.Value))?.split('\n') || []);
+    : masked(text_of_bytes(bytes_of_base64(one.Value)))?.split('\n') || []);
   const lines = now.length > 1 && old.length === now.length
     ? now.flatMap((line, i) => line === old[i] ? [] : [[old[i].trim(), line.trim()]]) : [];
   return lines.length === 1 && lines[0].every(line => line.length <= SHORT_MAX)
@@ -50,7 +51,7 @@ function check_words(before, after) {
     return after ? `maintenance enabled: ${after.Notes}` : 'maintenance disabled';
   if (!after) return 'removed';
   if (before?.Status === after.Status) return differences(before, after);
-  const output = after.Output.trim().split('\n')[0];
+  const output = masked(after.Output).trim().split('\n')[0];
   return `${before ? before.Status + ' →' : 'added,'} ${after.Status}${output && ': ' + output}`;
 }
 

@@ -4,11 +4,12 @@ import { h } from './view.js';
 import { by } from './format.js';
 import { state_of } from './health.js';
 import { quiet, shown, status } from './parts.js';
+import { masked } from './private_keys.js';
 
 const RANK = { critical: 0, warning: 1, passing: 2 };
 
 export const check_output = text => h('pre', {
-  class: 'output', tabindex: '0', role: 'group', 'aria-label': 'Output' }, text);
+  class: 'output', tabindex: '0', role: 'group', 'aria-label': 'Output' }, masked(text));
 
 const check_item = witness => check => h('li', {
   key: check.CheckID, class: `check ${state_of([check])}` },

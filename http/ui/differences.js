@@ -4,6 +4,7 @@ import { h } from './view.js';
 import { difference } from './diff.js';
 import { bytes_of_base64, count, size, text_of_bytes } from './format.js';
 import { quiet, shown } from './parts.js';
+import { masked } from './private_keys.js';
 
 const MARKS = { in: '+', out: '−', same: ' ', skip: '⋯' };
 const SHOWN_MAX = 50; // keys whose values are shown; the others are named
@@ -15,14 +16,14 @@ const line_list = (title, lines) => h('pre', { tabindex: '0', role: 'group', 'ar
     MARKS[line.kind], ' ', shown_line(line.text), '\n')));
 
 export function text_difference(title, before, after) {
-  const lines = difference(before, after);
+  const lines = difference(masked(before), masked(after));
   return h('section', { class: 'diff', 'aria-label': title, key: title }, h('h2', null, title),
     lines.length ? line_list(title, lines) : quiet('no change'));
 }
 
 function lines_between(before, after) {
   const bytes = [before, after].map(one => one && bytes_of_base64(one.Value));
-  const texts = bytes.map(one => one && text_of_bytes(one));
+  const texts = bytes.map(one => one && masked(text_of_bytes(one)));
   if (texts.every(one => typeof one === 'string')) return difference(...texts);
   return ['out', 'in'].flatMap((kind, i) => !bytes[i] ? []
     : (texts[i] ?? `${size(bytes[i].length)} of binary data`).split('\n')

@@ -1,6 +1,7 @@
 // The state of an instance, and why its checks exclude it from results.
 
 import { clock } from './format.js';
+import { masked } from './private_keys.js';
 
 const NODE_MAINTENANCE = '_node_maintenance';
 const SERVICE_MAINTENANCE = '_service_maintenance:';
@@ -46,7 +47,7 @@ const OUTPUT_HEAD = 100, OUTPUT_TAIL = 200; // characters
 
 // Omits the middle, because an output usually ends with the cause.
 function excerpt(output) {
-  const line = output.trim().replace(/\s+/g, ' ');
+  const line = masked(output).trim().replace(/\s+/g, ' ');
   return line.length <= OUTPUT_HEAD + OUTPUT_TAIL ? line
     : `${line.slice(0, OUTPUT_HEAD)} … ${line.slice(-OUTPUT_TAIL)}`;
 }

@@ -2,6 +2,7 @@
 
 import { h } from './view.js';
 import { explain, fits_a_path, is_partial, place, root, token } from './api.js';
+import { masked } from './private_keys.js';
 
 // The address of a page: url('services', name). A name that no path can carry
 // goes into the query.
@@ -26,7 +27,7 @@ export const with_unseen = (text, pattern) => text.split(pattern).map((part, i) 
 // Shows a name or text from outside, isolated so that its writing direction
 // does not affect its surroundings.
 export function shown(text) {
-  return h('bdi', null, with_unseen(String(text), UNSEEN));
+  return h('bdi', null, with_unseen(masked(String(text)), UNSEEN));
 }
 
 export const link = (to, ...children) => h('a', { href: to }, children);

@@ -12,6 +12,7 @@ import {
 } from './parts.js';
 import { allowed, ENTRIES, record_url } from './records.js';
 import { json_fault } from './syntax.js';
+import { masked, unmasked } from './private_keys.js';
 
 const path_to = (kind, id) => escape_path(`${kind.path}/${id}`);
 
@@ -33,12 +34,15 @@ const entry_kinds = view => h('label', { class: 'field short', key: 'kinds' },
     view.redraw(); // shows the old one again if the user stays
   } }, Object.keys(ENTRIES).map(one => h('option', { key: one, value: one }, one))));
 
+// The editor never has a private key: `save` puts it back.
+const masked_record = record => record && parse_json(masked(write_json(record)));
+
 export function open_record(view, kind, id) {
   if (kind.links) read_choices(view, kind);
   if (id) {
     view.follow(path_to(kind, id), {}, one => {
-      view.data = one;
-      view.base ??= one;
+      view.data = masked_record(one);
+      view.base ??= view.data;
     });
     return;
   }
@@ -47,7 +51,7 @@ export function open_record(view, kind, id) {
   (copied ? get(path_to(kind, copied), {}, view.signal) : Promise.resolve(blank(view, kind)))
     .then(one => {
       const rest = Object.entries(one).filter(([name]) => !OWN.includes(name));
-      view.base = view.data = Object.fromEntries(rest);
+      view.base = view.data = masked_record(Object.fromEntries(rest));
       if (copied && one.Name) view.base.Name = `${one.Name}-copy`;
     }).catch(error => { view.error = error; }).finally(view.redraw);
 }
@@ -74,7 +78,7 @@ async function save(view, kind, id, of) {
     const is_entry = kind.at === 'configuration';
     const cas = now ? now.ModifyIndex : 0;
     const saved = await put(is_entry || !id ? kind.path : path_to(kind, id),
-      is_entry ? { cas } : {}, write_json(record));
+      is_entry ? { cas } : {}, unmasked(write_json(record)));
     if (saved === false) throw new Error(
       'An entry with this name already exists, or another client changed it.');
     view.say('Saved.');

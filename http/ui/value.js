@@ -6,6 +6,7 @@ import { button, notice, quiet, with_unseen } from './parts.js';
 import {
   fault_of, highlighted, HIGHLIGHTED_MAX, json_fault, language_of, LANGUAGES,
 } from './syntax.js';
+import { masked } from './private_keys.js';
 
 const HEX_MAX = 4 * 1024; // bytes
 
@@ -74,6 +75,13 @@ export function value_box(view, bytes) {
     return [box('Value in hexadecimal', hex_dump(some)),
             some.length < bytes.length && more(view, `Show all ${size(bytes.length)}`)];
   }
+  const toggle = masked(text) !== text && button(
+    view.shows_keys ? 'Hide private keys' : 'Show private keys',
+    () => { view.shows_keys = !view.shows_keys; view.redraw(); });
+  return [text_box(view, view.shows_keys ? text : masked(text), bytes), toggle];
+}
+
+function text_box(view, text, bytes) {
   if (text.length > HIGHLIGHTED_MAX)
     return [box('Value', view.whole ? text : marked(text.slice(0, HIGHLIGHTED_MAX))),
             !view.whole && more(view, `Show all ${size(bytes.length)}`)];
