@@ -200,6 +200,7 @@ e2e_long = {'large_snapshot_test': 4, 'bad_days_test': 3, 'model_test': 1,
 e2e_extended = e2e_sanitized + [
   # A browser.
   'picture_test', 'ui_changes_test', 'ui_forms_test', 'ui_incidents_test',
+  'ui_failures_test',
   'ui_paging_test', 'ui_peers_test', 'ui_test', 'ui_work_test',
   'reverse_proxy_test',
   # Several clusters.

@@ -1,7 +1,7 @@
 // Hides private keys in PEM format, so that a shared screen does not reveal them.
 
 // A truncated key reaches to the end of the text or of its JSON string.
-const KEY = /(-----BEGIN [A-Z0-9 ]*PRIVATE KEY[A-Z ]*-----)([^"]*?)(?=-----END|\\*"|$)/g;
+const KEY = /(-----BEGIN [A-Z0-9 ]*PRIVATE KEY[A-Z ]*-----)([^"]*?)(?=-----END|\\?"|$)/g;
 const PLACEHOLDER = /\[hidden [0-9a-f]{16}\]/g;
 
 const placeholders = new Map(), bodies = new Map();

@@ -153,6 +153,9 @@ class Federation:
                     **instance})
             write(node, "/v1/catalog/register",
                   {"Node": "guarded-host", "Address": "127.0.0.1"})
+            write(node, "/v1/catalog/register",
+                  {"Node": "guarded-down", "Address": "127.0.0.1",
+                   "Check": {"Name": "ping", "Status": "critical"}})
             write(node, "/v1/coordinate/update",
                   {"Node": "guarded-host", "Coord": COORDINATE})
             write(node, "/v1/event/fire/guarded", b"guarded")

@@ -154,6 +154,7 @@ rows(("GET /v1/catalog/nodes", "node:read"),
      ("GET /v1/coordinate/nodes", "node:read"),
      ("GET /v1/internal/ui/services", READ_BOTH),
      ("GET /v1/internal/ui/catalog-overview", "node:read"),
+     ("GET /v1/internal/ui/failures", "node:read"),
      ("GET /v1/internal/federation-states/mesh-gateways", READ_BOTH),
      filtered=True)
 rows(("GET /v1/catalog/node/$server_node", READ_BOTH),

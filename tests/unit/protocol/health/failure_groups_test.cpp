@@ -1,0 +1,85 @@
+#include "protocol/health/failure_groups.hpp"
+
+#include <doctest/doctest.h>
+
+#include <deque>
+
+namespace failure_groups_test {
+
+using namespace praetor;
+
+// Twelve nodes in three zones, each with an instance of "api" and of "web".
+struct fleet {
+  std::deque<model::node> nodes;
+  std::deque<model::service> instances;
+  std::vector<model::health_subject> subjects;
+  model::check critical;
+
+  fleet() {
+    for (int i = 0; i < 12; ++i) {
+      auto& node = nodes.emplace_back();
+      node.name = "n" + std::to_string(i);
+      node.meta = {{"zone", std::to_string(i % 3)}, {"host", node.name}};
+      subjects.push_back({&node});
+      for (const auto* name : {"api", "web"}) {
+        instances.push_back({.name = name, .tags = {"http"}});
+        subjects.push_back({&node, &instances.back()});
+      }
+    }
+  }
+  static std::string zone(const model::health_subject& subject) {
+    return subject.node->meta.value_or(model::string_map()).at("zone");
+  }
+  std::vector<health::failure_group> fail(auto is_failing) {
+    for (auto& subject : subjects)
+      if (is_failing(subject, subject.instance ? subject.instance->name : ""))
+        subject.cause = &critical;
+    return health::group_failures(subjects);
+  }
+};
+
+TEST_CASE_FIXTURE(fleet, "each lost zone is one group") {
+  CHECK(health::group_failures(subjects).empty());
+  auto groups = fail([](auto& one, const auto&) { return zone(one) == "1"; });
+  REQUIRE(groups.size() == 1);
+  CHECK(groups[0].common.at(0).key == "zone");
+  CHECK(groups[0].lost_instances == 8);
+  groups = fail([](auto& one, const auto&) { return zone(one) == "2"; });
+  REQUIRE(groups.size() == 2);
+  CHECK(groups[1].common.at(0).value == "2");
+}
+
+TEST_CASE_FIXTURE(fleet, "only a tag that separates the failures is named") {
+  auto groups = fail([](auto& one, const auto& service) {
+    return service == "web" && one.node->name != "n0";
+  });
+  REQUIRE(groups.size() == 1);
+  CHECK(groups[0].common.empty());
+  for (std::size_t i = 2; i < instances.size(); ++i)
+    instances[i].tags.insert(instances[i].tags.end(), 2, "v2");
+  groups = health::group_failures(subjects);
+  REQUIRE(groups.size() == 1);
+  REQUIRE(groups[0].common.size() == 1);
+  CHECK(groups[0].common[0].value == "v2");
+  CHECK(groups[0].members.size() == 11);
+}
+
+TEST_CASE_FIXTURE(fleet, "services that fail on one live node name it") {
+  auto groups = fail([](auto& one, const auto& service) {
+    return !service.empty() && one.node->name == "n4";
+  });
+  REQUIRE(groups.size() == 1);
+  CHECK(groups[0].common.at(0).type == health::attribute::kind::node);
+  CHECK(groups[0].services.size() == 2);
+}
+
+TEST_CASE_FIXTURE(fleet, "the least healthy service comes first") {
+  auto groups = fail([](auto& one, const auto& service) {
+    return service == "web" || (service == "api" && one.node->name == "n4");
+  });
+  REQUIRE(groups.size() == 2);
+  CHECK(groups[0].services.at(0).name == "web");
+  CHECK(groups[1].services.at(0).healthy == 11);
+}
+
+} // namespace failure_groups_test
