@@ -244,6 +244,7 @@ private:
   void set_tcp_timeout(span round_trip);
   span silence_max() const;
   bool needs_new_handshake() const;
+  bool has_outlived_ca(span now);
   void retire(span now);
   int descriptor() const;
   void set_reading(bool on);
@@ -323,6 +324,8 @@ private:
   span born_{};
   std::optional<span> first_response_; // time from the dial to the first input
   std::optional<span> retired_at_;
+  peer_credentials credentials_;
+  std::optional<span> replace_at_; // set once the peer's CA is retired
   round_trip_meter meter_;
 };
 

@@ -121,6 +121,9 @@ status connection::check_peer() {
   }
   kind_ = kind;
   is_verified_ = SSL_get_verify_mode(secure_->raw()) != SSL_VERIFY_NONE;
+  credentials_ = credentials_of_peer(*secure_->raw());
+  if (tls.is_revoked(credentials_))
+    return fail(errc::denied, "tls: the peer's certificate is revoked");
   if (kind == peer_kind::service)
     return fail(errc::denied, "tls: the peer presented a service mesh "
                               "certificate, not an agent certificate");

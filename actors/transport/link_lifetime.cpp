@@ -51,6 +51,21 @@ bool connection::needs_new_handshake() const {
                                                 tls->names_servers())));
 }
 
+// A server spreads the new handshakes over time. The dialling side acts only if
+// the server has not asked it to by then.
+bool connection::has_outlived_ca(span now) {
+  constexpr span per_connection = std::chrono::milliseconds(5);
+  constexpr span delay_max = std::chrono::minutes(1);
+  if (!replace_at_ && secure_ &&
+      core_->settings.tls->has_retired_ca(credentials_)) {
+    auto place = static_cast<int>(core_->chance.below(core_->accepted + 1));
+    replace_at_ =
+        now +
+        (dialled_ ? delay_max : std::min(place * per_connection, delay_max));
+  }
+  return replace_at_ && now >= *replace_at_;
+}
+
 // Closing at once would leave the outcome of forwarded writes unknown.
 void connection::retire(span now) {
   retired_at_ = now;
@@ -74,10 +89,12 @@ void connection::check_time(span now) {
   if (is_stranger() && now - born_ > limits.stranger_max)
     return close(
         "the time limit for a connection without a certificate has expired");
-  if (!retired_at_ && needs_new_handshake())
+  if (secure_ && core_->settings.tls->is_revoked(credentials_))
+    return reject(fail(errc::denied, "tls: the peer's certificate is revoked"));
+  if (!retired_at_ && (needs_new_handshake() || has_outlived_ca(now)))
     retire(now);
   if (retired_at_ && now - *retired_at_ > silence_max())
-    close("TLS verification was enabled after the connection was opened");
+    close("the TLS settings changed after the connection was opened");
   else if (now - heard_ > silence_max() && !has_unread_input(descriptor()))
     close("no data received for " +
           std::to_string((now - heard_) / std::chrono::milliseconds(1)) +

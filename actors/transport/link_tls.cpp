@@ -1,10 +1,12 @@
 #include "actors/transport/link_tls.hpp"
 
 #include "http/pki/agent_certificates.hpp"
+#include "http/pki/host_certificates.hpp"
 #include "protocol/model/query.hpp"
 
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace praetor::actors::io {
@@ -53,6 +55,16 @@ int verify_gateway_peers(SSL* connection, int*, void*) {
 
 } // namespace
 
+peer_credentials credentials_of_peer(const SSL& connection) {
+  peer_credentials peer;
+  if (auto* certificate = SSL_get0_peer_certificate(&connection))
+    peer.host_id = http::host_id_of(*certificate);
+  auto* chain = SSL_get0_verified_chain(&connection);
+  if (sk_X509_num(chain) > 0 && SSL_get_verify_result(&connection) == X509_V_OK)
+    peer.ca_pin = http::pin_of(*sk_X509_value(chain, sk_X509_num(chain) - 1));
+  return peer;
+}
+
 bool is_through_gateway(const SSL& connection) {
   auto* name = SSL_get_servername(&connection, TLSEXT_NAMETYPE_host_name);
   return name && model::fold(name).find(".server.") != std::string::npos;
@@ -97,7 +109,12 @@ status link_tls::configure(const tls_identity& own, const tls_settings& how) {
     if (how.rpc.verify_incoming && how.issues_certificates())
       SSL_CTX_set_verify(in.get(), SSL_VERIFY_PEER, nullptr); // or show none
   }
+  std::vector<std::string> pins;
+  pins.reserve(own.authorities.size());
+  for (const auto& authority : own.authorities)
+    pins.push_back(http::pin_of(*authority));
   std::lock_guard guard(mutex_);
+  ca_pins_ = std::move(pins);
   out_ = std::move(out);
   dials_ = dials;
   verifies_outgoing_ = how.verify_outgoing;
@@ -178,6 +195,33 @@ peer_kind link_tls::kind_of(const SSL& peer) const {
         return names_server(name, suffix_);
       });
   return is_server ? peer_kind::server : peer_kind::unknown;
+}
+
+void link_tls::set_revoked_hosts(
+    std::function<bool(std::string_view)> contains) {
+  const std::scoped_lock lock(mutex_);
+  is_managed_ = true;
+  revoked_hosts_.swap(contains);
+}
+
+void link_tls::set_revoked_servers(std::vector<std::string> host_ids) {
+  const std::scoped_lock lock(mutex_);
+  is_managed_ = true;
+  revoked_servers_ = std::move(host_ids);
+}
+
+bool link_tls::is_revoked(const peer_credentials& peer) const {
+  if (peer.host_id.empty())
+    return false;
+  const std::scoped_lock lock(mutex_);
+  return (revoked_hosts_ && revoked_hosts_(peer.host_id)) ||
+         std::ranges::count(revoked_servers_, peer.host_id) > 0;
+}
+
+bool link_tls::has_retired_ca(const peer_credentials& peer) const {
+  const std::scoped_lock lock(mutex_);
+  return is_managed_ && !peer.ca_pin.empty() &&
+         std::ranges::count(ca_pins_, peer.ca_pin) == 0;
 }
 
 } // namespace praetor::actors::io

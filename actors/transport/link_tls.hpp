@@ -8,9 +8,11 @@
 #include "protocol/gossip/gateway_address.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace praetor::actors::io {
 
@@ -29,6 +31,13 @@ enum class peer_kind : std::uint8_t {
   service, // of the mesh, whose authority we trust: no node at all
   stranger // has presented none though we demand one: may only ask for one
 };
+
+/// What can invalidate a peer's certificate after the handshake.
+struct peer_credentials {
+  std::string host_id; // empty unless the peer is an enrolled host
+  std::string ca_pin;  // of the trusted CA that verified it, if any
+};
+peer_credentials credentials_of_peer(const SSL& connection);
 
 /// Whether the connection has an SNI that mesh gateways route to a server.
 bool is_through_gateway(const SSL& connection);
@@ -70,6 +79,15 @@ public:
   /// What the peer of this connection is, once the handshake is done.
   peer_kind kind_of(const SSL& peer) const;
 
+  /// A server knows all revoked hosts, and a client agent the revoked servers.
+  /// Both apply to open connections too. `contains` runs on any thread.
+  void set_revoked_hosts(std::function<bool(std::string_view)> contains);
+  void set_revoked_servers(std::vector<std::string> host_ids);
+  bool is_revoked(const peer_credentials& peer) const;
+  /// Whether the peer's CA is no longer trusted. Always false until one of the
+  /// two setters is called: reloading CA files leaves connections open.
+  bool has_retired_ca(const peer_credentials& peer) const;
+
 private:
   const std::string suffix_; // ".consul"
   mutable std::mutex mutex_;
@@ -81,6 +99,10 @@ private:
   bool demands_ = false;
   bool names_servers_ = false;
   bool trusts_mesh_ = false;
+  bool is_managed_ = false; // by `praetor cluster`
+  std::vector<std::string> ca_pins_;
+  std::function<bool(std::string_view)> revoked_hosts_;
+  std::vector<std::string> revoked_servers_;
 };
 
 } // namespace praetor::actors::io
