@@ -197,6 +197,11 @@ gossip::key_answer change_own_keys(gossip_prober_state& state,
                 ? "Keyring is empty (encryption not enabled)"
                 : "No keyring to modify (encryption not enabled)",
             {}};
+  // A revoked host can still ask during a rotation, so the response reveals
+  // only the key that encrypts it.
+  if (state.has_managed_keys)
+    return {wanted.verb == key_verb::list ? "" : gossip::managed_keys_text,
+            {ring.keys().front()}};
   auto before = ring;
   status done;
   if (wanted.verb == key_verb::install)

@@ -37,6 +37,8 @@ struct gossip_prober_parts {
   std::uint16_t default_port = 8301;     // for addresses that name none
   /// Saves the key ring for the next start; none: it is not saved.
   std::function<status(const gossip::keyring&)> keep_keys;
+  /// The keys come from the servers, and members cannot change or read them.
+  bool has_managed_keys = false;
 };
 
 /// State of one prober.

@@ -15,6 +15,10 @@ namespace praetor::gossip {
 /// key takes two.
 inline constexpr std::size_t keys_max = 16;
 
+inline constexpr const char* managed_keys_text =
+    "the cluster manages its gossip keys; run 'praetor cluster "
+    "rotate-gossip-key'";
+
 class keyring {
 public:
   /// Adds a key of raw bytes. After an error the keyring is unchanged.

@@ -3,6 +3,7 @@
 #include "actors/runtime/api_client.hpp"
 #include "http/records/agent/keyring.hpp"
 #include "http/routes/keyring.hpp"
+#include "protocol/gossip/keyring.hpp"
 
 namespace praetor::actors {
 namespace {
@@ -150,6 +151,9 @@ void run_keyring_operation(caf::scheduled_actor* self,
   auto& config = context.config();
   if (!config.server)
     return run_on_server(self, context, call, respond, rng);
+  if (call.request.verb != keyring_verb::list &&
+      context.published->state.newest().shared()->enrollment)
+    return respond(http::error_reply(409, gossip::managed_keys_text));
   auto operation = std::make_shared<keyring_operation>();
   operation->results.datacenter = config.datacenter;
   operation->lists_keys = call.request.verb == keyring_verb::list;
