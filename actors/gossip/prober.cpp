@@ -217,6 +217,16 @@ gossip::key_answer change_own_keys(gossip_prober_state& state,
   return {text_of(done).text, ring.keys()};
 }
 
+status replace_keys(gossip_prober_state& state, const gossip::keyring& ring) {
+  state.has_managed_keys = true;
+  if (ring.empty() || ring == state.seal.ring())
+    return {};
+  auto saved = state.keep_keys ? state.keep_keys(ring) : status();
+  if (saved)
+    state.seal.ring() = ring;
+  return saved;
+}
+
 void count(gossip_keys& found, const std::string& member,
            const gossip::key_answer& given) {
   if (!given.failure.empty())
@@ -474,6 +484,9 @@ gossip_prober(gossip_prober_ptr self,
       },
       [=](at::keys, const gossip::key_request& wanted) {
         return change_keys(self, wanted);
+      },
+      [=](at::keys, const gossip::keyring& ring) {
+        return text_of(replace_keys(self->state, ring));
       },
       [=](at::subscribe, const gossip_listener_actor& who) {
         subscribe(self, who);

@@ -4,6 +4,7 @@
 // The same rules hold here.
 
 #include "actors/messages/remote_interfaces.hpp"
+#include "protocol/gossip/keyring.hpp"
 #include "protocol/gossip/output.hpp"
 
 namespace praetor::actors {
@@ -129,6 +130,9 @@ using gossip_prober_actor = caf::typed_actor<
     caf::replies_to<at::fire, gossip_event>::with<error>,
     /// Asks every member, this one included, to change its key ring.
     caf::replies_to<at::keys, gossip::key_request>::with<gossip_keys>,
+    /// Replaces and saves this node's keys. Members cannot change them
+    /// afterwards.
+    caf::replies_to<at::keys, gossip::keyring>::with<error>,
     /// Adds a listener for all events; the first ones are the present members.
     caf::reacts_to<at::subscribe, gossip_listener_actor>>;
 
@@ -143,5 +147,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::gossip_force_leave)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::gossip_members_ptr)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::gossip_event)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::gossip::key_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::gossip::keyring)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::actors::gossip_keys)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(praetor::gossip::tag_map)
