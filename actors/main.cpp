@@ -14,6 +14,7 @@
 #include "actors/config/validate.hpp"
 #include "actors/lab/agent_process.hpp"
 #include "actors/lab/command.hpp"
+#include "actors/move/command.hpp"
 #include "actors/node/agent_events.hpp"
 #include "actors/node/auto_config_client.hpp"
 #include "actors/node/builtin_proxy.hpp"
@@ -433,5 +434,6 @@ int main(int argc, char** argv) {
        [](const std::string& text) {
          return expand_template(text, praetor::actors::read_interfaces());
        },
-       praetor::actors::measure_snapshot, praetor::actors::decode_snapshot});
+       praetor::actors::measure_snapshot, praetor::actors::decode_snapshot,
+       praetor::actors::host_move::execute});
 }

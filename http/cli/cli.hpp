@@ -72,7 +72,9 @@ struct recovery {
   bool is_agreed = false;               // asks no question
 };
 
+class call;
 class proxy_engine;
+struct host_move_options;
 
 /// Receives a record of a snapshot. Only KV entries have a key.
 using record_size_visitor = std::function<void(
@@ -99,6 +101,8 @@ struct node_commands {
   /// Prints every record of a snapshot as a line of JSON.
   std::function<status(const snapshot_source&, const streams&)>
       decode_snapshot = {};
+  /// Executes `migrate host`, and returns the exit code.
+  std::function<int(const host_move_options&, call&)> move_host = {};
 };
 
 /// Runs the command that the arguments (without argv[0]) name, and returns

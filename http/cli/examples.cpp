@@ -119,6 +119,8 @@ constexpr std::string_view example_lines[] = {
     "migrate check",
     "migrate start -consul-token-file=consul.token 10.0.0.1:8500",
     "migrate status",
+    "migrate host -dry-run",
+    "migrate host -back",
     "migrate cutover",
     "migrate rollback",
     "migrate finish",

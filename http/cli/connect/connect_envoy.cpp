@@ -3,6 +3,7 @@
 
 #include "http/cli/commands.hpp"
 #include "http/cli/connect/envoy_options.hpp"
+#include "http/cli/connect/envoy_version.hpp"
 #include "http/cli/text.hpp"
 #include "http/xds/stats.hpp"
 #include "http/xds/versions.hpp"
@@ -16,7 +17,6 @@
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
-#include <spawn.h>
 #include <sstream>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -205,48 +205,15 @@ error failed(const std::string& what) {
   return fail(errc::io, what + ": " + std::strerror(errno));
 }
 
-// From "envoy  version: COMMIT/1.40.0/Clean/RELEASE"; empty if it says nothing
-// of the kind.
-std::string version_of(std::string binary) {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0)
-    return {};
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO);
-  char flag[] = "--version";
-  char* words[] = {binary.data(), flag, nullptr};
-  pid_t child = 0;
-  bool runs =
-      ::posix_spawnp(&child, words[0], &files, nullptr, words, environ) == 0;
-  ::posix_spawn_file_actions_destroy(&files);
-  ::close(ends[1]);
-  std::string said;
-  for (char c = 0; said.size() < 1024 && ::read(ends[0], &c, 1) == 1;)
-    said += c;
-  ::close(ends[0]);
-  if (runs)
-    ::waitpid(child, nullptr, 0);
-  auto at = said.find("/1.");
-  return at == said.npos ? ""
-                         : said.substr(at + 1, said.find('/', at + 1) - at - 1);
-}
-
 // Refuses an older Envoy, and warns of a newer one, which keeps what it knew.
 status check_version(call& c, const envoy_options& how) {
-  auto found = how.version.empty() && !how.only_prints ? version_of(how.binary)
-                                                       : how.version;
-  auto minor_of = [](const std::string& version) {
-    return std::atoi(version.c_str() + (version.find('.') + 1));
-  };
-  auto newest = minor_of(xds::envoy_versions[0]);
-  auto oldest = minor_of(*std::rbegin(xds::envoy_versions));
-  if (found.empty() || (minor_of(found) >= oldest && minor_of(found) <= newest))
+  auto found = how.version.empty() && !how.only_prints
+                   ? installed_envoy_version(how.binary)
+                   : how.version;
+  auto [text, is_too_old] = envoy_support_of(found);
+  if (found.empty() || text.empty())
     return {};
-  auto text = "Envoy " + printable(found) +
-              " is outside the supported versions, 1." +
-              std::to_string(oldest) + " to 1." + std::to_string(newest);
-  if (minor_of(found) < oldest && !how.ignores_version && !how.only_prints)
+  if (is_too_old && !how.ignores_version && !how.only_prints)
     return bad_input(text +
                      "; use -ignore-envoy-compatibility to start it anyway");
   c.to.err << "==> " << text << std::endl;

@@ -1,6 +1,7 @@
 // The commands that run a live migration from Consul.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/migrate/host.hpp"
 #include "http/cli/text.hpp"
 #include "http/doctor/migration.hpp"
 
@@ -168,6 +169,16 @@ constexpr auto migrate_table = std::to_array<command>({
      "Consul's servers, and can no longer roll back. Before a cut-over, this "
      "abandons the migration once all hosts are back on Consul.",
      connection::agent, migrate_finish},
+    {"migrate host", "Move this host to praetor, or back to Consul",
+     "[options] [-- AGENT-FLAGS]",
+     "Checks this host, swaps the systemd units of its client agent, and waits "
+     "until its services are as healthy as before. If they are not, it swaps "
+     "the units back. Run it as root. It is safe to repeat, and resumes an "
+     "interrupted move. AGENT-FLAGS default to those of the running Consul "
+     "agent.\nThe exit code is 0 if the host is on the requested side, 1 after "
+     "an error before the checks, 2 if a check failed, 3 if the move was "
+     "undone, and 4 if the host needs attention.",
+     connection::agent, migrate_host},
     {"migrate rollback", "Move the state back to Consul", "[options]",
      "Makes Consul the home of keys, sessions, ACLs and configuration again, "
      "with the writes since the cut-over. Hosts can then return to Consul.",

@@ -1,0 +1,140 @@
+#include "actors/move/files.hpp"
+
+#include "actors/acl/tokens_file.hpp"
+#include "actors/gossip/keyring_file.hpp"
+#include "actors/offline/consul_folder.hpp"
+#include "http/json/base64.hpp"
+#include "protocol/base/strings.hpp"
+#include "storage/disk/posix_disk.hpp"
+
+#include <fcntl.h>
+#include <filesystem>
+#include <grp.h>
+#include <pwd.h>
+#include <sstream>
+#include <unistd.h>
+
+namespace praetor::actors::host_move {
+namespace {
+
+bool is_numeric_id(const std::string& name) {
+  return name.find_first_not_of("0123456789") == std::string::npos;
+}
+
+status assume_unit_user(const unit_properties& unit) {
+  auto name = unit["User"]; // empty: root
+  const auto* user = is_numeric_id(name) ? ::getpwuid(std::atoi(name.c_str()))
+                                         : ::getpwnam(name.c_str());
+  if (user == nullptr)
+    return bad_input("the user " + name + " does not exist");
+  auto uid = user->pw_uid;
+  auto group_id = [fallback = user->pw_gid](const std::string& text) -> gid_t {
+    if (!text.empty() && is_numeric_id(text))
+      return std::atoi(text.c_str());
+    const auto* entry = ::getgrnam(text.c_str());
+    return entry == nullptr ? fallback : entry->gr_gid;
+  };
+  auto gid = group_id(unit["Group"]);
+  int count = NGROUPS_MAX;
+  std::vector<gid_t> groups(count);
+  ::getgrouplist(user->pw_name, gid, groups.data(), &count);
+  groups.resize(count);
+  for (const auto& further : split_on(unit["SupplementaryGroups"], ' '))
+    if (!further.empty())
+      groups.push_back(group_id(further));
+  if (::setgroups(groups.size(), groups.data()) != 0 || ::setegid(gid) != 0 ||
+      ::seteuid(uid) != 0)
+    return fail(errc::denied, "failed to act as the user " + name);
+  return {};
+}
+
+std::vector<std::string> unwritable_paths(const agent_config& config) {
+  std::vector<std::string> problems;
+  auto require = [&](const std::filesystem::path& path) {
+    if (::faccessat(AT_FDCWD, path.c_str(), R_OK | W_OK, AT_EACCESS) != 0 &&
+        errno != ENOENT)
+      problems.push_back("the agent's user cannot write " + path.string());
+  };
+  require(config.data_dir);
+  // Other files, such as certificates, may be there and belong to root.
+  for (const auto* name : {"serf", "services", "checks", "checks/state", "lock",
+                           "node-id", "acl-tokens.json"}) {
+    auto path = std::filesystem::path(config.data_dir) / name;
+    require(path);
+    std::error_code failed;
+    for (std::filesystem::directory_iterator entry(path, failed), end;
+         entry != end; entry.increment(failed))
+      require(entry->path());
+  }
+  require(std::filesystem::path(config.log.file).parent_path());
+  require(config.pid_file);
+  return problems;
+}
+
+result<gossip::keyring> effective_gossip_keys(const agent_config& config) {
+  result<gossip::keyring> ring = gossip::keyring();
+  if (!config.encryption.disable_keyring_file)
+    ring = keyring_file(std::make_shared<storage::posix_disk>(),
+                        config.data_dir + "/serf", "local.keyring")
+               .load();
+  if (!ring || !ring->empty() || config.encryption.key.empty())
+    return ring;
+  auto key = http::decode_base64(config.encryption.key);
+  if (auto ok = key ? ring->install(*key) : key.failure(); !ok)
+    return ok.failure();
+  return ring;
+}
+
+result<agent_files> read_as_current_user(const move_record& record) {
+  std::ostringstream usage;
+  auto config = load_config(record.agent_flags, usage);
+  if (auto ok = config ? check_runnable(*config) : config.failure(); !ok)
+    return ok.failure();
+  if (config->server)
+    return bad_input("this is a Consul server, which must run until `praetor "
+                     "migrate finish`; only client agents move");
+  agent_files files;
+  files.problems = unwritable_paths(*config);
+  if (auto keys = effective_gossip_keys(*config))
+    files.gossip_keys = *std::move(keys);
+  else
+    files.problems.push_back(keys.failure().text);
+  auto tokens = first_tokens(*config);
+  files.agent_token = tokens.agent.empty() ? tokens.user : tokens.agent;
+  auto definitions = config->services;
+  if (auto stored = read_consul_agent(config->data_dir)) {
+    definitions.insert(definitions.end(), stored->services.begin(),
+                       stored->services.end());
+    files.problems.insert(files.problems.end(), stored->damaged.begin(),
+                          stored->damaged.end());
+  } else {
+    files.problems.push_back(stored.failure().text);
+  }
+  for (const auto& definition : definitions) {
+    const auto& service = definition.service;
+    files.service_ids.insert(service.id.empty() ? service.name : service.id);
+  }
+  files.config = *std::move(config);
+  return files;
+}
+
+} // namespace
+
+result<agent_files> read_agent_files(const unit_properties& unit,
+                                     const move_record& record) {
+  if (record.agent_flags.empty())
+    return bad_input(
+        "the main process of " + record.consul_unit +
+        " is not a running Consul agent; append the agent's flags, as in: "
+        "praetor migrate host -- -config-dir=/etc/consul.d");
+  if (::chdir(record.directory.c_str()) != 0)
+    return fail(errc::io, "failed to enter the directory " + record.directory);
+  auto assumed = assume_unit_user(unit);
+  auto files = assumed ? read_as_current_user(record) : assumed.failure();
+  if (::seteuid(0) != 0 || ::setegid(::getgid()) != 0 ||
+      ::setgroups(0, nullptr) != 0)
+    return fail(errc::denied, "failed to act as root again");
+  return files;
+}
+
+} // namespace praetor::actors::host_move

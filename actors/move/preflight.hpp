@@ -1,0 +1,32 @@
+#pragma once
+
+// The checks of `migrate host`, which run before any agent is stopped.
+
+#include "actors/move/local_agent.hpp"
+#include "actors/move/report.hpp"
+#include "actors/move/server_probe.hpp"
+
+namespace praetor::actors::host_move {
+
+struct move_context {
+  const http::cli::host_move_options& options;
+  move_report& report;
+  host_units units;
+  agent_files files;
+  local_agent agent{options, files};
+  host_agent target = options.back ? host_agent::consul : host_agent::praetor;
+  std::vector<probed_server> servers = {};
+  std::string phase = {}; // the last one that was read
+};
+
+/// Reads the migration's status, even without an agent, and updates `phase`.
+result<boost::json::value> read_migration(move_context& host);
+
+/// Whether `agent` would give this host the cluster's keys and locks.
+status check_phase(const std::string& phase, host_agent agent);
+
+/// Reports each check, and completes the record with the servers and the
+/// health.
+void run_preflight(move_context& host);
+
+} // namespace praetor::actors::host_move
