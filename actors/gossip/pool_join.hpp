@@ -9,6 +9,7 @@
 #include "actors/messages/gossip_interfaces.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "protocol/gossip/duplicates.hpp"
+#include "protocol/gossip/memberlist.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -41,12 +42,16 @@ struct pool_join {
   span repeat_pause = join_repeat_least;
 };
 
-inline bool waits_for_name(const gossip_joined& attempt) {
-  return std::ranges::any_of(attempt.failures, gossip::is_name_in_use);
+/// Whether a failed join must not stop the node. Its name may be in use by its
+/// own former address. If it has reached Consul, a migration will invite it.
+inline bool may_join_later(const gossip_joined& attempt) {
+  return std::ranges::any_of(attempt.failures, [](const std::string& failure) {
+    return gossip::is_name_in_use(failure) ||
+           failure.ends_with(gossip::peer_is_consul);
+  });
 }
 
-/// Makes one attempt to join `at_start`; the node stops if it fails, unless its
-/// name is in use, which may be by its own former address.
+/// Makes one attempt to join `at_start`; the node stops if it fails for good.
 template <class Self>
 void join_at_start(Self self, const gossip_prober_actor& prober,
                    pool_join& wanted, const char* pool) {
@@ -62,7 +67,7 @@ void join_at_start(Self self, const gossip_prober_actor& prober,
                                pool, done.reached);
             for (auto& why : done.failures)
               log::error("agent: {}", why);
-            if (waits_for_name(done)) {
+            if (may_join_later(done)) {
               if (wanted.addresses.empty())
                 self->send(self, at::join::value);
               wanted.addresses.insert(wanted.addresses.end(), whom.begin(),
@@ -104,7 +109,7 @@ void join_pool(Self self, const gossip_prober_actor& prober, pool_join& wanted,
               for (auto& why : done.failures)
                 log::warn("agent: {}", why);
               log::warn("agent: Join failed, will retry: cluster={}", pool);
-              again(!waits_for_name(done));
+              again(!may_join_later(done));
             },
             [=](caf::error&) { again(); });
   };

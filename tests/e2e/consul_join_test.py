@@ -7,7 +7,7 @@ import socket
 import socketserver
 import threading
 
-from node import Node, check, contains, equal, main, random_address, test
+from node import Node, check, contains, equal, main, random_address, test, until
 
 GOSSIP_PORT = 8301
 KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s="
@@ -66,6 +66,16 @@ def retry_join(binary):
     with mock_agent(plain_consul) as address:
         node = Node(binary, f"-retry-join={address}").start()
         node.until_log(f"Failed to join {address}: the peer {IS_CONSUL}")
+
+
+@test("an agent that reaches only Consul waits for a migration's invitation")
+def awaits_invitation(binary):
+    with mock_agent(plain_consul) as address:
+        for flag in "-join", "-retry-join":
+            node = Node(binary, f"{flag}={address}", "-retry-max=1",
+                        "-retry-interval=100ms").start()
+            until("further attempts",
+                  lambda node=node: node.log().count("will retry") > 3)
 
 
 @test("a praetor agent with another gossip key is not taken for Consul")

@@ -34,9 +34,11 @@ constexpr setting_rule setting_rules[] = {
      "Expose.Checks."},
     {"Experiments", "experiments", finding_kind::warning, has_no_effect},
     {"RetryJoinMaxAttemptsLAN", "retry_max", finding_kind::warning,
-     "A moved agent exits unless retry_join also names a praetor server."},
+     "Once Consul's servers have stopped, a moved agent exits unless "
+     "retry_join also names a praetor server."},
     {"StartJoinAddrsLAN", "start_join", finding_kind::warning,
-     "A moved agent exits unless the list also names a praetor server."},
+     "Once Consul's servers have stopped, a moved agent cannot start unless "
+     "the list also names a praetor server."},
     {"Telemetry/CirconusAPIApp", "telemetry.circonus_api_app",
      finding_kind::warning, has_no_effect},
     {"Telemetry/CirconusSubmissionURL", "telemetry.circonus_submission_url",
