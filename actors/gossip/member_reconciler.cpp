@@ -145,8 +145,10 @@ void reconcile(member_reconciler_ptr self, const std::string& name) {
   if (name == state.node_name && found->second.status != member_status::alive)
     return;
   auto newest = state.readers->state.newest();
-  for (auto& command :
-       storage::to_show(newest->catalog, view_of(state, found->second)))
+  auto view = view_of(state, found->second);
+  if (evict_if_revoked(self, *newest, found->second))
+    view.state = storage::presence::gone;
+  for (auto& command : storage::to_show(newest->catalog, view))
     if (found->second.status == member_status::alive ||
         !has_live_namesake(state, name))
       propose(self, command, name);
@@ -287,6 +289,8 @@ void decide(member_reconciler_ptr self, const cluster_view& view) {
   drop_failed_removals(self, view, newest->catalog);
   auto rules = rules_of(*newest);
   auto seen = seen_servers(state, newest->catalog);
+  for (auto& server : seen)
+    server.stays_out |= is_barred_from_raft(*newest, server.name);
   note_origins(self, known, seen, [=] { steer(self); });
   for (auto& name : raft::to_forget(rules, known, seen))
     make_leave(self, name);
@@ -425,6 +429,7 @@ void tick(member_reconciler_ptr self) {
   if (state.leads && state.time->now() >= state.reconcile_due)
     reconcile_all(self);
   reconcile_unlisted(self);
+  mark_revoked_members(state);
   reconcile_dirty(self);
   steer(self);
   state.time->remind(self, autopilot_interval, at::tick::value);

@@ -106,7 +106,8 @@ struct member_reconciler_state : member_reconciler_parts {
   /// Agents of the catalog that gossip has not reported, by their names in
   /// lower case, and for how long this server has led without them.
   std::map<std::string, span> unlisted;
-  instant members_due{}; // when the wait for `remembered` ends
+  instant members_due{};              // when the wait for `remembered` ends
+  std::uint64_t trust_generation = 0; // of the last search for revoked members
 };
 
 using member_reconciler_ptr =
@@ -133,6 +134,17 @@ void find_unlisted(member_reconciler_state& state);
 /// Counts one tick of a leader. Returns the nodes whose records must change
 /// because the wait for them is over.
 std::vector<storage::member_view> age_unlisted(member_reconciler_state& state);
+
+// -- revoked_members.cpp
+
+/// Whether the node's host is revoked, or is being revoked.
+bool is_barred_from_raft(const storage::state& state, const std::string& name);
+/// Returns whether the member is revoked. If it has failed too, marks it as
+/// left.
+bool evict_if_revoked(member_reconciler_ptr self, const storage::state& state,
+                      const gossip::member& member);
+/// After a change of the trust, adds the revoked members to `dirty`.
+void mark_revoked_members(member_reconciler_state& state);
 
 // -- member_origins.cpp
 

@@ -3,6 +3,7 @@
 // The progress of a graceful shutdown. Any thread can read it.
 //
 // Writers: node/ending.cpp sets the two flags, which are never cleared.
+// `rotation_driver` drains a server that is being revoked.
 // `rpc_server` counts the writes that the shutdown waits for.
 
 #include <atomic>

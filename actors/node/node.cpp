@@ -431,6 +431,7 @@ void node::start(std::function<void()> on_leave, reload_handler on_reload,
   parts.spawn_lanes();
   parts.spawn_migration();
   parts.spawn_peering_manager();
+  parts.spawn_rotation();
   parts.spawn_agent_cache();
   parts.watches.start(parts.system, *parts.loops.front(),
                       parts.per_loop.front()->services);

@@ -116,6 +116,7 @@ public:
   void spawn_migration();
   void spawn_acl_copier();
   void spawn_peering_manager();
+  void spawn_rotation();
   void spawn_signer();
   void spawn_auto_config_server(const certificate_signer_parts& signing);
   void spawn_certificate_keeper();

@@ -1,6 +1,7 @@
 #include "protocol/model/enrollment/rotation.hpp"
 
 #include "protocol/base/bytes.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -211,6 +212,15 @@ unconfirmed_hosts find_unconfirmed(const rotation_progress& progress,
     if (host.generation < progress.generation)
       (host.is_alive ? names.awaited : names.missing).push_back(host.node);
   return names;
+}
+
+std::string abbreviate_hosts(std::vector<std::string> names) {
+  constexpr std::size_t shown_max = 10;
+  if (names.size() <= shown_max)
+    return join_with(names, ", ");
+  auto others = names.size() - shown_max;
+  names.resize(shown_max);
+  return join_with(names, ", ") + " and " + std::to_string(others) + " more";
 }
 
 result<cluster_trust> request_rotation(const cluster_trust& trust,

@@ -80,6 +80,9 @@ struct unconfirmed_hosts {
 unconfirmed_hosts find_unconfirmed(const rotation_progress& progress,
                                    const rotation_survey& survey);
 
+/// The first few names, and the number of the others.
+std::string abbreviate_hosts(std::vector<std::string> names);
+
 // These two return the next trust, or the same one for a repeated request.
 result<cluster_trust> request_rotation(const cluster_trust& trust,
                                        const rotation_survey& survey,

@@ -1,0 +1,149 @@
+// Records an operator's request in the trust. The leader's driver does the
+// rest.
+
+#include "actors/enrollment/requests.hpp"
+
+#include "actors/base/log_line.hpp"
+#include "actors/enrollment/rotation/survey.hpp"
+#include "actors/serving/execution.hpp"
+#include "actors/writes/submit.hpp"
+#include "http/records/operator/rotation.hpp"
+#include "storage/state/enrollment/table.hpp"
+
+namespace praetor::actors {
+namespace {
+
+/// A request competes with the driver and with others for the next generation.
+constexpr int rotation_attempts_max = 16;
+
+class rotation_call : public std::enable_shared_from_this<rotation_call> {
+public:
+  rotation_call(const open_request& to, const serving_parts& with,
+                http::cluster_action action)
+      : to_(to), with_(&with), action_(std::move(action)) {}
+
+  void start() {
+    auto on_view = [self = shared_from_this()](const cluster_view& raft) {
+      if (auto accepted = self->dispatch(raft); !accepted)
+        self->reject(accepted.failure());
+    };
+    request(to_.actor(), with_->cluster, at::members::value, false)
+        .then(if_awaited<cluster_view>(to_, on_view), answer_failure(to_));
+  }
+
+private:
+  status dispatch(const cluster_view& raft) {
+    if (raft.failure.code != errc::ok)
+      return raft.failure;
+    auto state = with_->readers->newest();
+    const auto* trust = storage::trust_of(*state);
+    if (trust == nullptr)
+      return fail(errc::conflict, "the cluster has no enrolled hosts");
+    auto survey =
+        survey_rotation(*state, raft, with_->readers->source().gossip);
+    if (action_.verb == http::cluster_action::verb_of::revoke_host)
+      return revoke(*state, survey);
+    if (action_.verb == http::cluster_action::verb_of::rotate)
+      return rotate(*trust, survey);
+    to_.answer(http::render_rotation(model::rotation_of(*trust), survey,
+                                     action_.pretty));
+    return {};
+  }
+
+  status rotate(const model::cluster_trust& trust,
+                const model::rotation_survey& survey) {
+    auto options = http::decode_rotation_options(action_.body);
+    if (!options)
+      return options.failure();
+    auto next =
+        model::request_rotation(trust, survey, options->keys, options->force);
+    if (!next)
+      return next.failure();
+    update(trust, *next,
+           http::render_rotation(model::rotation_of(*next), survey,
+                                 action_.pretty));
+    return {};
+  }
+
+  status revoke(const storage::state& state,
+                const model::rotation_survey& survey) {
+    auto options = http::decode_revocation_options(action_.body);
+    if (!options)
+      return options.failure();
+    auto host = storage::find_host_by_name(state, action_.name);
+    if (!host)
+      return fail(errc::not_found,
+                  "no enrolled host is named \"" + action_.name + "\"");
+    const auto& trust = *state.enrollment->trust;
+    auto next = model::request_revocation(trust, survey, *host);
+    if (!next)
+      return next.failure();
+    // With its join token, the host could return under another name.
+    auto token = storage::find_join_token(state, host->join_token_id);
+    if (token && !options->keep_join_token &&
+        model::check_usable(*token, survey.now)) {
+      revoked_token_ = token->id;
+      commit(model::join_token_revoke{token->id}, nullptr);
+      return {};
+    }
+    log::info("agent.server.rotation: revoking a host: node={} id={}",
+              host->node, host->id);
+    update(trust, *next,
+           http::render_revocation(*host, revoked_token_, action_.pretty));
+    return {};
+  }
+
+  void update(const model::cluster_trust& trust,
+              const model::cluster_trust& next,
+              const http::rendered_ptr& response) {
+    if (next.generation == trust.generation)
+      to_.answer(response);
+    else
+      commit(model::trust_update{next}, response);
+  }
+
+  // Starts over after a conflict, or if there is no response yet.
+  void commit(const model::enrollment_change& change,
+              const http::rendered_ptr& response) {
+    auto write = admit(model::to_command(change), command_origin::server,
+                       with_->readers->source());
+    if (!write) {
+      reject(write.failure());
+      return;
+    }
+    auto done = [self = shared_from_this(),
+                 response](const model::outcome& outcome) {
+      auto code = outcome.failure.code;
+      if (code == errc::ok && response)
+        self->to_.answer(response);
+      else if (code != errc::ok && code != errc::conflict)
+        self->reject(outcome.failure);
+      else if (++self->attempts_ >= rotation_attempts_max)
+        self->reject(
+            fail(errc::unavailable, "too many concurrent changes; try again"));
+      else
+        when_fresh(self->to_, *self->with_, {}, [self] { self->start(); });
+    };
+    submit(to_.actor(), with_->cluster, std::move(write),
+           if_awaited<model::outcome>(to_, done), answer_failure(to_));
+  }
+
+  void reject(const error& cause) const {
+    to_.answer(http::render_rotation_error(cause));
+  }
+
+  open_request to_;
+  const serving_parts* with_;
+  http::cluster_action action_;
+  std::string revoked_token_;
+  int attempts_ = 0;
+};
+
+} // namespace
+
+void execute_rotation(const open_request& to, const serving_parts& with,
+                      const http::cluster_action& action) {
+  std::make_shared<rotation_call>(to, with, action)->start();
+}
+
+} // namespace praetor::actors

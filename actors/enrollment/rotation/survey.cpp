@@ -1,0 +1,75 @@
+#include "actors/enrollment/rotation/survey.hpp"
+
+#include "actors/base/wall_clock.hpp"
+#include "storage/state/catalog/member_catalog.hpp"
+#include "storage/state/enrollment/table.hpp"
+
+#include <algorithm>
+
+namespace praetor::actors {
+namespace {
+
+// A leader does not know the name of a server that was down when it started.
+std::string host_id_of_server(const storage::state& state,
+                              const server_view& server,
+                              const std::vector<model::host_record>& revoking) {
+  if (auto host = storage::find_host_by_name(state, server.name))
+    return host->id;
+  for (const auto& host : revoking)
+    if (auto node = state.catalog.node(host.node);
+        server.name.empty() && node && node->id == server.id)
+      return host.id;
+  return {};
+}
+
+bool is_host_alive(const storage::state& state, const model::host_record& host,
+                   const std::vector<model::surveyed_server>& servers) {
+  auto check = state.catalog.check(host.node, storage::alive_check);
+  return (check && check->status == model::check_status::passing) ||
+         std::ranges::any_of(servers, [&](const auto& server) {
+           return server.is_healthy && server.host_id == host.id;
+         });
+}
+
+std::string rotation_obstacle(const storage::state& state,
+                              const gossip_status& gossip) {
+  if (gossip.datacenters()->size() > 1)
+    return "new keys would disconnect the federated datacenters, which do not "
+           "receive them";
+  auto agents = storage::unlisted_nodes(state.catalog, {});
+  std::erase_if(agents, [&](const auto& name) {
+    return storage::find_host_by_name(state, name) != nullptr;
+  });
+  if (agents.empty())
+    return {};
+  return "new keys would lock out the members that are not enrolled (" +
+         model::abbreviate_hosts(std::move(agents)) +
+         "); run 'praetor cluster join' on them, or remove them";
+}
+
+} // namespace
+
+model::rotation_survey survey_rotation(const storage::state& state,
+                                       const cluster_view& raft,
+                                       const gossip_status& gossip) {
+  model::rotation_survey survey;
+  survey.now = wall_now();
+  survey.obstacle = rotation_obstacle(state, gossip);
+  auto progress = model::rotation_of(*state.enrollment->trust);
+  for (const auto& id : progress.revoking)
+    if (auto host = storage::find_host(state, id))
+      survey.revoking.push_back(*host);
+  for (const auto& server : raft.servers)
+    survey.servers.push_back(
+        {server.id, host_id_of_server(state, server, survey.revoking),
+         server.votes, server.healthy || server.leads, server.leads});
+  state.enrollment->names.each("", [&](const auto&, const auto& host) {
+    if (host->revoked_at == 0)
+      survey.hosts.push_back({host->node, host->role, host->generation,
+                              is_host_alive(state, *host, survey.servers)});
+    return true;
+  });
+  return survey;
+}
+
+} // namespace praetor::actors
