@@ -14,6 +14,8 @@ std::span<const command> all_commands();
 std::span<const command> peering_commands();
 /// The subcommands of `migrate`.
 std::span<const command> migrate_commands();
+/// The rows of the `cluster` commands that rotate keys and revoke hosts.
+std::span<const command> rotation_commands();
 /// The words that may follow the path of a group, or "" for the top level.
 std::vector<std::string> members_of(const std::string& group);
 
