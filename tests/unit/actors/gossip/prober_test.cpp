@@ -321,6 +321,28 @@ TEST_SUITE("gossip prober") {
           "Keyring is empty (encryption not enabled)");
   }
 
+  TEST_CASE(
+      "members can neither read nor change keys that the cluster manages") {
+    pool all;
+    auto revoked = all.add(1, {key_a});
+    auto managed = all.add(2, {key_a});
+    all.join(managed, {"127.0.0.1"});
+    gossip::keyring ring;
+    REQUIRE(ring.install(key_a));
+    REQUIRE(ring.install(key_b));
+    all.world.ask<error>(managed, at::keys::value, ring);
+    for (auto verb : {gossip::key_verb::use, gossip::key_verb::list}) {
+      auto done = all.world.ask<gossip_keys>(revoked, at::keys::value,
+                                             gossip::key_request{verb, key_b});
+      REQUIRE(done->value);
+      CHECK(!done->value->keys.contains(key_b));
+    }
+    CHECK(all.members(managed)->primary_key == key_a);
+    REQUIRE(ring.use(key_b));
+    all.world.ask<error>(managed, at::keys::value, ring);
+    CHECK(all.members(managed)->primary_key == key_b);
+  }
+
   TEST_CASE("addresses are read with and without a port") {
     CHECK(*parse_endpoint("10.0.0.1", 8301) ==
           gossip::endpoint{"10.0.0.1", 8301});

@@ -1,6 +1,7 @@
 #include "actors/transport/link_tls.hpp"
 
 #include "http/pki/agent_certificates.hpp"
+#include "http/pki/host_certificates.hpp"
 #include "tests/support/certificates.hpp"
 #include "tests/unit/actors/link_world.hpp"
 
@@ -266,6 +267,39 @@ TEST_CASE_FIXTURE(
   auto end = steady_now() + tests::deadline;
   while (call(*plain, *server).text || call(*server, *plain).text)
     REQUIRE(bool(steady_now() < end));
+}
+
+TEST_CASE_FIXTURE(secure_world,
+                  "a revocation or a retired CA closes open connections") {
+  model::cluster_trust trust;
+  trust.authorities = {{"", authority.certificate, authority.key}};
+  auto key = http::make_signing_request();
+  REQUIRE(key);
+  auto certificate = http::issue_host_certificate(
+      trust, {.id = "abc", .node = "web1", .datacenter = "dc1"},
+      {.signing_request = key->request}, "consul", std::time(nullptr));
+  REQUIRE(certificate);
+  auto host_tls = std::make_shared<link_tls>("consul.");
+  REQUIRE(host_tls->configure(
+      tests::make_identity({*certificate, key->key}, &authority), strict));
+  auto server_tls = tls("server.dc1.consul", strict);
+  auto server = start(server_tls);
+  auto host = start(host_tls);
+  auto other = start(tls("client.dc1.consul", strict));
+  auto await_rejection = [&](tests::world_node& peer) {
+    auto end = steady_now() + tests::deadline;
+    while (call(peer, *server).why != caf::sec::cannot_connect_to_node)
+      REQUIRE(bool(steady_now() < end));
+  };
+  REQUIRE(call(*host, *server).text);
+  server_tls->set_revoked_hosts(
+      [](std::string_view id) { return id == "abc"; });
+  await_rejection(*host);
+  REQUIRE(call(*other, *server).text);
+  auto next_ca = tests::make_authority();
+  auto own = tests::make_certificate(authority, "server.dc1.consul");
+  REQUIRE(server_tls->configure(tests::make_identity(own, &next_ca), strict));
+  await_rejection(*other);
 }
 
 } // namespace link_tls_test
