@@ -25,6 +25,7 @@
 #include "actors/serving/admission.hpp"
 #include "actors/serving/blocking_queries.hpp"
 #include "actors/serving/cache/long_reader.hpp"
+#include "actors/serving/http/admin_socket.hpp"
 #include "actors/serving/http/bind_order.hpp"
 #include "protocol/base/ip_network.hpp"
 
@@ -261,7 +262,7 @@ void node::parts::spawn_lanes() {
     services.node_context = node_context;
     if (!networks->empty())
       services.may_write = [networks](const std::string& address) {
-        return networks->contains(address);
+        return address == admin_socket_peer || networks->contains(address);
       };
     services.watches =
         io::spawn_main(system, on.get(), blocking_queries, services.readers,

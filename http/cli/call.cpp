@@ -4,6 +4,7 @@
 #include "http/cli/output_format.hpp"
 #include "http/cli/text.hpp"
 #include "http/cli/unsupported.hpp"
+#include "http/client/local_admin.hpp"
 #include "http/json/text_file.hpp"
 #include "http/options.hpp"
 #include "http/text_layout.hpp"
@@ -43,6 +44,15 @@ std::string variable(const std::string& name) {
   return " Can also be set with PRAETOR_" + name + " or CONSUL_" + name + ".";
 }
 
+// The exceptions act for another identity, or may address a Consul agent.
+bool has_local_admin(const command& what) {
+  for (std::string_view path : {"connect envoy", "connect proxy", "login",
+                                "logout", "migrate check", "migrate host"})
+    if (path == what.path)
+      return false;
+  return what.takes != connection::none;
+}
+
 } // namespace
 
 call::call(const command& what, std::vector<std::string> words, bool help,
@@ -71,6 +81,11 @@ void call::declare_connection() {
   add_text(flags, "token-file", how.token_file, "value",
            "File that contains the ACL token. Overrides -token." +
                variable("HTTP_TOKEN_FILE"));
+  if (has_local_admin(what_))
+    add_text(flags, "data-dir", how.data_dir, "path",
+             "Data directory of a server on this host that was set up with "
+             "cluster init or join. Its owner needs no address or token. "
+             "Defaults to PRAETOR_DATA_DIR or /var/lib/praetor.");
   add_text(flags, "ca-file", how.ca_file, "value",
            "CA file for verifying the agent's TLS certificate." +
                variable("CACERT"));
@@ -145,6 +160,11 @@ std::optional<int> call::parse() {
 
 client::client* call::connect(const char* problem) {
   auto settings = client::resolve(how, client::process_environment());
+  if (settings && has_local_admin(what_))
+    if (auto ok = client::select_local_admin(how, client::process_environment(),
+                                             *settings);
+        !ok)
+      settings = ok.failure();
   if (!settings) {
     refuse(std::string(problem) + ": " + settings.failure().text);
     return nullptr;

@@ -203,6 +203,8 @@ header_list headers_of(const settings& how) {
   add(list, "User-Agent: praetor");
   if (!how.token.empty())
     add(list, "X-Consul-Token: " + how.token);
+  else if (!how.admin_token.empty() && !how.socket_path.empty())
+    add(list, "X-Consul-Token: " + how.admin_token);
   if (!how.tls_server_name.empty())
     add(list, "Host: " + how.host);
   return list;
@@ -218,6 +220,7 @@ std::string target(const client& self, const request& what,
   if (!how.socket_path.empty()) {
     curl().easy_setopt(handle, CURLOPT_UNIX_SOCKET_PATH,
                        how.socket_path.c_str());
+    curl().easy_setopt(handle, CURLOPT_PROXY, "");
     return how.scheme + "://localhost" + url.substr(slash);
   }
   auto bare = host_without_port(how.host);

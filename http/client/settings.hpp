@@ -30,6 +30,7 @@ struct overrides {
   std::optional<std::string> datacenter;
   std::optional<std::string> name_space;
   bool stale = false;
+  std::optional<std::string> data_dir = {};
 };
 
 struct settings {
@@ -59,6 +60,9 @@ struct settings {
   /// Where a reverse proxy serves the agent, such as "/consul".
   std::string path_prefix = {};
   std::string proxy_url = {}; // overrides the environment
+  /// Sent to `socket_path` if `token` is empty. It is separate because some
+  /// commands pass `token` on to other programs.
+  std::string admin_token = {};
 };
 
 /// A variable of the environment, or nothing.

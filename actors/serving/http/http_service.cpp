@@ -1,6 +1,7 @@
 #include "actors/serving/http/http_service.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/serving/http/admin_socket.hpp"
 #include "actors/serving/http/bind_order.hpp"
 #include "actors/serving/http/excess_connection.hpp"
 
@@ -87,6 +88,10 @@ status http_service::open(const agent_config& config) {
     return ok;
   if (auto ok = open_some(config, false); !ok)
     return ok;
+  if (auto admin = open_admin_socket(config, [this](int socket, const auto&) {
+        on_socket(socket, admin_socket_peer, false);
+      }))
+    listeners_.push_back(std::move(admin));
   return open_some(config, true);
 }
 

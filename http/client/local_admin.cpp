@@ -1,0 +1,144 @@
+#include "http/client/local_admin.hpp"
+
+#include "protocol/base/ascii.hpp"
+#include "protocol/base/strings.hpp"
+#include "protocol/health/wording.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <fcntl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+namespace praetor::http::client {
+namespace {
+
+error admin_access_error(int number) {
+  if (number == EACCES)
+    return fail(errc::denied, "permission denied; run the command as root or "
+                              "as the owner of the directory");
+  if (number == ENOENT || number == ECONNREFUSED)
+    return fail(errc::unavailable,
+                "no server that was set up with 'praetor cluster' is running "
+                "there; start it, or use -http-addr and an ACL token");
+  return fail(errc::io, health::system_error_text(number));
+}
+
+result<uid_t> listener_user(const std::string& socket_path) {
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  socket_path.copy(std::data(address.sun_path), sizeof address.sun_path - 1);
+  const int socket = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (socket < 0)
+    return admin_access_error(errno);
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  const bool is_known =
+      ::connect(socket, reinterpret_cast<sockaddr*>(&address),
+                sizeof address) == 0 &&
+      ::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0;
+  const int number = errno;
+  ::close(socket);
+  if (!is_known)
+    return admin_access_error(number);
+  return peer.uid;
+}
+
+// The listener must be able to read the file itself. Otherwise a link could
+// make root send it another user's secret.
+result<std::string> read_admin_token(const std::string& directory,
+                                     uid_t listener) {
+  const int file = ::open((directory + "/admin-token").c_str(),
+                          O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+  if (file < 0)
+    return named("admin-token", admin_access_error(errno));
+  struct stat info {};
+  std::array<char, 256> text{};
+  const bool is_own =
+      ::fstat(file, &info) == 0 && (info.st_uid == listener || listener == 0);
+  auto size = ::read(file, text.data(), text.size());
+  ::close(file);
+  if (!is_own)
+    return fail(errc::denied,
+                "the socket and admin-token belong to different users");
+  if (size <= 0)
+    return fail(errc::corrupt, "admin-token is empty or unreadable");
+  return std::string(
+      trimmed(std::string_view(text.data(), static_cast<std::size_t>(size))));
+}
+
+bool is_servers_address(const std::string& directory,
+                        const settings& resolved) {
+  auto lines = read_file(directory + "/" + admin_addresses_name);
+  auto address = resolved.socket_path.empty()
+                     ? resolved.scheme + "://" + resolved.host
+                     : "unix://" + resolved.socket_path;
+  return lines && std::ranges::count(split_on(*lines, '\n'), address) > 0;
+}
+
+status use_admin_socket(const std::string& data_dir, bool has_address,
+                        settings& resolved) {
+  auto directory = pin_admin_directory(data_dir);
+  if (!directory)
+    return directory.failure();
+  auto socket_path = *directory + "/" + admin_socket_name;
+  auto listener = listener_user(socket_path);
+  if (!listener)
+    return listener.failure();
+  if (has_address && !is_servers_address(*directory, resolved))
+    return bad_input("-http-addr is not an address of that server; omit it, "
+                     "or use an ACL token instead of -data-dir");
+  auto token = read_admin_token(*directory, *listener);
+  if (!token)
+    return token.failure();
+  resolved.scheme = "http";
+  resolved.socket_path = socket_path;
+  resolved.path_prefix.clear();
+  resolved.tls_server_name.clear();
+  resolved.admin_token = *token;
+  return {};
+}
+
+} // namespace
+
+result<std::string> pin_admin_directory(const std::string& data_dir) {
+  auto path = data_dir + "/" + admin_directory_name;
+  const int directory =
+      ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (directory < 0)
+    return admin_access_error(errno);
+  struct stat info {};
+  if (::fstat(directory, &info) != 0 ||
+      (info.st_mode & (S_IWGRP | S_IWOTH)) != 0) {
+    ::close(directory);
+    return fail(errc::denied,
+                "other users can replace the socket; run: chmod 700 " + path);
+  }
+  return "/proc/self/fd/" + std::to_string(directory);
+}
+
+status select_local_admin(const overrides& flags, const environment& env,
+                          settings& resolved) {
+  bool has_address = !flags.address.value_or("").empty();
+  const bool has_token_flag = flags.token || flags.token_file;
+  if (flags.data_dir) {
+    if (auto ok = use_admin_socket(*flags.data_dir, has_address, resolved); !ok)
+      return named("data directory " + *flags.data_dir, ok.failure());
+    (has_token_flag ? resolved.admin_token : resolved.token).clear();
+    return {};
+  }
+  if (has_token_flag || !resolved.token.empty() ||
+      !look_up(env, "HTTP_TOKEN_FILE").value_or("").empty())
+    return {};
+  has_address = has_address || !look_up(env, "HTTP_ADDR").value_or("").empty();
+  // After a failure, the command runs without a token, as on any other host.
+  static_cast<void>(
+      use_admin_socket(env("PRAETOR_DATA_DIR").value_or(packaged_data_dir),
+                       has_address, resolved));
+  return {};
+}
+
+} // namespace praetor::http::client

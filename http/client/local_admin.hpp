@@ -1,0 +1,27 @@
+#pragma once
+
+// Local administration of an enrolled server. A private directory contains a
+// socket of the HTTP API and a management token, which is sent only to that
+// socket.
+
+#include "http/client/settings.hpp"
+
+namespace praetor::http::client {
+
+inline constexpr const char* packaged_data_dir = "/var/lib/praetor";
+inline constexpr const char* admin_directory_name = "cluster";
+inline constexpr const char* admin_socket_name = "admin.sock";
+/// The addresses of the server's HTTP API, one on each line.
+inline constexpr const char* admin_addresses_name = "http-addresses";
+
+/// Returns a short path that refers to this directory until the process exits,
+/// even if the directory is renamed. The path of a socket has only 107 bytes.
+result<std::string> pin_admin_directory(const std::string& data_dir);
+
+/// Directs `resolved` to the server of -data-dir, or fails. Without that flag,
+/// does so for this host's server if it is accessible, and if neither a token
+/// nor another agent was selected.
+status select_local_admin(const overrides& flags, const environment& env,
+                          settings& resolved);
+
+} // namespace praetor::http::client
