@@ -12,6 +12,7 @@
 #include "actors/config/config.hpp"
 #include "actors/config/template.hpp"
 #include "actors/config/validate.hpp"
+#include "actors/host/setup.hpp"
 #include "actors/lab/agent_process.hpp"
 #include "actors/lab/command.hpp"
 #include "actors/move/command.hpp"
@@ -435,5 +436,10 @@ int main(int argc, char** argv) {
          return expand_template(text, praetor::actors::read_interfaces());
        },
        praetor::actors::measure_snapshot, praetor::actors::decode_snapshot,
+       [&](const host_setup& setup) {
+         return praetor::actors::set_up_host(setup, [&](auto& flags) {
+           return praetor::actors::agent_command(flags, self);
+         });
+       },
        praetor::actors::host_move::execute});
 }

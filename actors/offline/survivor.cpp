@@ -122,7 +122,14 @@ result<survivor> read_survivor(const std::string& directory) {
   auto lock = storage::directory_lock::take(directory);
   if (!lock)
     return lock.failure();
-  survivor out{.directory = directory, .lock = *std::move(lock)};
+  auto found = peek_survivor(directory);
+  if (found)
+    found->lock.emplace(*std::move(lock));
+  return found;
+}
+
+result<survivor> peek_survivor(const std::string& directory) {
+  survivor out{.directory = directory};
   auto id = read_node_id(directory);
   if (!id)
     return id.failure();

@@ -8,6 +8,7 @@
 #include "storage/disk/posix_disk.hpp"
 #include "storage/state/store.hpp"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,7 +16,8 @@ namespace praetor::actors {
 
 struct survivor {
   std::string directory;
-  storage::directory_lock lock; // as long as this exists, no agent starts there
+  /// As long as this exists, no agent starts there.
+  std::optional<storage::directory_lock> lock;
   node_id id;
   /// What could not be read; none when all is well.
   std::vector<std::string> damage;
@@ -33,5 +35,7 @@ struct survivor {
 /// `errc::conflict` while an agent runs there, `errc::not_found` where no
 /// server has been.
 result<survivor> read_survivor(const std::string& directory);
+/// Takes no lock, so the result is outdated if an agent runs there.
+result<survivor> peek_survivor(const std::string& directory);
 
 } // namespace praetor::actors

@@ -74,6 +74,7 @@ struct recovery {
 
 class call;
 class proxy_engine;
+struct host_setup;
 struct host_move_options;
 
 /// Receives a record of a snapshot. Only KV entries have a key.
@@ -101,6 +102,8 @@ struct node_commands {
   /// Prints every record of a snapshot as a line of JSON.
   std::function<status(const snapshot_source&, const streams&)>
       decode_snapshot = {};
+  /// Runs `cluster init` or `cluster join`, and returns the exit code.
+  std::function<int(const host_setup&)> set_up_host = {};
   /// Executes `migrate host`, and returns the exit code.
   std::function<int(const host_move_options&, call&)> move_host = {};
 };

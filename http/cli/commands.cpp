@@ -485,8 +485,8 @@ std::span<const command> all_commands() {
   static const auto all = [] {
     std::vector<command> rows;
     for (auto part :
-         {std::span<const command>(command_table), peering_commands(),
-          migrate_commands(), rotation_commands()})
+         {std::span<const command>(command_table), cluster_commands(),
+          peering_commands(), migrate_commands(), rotation_commands()})
       rows.insert(rows.end(), part.begin(), part.end());
     std::ranges::sort(rows, std::less<std::string_view>(), &command::path);
     return rows;

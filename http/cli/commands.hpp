@@ -12,6 +12,8 @@ namespace praetor::http::cli {
 std::span<const command> all_commands();
 /// The rows of that table for cluster peerings and exports.
 std::span<const command> peering_commands();
+/// The group `cluster`.
+std::span<const command> cluster_commands();
 /// The subcommands of `migrate`.
 std::span<const command> migrate_commands();
 /// The rows of the `cluster` commands that rotate keys and revoke hosts.

@@ -1,0 +1,106 @@
+#include "actors/host/setup.hpp"
+
+#include "actors/base/spare_blocks.hpp"
+#include "actors/enrollment/files.hpp"
+#include "actors/host/steps.hpp"
+#include "actors/host/unit_setup.hpp"
+#include "protocol/health/wording.hpp"
+
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <iostream>
+#include <sys/stat.h>
+#include <thread>
+#include <unistd.h>
+
+namespace praetor::actors {
+namespace {
+
+/// Completes `flags`, and returns the configuration of the enrolled agent.
+result<agent_config> enroll_in_foreground(const http::cli::host_setup& setup,
+                                          std::vector<std::string>& flags) {
+  auto config = load_setup_config(flags);
+  if (!config &&
+      config.failure().text.find("private IPv4 address") != std::string::npos) {
+    auto bind = choose_bind_flag(setup);
+    if (!bind)
+      return bind.failure();
+    flags.insert(flags.begin(), *bind);
+    config = load_setup_config(flags);
+  }
+  if (!config)
+    return config;
+  auto data = inspect_host_data(setup, *config);
+  if (!data)
+    return data.failure();
+  if (auto ok = check_setup_config(setup, *config, *data); !ok)
+    return ok.failure();
+  if (auto ok = enroll_data_dir(setup, *config); !ok)
+    return ok.failure();
+  return reload_config(flags);
+}
+
+// A new program image has no join token in its arguments, where every local
+// user could read it. Signals stay blocked, so none is lost.
+error replace_with_agent(std::vector<std::string> words) {
+  words.insert(words.begin(), {program_invocation_name, "agent"});
+  std::vector<char*> pointers;
+  pointers.reserve(words.size() + 1);
+  for (auto& word : words)
+    pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  std::error_code ignored;
+  auto program = std::filesystem::read_symlink("/proc/self/exe", ignored);
+  static_cast<void>(std::fflush(stdout));
+  ::execv(program.c_str(), pointers.data());
+  return fail(errc::io,
+              "failed to run the agent: " + health::system_error_text(errno));
+}
+
+void welcome_in_foreground(const agent_config& config) {
+  // A container repeats the command at each start, and needs no more tokens.
+  auto identity = load_host_identity(config.data_dir);
+  if (::isatty(STDOUT_FILENO) == 1 && identity && identity->is_founding)
+    std::thread([config] {
+      if (auto ok = print_welcome(config); !ok)
+        std::cerr << "Failed to create join tokens: " + ok.failure().text +
+                         "\n";
+    }).detach();
+  else if (!config.log.json)
+    std::cout << http::cli::welcome_without_secrets(config.data_dir);
+}
+
+int run_in_foreground(const http::cli::host_setup& setup,
+                      const agent_runner& run_agent) {
+  auto flags = setup.agent_flags;
+  if (sets_up_server(setup))
+    flags.insert(flags.begin(), "-server");
+  auto config = enroll_in_foreground(setup, flags);
+  if (!config)
+    return report_setup(setup, config.failure());
+  warn_of_weak_settings(*config);
+  if (!setup.is_init)
+    return report_setup(setup, replace_with_agent(flags));
+  welcome_in_foreground(*config);
+  return run_agent(flags);
+}
+
+} // namespace
+
+int set_up_host(const http::cli::host_setup& setup,
+                const agent_runner& run_agent) {
+  if (!setup.token && setup.token.failure().code != errc::not_found)
+    return report_setup(setup, setup.token.failure());
+  own_spare_blocks.end_keeping();
+  ::umask(S_IRWXG | S_IRWXO);
+  ::unsetenv("PRAETOR_JOIN_TOKEN"); // script checks would inherit it
+  if (!setup.is_foreground)
+    return set_up_unit(setup);
+  const int code = run_in_foreground(setup, run_agent);
+  static_cast<void>(std::fflush(stdout));
+  ::_exit(code); // threads may still run
+}
+
+} // namespace praetor::actors

@@ -1,0 +1,184 @@
+#include "actors/host/steps.hpp"
+
+#include "actors/base/log.hpp"
+#include "actors/config/template.hpp"
+#include "actors/enrollment/files.hpp"
+#include "actors/enrollment/setup.hpp"
+#include "protocol/base/public_text.hpp"
+#include "protocol/health/wording.hpp"
+#include "storage/disk/posix_disk.hpp"
+
+#include <array>
+#include <iostream>
+#include <netdb.h>
+#include <sstream>
+#include <sys/stat.h>
+#include <unistd.h>
+
+namespace praetor::actors {
+namespace {
+
+// Connecting a UDP socket selects a route, and sends nothing.
+std::string source_address_for(const std::string& server) {
+  auto parts = health::split_host_port(server);
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST;
+  hints.ai_socktype = SOCK_DGRAM;
+  addrinfo* target = nullptr;
+  if (::getaddrinfo((parts ? parts->host : server).c_str(), "8300", &hints,
+                    &target) != 0)
+    return {};
+  std::array<char, NI_MAXHOST> text{};
+  const int socket = ::socket(target->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  if (socket >= 0) {
+    if (::connect(socket, target->ai_addr, target->ai_addrlen) == 0 &&
+        ::getsockname(socket, target->ai_addr, &target->ai_addrlen) == 0)
+      ::getnameinfo(target->ai_addr, target->ai_addrlen, text.data(),
+                    text.size(), nullptr, 0, NI_NUMERICHOST);
+    ::close(socket);
+  }
+  ::freeaddrinfo(target);
+  return text.data();
+}
+
+status obtain_identity(const http::cli::host_setup& setup,
+                       const agent_config& config, agent_events& events) {
+  if (setup.is_init)
+    return init_cluster(config, setup.certificate_ttl);
+  log_options options;
+  options.level = setup.is_foreground ? config.log.level : "WARN";
+  options.json = config.log.json;
+  if (auto ok = start_log(options, std::make_shared<log_hub>()); !ok)
+    return ok;
+  return join_cluster(config, *setup.token, events, setup.timeout);
+}
+
+// Other users could otherwise replace the private subdirectories.
+void restrict_data_dir(const std::string& data_dir) {
+  struct stat info {};
+  if (::stat(data_dir.c_str(), &info) == 0 && (info.st_mode & S_ISVTX) == 0)
+    ::chmod(data_dir.c_str(), info.st_mode & ~mode_t{S_IWGRP | S_IRWXO});
+}
+
+} // namespace
+
+result<agent_config> load_setup_config(std::vector<std::string> flags) {
+  flags.emplace_back("-hcl=enrollment { enabled = false }");
+  std::ostringstream usage;
+  return load_config(flags, usage);
+}
+
+result<std::string> choose_bind_flag(const http::cli::host_setup& setup) {
+  const std::string first_private = "{{ GetPrivateIP }}";
+  auto expanded = expand_template(first_private, read_interfaces());
+  auto private_address = expanded ? *expanded : "";
+  // The template is preferred because it follows a change of the address.
+  if (setup.token)
+    for (const auto& server : setup.token->addresses)
+      if (auto source = source_address_for(server); !source.empty())
+        return "-bind=" + (source == private_address ? first_private : source);
+  if (private_address.empty())
+    return bad_input("this host has no private address; pass -bind=ADDRESS");
+  return "-bind=" + first_private;
+}
+
+bool sets_up_server(const http::cli::host_setup& setup) {
+  return setup.is_init ||
+         (setup.token && setup.token->role == model::host_role::server);
+}
+
+status check_setup_config(const http::cli::host_setup& setup,
+                          const agent_config& config, host_data data) {
+  if ((setup.is_init || setup.token) && config.server != sets_up_server(setup))
+    return bad_input(config.server
+                         ? "the agent is configured as a server (-server), but "
+                           "the join token is for a client"
+                         : "a server cannot have the setting server = false");
+  if (data == host_data::member || data == host_data::enrolled)
+    return check_runnable(config);
+  if (setup.is_init &&
+      (config.bootstrap_expect > 1 || config.non_voting_server))
+    return bad_input("the first server starts alone and votes; remove "
+                     "bootstrap_expect (-bootstrap-expect) and read_replica");
+  if (!setup.is_init && config.bootstrap)
+    return bad_input("this server would start a cluster of its own; remove "
+                     "bootstrap and bootstrap_expect (-bootstrap-expect)");
+  return check_runnable(config);
+}
+
+status enroll_data_dir(const http::cli::host_setup& setup,
+                       const agent_config& config) {
+  agent_events events;
+  if (auto ok = events.open(); !ok)
+    return ok;
+  auto data = inspect_host_data(setup, config);
+  if (!data)
+    return data.failure();
+  if (*data == host_data::enrolled)
+    return {};
+  const auto& directory = config.data_dir;
+  if (*data != host_data::member)
+    restrict_data_dir(directory);
+  if (config.server)
+    if (auto ok =
+            storage::posix_disk().create_directory(directory + "/backups");
+        !ok)
+      return ok;
+  if (*data != host_data::unused)
+    return obtain_identity(setup, config, events);
+  // An identity must never be next to the Raft log of another cluster.
+  auto aside = set_data_aside(directory);
+  if (!aside)
+    return aside.failure();
+  auto ok = obtain_identity(setup, config, events);
+  if (ok || load_host_identity(directory) || !put_data_back(directory, *aside))
+    std::cerr << "The unused loopback cluster was set aside in " << *aside
+              << ".\n";
+  return ok;
+}
+
+std::string local_http_address(const agent_config& config) {
+  for (const auto& [host, is_unix_socket] : config.addresses.http)
+    if (!is_unix_socket)
+      return health::join_host_port(host == "0.0.0.0" ? "127.0.0.1" : host,
+                                    std::to_string(config.ports.http));
+  return {};
+}
+
+status print_welcome(const agent_config& config) {
+  auto api = http::cli::wait_for_cluster(config.data_dir, 1min);
+  if (!api)
+    return api.failure();
+  auto address = config.ui ? local_http_address(config) : "";
+  auto ui = address.empty() ? "" : "http://" + address + config.ui_content_path;
+  auto text = ::isatty(STDOUT_FILENO) == 1
+                  ? http::cli::create_welcome(*api, ui)
+                  : http::cli::welcome_without_secrets(config.data_dir);
+  if (!text)
+    return text.failure();
+  std::cout << "\n" + *text + "\n" << std::flush;
+  return {};
+}
+
+void warn_of_weak_settings(const agent_config& config) {
+  auto expect = [](bool is_enabled, const char* protection) {
+    if (!is_enabled)
+      std::cerr << "Warning: the configuration turns off " << protection
+                << ".\n";
+  };
+  expect(config.acl.enabled && config.acl.default_policy == "deny",
+         "default-deny ACLs (acl.enabled, acl.default_policy)");
+  expect(config.encryption.verify_incoming && config.encryption.verify_outgoing,
+         "encrypt_verify_incoming or encrypt_verify_outgoing");
+}
+
+int report_setup(const http::cli::host_setup& setup, const status& outcome) {
+  if (outcome)
+    return 0;
+  std::cerr << "Failed to " << (setup.is_init ? "create" : "join")
+            << " the cluster: " << without_secrets(outcome.failure().text)
+            << '\n';
+  return 1;
+}
+
+} // namespace praetor::actors

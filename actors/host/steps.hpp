@@ -1,0 +1,40 @@
+#pragma once
+
+// The steps of setting up a host, both in the foreground and under systemd.
+
+#include "actors/host/existing_data.hpp"
+
+namespace praetor::actors {
+
+/// Loads the agent's configuration, also if the host is not enrolled yet.
+result<agent_config> load_setup_config(std::vector<std::string> flags);
+
+/// A -bind flag for the address from which this host reaches the token's
+/// servers, or else for its first private address.
+result<std::string> choose_bind_flag(const http::cli::host_setup& setup);
+
+bool sets_up_server(const http::cli::host_setup& setup);
+
+/// Rejects settings that contradict the command.
+status check_setup_config(const http::cli::host_setup& setup,
+                          const agent_config& config, host_data data);
+
+/// Gives the data directory an identity, unless it has one. The agent must be
+/// stopped. Blocks the signals that stop an agent, and a join leaves threads.
+status enroll_data_dir(const http::cli::host_setup& setup,
+                       const agent_config& config);
+
+/// Empty if the agent has no plain HTTP port.
+std::string local_http_address(const agent_config& config);
+
+/// Waits for the new cluster, and prints the next steps: with secrets only on a
+/// terminal.
+status print_welcome(const agent_config& config);
+
+/// Names the protections that local settings turn off.
+void warn_of_weak_settings(const agent_config& config);
+
+/// Prints a failure, and returns the exit code.
+int report_setup(const http::cli::host_setup& setup, const status& outcome);
+
+} // namespace praetor::actors

@@ -1,0 +1,244 @@
+#include "actors/host/unit_setup.hpp"
+
+#include "actors/config/flags.hpp"
+#include "actors/enrollment/files.hpp"
+#include "actors/host/steps.hpp"
+#include "actors/host/unit.hpp"
+#include "http/cli/systemd.hpp"
+#include "protocol/health/wording.hpp"
+
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <iostream>
+#include <sys/stat.h>
+#include <thread>
+#include <unistd.h>
+
+namespace praetor::actors {
+namespace {
+
+constexpr const char* packaged_backup_dir = "/var/backups/praetor";
+
+struct unit_plan {
+  agent_unit unit;
+  agent_config config;
+  host_data data = host_data::none;
+  boost::json::object previous; // the settings file before and after
+  boost::json::object settings;
+};
+
+status control_agent_unit(const char* verb) {
+  auto done = http::cli::systemctl({verb, agent_unit_name});
+  return done ? status() : done.failure();
+}
+
+result<agent_config> load_unit_config(const agent_unit& unit,
+                                      const std::vector<std::string>& more) {
+  auto flags = unit.flags;
+  flags.insert(flags.end(), more.begin(), more.end());
+  return load_setup_config(flags);
+}
+
+result<boost::json::object>
+flags_to_settings(const std::vector<std::string>& words,
+                  const agent_unit& unit) {
+  auto flags = parse_agent_flags(words);
+  if (!flags)
+    return flags.failure();
+  if (!flags->config_paths.empty() || !flags->hcl.empty() ||
+      !flags->config_format.empty())
+    return bad_input("-config-dir, -config-file, -config-format and -hcl need "
+                     "-foreground; put the settings into " +
+                     unit.config_dir);
+  merge_unit_settings(flags->values, flags->lists);
+  return flags->values;
+}
+
+/// Overrides the package's single server on loopback.
+status plan_new_host(const http::cli::host_setup& setup, bool has_bind_flag,
+                     unit_plan& plan) {
+  const bool is_server = sets_up_server(setup);
+  std::vector<std::string> flags{is_server ? "-server" : "-server=false",
+                                 "-bootstrap-expect=0"};
+  if (!has_bind_flag && plan.config.addresses.bind == "127.0.0.1") {
+    auto bind = choose_bind_flag(setup);
+    if (!bind)
+      return bind.failure();
+    flags.push_back(*bind);
+  }
+  flags.insert(flags.end(), setup.agent_flags.begin(), setup.agent_flags.end());
+  auto config = load_unit_config(plan.unit, flags);
+  auto settings = flags_to_settings(flags, plan.unit);
+  if (!config || !settings)
+    return config ? settings.failure() : config.failure();
+  plan.config = *std::move(config);
+  merge_unit_settings(plan.settings, *settings);
+  // After an interruption, the unit must not start as an insecure agent.
+  merge_unit_settings(plan.settings,
+                      {{"enrollment", boost::json::object{{"enabled", true}}}});
+  struct stat backups {};
+  if (!is_server)
+    plan.settings.erase("snapshot");
+  else if (plan.config.backups.path.empty() &&
+           ::stat(packaged_backup_dir, &backups) == 0 &&
+           backups.st_uid == plan.unit.user)
+    plan.settings["snapshot"].emplace_object()["path"] = packaged_backup_dir;
+  return {};
+}
+
+/// Checks everything that can be checked while the agent still runs.
+result<unit_plan> plan_unit(const http::cli::host_setup& setup) {
+  auto unit = open_agent_unit();
+  if (!unit)
+    return unit.failure();
+  auto previous = read_unit_settings(*unit);
+  auto changes = flags_to_settings(setup.agent_flags, *unit);
+  if (!previous || !changes)
+    return (previous ? changes : previous).failure();
+  auto config = load_unit_config(*unit, setup.agent_flags);
+  if (!config)
+    return config.failure();
+  if (auto present = load_unit_config(*unit, {});
+      present && std::filesystem::path(present->data_dir) / "" !=
+                     std::filesystem::path(config->data_dir) / "")
+    return bad_input("-data-dir differs from that of praetor.service, " +
+                     present->data_dir +
+                     "; add -foreground, or change "
+                     "data_dir and the unit's ReadWritePaths first");
+  auto data = inspect_host_data(setup, *config);
+  if (!data)
+    return data.failure();
+  unit_plan plan{*unit, *std::move(config), *data, *previous, *previous};
+  merge_unit_settings(plan.settings, *changes);
+  if (*data == host_data::none || *data == host_data::unused)
+    if (auto ok = plan_new_host(setup, changes->contains("bind_addr"), plan);
+        !ok)
+      return ok.failure();
+  if (auto ok = check_setup_config(setup, plan.config, *data); !ok)
+    return ok.failure();
+  return plan;
+}
+
+// The settings come first: with the package's, a reboot after the enrollment
+// would make a joining server bootstrap a cluster of its own.
+result<int> enroll_unit(const http::cli::host_setup& setup,
+                        const unit_plan& plan) {
+  if (auto ok = write_unit_settings(plan.unit, plan.settings); !ok)
+    return ok.failure();
+  auto effective = load_unit_config(plan.unit, {});
+  if (!effective)
+    return effective.failure();
+  const auto& config = plan.config;
+  if (effective->server != config.server ||
+      effective->bootstrap != config.bootstrap ||
+      effective->node_name != config.node_name ||
+      effective->addresses != config.addresses)
+    return fail(errc::conflict, "the unit's flags or a later file override " +
+                                    plan.unit.settings_path() +
+                                    "; remove the role, the node "
+                                    "name and the addresses there");
+  const auto* directory = config.data_dir.c_str();
+  if (::mkdir(directory, S_IRWXU) == 0 &&
+      ::lchown(directory, plan.unit.user, plan.unit.group) != 0)
+    return fail(errc::io, "failed to set the owner of " + config.data_dir +
+                              ": " + health::system_error_text(errno));
+  return run_as_unit_user(plan.unit, [&] {
+    return report_setup(setup, enroll_data_dir(setup, config));
+  });
+}
+
+int reconfigure_unit(const http::cli::host_setup& setup,
+                     const unit_plan& plan) {
+  const bool was_active = control_agent_unit("is-active").has_value();
+  if (auto ok = control_agent_unit("stop"); !ok)
+    return report_setup(setup, ok);
+  auto enrolled = enroll_unit(setup, plan);
+  const int code =
+      enrolled ? *enrolled : report_setup(setup, enrolled.failure());
+  if (code == 0 || (plan.data != host_data::enrolled &&
+                    load_host_identity(plan.config.data_dir)))
+    return code;
+  auto undone = write_unit_settings(plan.unit, plan.previous);
+  static_cast<void>(control_agent_unit("reset-failed"));
+  if (undone && was_active)
+    undone = control_agent_unit("start");
+  if (!undone)
+    std::cerr << "Failed to restore the previous agent: "
+              << undone.failure().text << '\n';
+  return code;
+}
+
+status wait_until_joined(const agent_config& config) {
+  constexpr span timeout = 1min;
+  if (config.server) {
+    auto api = http::cli::wait_for_cluster(config.data_dir, timeout);
+    return api ? status() : api.failure();
+  }
+  http::client::settings how;
+  how.host = local_http_address(config);
+  how.uses_proxy = false;
+  if (how.host.empty())
+    return {};
+  const http::client::client api(how);
+  auto request = api.read("/v1/status/leader");
+  request.timeout = 10s;
+  auto deadline = std::chrono::steady_clock::now() + timeout;
+  while (std::chrono::steady_clock::now() < deadline) {
+    auto leader = http::cli::fetch(api, request);
+    if (leader && leader->is_string() && !leader->get_string().empty())
+      return {};
+    std::this_thread::sleep_for(200ms);
+  }
+  return fail(errc::timed_out,
+              "the agent reaches no leader; check that the ports 8300/tcp, "
+              "8301/tcp and 8301/udp are open between the hosts");
+}
+
+status start_enrolled_unit(const http::cli::host_setup& setup,
+                           const unit_plan& plan) {
+  auto config = reload_config(plan.unit.flags);
+  if (!config)
+    return config.failure();
+  warn_of_weak_settings(*config);
+  // Starts after an interruption may have reached the unit's limit.
+  static_cast<void>(control_agent_unit("reset-failed"));
+  for (const auto* verb : {"enable", "start"})
+    if (auto ok = control_agent_unit(verb); !ok)
+      return ok;
+  if (auto ok = wait_until_joined(*config); !ok)
+    return ok;
+  std::cout << config->node_name << " is "
+            << (plan.data == host_data::enrolled ? "already" : "now") << " a "
+            << (config->server ? "server" : "client") << " of datacenter "
+            << config->datacenter << ", at " << config->addresses.advertise
+            << ".\n";
+  return setup.is_init ? print_welcome(*config) : status();
+}
+
+} // namespace
+
+int set_up_unit(const http::cli::host_setup& setup) {
+  // The configuration must be read as the unit reads it.
+  for (const std::string prefix : {"PRAETOR_", "CONSUL_"})
+    for (const auto* name : {"DATA_DIR", "CONFIG_DIR", "LOCAL_CONFIG",
+                             "BIND_INTERFACE", "CLIENT_INTERFACE"})
+      ::unsetenv((prefix + name).c_str());
+  std::error_code ignored;
+  std::filesystem::current_path("/", ignored);
+  auto plan = plan_unit(setup);
+  if (!plan)
+    return report_setup(setup, plan.failure());
+  if (plan->data != host_data::enrolled || plan->settings != plan->previous)
+    if (const int code = reconfigure_unit(setup, *plan); code != 0)
+      return code;
+  auto started = start_enrolled_unit(setup, *plan);
+  if (started)
+    return 0;
+  report_setup(setup, started);
+  std::cerr << "The host is enrolled. See 'journalctl -u praetor' for the "
+               "cause, and then repeat this command.\n";
+  return 1;
+}
+
+} // namespace praetor::actors

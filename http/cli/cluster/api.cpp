@@ -1,0 +1,53 @@
+#include "http/cli/cluster/api.hpp"
+
+#include "http/cli/text.hpp"
+#include "protocol/base/ascii.hpp"
+
+#include <boost/json/serialize.hpp>
+
+namespace praetor::http::cli {
+
+result<boost::json::value> call_cluster(const client::client& api,
+                                        const char* method,
+                                        const std::string& path,
+                                        const boost::json::object& body) {
+  auto request = api.write(method, "/v1/operator/cluster" + path);
+  request.timeout = std::chrono::minutes(1);
+  if (!body.empty())
+    request.body = boost::json::serialize(body);
+  auto response = api.call(request);
+  if (!response)
+    return response.failure();
+  auto text = trimmed(response->body);
+  if (response->status == 200)
+    return parse_json(text.empty() ? "null" : text);
+  if (text.empty() && response->status == 404)
+    return fail(errc::unsupported, "the agent is Consul or an earlier release "
+                                   "of praetor, and lacks this command");
+  if (text.empty())
+    return client::unexpected(*response);
+  constexpr std::string_view forwarded = "rpc error making call: ";
+  while (text.starts_with(forwarded))
+    text.remove_prefix(forwarded.size());
+  auto reason = printable(text);
+  if (response->status == 403 && api.how().token.empty() &&
+      api.how().admin_token.empty())
+    reason += "\nRun the command on a server, as root or as the owner of its "
+              "data directory (-data-dir), or pass an ACL token.";
+  return fail(errc::conflict, reason);
+}
+
+std::optional<int> parse_around_argument(call& c, std::string& argument) {
+  if (auto code = c.parse(); code || c.arguments().empty())
+    return code;
+  argument = c.arguments().front();
+  const std::vector<std::string> rest(c.arguments().begin() + 1,
+                                      c.arguments().end());
+  if (auto ok = c.flags.parse(rest); !ok)
+    return c.misuse(ok.failure().text);
+  if (!c.arguments().empty())
+    return c.misuse("Too many arguments (expected 1)");
+  return std::nullopt;
+}
+
+} // namespace praetor::http::cli

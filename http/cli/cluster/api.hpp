@@ -1,0 +1,21 @@
+#pragma once
+
+// What the `cluster` commands share.
+
+#include "http/cli/call.hpp"
+
+#include <boost/json/object.hpp>
+
+namespace praetor::http::cli {
+
+/// Requests a path below /v1/operator/cluster. An error has the server's
+/// explanation without the status code.
+result<boost::json::value> call_cluster(const client::client& api,
+                                        const char* method,
+                                        const std::string& path,
+                                        const boost::json::object& body = {});
+
+/// As `call::parse`, for an optional argument with flags on either side.
+std::optional<int> parse_around_argument(call& c, std::string& argument);
+
+} // namespace praetor::http::cli
