@@ -61,6 +61,10 @@ struct agent_context {
   /// When the configured TLS certificate expires, as Unix time in seconds; 0 if
   /// there is no certificate.
   std::function<std::int64_t()> certificate_expiry = [] { return 0; };
+  /// When the CA of the TLS files expires, in the same form.
+  std::function<std::int64_t()> ca_expiry = [] { return 0; };
+  /// Updates the jobs about the TLS files for a Unix time in seconds.
+  std::function<void(std::int64_t)> report_tls_files = [](std::int64_t) {};
   io::carrier* carrier = nullptr; // null if there are no other nodes
   /// Returns the `blocking_queries` actor of every loop.
   std::function<std::vector<blocking_queries_actor>()> query_actors;

@@ -1,10 +1,12 @@
 #include "actors/config/validate.hpp"
 
 #include "actors/base/environment.hpp"
+#include "actors/base/wall_clock.hpp"
 #include "actors/config/container.hpp"
 #include "actors/config/files.hpp"
 #include "actors/config/origins.hpp"
 #include "actors/config/reference.hpp"
+#include "actors/config/tls_check.hpp"
 #include "http/json/format.hpp"
 #include "http/json/read.hpp"
 #include "http/text_layout.hpp"
@@ -95,11 +97,17 @@ int validate_config(const http::cli::validation& what,
   if (what.explain)
     settings = origins.explain(*draft);
   auto& warnings = draft->config.warnings;
-  // As in Consul, a file may be valid where its certificates are not.
+  // As in Consul, a file may be valid on a host that lacks its certificates.
   if (auto here = check_host(draft->config); !here)
     warnings.push_back("Warning: an agent would fail to start with this "
                        "configuration on this host: " +
                        here.failure().text);
+  auto now = static_cast<std::int64_t>(wall_now_ms() / 1000);
+  for (const auto& problem : check_certificates(draft->config).at(now)) {
+    if (problem.is_certain)
+      return refuse("Config validation failed: " + problem.text);
+    warnings.push_back("Warning: " + problem.text);
+  }
   if (what.as_json)
     to.out << validation_json(settings, warnings) << "\n";
   else if (what.explain)

@@ -196,6 +196,10 @@ void node::parts::spawn_agent(std::function<void()> on_leave,
   made->backups = backups;
   made->carrier = carrier.get();
   made->certificate_expiry = [this] { return certificates.end_of_files(); };
+  made->ca_expiry = [this] { return tls_guard.ca_expiry(); };
+  made->report_tls_files = [this](std::int64_t now) {
+    tls_guard.report(core.readers->jobs, now);
+  };
   made->journal_time = wall_now;
   made->proxies = proxies.board();
   made->query_actors = [this] { return watches_of_loops(); };

@@ -35,6 +35,8 @@ public:
   void start(std::function<void()> on_leave, reload_handler on_reload,
              std::function<void()> on_failure, std::function<void()> on_broken);
 
+  /// Fails if the TLS files of `fresh` have a problem that those in use lack.
+  status check_new_certificates(const agent_config& fresh) const;
   /// Applies a configuration that `plan_reload` has returned.
   void redefine(agent_config fresh);
 

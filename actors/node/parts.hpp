@@ -12,6 +12,7 @@
 #include "actors/dns/dns_service.hpp"
 #include "actors/gossip/service.hpp"
 #include "actors/node/access.hpp"
+#include "actors/node/certificate_guard.hpp"
 #include "actors/node/certificates.hpp"
 #include "actors/node/identity.hpp"
 #include "actors/node/node.hpp"
@@ -63,6 +64,7 @@ public:
   std::unique_ptr<io::loop> leader_loop;
   std::shared_ptr<io::disposer> disposer; // on `apply_loop`
   node_certificates certificates;
+  certificate_guard tls_guard;
   std::unique_ptr<io::carrier> carrier;
   std::unique_ptr<loop_probes> probes; // of the clients' first loop
   std::unique_ptr<praetor::io::http_prober> collector; // of traces, if any

@@ -18,6 +18,11 @@ void node::define(const agent_config& config,
   parts.dns.configure(config);
   parts.watches.configure(config);
   parts.limit_requests(config);
+  parts.tls_guard.on_loaded(config);
+}
+
+status node::check_new_certificates(const agent_config& fresh) const {
+  return parts_->tls_guard.may_load(fresh);
 }
 
 void node::redefine(agent_config fresh) {

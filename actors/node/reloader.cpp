@@ -63,6 +63,9 @@ config_reloader::reload(node& running, reload_trigger trigger) {
   if (auto ok = check_host(plan.config); !ok)
     return bad_input("Failed reloading tls configuration: " +
                      ok.failure().text);
+  if (auto ok = running.check_new_certificates(plan.config); !ok)
+    return bad_input("Failed reloading tls configuration: " +
+                     ok.failure().text + "; the previous files stay in use");
   set_log_level(plan.config.log.level);
   log_unapplied_settings(*previous, plan);
   running.redefine(std::move(plan.config));

@@ -12,8 +12,6 @@
 namespace praetor::actors::io {
 namespace {
 
-constexpr std::string_view server_prefix = "server.";
-
 praetor::io::tls_ptr make_end(SSL_CTX* kind, void (*take_side)(SSL*)) {
   if (!kind)
     return nullptr;
@@ -21,16 +19,6 @@ praetor::io::tls_ptr make_end(SSL_CTX* kind, void (*take_side)(SSL*)) {
   if (made)
     take_side(made.get());
   return made;
-}
-
-// "server.dc1.consul": the datacenter is one label.
-bool names_server(std::string_view name, std::string_view suffix) {
-  if (!name.starts_with(server_prefix) || !name.ends_with(suffix) ||
-      name.size() <= server_prefix.size() + suffix.size())
-    return false;
-  name.remove_prefix(server_prefix.size());
-  name.remove_suffix(suffix.size());
-  return name.find_first_of(".*") == name.npos;
 }
 
 // Without an authority, nobody can be told from others: an agent that has no
@@ -190,11 +178,8 @@ peer_kind link_tls::kind_of(const SSL& peer) const {
     return peer_kind::service;
   if (http::is_of_client_agent(*shown))
     return peer_kind::client;
-  bool is_server =
-      http::has_subject_name(*shown, GEN_DNS, [&](std::string_view name) {
-        return names_server(name, suffix_);
-      });
-  return is_server ? peer_kind::server : peer_kind::unknown;
+  return http::is_of_server(*shown, suffix_) ? peer_kind::server
+                                             : peer_kind::unknown;
 }
 
 void link_tls::set_revoked_hosts(

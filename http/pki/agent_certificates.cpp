@@ -149,6 +149,18 @@ bool may_name_server(std::string_view name, std::string_view domain) {
   return has_two && (first == "server" || first.find('*') != first.npos);
 }
 
+bool is_of_server(X509& certificate, std::string_view suffix) {
+  return has_subject_name(certificate, GEN_DNS, [&](std::string_view name) {
+    constexpr std::string_view prefix = "server.";
+    if (!name.starts_with(prefix) || !name.ends_with(suffix) ||
+        name.size() <= prefix.size() + suffix.size())
+      return false;
+    name.remove_prefix(prefix.size());
+    name.remove_suffix(suffix.size());
+    return name.find_first_of(".*") == name.npos;
+  });
+}
+
 bool is_of_service(X509& certificate) {
   return has_spiffe_path(certificate, [](std::string_view path) {
     return path.find("/svc/") != path.npos;

@@ -61,6 +61,10 @@ issue_agent_certificate(const agent_certificate_request& wanted);
 /// "server.DATACENTER.DOMAIN"; `domain` may end in a dot.
 bool may_name_server(std::string_view name, std::string_view domain);
 
+/// Whether the certificate has the name "server.DATACENTER", for any
+/// datacenter, followed by a `suffix` such as ".consul".
+bool is_of_server(X509& certificate, std::string_view suffix);
+
 /// Whether the certificate is that of a service of the mesh.
 bool is_of_service(X509& certificate);
 

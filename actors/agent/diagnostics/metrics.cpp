@@ -280,6 +280,9 @@ gauge_list collect_gauges(const agent_context& context,
   if (auto expiry = context.certificate_expiry(); expiry > 0)
     gauges.push_back({"agent.tls.cert.expiry",
                       seconds_until(expiry, context.unix_seconds())});
+  if (auto expiry = context.ca_expiry(); expiry > 0)
+    gauges.push_back(
+        {"agent.tls.ca.expiry", seconds_until(expiry, context.unix_seconds())});
   for (auto& [member, count] : member_failures.counts(context.time->now()))
     gauges.push_back({member_failures_gauge, count, {{"member", member}}});
   // Servers of another cluster in the pool make this cluster unhealthy. The
