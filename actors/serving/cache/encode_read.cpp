@@ -4,6 +4,7 @@
 #include "actors/serving/topology.hpp"
 #include "http/pattern.hpp"
 #include "http/records/mesh/central_config.hpp"
+#include "http/records/render.hpp"
 #include "http/replies.hpp"
 #include "protocol/model/expansion_limits.hpp"
 #include "protocol/model/filter/filter_answer.hpp"
@@ -50,6 +51,9 @@ struct counter {
   std::size_t operator()(const List& all) const { return all.size(); }
   std::size_t operator()(const model::node_services& all) const {
     return all.services.size();
+  }
+  std::size_t operator()(const model::mesh_answer_ptr& mesh) const {
+    return std::visit(*this, mesh->what);
   }
   template <class Other>
   std::size_t operator()(const Other&) const {
