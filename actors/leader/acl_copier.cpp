@@ -4,6 +4,7 @@
 #include "actors/leader/acl_copier.hpp"
 
 #include "actors/base/log_line.hpp"
+#include "actors/messages/replication_job.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/runtime/api_client.hpp"
 #include "actors/runtime/caf/ask.hpp"
@@ -32,12 +33,24 @@ struct record_kind {
   const char* one;
   const char* id; // the name of its field
   const char* metric;
+  const char* job;
   std::size_t batch_size; // small for policies, whose rules can be large
 };
 constexpr record_kind kinds[] = {
-    {"/v1/acl/policies", "/v1/acl/policy/", "ID", "acl-policies", 16},
-    {"/v1/acl/roles", "/v1/acl/role/", "ID", "acl-roles", 64},
-    {"/v1/acl/tokens", "/v1/acl/token/", "AccessorID", "acl-tokens", 64}};
+    {"/v1/acl/policies", "/v1/acl/policy/", "ID", "acl-policies",
+     "replication-acl-policies", 16},
+    {"/v1/acl/roles", "/v1/acl/role/", "ID", "acl-roles",
+     "replication-acl-roles", 64},
+    {"/v1/acl/tokens", "/v1/acl/token/", "AccessorID", "acl-tokens",
+     "replication-acl-tokens", 64}};
+
+constexpr job_kind skipped_acls_job{
+    .name = "replication-acl-upgrade",
+    .problem = "Failed to replicate some ACL records",
+    .advice = "Upgrade the servers of this datacenter. To see what is missing, "
+              "run: praetor operator features",
+    .expiry = std::chrono::seconds(10),
+    .is_leader_only = true};
 
 // -- what differs ------------------------------------------------------------
 
@@ -181,15 +194,14 @@ void pause(acl_copier_ptr self, std::size_t which, span length) {
   state.time->remind(self, length, at::tick::value, copy.ticket);
 }
 
-void note_failure(acl_copier_ptr self, std::size_t which,
-                  const std::string& why) {
+void note_failure(acl_copier_ptr self, std::size_t which, const error& cause) {
   auto& state = self->state;
-  state.copies[which].outcome = fail(errc::unavailable, why);
+  state.copies[which].outcome = cause;
   state.last_error = state.wall();
-  state.last_error_message = why;
+  state.last_error_message = cause.text;
   log::warn("agent.server.replication.acl: ACL replication error: path={} "
             "error=\"{}\"",
-            kinds[which].list, why);
+            kinds[which].list, cause.text);
 }
 
 void ask_primary(acl_copier_ptr self, std::string target,
@@ -197,7 +209,7 @@ void ask_primary(acl_copier_ptr self, std::string target,
   auto& state = self->state;
   call_api(self, {.router = state.datacenters, .datacenter = state.primary},
            {.target = std::move(target),
-            .token = replication_secret(*state.tokens->now()),
+            .token = state.token,
             .node = state.node,
             .ticket = state.chance.next() | 1},
            [=, round = state.round](const http::api_response& response) {
@@ -212,9 +224,12 @@ void begin_replication(acl_copier_ptr self, std::size_t which) {
     return;
   // The reporter does not log, because `note_failure` logs each record.
   state.copies[which].watch.emplace(
-      std::string("replication-") + kinds[which].metric,
+      kinds[which].job,
       watch_timing{.interval = acl_copy_pause, .retry = acl_copy_retry},
-      state.readers->jobs.reporter(*state.time, [](const job_status&) {}));
+      [&state, which](const job_status& job) {
+        report_replication(state.readers->jobs, kinds[which].job,
+                           "Failed to replicate ACLs", job.last_error);
+      });
   ask_list(self, which);
 }
 
@@ -249,18 +264,20 @@ void propose(acl_copier_ptr self, std::size_t which,
   if (self->state.readers->gossip.has_older_servers() &&
       model::is_of_later_release((*all)[next])) {
     self->state.copies[which].index = 0;
+    self->state.readers->jobs.fail(
+        skipped_acls_job, "they need a feature that is not enabled here yet");
     return propose(self, which, all, next + 1, done);
   }
   auto write = admit_copy(self->state, which, (*all)[next]);
   if (!write) {
-    note_failure(self, which, write.failure().text);
+    note_failure(self, which, write.failure());
     return done();
   }
   auto go_on = [=, round = self->state.round](const model::outcome& outcome) {
     if (self->state.round != round)
       return;
     if (outcome.failure.code != errc::ok)
-      note_failure(self, which, outcome.failure.text);
+      note_failure(self, which, outcome.failure);
     propose(self, which, all, next + 1, done);
   };
   submit(self, self->state.cluster, std::move(write), go_on);
@@ -294,22 +311,22 @@ void on_record(acl_copier_ptr self, std::size_t which,
       why.find(model::token_not_found().text) != why.npos)
     return go_on();
   // Whoever may not read this record may not read the others: ends the round.
-  auto refuse = [&](bool is_denied, const std::string& text) {
-    note_failure(self, which, text);
-    if (is_denied) {
+  auto refuse = [&](const error& cause) {
+    note_failure(self, which, cause);
+    if (cause.code == errc::denied) {
       self->state.copies[which].wanted.clear();
       self->state.copies[which].fetched.clear();
     }
     go_on();
   };
   if (!why.empty())
-    return refuse(given.status == 403, why);
+    return refuse(given.failure());
   auto newest = self->state.readers->state.newest();
   auto found = which == policies ? read_policy(newest->acl, given.body)
                : which == roles  ? read_role(newest->acl, given.body)
                                  : read_token(newest->acl, given.body);
   if (!found)
-    return refuse(found.failure().code == errc::denied, found.failure().text);
+    return refuse(found.failure());
   propose(self, which, std::make_shared<changes>(*std::move(found)), 0, go_on);
 }
 
@@ -351,8 +368,8 @@ void on_list(acl_copier_ptr self, std::size_t which,
   auto value = given.decode(http::parse_json);
   if (!value || !value->is_array()) {
     note_failure(self, which,
-                 value ? "the response is not a JSON array"
-                       : value.failure().text);
+                 value ? bad_input("the response is not a JSON array")
+                       : value.failure());
     return finish(self, which);
   }
   if (copy.watch->blocks() && copy.watch->index() == given.index)
@@ -390,6 +407,12 @@ void ask_list(acl_copier_ptr self, std::size_t which) {
               std::bind_front(on_list, self, which));
 }
 
+void check_token_later(acl_copier_ptr self) {
+  auto& state = self->state;
+  state.token_ticket = ++state.last_ticket;
+  state.time->remind(self, acl_copy_pause, at::tick::value, state.token_ticket);
+}
+
 void lead(acl_copier_ptr self, bool leads) {
   auto& state = self->state;
   if (std::exchange(state.leads, leads) == leads)
@@ -402,7 +425,17 @@ void lead(acl_copier_ptr self, bool leads) {
     return;
   log::info("agent.server.replication.acl: started ACL replication: from={}",
             state.primary);
+  state.token = replication_secret(*state.tokens->now());
+  check_token_later(self);
   begin_replication(self, policies);
+}
+
+// A blocking query with the previous token could wait for minutes.
+void restart_for_new_token(acl_copier_ptr self) {
+  if (self->state.token == replication_secret(*self->state.tokens->now()))
+    return check_token_later(self);
+  lead(self, false);
+  lead(self, true);
 }
 
 http::acl_replication describe(const acl_copier_state& state) {
@@ -448,6 +481,8 @@ acl_copier(acl_copier_ptr self, std::shared_ptr<acl_copier_parts> parts) {
   return {
       [=](at::lead, bool leads) { lead(self, leads); },
       [=](at::tick, std::uint64_t ticket) {
+        if (self->state.leads && ticket == self->state.token_ticket)
+          restart_for_new_token(self);
         auto& copies = self->state.copies;
         for (std::size_t which = 0; which < copies.size(); ++which)
           if (copies[which].ticket == ticket)

@@ -56,6 +56,8 @@ struct acl_copier_state : acl_copier_parts {
   bool leads = false;
   std::uint64_t round = 0; // changes with leadership: older answers are void
   std::uint64_t last_ticket = 0;
+  std::string token;              // the replication token of this round
+  std::uint64_t token_ticket = 0; // of the timer that compares it
   wall_ns last_success = 0;
   wall_ns last_error = 0;
   std::string last_error_message;

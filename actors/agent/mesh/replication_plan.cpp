@@ -1,5 +1,7 @@
 #include "actors/agent/mesh/replication_plan.hpp"
 
+#include "http/json/members.hpp"
+#include "http/json/read.hpp"
 #include "http/records/mesh/decode_mesh_lists.hpp"
 
 #include <algorithm>
@@ -116,6 +118,43 @@ replication_plan plan_replication(replicated_data data,
   return data == replicated_data::config_entries
              ? plan_with(http::read_config_entry_list)
              : plan_with(http::read_intention_list);
+}
+
+std::string replication_permissions(replicated_data data) {
+  return data == replicated_data::intentions
+             ? R"([{"Resource":"intention","Access":"read"}])"
+             : R"([{"Resource":"service","Access":"read"}])";
+}
+
+status check_replication_permissions(const http::api_response& response) {
+  if (response.status == 401) // the primary has no ACLs
+    return {};
+  auto verdicts = response.decode(http::parse_json);
+  if (!verdicts)
+    return verdicts.failure();
+  for (const auto& verdict : http::items_of(*verdicts))
+    if (!http::truth_of(verdict, "Allow"))
+      return fail(errc::denied, "the replication token lacks " +
+                                    http::text_of(verdict, "Resource") +
+                                    ":read on all services");
+  return {};
+}
+
+bool drop_deletions(replication_plan& plan) {
+  return std::erase_if(plan.changes, [](const auto& change) {
+           return std::holds_alternative<model::config_remove>(change) ||
+                  std::holds_alternative<model::intention_remove>(change);
+         }) > 0;
+}
+
+std::string replicated_record_name(const model::mesh_change& change) {
+  if (const auto* put = std::get_if<model::config_put>(&change))
+    return std::string(name_of(kind_of(put->entry))) + "/" + put->entry.name;
+  if (const auto* removal = std::get_if<model::config_remove>(&change))
+    return std::string(name_of(removal->kind)) + "/" + removal->name;
+  return std::holds_alternative<model::authority_set>(change)
+             ? "the root certificate"
+             : "an intention";
 }
 
 } // namespace praetor::actors

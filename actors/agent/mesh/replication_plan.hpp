@@ -22,4 +22,17 @@ replication_plan plan_replication(replicated_data data,
                                   const storage::mesh_table& local,
                                   const http::api_response& primary);
 
+/// The body of a request to /v1/internal/acl/authorize for the permissions that
+/// a complete list of intentions or config entries needs.
+std::string replication_permissions(replicated_data data);
+
+/// Fails unless the response to that request grants them.
+status check_replication_permissions(const http::api_response& response);
+
+/// For a list that may be incomplete. Returns whether there were deletions.
+bool drop_deletions(replication_plan& plan);
+
+/// The record that a change concerns, for error messages.
+std::string replicated_record_name(const model::mesh_change& change);
+
 } // namespace praetor::actors

@@ -2,6 +2,7 @@
 
 #include "actors/agent/mesh/authority.hpp"
 #include "actors/base/log_line.hpp"
+#include "actors/messages/replication_job.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/runtime/api_client.hpp"
 #include "http/ca/providers.hpp"
@@ -13,6 +14,7 @@ namespace {
 
 // The delay before the next query or the next check for leadership.
 constexpr span replication_delay = std::chrono::seconds(2);
+constexpr span token_check_interval = std::chrono::seconds(1);
 // Determines how soon a new root certificate gets an intermediate.
 constexpr span intermediate_check_interval = std::chrono::seconds(2);
 constexpr span intermediate_retry_delay = std::chrono::seconds(10);
@@ -23,10 +25,10 @@ constexpr std::int64_t intermediate_renewal_seconds_min = 3600;
 void call_primary(mesh_replicator_ptr self, api_request call,
                   const api_callback& done) {
   auto& context = *self->state.context;
-  call.ticket = self->state.rng.next();
+  if (call.ticket == 0)
+    call.ticket = self->state.rng.next();
   call.node = context.node_name();
-  if (context.tokens)
-    call.token = replication_secret(*context.tokens->now());
+  call.token = self->state.token;
   call_api(self,
            {.router = context.datacenters,
             .datacenter = context.config().primary_datacenter},
@@ -42,18 +44,22 @@ bool is_raft_leader(const agent_context& context) {
 struct replication_source {
   const char* job;
   const char* path;
+  const char* problem;
 };
 
 replication_source replication_source_of(replicated_data data) {
   switch (data) {
   case replicated_data::config_entries:
-    return {"replication-config-entries", "/v1/config/"};
+    return {"replication-config-entries", "/v1/config/",
+            "Failed to replicate config entries"};
   case replicated_data::intentions:
-    return {"replication-intentions", "/v1/connect/intentions"};
+    return {"replication-intentions", "/v1/connect/intentions",
+            "Failed to replicate intentions"};
   case replicated_data::roots:
     break;
   }
-  return {"replication-ca-roots", "/v1/connect/ca/roots"};
+  return {"replication-ca-roots", "/v1/connect/ca/roots",
+          "Failed to replicate the Connect CA roots"};
 }
 
 void schedule_replication(mesh_replicator_ptr self, replicated_data data,
@@ -73,51 +79,100 @@ void measure_replication(const agent_context& context, replicated_data data,
     metrics.drop_replication("config-entries");
 }
 
-void restart_replication(mesh_replicator_ptr self, replicated_data data) {
+void restart_replication(mesh_replicator_ptr self, replicated_data data,
+                         span delay = replication_delay) {
   measure_replication(*self->state.context, data, std::nullopt);
-  self->state.watches.erase(data);
-  schedule_replication(self, data);
+  self->state.feeds.erase(data);
+  schedule_replication(self, data, delay);
+}
+
+// With an `index`, the next query waits for a change in the primary.
+void finish_replication(mesh_replicator_ptr self, replicated_data data,
+                        const status& outcome, modify_index index) {
+  measure_replication(*self->state.context, data,
+                      outcome ? std::optional(index) : std::nullopt);
+  auto& watch = self->state.feeds.at(data).watch;
+  schedule_replication(self, data,
+                       outcome ? watch.on_success(index)
+                               : watch.on_failure(outcome.failure(), index));
 }
 
 void apply_primary_data(mesh_replicator_ptr self, replicated_data data,
-                        const std::vector<model::mesh_change>& changes) {
-  auto& context = *self->state.context;
-  for (auto& change : changes)
+                        const replication_plan& plan, modify_index index) {
+  if (plan.changes.empty())
+    return finish_replication(self, data, plan.outcome, index);
+  struct progress {
+    std::size_t pending;
+    status outcome;
+    modify_index index;
+  };
+  auto round = std::make_shared<progress>(
+      progress{plan.changes.size(), plan.outcome, index});
+  for (auto& change : plan.changes)
     propose_mesh_change(
-        self, context, change,
-        [self, data](auto& outcome) {
-          if (outcome.failure.code == errc::ok)
-            return;
-          measure_replication(*self->state.context, data, std::nullopt);
-          log::warn(
-              "agent.server.replication: failed to apply a change from the "
-              "primary datacenter: {}",
-              outcome.failure.text);
+        self, *self->state.context, change,
+        [=, record = replicated_record_name(change)](auto& write) {
+          if (write.failure.code != errc::ok) {
+            // The write may succeed once its dependencies have arrived.
+            round->index = 0;
+            if (round->outcome)
+              round->outcome = bad_input("failed to store " + record + ": " +
+                                         write.failure.text);
+          }
+          if (--round->pending == 0)
+            finish_replication(self, data, round->outcome, round->index);
         },
         command_origin::replication);
 }
 
-void on_primary_data(mesh_replicator_ptr self, replicated_data data,
-                     const http::api_response& response) {
+void compare_with_primary(mesh_replicator_ptr self, replicated_data data,
+                          const http::api_response& list, status permissions) {
   auto& context = *self->state.context;
-  // A federation without a service mesh has no roots, which is not a failure.
-  if (data == replicated_data::roots && !response.is_ok() &&
-      !context.config().connect.enabled)
-    return restart_replication(self, data);
-  // Unchanged data is compared too: a change that was rejected earlier may
-  // succeed now that its dependencies have arrived.
+  // The permissions may have been granted after the list was read.
+  bool was_denied = std::exchange(self->state.feeds.at(data).lacked_permissions,
+                                  !permissions);
+  if (!is_raft_leader(context) || (was_denied && permissions))
+    return restart_replication(self, data, {});
   auto snapshot = context.published->state.newest();
-  auto plan = plan_replication(data, storage::mesh_of(*snapshot), response);
-  measure_replication(context, data,
-                      plan.outcome ? std::optional(response.index)
-                                   : std::nullopt);
-  apply_primary_data(self, data, plan.changes);
-  auto& watch = self->state.watches.at(data);
-  schedule_replication(
-      self, data,
-      plan.outcome ? watch.on_success(response.index)
-                   : watch.on_failure(plan.outcome.failure(),
-                                      response.is_ok() ? response.index : 0));
+  auto plan = plan_replication(data, storage::mesh_of(*snapshot), list);
+  bool is_filtered =
+      !list.header_value("X-Consul-Results-Filtered-By-ACLs").empty();
+  if (is_filtered && permissions)
+    permissions = fail(errc::denied, "ACLs hide some records of the primary "
+                                     "datacenter from the replication token");
+  // A federation without a service mesh does not need the permissions.
+  bool is_incomplete = !permissions && (drop_deletions(plan) || is_filtered ||
+                                        context.config().connect.enabled);
+  if (is_incomplete)
+    plan.outcome = permissions;
+  apply_primary_data(self, data, plan, is_incomplete ? 0 : list.index);
+}
+
+void on_primary_data(mesh_replicator_ptr self, replicated_data data,
+                     std::uint64_t ticket, const http::api_response& list) {
+  auto feed = self->state.feeds.find(data);
+  if (feed == self->state.feeds.end() || feed->second.ticket != ticket)
+    return;
+  feed->second.ticket = 0;
+  // A federation without a service mesh has no roots, which is not a failure.
+  if (data == replicated_data::roots && !list.is_ok() &&
+      !self->state.context->config().connect.enabled)
+    return restart_replication(self, data);
+  if (!list.is_ok())
+    return finish_replication(self, data, list.failure(), 0);
+  if (data == replicated_data::roots)
+    return compare_with_primary(self, data, list, {});
+  // Earlier releases do not mark a filtered list, and none does so for the
+  // anonymous token.
+  call_primary(self,
+               {.method = "POST",
+                .target = "/v1/internal/acl/authorize",
+                .token = {},
+                .body = replication_permissions(data)},
+               [=](const http::api_response& verdicts) {
+                 compare_with_primary(self, data, list,
+                                      check_replication_permissions(verdicts));
+               });
 }
 
 void replicate(mesh_replicator_ptr self, replicated_data data) {
@@ -131,26 +186,67 @@ void replicate(mesh_replicator_ptr self, replicated_data data) {
   constexpr watch_timing timing{.interval = replication_delay,
                                 .retry = replication_delay};
   auto source = replication_source_of(data);
-  auto [watch, is_new] = self->state.watches.try_emplace(
-      data, source.job, timing,
-      context.published->jobs.reporter(*context.time));
-  call_primary(self, {.target = watch->second.target(source.path), .token = {}},
-               std::bind_front(on_primary_data, self, data));
+  auto report = [&context, source](const job_status& job) {
+    log_job_failure(job);
+    report_replication(context.published->jobs, source.job, source.problem,
+                       job.last_error);
+  };
+  auto& feed = self->state.feeds.insert({data, {{source.job, timing, report}}})
+                   .first->second;
+  feed.ticket = self->state.rng.next() | 1;
+  call_primary(self,
+               {.target = feed.watch.target(source.path),
+                .token = {},
+                .ticket = feed.ticket},
+               std::bind_front(on_primary_data, self, data, feed.ticket));
+}
+
+// A blocking query with the previous token could wait for minutes.
+void check_replication_token(mesh_replicator_ptr self) {
+  auto& state = self->state;
+  auto& context = *state.context;
+  context.time->remind(self, token_check_interval, at::tick::value);
+  auto token = replication_secret(*context.tokens->now());
+  if (std::exchange(state.token, token) == token)
+    return;
+  state.next_signing_attempt = {};
+  for (auto& [data, feed] : state.feeds) {
+    feed.watch.forget_index();
+    if (auto ticket = std::exchange(feed.ticket, 0)) {
+      self->send(context.datacenters, at::unwatch::value, ticket);
+      schedule_replication(self, data, {});
+    }
+  }
 }
 
 // -- the intermediate certificate ---------------------------------------------
 
-void schedule_intermediate_check(mesh_replicator_ptr self,
-                                 span delay = intermediate_check_interval) {
-  self->state.context->time->remind(self, delay, at::renew::value);
+void schedule_intermediate_check(mesh_replicator_ptr self) {
+  self->state.context->time->remind(self, intermediate_check_interval,
+                                    at::renew::value);
 }
 
-void on_signing_failure(mesh_replicator_ptr self, const std::string& reason) {
+job_kind intermediate_job(bool is_denied) {
+  auto job = replication_job("replication-intermediate",
+                             "Failed to get an intermediate CA certificate",
+                             is_denied ? errc::denied : errc::unavailable);
+  if (!is_denied)
+    job.advice = "Run doctor in the primary datacenter, and check the CA of "
+                 "both datacenters: praetor connect ca get-config";
+  return job;
+}
+
+void on_signing_failure(mesh_replicator_ptr self, const std::string& reason,
+                        bool is_denied = false) {
+  auto& context = *self->state.context;
+  context.published->jobs.fail(intermediate_job(is_denied), reason);
+  self->state.next_signing_attempt =
+      context.time->now() + intermediate_retry_delay;
   if (std::exchange(self->state.last_signing_error, reason) != reason)
     log::warn("connect: failed to get an intermediate CA certificate from the "
               "primary datacenter: {}",
               reason);
-  schedule_intermediate_check(self, intermediate_retry_delay);
+  schedule_intermediate_check(self);
 }
 
 void store_intermediate(mesh_replicator_ptr self,
@@ -215,15 +311,21 @@ void send_signing_request(mesh_replicator_ptr self,
                  else if (response.status == 0)
                    on_signing_failure(self, response.body);
                  else
-                   on_signing_failure(
-                       self, "status " + std::to_string(response.status) +
-                                 ": " + response.body);
+                   on_signing_failure(self,
+                                      "status " +
+                                          std::to_string(response.status) +
+                                          ": " + response.body,
+                                      response.status == 403);
                });
 }
 
 void renew_intermediate(mesh_replicator_ptr self) {
-  auto ca = current_ca(*self->state.context);
-  if (!is_intermediate_due(self->state, ca))
+  auto& context = *self->state.context;
+  auto ca = current_ca(context);
+  bool is_due = is_intermediate_due(self->state, ca);
+  if (!is_due && ca && is_raft_leader(context))
+    context.published->jobs.succeed(intermediate_job(false));
+  if (!is_due || context.time->now() < self->state.next_signing_attempt)
     return schedule_intermediate_check(self);
   self->state.provider.run<http::signing_request>(
       self, http::ca::uses_vault(*ca),
@@ -243,7 +345,10 @@ mesh_replicator_actor::behavior_type mesh_replicator(mesh_replicator_ptr self,
                     replicated_data::intentions, replicated_data::roots})
     schedule_replication(self, data);
   schedule_intermediate_check(self);
+  if (self->state.context->tokens)
+    check_replication_token(self);
   return {
+      [=](at::tick) { check_replication_token(self); },
       [=](at::sync, replicated_data data) { replicate(self, data); },
       [=](at::renew) { renew_intermediate(self); },
   };

@@ -16,7 +16,9 @@ using mesh_replicator_actor = caf::typed_actor<
     /// Timer: query the primary datacenter for this data again.
     caf::reacts_to<at::sync, replicated_data>,
     /// Timer: check whether a new intermediate certificate is needed.
-    caf::reacts_to<at::renew>>;
+    caf::reacts_to<at::renew>,
+    /// Timer: check whether the replication token has changed.
+    caf::reacts_to<at::tick>>;
 
 struct mesh_replicator_state {
   mesh_replicator_state() = default;
@@ -25,9 +27,16 @@ struct mesh_replicator_state {
   agent_context_ptr context;
   ca_runner provider;
   prng rng{1};
-  std::map<replicated_data, query_watch> watches; // only on the leader
-  std::int64_t intermediate_signed_at = 0;        // Unix time in seconds
-  std::string last_signing_error;                 // logged only when it changes
+  struct feed {
+    query_watch watch;
+    std::uint64_t ticket = 0; // of the pending blocking query, or 0
+    bool lacked_permissions = false;
+  };
+  std::map<replicated_data, feed> feeds; // only on the leader
+  std::string token; // the replication token at the last check
+  instant next_signing_attempt{};
+  std::int64_t intermediate_signed_at = 0; // Unix time in seconds
+  std::string last_signing_error;          // logged only when it changes
 };
 
 using mesh_replicator_ptr =

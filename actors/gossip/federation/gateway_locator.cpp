@@ -4,6 +4,7 @@
 #include "actors/base/wall_clock.hpp"
 #include "actors/config/node_settings.hpp"
 #include "actors/gossip/auto_join.hpp"
+#include "actors/messages/replication_job.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/submit.hpp"
@@ -304,6 +305,8 @@ void sync_federation(gateway_locator_ptr self,
   auto done = [&state, pool, is_primary](const error& failure) {
     state.is_syncing = false;
     state.note_result("synchronize the federation states", failure.text);
+    report_replication(state.readers->jobs, "replication-federation-states",
+                       "Failed to synchronize the federation states", failure);
     if (is_primary)
       return;
     report_federation_replication(state, failure.code == errc::ok);

@@ -74,6 +74,8 @@ struct datacenter_pair {
   int signatures = 0;
   bool is_permitted = true;
   bool has_token = true;
+  std::string verdicts = R"([{"Allow":true}])";
+  std::vector<http::header> headers;
   std::string entries = "[]";
   std::string intentions = "[]";
   std::vector<caf::typed_response_promise<remote_reply>> waiting;
@@ -92,6 +94,15 @@ struct datacenter_pair {
                 return promise;
               }};
         });
+  }
+
+  /// Fails the blocking queries, so that the secondary reads again.
+  void wake() {
+    world.inside(router, [&] {
+      for (auto& blocked : std::exchange(waiting, {}))
+        blocked.deliver(remote_reply());
+    });
+    world.pass(5s);
   }
 
   /// Empty unless the secondary's job of that name is failing.
@@ -113,6 +124,12 @@ struct datacenter_pair {
       ++signatures;
       return sign(self, promise, asked.body);
     }
+    if (asked.target == "/v1/internal/acl/authorize") {
+      told.body = verdicts;
+      promise.deliver(told);
+      return;
+    }
+    told.headers = headers;
     if (!asked.target.ends_with("index=0"))
       return waiting.push_back(promise); // nothing changes
     told.body = asked.target.starts_with("/v1/config/") ? entries : intentions;
@@ -233,11 +250,7 @@ TEST_CASE_FIXTURE(
   entries = R"([{"Kind":"mesh","Future":1},
     {"Kind":"service-defaults","Name":"a","Future":1},
     {"Kind":"service-defaults","Name":"added"}])";
-  world.inside(router, [&] {
-    for (auto& blocked : std::exchange(waiting, {}))
-      blocked.deliver(remote_reply());
-  });
-  world.pass(5s);
+  wake();
   CHECK(replica().intentions().size() == 1);
   CHECK(replica().find(model::entry_kind::mesh, "mesh"));
   CHECK(replica().find(model::entry_kind::service_defaults, "a"));
@@ -245,6 +258,42 @@ TEST_CASE_FIXTURE(
   CHECK_FALSE(replica().find(model::entry_kind::service_defaults, "deleted"));
   CHECK(job_error("replication-config-entries")
             .starts_with("failed to decode mesh/mesh: "));
+}
+
+TEST_CASE_FIXTURE(datacenter_pair,
+                  "a list that ACLs may have filtered deletes nothing") {
+  auto count = [&] {
+    return storage::mesh_of(secondary.raft.state()).entries().size();
+  };
+  entries = R"([{"Kind":"service-defaults","Name":"hidden"}])";
+  world.pass(5s);
+  entries = R"([{"Kind":"service-defaults","Name":"visible"}])";
+  SUBCASE("the primary marks the list") {
+    headers = {{"X-Consul-Results-Filtered-By-ACLs", "true"}};
+  }
+  SUBCASE("an earlier release does not") {
+    verdicts = R"([{"Resource":"service","Allow":false}])";
+  }
+  wake();
+  CHECK(count() == 2);
+  CHECK(job_error("replication-config-entries").find("replication token") !=
+        std::string::npos);
+  headers.clear();
+  verdicts = R"([{"Allow":true}])";
+  world.pass(3s);
+  CHECK(count() == 1);
+  CHECK(job_error("replication-config-entries").empty());
+}
+
+TEST_CASE_FIXTURE(datacenter_pair,
+                  "a rejected replication write is reported and retried") {
+  entries = R"([{"Kind":"service-router","Name":"tcp"}])";
+  world.pass(5s);
+  CHECK(job_error("replication-config-entries")
+            .starts_with("failed to store service-router/tcp: "));
+  entries = "[]";
+  world.pass(3s);
+  CHECK(job_error("replication-config-entries").empty());
 }
 
 } // namespace intermediate_test

@@ -249,5 +249,20 @@ TEST_CASE_FIXTURE(copier_fixture, "a primary that is away is asked again, and "
   CHECK(here().policy(id_of(1)));
 }
 
+TEST_CASE_FIXTURE(copier_fixture, "a new replication token is used at once") {
+  auto is_failing = [&] {
+    return std::ranges::any_of(copy.readers->jobs.records(), [](auto& job) {
+      return job.failing_since.has_value();
+    });
+  };
+  follow();
+  tokens->set({"", "", "", "unknown"});
+  world.pass(acl_copy_pause);
+  CHECK(is_failing());
+  tokens->set({"", "", "", root_secret});
+  world.pass(acl_copy_pause);
+  CHECK_FALSE(is_failing());
+}
+
 } // namespace acl_copier_test
 } // namespace praetor::actors
