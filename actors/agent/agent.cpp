@@ -408,6 +408,7 @@ void carry_out(agent_ptr self) {
 }
 
 void on_change(agent_ptr self) {
+  self->state.context->proxies->set_registered(self->state.local.proxies);
   follow_defaults(self);
   expose_checks(self);
   wake_service_queries(self->state);

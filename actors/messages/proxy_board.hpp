@@ -5,6 +5,7 @@
 
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 
 namespace praetor::actors {
@@ -39,6 +40,19 @@ public:
         out[one.id] = one;
     return out;
   }
+  void set_registered(const std::set<std::string>& ids) {
+    std::lock_guard guard(mutex_);
+    if (registered_ != ids)
+      registered_ = ids;
+  }
+  /// Whether the proxy is registered with this agent and has no stream.
+  bool is_disconnected(const std::string& id) const {
+    std::lock_guard guard(mutex_);
+    for (auto& [stream, report] : all_)
+      if (report.id == id)
+        return false;
+    return registered_.contains(id);
+  }
   std::size_t streams() const {
     std::lock_guard guard(mutex_);
     return all_.size();
@@ -62,6 +76,7 @@ private:
 
   mutable std::mutex mutex_;
   std::map<const void*, proxy_report> all_;
+  std::set<std::string> registered_;
 };
 
 } // namespace praetor::actors

@@ -70,6 +70,7 @@ void proxy_service::start(caf::actor_system& system,
     made->agent = {datacenter_, address_, allows_by_default_};
     made->agent.domain = domain_;
     made->board = board_;
+    made->jobs = &one.services->readers->source().jobs;
     made->metrics = one.services->metrics();
     made->checks_tokens = checks_tokens_;
     parts_.push_back(std::move(made));

@@ -15,6 +15,39 @@ namespace xds = http::xds;
 constexpr std::string_view service_path =
     "/envoy.service.discovery.v3.AggregatedDiscoveryService/";
 
+// Envoy keeps its last configuration, and reconnects at least every 30 s.
+constexpr job_kind xds_stream_job{
+    .name = "xds-stream",
+    .problem = "A proxy gets no new intentions or certificates",
+    .advice = "Correct the proxy's registration, or stop the proxy.",
+    .level = health::severity::error,
+    .grace = {},
+    .expiry = std::chrono::seconds(45)};
+
+// A client without a token can name any proxy, so only a registered proxy
+// that has no other stream is reported.
+void report_ended_stream(const proxy_session_parts& parts,
+                         const proxy_stream& stream, grpc_code code,
+                         const std::string& cause) {
+  bool is_denied = code == grpc_code::unauthenticated ||
+                   code == grpc_code::permission_denied;
+  if (!parts.jobs || !stream.is_proxy || code == grpc_code::ok ||
+      (!is_denied && stream.proof.empty()) ||
+      !parts.board->is_disconnected(stream.client))
+    return;
+  auto job = xds_stream_job;
+  if (is_denied)
+    job.advice = "Restart the proxy with a token that has service:write on its "
+                 "service. To create one, run: praetor acl token create "
+                 "-service-identity=SERVICE";
+  parts.jobs->fail(job,
+                   (is_denied
+                        ? "the ACL token of " + stream.client + " was rejected"
+                        : "failed to configure " + stream.client) +
+                       ": " + cause,
+                   stream.client);
+}
+
 void flush(proxy_session_ptr self) {
   auto& state = self->state;
   auto bytes = state.connection->take_output();
@@ -97,6 +130,7 @@ void end_call(proxy_session_ptr self, std::int32_t call, grpc_code code,
     log::warn("agent.envoy: failed to configure proxy: proxy={} error=\"{}\"",
               found->second.client, why);
   forget(self, call, found->second);
+  report_ended_stream(*state.parts, found->second, code, why);
   state.calls.erase(found);
   state.connection->finish(call, code, why);
   await_silence(self);
@@ -222,6 +256,9 @@ void plan(proxy_session_ptr self, std::int32_t call, proxy_stream& one) {
     return;
   if (made->proof.empty() && round.denial)
     return end_call(self, call, *round.denial);
+  if (auto* jobs = self->state.parts->jobs;
+      jobs && one.is_proxy && one.proof.empty())
+    jobs->succeed(xds_stream_job, one.client);
   one.proof = std::move(made->proof);
   if (needs_checks(self, one))
     check_later(self);

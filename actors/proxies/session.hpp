@@ -4,6 +4,7 @@
 // itself. For each stream of configuration on it, the session has `proxy_feeds`
 // follow what concerns the client, and sends it what follows from the answers.
 
+#include "actors/messages/job_board.hpp"
 #include "actors/messages/proxy_board.hpp"
 #include "actors/metrics/recorder.hpp"
 #include "actors/proxies/feeds.hpp"
@@ -53,6 +54,7 @@ struct proxy_session_parts {
   proxy_feeds_actor feeds; // of the same loop
   http::xds::proxy_site agent;
   std::shared_ptr<proxy_board> board = std::make_shared<proxy_board>();
+  job_board* jobs = nullptr;  // null in tests
   bool checks_tokens = false; // ACLs are enabled
   metrics_recorder metrics;
   std::shared_ptr<stranger_costs> strangers =
