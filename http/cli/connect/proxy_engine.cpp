@@ -157,6 +157,19 @@ private:
     peer_warnings_ = std::move(warnings);
   }
 
+  // Without a valid token, a new deny intention would never arrive.
+  void deny_inbound() {
+    auto closed = std::exchange(applied_, std::nullopt);
+    if (!closed)
+      return;
+    closed->permissions.clear();
+    closed->allows_by_default = false;
+    auto ok = engine_.apply(*closed);
+    engine_.warn(
+        ok ? "the ACL token was rejected; all inbound connections are denied"
+           : ok.failure().text);
+  }
+
   status plan() {
     xds::mesh all(known_, agent_);
     auto of_flags = xds::read_registration(canonical_json(from_.registration));
@@ -170,6 +183,8 @@ private:
     for (auto& one : round.begun)
       asking_[one] =
           std::make_unique<question_thread>(api_, one, inbox_, engine_);
+    if (round.refusal && round.refusal->status() == 403)
+      deny_inbound();
     if (round.refusal)
       return fail(errc::denied, round.refusal->body());
     if (!made && made.failure().code == errc::bad_input)
@@ -184,6 +199,7 @@ private:
       resolve_names(one);
     auto ok = engine_.apply(*made);
     listens_ = listens_ || ok;
+    applied_ = *std::move(made);
     return ok;
   }
 
@@ -194,6 +210,7 @@ private:
   xds::inquiry known_;
   xds::safeguards reported_;
   std::set<std::string> peer_warnings_;
+  std::optional<xds::tunnel_plan> applied_;
   bool listens_ = false;
   answer_inbox inbox_;
   std::map<std::string, std::unique_ptr<question_thread>> asking_;
