@@ -182,6 +182,19 @@ int call::refuse(const std::string& text) {
   return 1;
 }
 
+void call::warn(const std::string& text) {
+  refuse("Warning: " + printable(text));
+}
+
+// The arguments are not printed, because they may include a token.
+void call::warn_of_ignored_arguments() {
+  auto count = flags.arguments().size();
+  if (count > 0 && !has_read_arguments_)
+    warn("ignored the last " +
+         (count == 1 ? "argument" : std::to_string(count) + " arguments") +
+         ": this command takes only flags, in the form -NAME=VALUE");
+}
+
 int call::say(const std::string& text) {
   if (!has_reported_)
     to.out << text << '\n' << std::flush;

@@ -97,6 +97,10 @@ public:
   int refuse(const std::string& context, const Result& failed) {
     return refuse(context + ": " + failed.failure().text);
   }
+  /// Prints "Warning: TEXT" on standard error.
+  void warn(const std::string& text);
+  /// Warns of arguments that the command has never read.
+  void warn_of_ignored_arguments();
   /// Prints a line on standard output; returns exit code 0.
   int say(const std::string& text);
   bool wants_json() const { return format_ == "json"; }
@@ -110,6 +114,7 @@ public:
 
   std::string usage() const;
   const std::vector<std::string>& arguments() const {
+    has_read_arguments_ = true;
     return flags.arguments();
   }
   const command& about() const { return what_; }
@@ -133,6 +138,7 @@ private:
   bool help_;
   std::string format_ = "pretty";
   bool has_reported_ = false;
+  mutable bool has_read_arguments_ = false;
   std::optional<client::client> client_;
 };
 

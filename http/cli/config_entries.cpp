@@ -185,6 +185,8 @@ int config_write(call& c) {
     return c.refuse("Config entry not updated: " + which);
   if (auto& warning = got->headers["x-praetor-warning"]; !warning.empty())
     c.to.err << "Warning: " << warning << "\n";
+  if (index != 0 && !cas)
+    c.warn("-modify-index was ignored, because it requires -cas");
   return c.say("Config entry written: " + which);
 }
 

@@ -195,6 +195,8 @@ int run(const std::vector<std::string>& arguments, const streams& to,
   words.erase(words.begin(), words.begin() + static_cast<std::ptrdiff_t>(used));
   call c(*found, std::move(words), help, to, self, config, node);
   int code = found->run(c);
+  if (code == 0)
+    c.warn_of_ignored_arguments();
   to.out.flush();
   to.err.flush();
   return code;

@@ -26,6 +26,7 @@ struct registration {
   std::vector<std::string> tags;
   std::map<std::string, std::string> meta;
   std::map<std::string, std::string> tagged;
+  bool operator==(const registration&) const = default;
 
   void declare(flag_set& to) {
     to.text("name", name, "Name of the service.");
@@ -124,6 +125,8 @@ int register_all(call& c, const std::vector<json::value>& all) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
+  if (all.empty())
+    c.warn("the files define no service, so nothing was registered");
   for (const auto& service : all) {
     auto ask = api->write("PUT", "/v1/agent/service/register");
     ask.body = compact(service) + "\n";
@@ -153,6 +156,8 @@ int services_register(call& c) {
         "Service registration requires arguments or -id, not both.");
   if (by_files) {
     auto all = read_service_files(c.arguments(), c.to.err);
+    if (all && r != registration())
+      c.warn("flags that describe the service are ignored with a file");
     return all ? register_all(c, *all) : c.refuse("Error", all);
   }
   if (!r.socket_path.empty() && (r.port != 0 || !r.address.empty()))
@@ -181,6 +186,8 @@ int services_deregister(call& c) {
     if (!found)
       return c.refuse("Error", found);
     all = *found;
+    if (all.empty())
+      c.warn("the files define no service, so nothing was deregistered");
   }
   auto* api = c.connect();
   if (api == nullptr)

@@ -157,6 +157,9 @@ int tls_ca_create(call& c) {
   asked.common_name = common_name;
   if (!cluster_id.empty())
     asked.uri = "spiffe://" + cluster_id + "." + domain;
+  if (!is_limited && !names.empty())
+    c.warn("the CA can sign for any name: -additional-name-constraint requires "
+           "-name-constraint");
   if (is_limited) {
     asked.names = std::move(names);
     asked.names.push_back(domain);

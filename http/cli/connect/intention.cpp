@@ -250,6 +250,10 @@ int intention_create(call& c) {
   auto* api = c.connect();
   if (api == nullptr)
     return 1;
+  if (all->empty())
+    c.warn("no file was given, so no intention was created");
+  else if (by_files && (allows || denies || !meta.empty()))
+    c.warn("-allow, -deny and -meta are ignored with -file");
   for (const auto& one : *all)
     if (int code = put_intention(c, *api, one, replaces); code != 0)
       return code;

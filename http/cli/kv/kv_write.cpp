@@ -92,6 +92,14 @@ int say_put(call& c, const put_options& options, const std::string& key,
   if (!*done && options.renew)
     return c.refuse("Error! Did not renew " + key +
                     ": the key has expired, does not exist or has no TTL");
+  if (options.modify_index != 0 && !options.cas)
+    c.warn("-modify-index was ignored, because it requires -cas");
+  if (!options.session.empty() &&
+      (options.cas || !(options.acquire || options.release)))
+    c.warn(
+        "-session was ignored: it requires -acquire or -release, without -cas");
+  else if (options.acquire && options.release)
+    c.warn("-release was ignored, because -acquire was given");
   if (options.renew)
     return c.say("Success! Renewed: " + key);
   if (options.acquire && !options.cas)
