@@ -40,6 +40,28 @@ void show_written(const open_request& to, const serving_parts& with,
   });
 }
 
+constexpr const char* unmatched_prefix_warning =
+    "a key with this prefix does not exist, so nothing was deleted";
+
+// Empty unless the command is a recursive delete.
+std::string deleted_prefix(const model::command& command) {
+  auto* operation = std::get_if<model::kv_operation>(&command);
+  return operation && operation->verb == model::kv_verb::remove_tree
+             ? operation->key
+             : std::string();
+}
+
+// Before the delete at `index`, the state has its keys, and afterwards their
+// tombstone. A follower that lags further behind cannot know.
+bool has_deleted_nothing(const storage::state& state, const std::string& prefix,
+                         modify_index index) {
+  return state.applied + 1 >= index &&
+         std::ranges::all_of(state.shards, [&](const auto& shard) {
+           return shard.newest_entry(prefix) == 0 &&
+                  shard.newest_tombstone(prefix) < index;
+         });
+}
+
 // The last step of a write: only here does its outcome become HTTP.
 void conclude_write(const open_request& to,
                     const http::write_response_spec& spec,
@@ -47,7 +69,7 @@ void conclude_write(const open_request& to,
                     const std::string& warning = {}) {
   bool warns = !warning.empty() && outcome.failure.code == errc::ok &&
                outcome.failures.empty();
-  if (warns)
+  if (warns && warning != unmatched_prefix_warning)
     log::warn("agent.server: invalid setting: {}", warning);
   if (to.take_outcome(outcome))
     return;
@@ -204,20 +226,25 @@ void send_write(const open_request& to, const serving_parts& with,
   auto followed = write->followed = leave_for_log(to, with);
   auto* metric = traits_of(asked.command).request_timer;
   auto began = with.time->now();
-  auto done =
-      [=, &with, spec = std::move(asked.response), pending = *std::move(lease),
-       warning = write_warning(asked.command)](const model::outcome& outcome) {
-        come_back(to, with, followed, outcome);
-        auto now = with.time->now();
-        with.measured->time(metric, now - began, now);
-        if (spec.shows && outcome.failure.code == errc::ok)
-          return show_written(to, with, *spec.shows);
-        if (!who || outcome.results.empty())
-          return conclude_write(to, spec, outcome, warning);
-        auto seen = outcome;
-        permitted(*who, seen.results);
-        conclude_write(to, spec, seen, warning);
-      };
+  auto done = [=, &with, spec = std::move(asked.response),
+               pending = *std::move(lease),
+               prefix = deleted_prefix(asked.command),
+               warning = write_warning(asked.command)](
+                  const model::outcome& outcome) {
+    come_back(to, with, followed, outcome);
+    auto now = with.time->now();
+    with.measured->time(metric, now - began, now);
+    if (spec.shows && outcome.failure.code == errc::ok)
+      return show_written(to, with, *spec.shows);
+    if (!prefix.empty() && has_deleted_nothing(*with.readers->newest().shared(),
+                                               prefix, outcome.index))
+      return conclude_write(to, spec, outcome, unmatched_prefix_warning);
+    if (!who || outcome.results.empty())
+      return conclude_write(to, spec, outcome, warning);
+    auto seen = outcome;
+    permitted(*who, seen.results);
+    conclude_write(to, spec, seen, warning);
+  };
   outcome_handler awaited = if_awaited<model::outcome>(
       to, migrating ? retry_if_fenced(to, with, migrating, std::move(done))
                     : outcome_handler(std::move(done)));

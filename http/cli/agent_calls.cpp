@@ -1,6 +1,7 @@
 // event, maint, keygen, keyring and monitor.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/effects.hpp"
 #include "http/cli/text.hpp"
 #include "http/pattern.hpp"
 
@@ -142,8 +143,21 @@ int change_keys(call& c, client::client& api, const keyring_options& options) {
              std::to_string(options.relay_factor));
   json::value body{{"Key", options.install + options.use + options.remove}};
   ask.body = compact(body) + "\n";
-  auto done = api.call_ok(ask);
-  return done ? 0 : c.refuse("error", done);
+  bool was_absent =
+      !options.remove.empty() && is_unknown_gossip_key(api, options.remove);
+  if (auto done = api.call_ok(ask); !done)
+    return c.refuse("error", done);
+  if (was_absent)
+    c.warn("the key is not installed, so nothing was removed");
+  else
+    warn_of_missed_members(
+        c, api,
+        options.install.empty()
+            ? "They may be locked out. To let one rejoin, set encrypt to the "
+              "primary key and delete the keyring files in its data directory."
+            : "Repeat this command when they are back, before you use the "
+              "key.");
+  return 0;
 }
 
 } // namespace

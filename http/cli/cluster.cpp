@@ -1,6 +1,7 @@
 // info, join, leave, force-leave, reload, version, validate and help.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/effects.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/strings.hpp"
 #include "protocol/health/wording.hpp"
@@ -105,6 +106,7 @@ int join(call& c) {
   }
   if (joined == 0)
     return c.refuse("Failed to join any nodes.");
+  check_join(c, *api, wan);
   if (!wan)
     warn_of_other_clusters(c, *api);
   return c.say("Successfully joined cluster by contacting " +
@@ -147,6 +149,7 @@ int force_leave(call& c) {
   auto done = api->call_ok(ask);
   if (!done)
     return c.refuse("Error force leaving", done);
+  check_forced_leave(c, *api, c.arguments()[0], wan);
   return 0;
 }
 

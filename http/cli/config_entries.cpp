@@ -1,6 +1,7 @@
 // config write, read, list and delete.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/effects.hpp"
 #include "http/cli/text.hpp"
 #include "http/json/free_form.hpp"
 #include "http/json/hcl.hpp"
@@ -246,12 +247,16 @@ int config_delete(call& c) {
     which = file->key;
   }
   auto request = api->write("DELETE", which.path());
+  bool was_absent = is_absent(*api, request);
   request.add_if(flags.cas, "cas", std::to_string(flags.index));
   auto done = api->call_ok(request);
   if (!done)
     return c.refuse("Error deleting config entry " + which.both(), done);
   if (flags.cas && done->body.find("true") == std::string::npos)
     return c.refuse("Config entry not deleted: " + which.both());
+  if (was_absent)
+    c.warn("config entry " + which.both() +
+           " does not exist, so nothing was deleted");
   return c.say("Config entry deleted: " + which.both());
 }
 

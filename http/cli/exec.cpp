@@ -118,6 +118,9 @@ public:
                     took.count());
       c_.say(text);
     }
+    if (accepted_ == 0)
+      c_.warn("no node has acknowledged the command. Check the filters, "
+              "disable_remote_exec and the agents' ACL tokens.");
     return failed_ > 0 || finished_ < accepted_ ? 2 : 0;
   }
 

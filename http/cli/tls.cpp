@@ -3,7 +3,9 @@
 #include "http/cli/commands.hpp"
 #include "http/pki/issue.hpp"
 #include "protocol/base/ascii.hpp"
+#include "protocol/base/wall_time.hpp"
 
+#include <ctime>
 #include <ostream>
 #include <unistd.h>
 
@@ -205,6 +207,10 @@ int tls_cert_create(call& c) {
   auto made = issue_certificate(w.to_issue(), *authority);
   if (!made)
     return c.refuse(made.failure().text);
+  if (auto expiry = validity_of(*authority->chain.front()).before;
+      expiry < std::time(nullptr) + (w.days - 1) * 86'400)
+    c.warn("the certificate is valid only until " + format_time(expiry) +
+           ", when its CA expires");
   return save(c, *made, file(), key_file());
 }
 

@@ -1,5 +1,6 @@
 #include "http/cli/acl/acl.hpp"
 
+#include "http/cli/effects.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/health/wording.hpp"
@@ -233,9 +234,15 @@ int delete_record(call& c, const acl_kind& kind, const char* if_unspecified,
   if (!key)
     return 1;
   auto subject = kind.noun + " " + health::quote(*key);
-  auto done = api->call_ok(api->write("DELETE", kind.path + "/" + *key));
+  auto request = api->write("DELETE", kind.path + "/" + *key);
+  bool was_absent = is_absent(*api, request);
+  auto done = api->call_ok(request);
   if (!done)
     return c.refuse("Error deleting " + subject, done);
+  if (was_absent && &kind == &acl_tokens)
+    warn_of_unknown_accessor(c, *api, *key);
+  else if (was_absent)
+    c.warn(subject + " does not exist, so nothing was deleted");
   return c.say(capitalised(subject) + " deleted successfully");
 }
 

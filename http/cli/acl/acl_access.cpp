@@ -2,6 +2,7 @@
 
 #include "http/cli/acl/acl.hpp"
 #include "http/cli/commands.hpp"
+#include "http/cli/effects.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/ascii.hpp"
 #include "protocol/health/wording.hpp"
@@ -156,6 +157,7 @@ int acl_set_agent_token(call& c) {
   auto done = api->call_ok(ask);
   if (!done)
     return c.refuse("Failed to set ACL token " + health::quote(words[0]), done);
+  check_agent_token(c, *api, name, *token);
   return c.say("ACL token " + health::quote(words[0]) + " set successfully");
 }
 

@@ -15,7 +15,8 @@ namespace {
 /// Entries or keys below a path; none where the agent says 404.
 result<json::value> fetch_keys(client::client& api, const std::string& key,
                                const char* mode,
-                               const std::string& separator = "") {
+                               const std::string& separator = "",
+                               bool* is_filtered = nullptr) {
   auto ask = for_any_key(api.read("/v1/kv/" + key));
   if (*mode != '\0')
     ask.query.emplace_back(mode, "");
@@ -27,6 +28,9 @@ result<json::value> fetch_keys(client::client& api, const std::string& key,
       !response->headers.contains("x-consul-index"))
     return bad_input("no agent serves the path prefix " + prefix +
                      "; check -http-addr");
+  if (response && is_filtered != nullptr)
+    *is_filtered =
+        response->headers.contains("x-consul-results-filtered-by-acls");
   return client::json_body_or(response, json::array());
 }
 
@@ -145,10 +149,16 @@ int kv_export(call& c) {
   if (!api)
     return api.exit_code();
   const auto& words = c.arguments();
-  auto found =
-      fetch_keys(*api, plain_key(words.empty() ? "" : words[0]), "recurse");
+  bool is_filtered = false;
+  auto found = fetch_keys(*api, plain_key(words.empty() ? "" : words[0]),
+                          "recurse", "", &is_filtered);
   if (!found)
     return c.refuse("Error querying Consul agent", found);
+  if (is_filtered)
+    c.warn("the export is incomplete: ACLs hide some keys from this token");
+  else if (found->is_array() && found->get_array().empty())
+    c.warn(
+        "the export is empty: no key with this prefix exists or is readable");
   json::array out;
   for (const auto& v : items_of(*found)) {
     out.push_back({{"key", text_of(v, "Key")},

@@ -1,6 +1,7 @@
 // kv put, kv delete and kv import.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/effects.hpp"
 #include "http/cli/kv/kv_entries.hpp"
 #include "http/json/base64.hpp"
 #include "http/uri.hpp"
@@ -179,17 +180,23 @@ int kv_delete(call& c) {
   if (api == nullptr)
     return 1;
   auto what = for_any_key(api->write("DELETE", "/v1/kv/" + key));
+  bool was_absent = !recurse && is_absent(*api, what);
   what.add_if(recurse, "recurse");
   what.add_if(cas, "cas", std::to_string(modify_index));
-  auto done = yes_or_no(*api, what);
+  auto done = api->call_ok(what);
   if (!done && recurse)
     return c.refuse("Error! Did not delete prefix " + key, done);
   if (!done && cas)
     return c.refuse("Error! Did not delete key " + key, done);
   if (!done)
     return c.refuse("Error deleting key " + key, done);
-  if (!*done && cas)
+  if (cas && done->body.find("true") == std::string::npos)
     return c.refuse("Error! Did not delete key " + key + ": CAS failed");
+  if (was_absent)
+    c.warn("key " + key + " does not exist, so nothing was deleted" +
+           (key.ends_with('/') ? ". To delete a prefix, use -recurse." : ""));
+  if (auto& warning = done->headers["x-praetor-warning"]; !warning.empty())
+    c.warn(warning);
   return c.say(recurse ? "Success! Deleted keys with prefix: " + key
                        : "Success! Deleted key: " + key);
 }

@@ -2,6 +2,7 @@
 
 #include "http/cli/acl/acl.hpp"
 #include "http/cli/commands.hpp"
+#include "http/cli/effects.hpp"
 #include "http/cli/text.hpp"
 #include "http/doctor/features.hpp"
 #include "protocol/base/duration.hpp"
@@ -262,9 +263,12 @@ int raft_transfer_leader(call& c) {
     return api.exit_code();
   auto request = api->write("POST", "/v1/operator/raft/transfer-leader");
   request.add_unless_empty("id", id);
+  auto previous = read_leader_id(*api);
   auto response = fetch(*api, request);
-  if (response && truth_of(*response, "Success"))
+  if (response && truth_of(*response, "Success")) {
+    check_leader_transfer(c, *api, previous, id);
     return c.say("Success");
+  }
   return c.refuse("Failed to transfer leadership: " +
                   (response ? compact(*response) : response.failure().text));
 }
@@ -366,6 +370,8 @@ int autopilot_set_config(call& c) {
   if (done->body.find("true") == std::string::npos)
     return c.refuse("Configuration could not be atomically updated, please "
                     "try again");
+  if (changes.empty() && !cleanup && !no_migration)
+    c.warn("no setting was given, so nothing was changed");
   return c.say("Configuration updated!");
 }
 

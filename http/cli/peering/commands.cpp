@@ -1,6 +1,7 @@
 // The commands that manage cluster peerings and exports.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/effects.hpp"
 #include "http/cli/text.hpp"
 #include "protocol/base/strings.hpp"
 
@@ -146,8 +147,11 @@ int peering_delete(call& c) {
     return api.exit_code();
   auto request = api->write("DELETE", "/v1/peering/");
   request.id = name;
+  const bool was_absent = is_absent(*api, request);
   if (auto response = api->call_ok(request); !response)
     return c.refuse("Error deleting peering for " + name, response);
+  if (was_absent)
+    c.warn("peering " + name + " does not exist, so nothing was deleted");
   return c.say("Successfully submitted peering connection, " + name +
                ", for deletion");
 }

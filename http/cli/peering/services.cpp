@@ -1,6 +1,7 @@
 // services export and services imported-services.
 
 #include "http/cli/commands.hpp"
+#include "http/cli/effects.hpp"
 #include "http/cli/text.hpp"
 
 #include <boost/json.hpp>
@@ -64,6 +65,9 @@ int services_export(call& c) {
     return c.refuse("Error writing config entry", response);
   if (!response->body.starts_with("true"))
     return c.refuse("Config entry was changed during update. Please try again");
+  for (const auto& peer : split_list(peers, ','))
+    if (is_absent(*api, {.path = "/v1/peering/", .id = peer}))
+      c.warn("peering " + peer + " does not exist, so it receives nothing yet");
   return c.say("Successfully exported service \"" + name +
                "\" to cluster peers \"" + peers + "\"");
 }

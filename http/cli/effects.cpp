@@ -1,0 +1,194 @@
+#include "http/cli/effects.hpp"
+
+#include "http/cli/text.hpp"
+#include "protocol/base/strings.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <set>
+
+namespace praetor::http::cli {
+namespace {
+
+// Serf's numbers for the status of a member.
+constexpr std::uint64_t serf_alive = 1;
+constexpr std::uint64_t serf_leaving = 2;
+constexpr std::uint64_t serf_left = 3;
+constexpr std::uint64_t serf_failed = 4;
+
+// A check must not hold up a command for long while there is no leader.
+result<client::response> read_for_check(const client::client& api,
+                                        client::request request) {
+  request.method = "GET";
+  request.timeout = std::chrono::seconds(3);
+  return api.call(request);
+}
+
+// Null if the request fails.
+boost::json::value json_for_check(const client::client& api,
+                                  client::request request) {
+  auto body = client::json_body(read_for_check(api, std::move(request)));
+  if (!body)
+    return nullptr;
+  return *std::move(body);
+}
+
+client::request pool_request(bool wan) {
+  client::request request{.path = "/v1/agent/members"};
+  request.add_if(wan, "wan", "1");
+  return request;
+}
+
+// Autopilot turns a failed server into one that has left.
+bool may_return(const boost::json::value& member) {
+  auto state = number_of(member, "Status");
+  return state == serf_failed ||
+         (state == serf_left &&
+          text_of(member_of(member, "Tags"), "role") == "consul");
+}
+
+bool means_absent(const result<client::response>& response) {
+  return response &&
+         (response->status == 404 ||
+          (response->status == 403 &&
+           response->body.find("ACL not found") != std::string::npos));
+}
+
+result<client::response> read_token_by_secret(const client::client& api,
+                                              const std::string& secret) {
+  auto settings = api.how();
+  settings.token = secret;
+  return read_for_check(client::client(settings),
+                        api.write("GET", "/v1/acl/token/self"));
+}
+
+} // namespace
+
+bool is_absent(const client::client& api, client::request deletion) {
+  return means_absent(read_for_check(api, std::move(deletion)));
+}
+
+void warn_of_unknown_accessor(call& c, const client::client& api,
+                              const std::string& id) {
+  auto token = client::json_body(read_token_by_secret(api, id));
+  if (!token) {
+    c.warn(
+        "a token with this accessor ID does not exist, so nothing was deleted");
+    return;
+  }
+  c.warn("nothing was deleted: this is the secret of a token that is still "
+         "valid. To delete it, run: " +
+         c.self.command +
+         " acl token delete -accessor-id=" + text_of(*token, "AccessorID"));
+}
+
+void check_agent_token(call& c, const client::client& api,
+                       std::string_view type, const std::string& secret) {
+  if (secret.empty()) {
+    c.warn("the token is empty, so the agent no longer has one of this type");
+    return;
+  }
+  const bool is_file = ::access(secret.c_str(), F_OK) == 0;
+  // The servers do not know the recovery token.
+  if (type == "agent_master" && !is_file)
+    return;
+  auto response = read_token_by_secret(api, secret);
+  if (response && response->status == 200)
+    return;
+  if (is_file)
+    c.warn("the agent now uses the name of a file as its token. To use the "
+           "file's content, pass @" +
+           secret);
+  else if (means_absent(response))
+    c.warn("the agent now uses a token that does not exist (ACL not found). "
+           "Pass the token's SecretID, or @FILE to read it from a file.");
+  else
+    c.warn("failed to verify that the token exists: " +
+           (response ? response->body : response.failure().text));
+}
+
+bool is_unknown_gossip_key(const client::client& api, const std::string& key) {
+  auto pools = items_of(json_for_check(api, {.path = "/v1/operator/keyring"}));
+  return !pools.empty() && std::ranges::none_of(pools, [&](const auto& pool) {
+    return fields_of(member_of(pool, "Keys")).contains(key);
+  });
+}
+
+void warn_of_missed_members(call& c, const client::client& api,
+                            const char* consequence) {
+  constexpr std::size_t listed_max = 10;
+  std::set<std::string> failed;
+  auto response = read_for_check(api, pool_request(false));
+  auto members = client::json_body(response);
+  if (!members || items_of(*members).empty() ||
+      response->headers.contains("x-consul-results-filtered-by-acls"))
+    c.warn("failed members miss this change, and listing all of them requires "
+           "node:read");
+  if (members)
+    for (const auto& member : items_of(*members))
+      if (may_return(member))
+        failed.insert(text_of(member, "Name"));
+  // The keyring is changed in all datacenters.
+  for (const auto& datacenter :
+       strings_of(json_for_check(api, {.path = "/v1/catalog/datacenters"})))
+    for (const auto& check : items_of(json_for_check(
+             api, {.path = "/v1/health/state/critical",
+                  .query = {{"dc", datacenter},
+                            {"filter", "CheckID == serfHealth"}}})))
+      failed.insert(text_of(check, "Node"));
+  if (failed.empty())
+    return;
+  std::vector<std::string> names(failed.begin(), failed.end());
+  if (names.size() > listed_max) {
+    names.resize(listed_max);
+    names.push_back("and " + std::to_string(failed.size() - listed_max) +
+                    " more");
+  }
+  c.warn("failed members have missed this change: " + join_with(names, ", ") +
+         ". " + consequence);
+}
+
+void check_forced_leave(call& c, const client::client& api,
+                        const std::string& node, bool wan) {
+  for (const auto& member : items_of(json_for_check(api, pool_request(wan))))
+    if (auto state = number_of(member, "Status");
+        text_of(member, "Name") == node &&
+        (state == serf_alive || state == serf_leaving))
+      c.warn(node +
+             " has not failed, and stays a member if it is running. "
+             "Stop its agent first, or run on that host: " +
+             c.self.command + " leave");
+}
+
+void check_join(call& c, const client::client& api, bool wan) {
+  auto response = read_for_check(api, pool_request(wan));
+  auto members = client::json_body(response);
+  if (members && items_of(*members).size() == 1 &&
+      !response->headers.contains("x-consul-results-filtered-by-acls"))
+    c.warn("the agent is still the only member: it has contacted only itself");
+}
+
+std::string read_leader_id(const client::client& api) {
+  auto raft =
+      json_for_check(api, api.write("GET", "/v1/operator/raft/configuration"));
+  for (const auto& server : items_of(member_of(raft, "Servers")))
+    if (truth_of(server, "Leader"))
+      return text_of(server, "ID");
+  return {};
+}
+
+// The leader responds when a new term begins, before the election is decided.
+void check_leader_transfer(call& c, const client::client& api,
+                           const std::string& previous,
+                           const std::string& wanted) {
+  auto leader = read_leader_id(api);
+  if (leader.empty())
+    c.warn("the leader has stepped down, but no new leader is known yet");
+  else if (leader == previous)
+    c.warn("leadership has not moved: server " + leader + " was elected again");
+  else if (!wanted.empty() && leader != wanted)
+    c.warn("server " + leader + " was elected instead of " + wanted);
+}
+
+} // namespace praetor::http::cli
