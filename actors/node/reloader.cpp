@@ -5,11 +5,28 @@
 #include "actors/config/container.hpp"
 #include "actors/config/flags.hpp"
 #include "actors/config/runnable.hpp"
+#include "actors/messages/job_board.hpp"
+#include "protocol/base/strings.hpp"
 
 #include <algorithm>
 
 namespace praetor::actors {
 namespace {
+
+constexpr job_kind reload_job{
+    .name = "reload",
+    .problem = "Failed to reload the configuration",
+    .advice = "Correct the files before the agent restarts, then send it "
+              "SIGHUP: systemctl reload praetor",
+    .grace = {}};
+
+constexpr job_kind restart_required_job{
+    .name = "restart-required",
+    .problem = "Changed settings are not in effect",
+    .advice =
+        "Restart the agent, one server at a time: systemctl restart praetor",
+    .level = health::severity::note,
+    .grace = {}};
 
 void log_unapplied_settings(const agent_config& previous,
                             const reload_plan& plan) {
@@ -50,6 +67,17 @@ bool config_reloader::poll_files() {
 result<std::vector<std::string>>
 config_reloader::reload(node& running, reload_trigger trigger) {
   const std::lock_guard guard(mutex_);
+  auto unapplied = apply_files(running, trigger);
+  process_jobs().report(reload_job, unapplied);
+  if (unapplied && unapplied->empty())
+    process_jobs().forget(restart_required_job);
+  else if (unapplied)
+    process_jobs().fail(restart_required_job, join_with(*unapplied, ", "));
+  return unapplied;
+}
+
+result<std::vector<std::string>>
+config_reloader::apply_files(node& running, reload_trigger trigger) {
   log::info("agent: Reloading configuration...");
   auto fresh = reload_config(args_);
   if (!fresh)

@@ -26,6 +26,9 @@ public:
   bool poll_files();
 
 private:
+  result<std::vector<std::string>> apply_files(node& running,
+                                               reload_trigger trigger);
+
   std::vector<std::string> args_;
   std::mutex mutex_; // serializes reloads and guards `files_`
   file_watch files_;
