@@ -54,6 +54,7 @@ struct write_action {
   std::string token = {};
   /// Set if a migration would forward the request to Consul unchanged.
   std::shared_ptr<const request> origin = {};
+  bool is_from_agent = false; // such as anti-entropy, and not an HTTP client
 };
 
 /// Restores earlier versions of keys.

@@ -13,6 +13,7 @@
 #include "protocol/model/acl/builtin_policies.hpp"
 #include "protocol/model/command_traits.hpp"
 #include "storage/state/kv/tree_reads.hpp"
+#include "storage/state/migration/mirrored_hosts.hpp"
 #include "storage/state/migration/record.hpp"
 
 namespace praetor::actors {
@@ -212,7 +213,11 @@ void send_write(const open_request& to, const serving_parts& with,
   if (!lease)
     return refuse(to, lease.failure());
   std::shared_ptr<http::write_action> migrating;
-  if (with.readers->newest().shared()->migration) {
+  if (auto newest = with.readers->newest().shared(); newest->migration) {
+    // A moved agent may sync before the leader has seen it join.
+    if (auto ok = storage::check_mirrored_hosts(newest->catalog, asked.command);
+        !ok && !asked.is_from_agent)
+      return to.answer(http::error_reply(409, ok.failure().text));
     if (send_home(to, with, asked))
       return;
     migrating = std::make_shared<http::write_action>(asked);

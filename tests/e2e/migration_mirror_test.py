@@ -51,6 +51,21 @@ def await_ports(migration, node, ports):
               lambda agent=agent: ports_on(agent, node) == ports)
 
 
+def check_copy_is_read_only(agent, node):
+    edge = f"node={node}&service-id=edge"
+    for path, body in (
+            (f"operator/node/maintenance?node={node}&enable=true", None),
+            (f"operator/node/weights?{edge}&if-passing=2&if-warning=1", None),
+            (f"operator/node/deregister?{edge}", None),
+            ("catalog/register", {"Node": node, "Address": "127.0.0.9"}),
+            ("catalog/deregister", {"Node": node}),
+            ("txn", [{"Service": {"Verb": "delete", "Node": node,
+                                  "Service": {"ID": "edge"}}}])):
+        response = agent.http("PUT", f"/v1/{path}", body, headers=AS_ADMIN)
+        equal(response.status, 409, path)
+        contains(response.text, "runs Consul")
+
+
 def check_agent_services(source, node, target):
     write(source, "/v1/agent/service/register",
           {"Name": "api", "Port": 81, "Tags": ["v1"], "Check": {"TTL": "1h"},
@@ -64,7 +79,11 @@ def check_agent_services(source, node, target):
     equal(healthy_nodes(target, "api"), [], "healthy instances")
     write(source, "/v1/agent/check/pass/service:api")
     until("health is mirrored", lambda: healthy_nodes(target, "api") == [node])
-    write(target, "/v1/catalog/deregister", {"Node": node, "ServiceID": "edge"})
+    if origin_of(target, node) == "consul":
+        check_copy_is_read_only(target, node)
+    else:
+        write(target, "/v1/catalog/deregister",
+              {"Node": node, "ServiceID": "edge"})
     until("the copy is repaired", lambda: "edge" in ports_on(target, node))
     for service in ("api", "edge"):
         write(source, f"/v1/agent/service/deregister/{service}")

@@ -168,6 +168,7 @@ propose_for_agent(rpc_server_ptr self, const proposal& command,
   auto write = std::make_shared<http::write_action>();
   write->command = logged->what;
   write->token = credentials.token;
+  write->is_from_agent = true;
   with_author(*call, self, *logged, credentials, [=, &with] {
     if (is_trusted_agent(with, write->token))
       send_write(*call, with, std::move(*write));
