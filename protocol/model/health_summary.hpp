@@ -47,6 +47,8 @@ struct node_summary : health_summary {
   std::optional<double> round_trip;           // in seconds
   /// Only filled for a search. The names belong to the catalog.
   std::vector<std::string_view> services;
+  /// During a live migration: "consul", "praetor" or "external".
+  std::string_view side;
 };
 
 /// A node or an instance. The records belong to the catalog.

@@ -34,6 +34,8 @@ void write_summary_fields(json_writer& json, const model::node_summary& row) {
   json.field("Name", row.name);
   json.field("Address", row.node->address);
   json.field("Status", name_of(row.level));
+  if (!row.side.empty())
+    json.field("Side", row.side);
   if (row.round_trip) {
     json.key("RoundTrip");
     json.number(*row.round_trip);

@@ -1,7 +1,9 @@
 #include "storage/state/catalog/catalog_summary.hpp"
 
 #include "protocol/model/acl/permitted.hpp"
+#include "protocol/model/migration/mirror_plan.hpp"
 #include "storage/state/catalog/distance_sort.hpp"
+#include "storage/state/migration/mirrored_hosts.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -167,7 +169,9 @@ catalog_summary::nodes(const std::string& near, bool with_services) const {
       distances.is_known() &&
       (!who_ || may_see_result(*who_, *catalog_.node(near)));
   std::vector<model::node_summary> rows;
+  bool is_migrating = false; // then at least Consul's servers are mirrored
   catalog_.node_records().each_from("", [&](auto& name, auto& node) {
+    is_migrating |= is_copy_from(model::mirror_side::consul, *node);
     if (who_ && !may_see_result(*who_, *node))
       return true;
     auto& row = rows.emplace_back();
@@ -190,6 +194,9 @@ catalog_summary::nodes(const std::string& near, bool with_services) const {
           row.services.emplace_back(instance->name);
     return true;
   });
+  if (is_migrating)
+    for (auto& row : rows)
+      row.side = migration_side(catalog_, row.name);
   return rows;
 }
 
