@@ -34,7 +34,8 @@ inline constexpr std::array features = {
             "templated policies and other writes of the Consul 1.22 API, and "
             "Raft snapshots that refer to history files"},
     feature{"large-restores", "ft_lr", "large_restores_since",
-            "restoring snapshots of more than 256 MiB"},
+            "restoring snapshots of more than 256 MiB, and the list of hosts "
+            "in a live migration"},
 };
 
 /// The value of a server that never ran an earlier release.

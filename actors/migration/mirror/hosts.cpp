@@ -70,8 +70,31 @@ std::set<std::string> vacant_addresses(const mirror_state& state,
   return vacant;
 }
 
+// Both member lists forget a host some time after it has stopped.
+void remember_hosts(const mirror_state& state, const gossip_members& pool) {
+  auto& progress = *state.progress;
+  if (auto record = state.shared->state.newest().shared()->migration;
+      record && progress.seen_hosts.empty())
+    progress.seen_hosts.insert(record->hosts.begin(), record->hosts.end());
+  for (const auto& [name, member] : state.consul_members)
+    if (!member.is_server)
+      progress.add_seen_host(member.name);
+  progress.failed_praetor_hosts.clear();
+  for (const auto& [name, member] : pool.members) {
+    if (gossip::tag_of(member.tags, "role") == "consul")
+      continue;
+    progress.add_seen_host(name);
+    auto other = state.consul_members.find(model::fold(name));
+    if (member.status == member_status::failed &&
+        (other == state.consul_members.end() ||
+         other->second.status != member_status::alive))
+      progress.failed_praetor_hosts.push_back(name);
+  }
+}
+
 void report_hosts(const mirror_state& state, const gossip_members& pool) {
   auto& progress = *state.progress;
+  remember_hosts(state, pool);
   progress.praetor_hosts = progress.praetor_servers = {};
   progress.consul_hosts = progress.consul_servers = {};
   for (const auto& [name, member] : pool.members)

@@ -10,12 +10,20 @@ namespace {
 template <class Archive, archive::is_a<migration> T>
 void migration_fields(Archive& a, T& record) {
   auto& [consul, phase, failure, consul_index, pause, force, warnings, own_acls,
-         pending_restore, key_list_floor, epoch, created, modified] = record;
+         pending_restore, key_list_floor, hosts, epoch, created, modified] =
+      record;
   auto& [addresses, token, ca_pem, cert_pem, key_pem, server_name] = consul;
   in_order(a, addresses, token, ca_pem, cert_pem, key_pem, server_name);
   a.small(phase, migration_phase::rolling_back);
   in_order(a, failure, pause, force, warnings, own_acls, consul_index,
            pending_restore, key_list_floor, epoch, created, modified);
+  // Without hosts, the record has the format of earlier releases.
+  if constexpr (std::is_same_v<Archive, archive::reader>) {
+    if (!a.in.at_end())
+      in_order(a, hosts);
+  } else if (!hosts.empty()) {
+    in_order(a, hosts);
+  }
 }
 
 } // namespace

@@ -42,7 +42,7 @@ struct migration {
   /// Whether this cut-over or rollback may lose what it would otherwise name
   /// in `failure`.
   bool force = false;
-  /// What the last rollback could not take back.
+  /// What the steps since the last cut-over began have discarded and saved.
   std::vector<std::string> warnings;
   /// The IDs of the tokens, policies and roles that only this cluster has. It
   /// has no value until Consul's ACLs are first copied. A rollback adds digests
@@ -54,6 +54,10 @@ struct migration {
   /// The lowest index of a list of keys. It stands in for the tombstones of the
   /// keys that were deleted during the cut-over, which Consul does not list.
   modify_index key_list_floor = 0;
+
+  /// The sorted names of all client agents that a leader has seen on either
+  /// side. Storing any needs the feature `large-restores`.
+  std::vector<std::string> hosts;
 
   // Applying the log sets the remaining fields.
   std::uint64_t epoch = 0; // the number of times that the home has changed
@@ -71,6 +75,9 @@ struct migration {
 
 /// In Consul, this check replaces `serfHealth` on hosts that run praetor.
 inline constexpr const char* mirrored_health_check = "praetorHealth";
+
+/// The name of the fence's ACL policy, node and session in Consul.
+inline constexpr const char* consul_fence_name = "praetor-fence";
 
 namespace topic {
 inline constexpr const char* migration = "migration:";
