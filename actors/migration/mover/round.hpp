@@ -6,19 +6,34 @@
 
 #include "actors/migration/consul_client.hpp"
 #include "storage/consul/msgpack.hpp"
+#include "storage/disk/disk.hpp"
 #include "storage/state/migration/import.hpp"
 
 #include <functional>
 
 namespace praetor::actors {
 
-/// These functions block.
+/// Where this server saves the data that a step would destroy.
+struct rescue_directory {
+  std::shared_ptr<storage::disk> disk;
+  std::string path;
+  std::string node;
+  bool is_temporary = false; // the server has no data directory
+};
+
+/// The functions block.
 struct mover_io {
   std::function<consul_response(const consul_request&)> call;
   std::function<model::outcome(const model::command&)> propose;
   std::function<state_ptr()> local;
   std::function<instant()> now;
   std::function<void(span)> sleep;
+
+  bool allows_by_default = false; // the default ACL policy of both sides
+  rescue_directory rescue;
+  /// The parts of Consul's catalog that do not move to praetor.
+  std::vector<std::string> unmirrored;
+  std::vector<std::string> hosts; // for the record, if it lacks any
 };
 
 /// The time limit for saving or restoring a snapshot of Consul.

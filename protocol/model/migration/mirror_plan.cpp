@@ -330,6 +330,8 @@ bool is_copy_from(mirror_side origin, const node& record) {
 }
 
 mirror_plan plan_mirror(const mirror_input& input) {
+  if (input.consul && input.consul->node.name == consul_fence_name)
+    return {};
   auto in_consul = liveness_of(input.consul);
   auto in_praetor = liveness_of(input.praetor);
   if (input.consul && input.is_live_consul_member &&

@@ -46,6 +46,7 @@ public:
 
   /// The index of the last change of any key of this shard.
   modify_index last_changed() const { return last_changed_; }
+  const auto& entries() const { return entries_; }
   std::size_t size() const { return entries_.size(); }
   std::size_t tombstones() const { return tombstones_.size(); }
 
