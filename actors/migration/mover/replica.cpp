@@ -1,6 +1,7 @@
 #include "actors/migration/mover/replica.hpp"
 
 #include "actors/migration/mover/acl_reader.hpp"
+#include "actors/migration/mover/rescue.hpp"
 #include "storage/state/migration/difference.hpp"
 
 namespace praetor::actors {
@@ -121,6 +122,7 @@ result<consul_snapshot> consul_replica::read_snapshot(mover_round& round) {
                               .body_chunks = chunks});
   if (!response.is_ok())
     return fail(errc::unavailable, action + ": " + response.error_text());
+  keep_consul_copy(round, response.index, *chunks);
   auto snapshot = decode_consul_snapshot(*chunks);
   if (!snapshot)
     return named(action, snapshot.failure());

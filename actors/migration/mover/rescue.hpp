@@ -1,0 +1,42 @@
+#pragma once
+
+// Saves the data that a step of the migration is about to destroy or abandon,
+// on the leader's disk. The step fails if the files are not durable.
+
+#include "actors/migration/mover/round.hpp"
+
+namespace praetor::actors {
+
+struct lost_data {
+  /// `after` is the version to save. Without it, a deletion is lost.
+  std::vector<model::change> records;
+  std::vector<std::string> other_labels;
+
+  bool is_empty() const { return records.empty() && other_labels.empty(); }
+  std::vector<std::string> labels() const;
+};
+
+/// The keys, sessions, prepared queries, config entries and intentions.
+lost_data application_data(const storage::state& state);
+
+enum class rescue_source : std::uint8_t { praetor, consul, last_consul_copy };
+
+/// Writes a list of the data, its keys for `kv import`, and a snapshot of the
+/// source. Returns a text that names the data and the files.
+result<std::string> rescue(const mover_round& round, const std::string& step,
+                           const lost_data& data, rescue_source source);
+
+/// Calls `rescue`, and stores `intro` with its text among the record's
+/// warnings, so that the operator sees it even if the step is interrupted.
+status rescue_and_warn(mover_round& round, const std::string& step,
+                       const std::string& intro, const lost_data& data,
+                       rescue_source source);
+
+/// Keeps the snapshot with the highest index, in case Consul is lost before the
+/// cut-over. A failure is only logged.
+void keep_consul_copy(const mover_round& round, modify_index index,
+                      const std::deque<std::string>& archive);
+/// Fails with `errc::not_found` if this server has no such snapshot.
+result<storage::state> read_consul_copy(const mover_round& round);
+
+} // namespace praetor::actors
