@@ -35,12 +35,12 @@ using bridge_actor = caf::typed_actor<
     caf::reacts_to<at::publish, state_update>,
     /// Responds once the actor has copied all that was written before this
     /// request, or has failed to. `errc::ok` means success.
-    caf::replies_to<at::sync>::with<error>>;
-
-using catalog_mirror_actor = bridge_actor::extend<
-    /// `migrate finish` is about to remove the record: cleans up. An error
-    /// refuses the command.
+    caf::replies_to<at::sync>::with<error>,
+    /// `migrate finish` is about to remove the record. The mirror cleans up,
+    /// and the mover saves what only Consul has. An error refuses the command.
     caf::replies_to<at::leave>::with<error>>;
+
+using catalog_mirror_actor = bridge_actor;
 
 /// Mirrors the catalog in both directions.
 catalog_mirror_actor spawn_catalog_mirror(const bridge_context& context);

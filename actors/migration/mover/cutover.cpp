@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/migration/mover/key_reader.hpp"
+#include "actors/migration/mover/rescue.hpp"
 #include "protocol/model/migration/mirror_plan.hpp"
 #include "storage/state/kv/key_reads.hpp"
 #include "storage/state/migration/difference.hpp"
@@ -32,10 +33,20 @@ status check_cutover(const mover_round& round, const consul_replica& replica) {
     return fail(errc::conflict,
                 "these hosts still run Consul: " + abridged_names(hosts));
   if (!replica.unsupported().empty() && !round.record().force)
-    return fail(errc::unsupported, "praetor cannot store " +
-                                       abridged_names(replica.unsupported()) +
-                                       "; use -force to continue without them");
+    return fail(
+        errc::unsupported,
+        "praetor cannot store " + abridged_names(replica.unsupported()) +
+            "; use -force to save them to a file and continue without them");
   return {};
+}
+
+status rescue_ignored_records(mover_round& round,
+                              const consul_replica& replica) {
+  lost_data ignored{{}, replica.unsupported()};
+  std::ranges::copy(round.io().unmirrored,
+                    std::back_inserter(ignored.other_labels));
+  return rescue_and_warn(round, "cutover", "The cut-over leaves behind ",
+                         ignored, rescue_source::consul);
 }
 
 // If a session that a rollback left here ended, it would release copied locks.
@@ -97,7 +108,6 @@ status make_praetor_home(mover_round& round, model::migration record,
   if (!moved)
     return moved.failure();
   record.phase = model::migration_phase::cut_over;
-  record.warnings.clear();
   storage::import_batch batch{.migration = encode_migration(record)};
   for (const auto& session : *moved)
     batch.records.push_back(
@@ -145,6 +155,8 @@ status run_cutover(mover_round& round, consul_replica& replica) {
   if (!snapshot)
     return snapshot.failure();
   prepared = copy_keys(round, replica, snapshot->content.made);
+  if (prepared && round.record().force)
+    prepared = rescue_ignored_records(round, replica);
   // Changed configuration needs another snapshot, best taken before the pause.
   if (prepared)
     prepared = replica.update(round);

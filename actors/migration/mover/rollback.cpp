@@ -141,14 +141,16 @@ status check_rollback(const mover_round& round,
                 "management token with the same secret");
   auto risks = describe_direct_writes(round, consul);
   if (!risks.empty())
-    risks += "; a rollback would overwrite these changes. ";
+    risks += "; a rollback would overwrite these changes. Stop those clients "
+             "first. ";
   if (record.pending_restore > consul.rollback_marker)
     risks += "The restore of an interrupted rollback may still reach Consul, "
              "and would erase later writes. Try again in a minute. If this "
              "persists, restart Consul's servers one by one to cancel it. ";
   if (risks.empty() || record.force)
     return {};
-  return fail(errc::conflict, risks + "Use -force to roll back regardless");
+  return fail(errc::conflict, risks + "Use -force to save what is overwritten "
+                                      "to a file, and roll back regardless");
 }
 
 // Returns the config entries and intentions that Consul cannot store.
@@ -171,28 +173,27 @@ export_configuration(const mover_round& round,
   return losses;
 }
 
-std::vector<std::string> rollback_warnings(const storage::state& local,
-                                           const storage::state& consul) {
-  std::vector<std::string> warnings;
-  std::vector<std::string> expiring_keys;
+// Adds what no rollback can take back, and so needs no `-force`.
+void add_inevitable_losses(std::vector<std::string>& labels,
+                           const storage::state& local,
+                           const storage::state& consul) {
+  if (!configuration_difference(local, consul).authority.empty())
+    labels.emplace_back("the changes to the Connect CA");
   for (const auto& shard : local.shards)
     shard.limits().each("", [&](const std::string& key, const auto&) {
-      expiring_keys.push_back(key);
+      labels.push_back("the TTL of key \"" + key + "\"");
       return true;
     });
-  if (!expiring_keys.empty())
-    warnings.push_back("These keys lost their TTL in the rollback: " +
-                       abridged_names(expiring_keys));
-  if (!configuration_difference(local, consul).authority.empty())
-    warnings.emplace_back("The rollback discarded the changes to the Connect "
-                          "CA since the cut-over");
-  return warnings;
 }
 
-// Checks the rollback and exports the configuration. Returns the warnings.
-result<std::vector<std::string>>
-prepare_rollback(mover_round& round, const storage::consul_state& consul) {
+// Checks the rollback, saves what it discards, and exports the configuration.
+status prepare_rollback(mover_round& round,
+                        const storage::consul_state& consul) {
   auto allowed = check_rollback(round, consul);
+  if (allowed && round.record().force)
+    allowed = rescue_and_warn(
+        round, "rollback", "The rollback overwrites Consul's ",
+        list_direct_writes(round, consul), rescue_source::consul);
   // If this rollback fails, its exports must not count as direct writes.
   auto record = round.record();
   for (const auto& entry : config_differences(round.local(), consul.made))
@@ -206,16 +207,15 @@ prepare_rollback(mover_round& round, const storage::consul_state& consul) {
     return allowed.failure();
   auto losses = export_configuration(round, consul);
   if (!losses)
-    return losses;
-  auto warnings = rollback_warnings(round.local(), consul.made);
-  if (losses->empty())
-    return warnings;
-  auto text = "Consul cannot store " + abridged_names(*losses);
-  if (!round.record().force)
+    return losses.failure();
+  if (!losses->empty() && !round.record().force)
     return fail(errc::unsupported,
-                text + "; change these records, or use -force to lose them");
-  warnings.push_back(text);
-  return warnings;
+                "Consul cannot store " + abridged_names(*losses) +
+                    "; change these records, or use -force to save them to a "
+                    "file and continue without them");
+  add_inevitable_losses(*losses, round.local(), consul.made);
+  return rescue_and_warn(round, "rollback-praetor", "Consul cannot store ",
+                         {{}, *losses}, rescue_source::praetor);
 }
 
 // Consul continues at an index above that of the archive.
@@ -285,9 +285,8 @@ status run_rollback(mover_round& round, consul_replica& replica) {
   auto base = replica.read_snapshot(round);
   if (!base)
     return base.failure();
-  auto warnings = prepare_rollback(round, base->content);
-  if (!warnings)
-    return warnings.failure();
+  if (auto prepared = prepare_rollback(round, base->content); !prepared)
+    return prepared;
   // The archive must contain the config entries that were just exported.
   if (!config_differences(round.local(), base->content.made).empty())
     base = replica.read_snapshot(round);
@@ -301,23 +300,28 @@ status run_rollback(mover_round& round, consul_replica& replica) {
   record.phase = model::migration_phase::coexisting;
   record.pending_restore = 0;
   record.own_acls.emplace(); // Consul has them now
-  record.warnings = *std::move(warnings);
   record.pause = round.io().now() - paused_at;
   return round.store(record);
 }
 
-std::string describe_direct_writes(const mover_round& round,
-                                   const storage::consul_state& consul) {
+lost_data list_direct_writes(const mover_round& round,
+                             const storage::consul_state& consul) {
   // The restore of an abandoned rollback also made both sides equal.
   auto equal_at = std::max(round.record().consul_index, consul.rollback_marker);
   const auto& local = round.local();
-  auto labels =
-      direct_writes(local, with_own_acls(round, consul.made), equal_at);
+  lost_data writes{
+      direct_writes(local, with_own_acls(round, consul.made), equal_at), {}};
   for (const auto& entry : config_differences(local, consul.made))
     if ((entry.consul_index > equal_at &&
          !was_exported(*local.migration, entry.consul_json)) ||
         (entry.consul_index == 0 && entry.local_index <= equal_at))
-      labels.push_back("config entry " + entry.path);
+      writes.other_labels.push_back("config entry " + entry.path);
+  return writes;
+}
+
+std::string describe_direct_writes(const mover_round& round,
+                                   const storage::consul_state& consul) {
+  auto labels = list_direct_writes(round, consul).labels();
   if (labels.empty())
     return {};
   return "Clients wrote directly to Consul after the cut-over, so praetor "

@@ -8,6 +8,7 @@
 // and Consul does not become the home, until that marker has been seen.
 
 #include "actors/migration/mover/replica.hpp"
+#include "actors/migration/mover/rescue.hpp"
 
 namespace praetor::actors {
 
@@ -15,8 +16,10 @@ namespace praetor::actors {
 /// local state is complete and can remain the home.
 status run_rollback(mover_round& round, consul_replica& replica);
 
-/// A sentence that names what clients have written directly to Consul since the
-/// cut-over; empty if there is nothing.
+/// What clients have written directly to Consul since the cut-over.
+lost_data list_direct_writes(const mover_round& round,
+                             const storage::consul_state& consul);
+/// A sentence that names those writes; empty if there are none.
 std::string describe_direct_writes(const mover_round& round,
                                    const storage::consul_state& consul);
 

@@ -3,6 +3,9 @@
 // pass through this actor, so they stop when it is killed.
 
 #include "actors/base/log_line.hpp"
+#include "actors/base/own_disk.hpp"
+#include "actors/base/random.hpp"
+#include "actors/config/config.hpp"
 #include "actors/migration/bridge.hpp"
 #include "actors/migration/mover/core.hpp"
 #include "actors/runtime/blocking_worker.hpp"
@@ -13,6 +16,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
+#include <filesystem>
 #include <future>
 #include <thread>
 
@@ -32,6 +36,16 @@ namespace {
 constexpr span mover_poll_interval = std::chrono::milliseconds(400);
 constexpr span mover_retry_interval = std::chrono::seconds(2);
 
+constexpr job_kind fence_job{
+    .name = "consul-fence",
+    .problem = "Failed to fence Consul",
+    .advice =
+        "A host that returns to Consul may acquire a lock that is held "
+        "here. Start no Consul client agent, and see: praetor migrate status",
+    .level = health::severity::error,
+    .expiry = std::chrono::seconds(30),
+    .is_leader_only = true};
+
 using state_mover_actor =
     bridge_actor::extend<caf::reacts_to<at::tick>, caf::reacts_to<mover_task>>;
 using sync_promises = std::vector<caf::typed_response_promise<error>>;
@@ -41,6 +55,7 @@ struct state_mover_state {
   static inline const char* name = "state_mover";
 
   bridge_context context;
+  rescue_directory rescue;
   blocking_worker worker;
   std::shared_ptr<mover_core> core = std::make_shared<mover_core>();
   sync_promises waiting; // for the next round
@@ -80,6 +95,33 @@ Reply request_from_worker(const state_mover_actor& mover,
   return future.get();
 }
 
+rescue_directory rescue_directory_of(const agent_config& config) {
+  std::error_code ignored; // saving reports an unusable path
+  bool is_temporary = config.data_dir.empty();
+  auto path =
+      is_temporary
+          ? std::filesystem::temp_directory_path(ignored) /
+                ("praetor-migration-" + make_uuid())
+          : std::filesystem::absolute(config.data_dir, ignored) / "migration";
+  return {make_own_disk(), path, config.node_name, is_temporary};
+}
+
+std::vector<std::string>
+unmirrored_records(const model::migration_progress& progress) {
+  std::vector<std::string> labels;
+  labels.reserve(progress.consul_hosts.size());
+  for (const auto& host : progress.consul_hosts)
+    labels.push_back("the services and sessions of host " + host);
+  return labels;
+}
+
+std::vector<std::string> hosts_to_store(const bridge_context& context) {
+  if (!context.shared->gossip.allows(model::feature_id::large_restores))
+    return {};
+  const auto& hosts = context.progress->seen_hosts;
+  return {hosts.begin(), hosts.end()};
+}
+
 mover_io worker_io(state_mover_ptr self) {
   auto mover = caf::actor_cast<state_mover_actor>(self);
   const auto& context = self->state.context;
@@ -96,7 +138,12 @@ mover_io worker_io(state_mover_ptr self) {
                 mover, cluster, at::propose::value, *write);
           },
           [shared = context.shared] { return shared->state.newest().shared(); },
-          io::steady_now, [](span time) { std::this_thread::sleep_for(time); }};
+          io::steady_now,
+          [](span time) { std::this_thread::sleep_for(time); },
+          context.config->acl.default_policy == "allow",
+          self->state.rescue,
+          unmirrored_records(*context.progress),
+          hosts_to_store(context)};
 }
 
 void report_mover_round(const bridge_context& context,
@@ -114,22 +161,41 @@ void report_mover_round(const bridge_context& context,
               replica.error);
 }
 
+void report_fence(const bridge_context& context,
+                  const model::fence_progress& fence) {
+  context.progress->fence = fence;
+  auto record = context.shared->state.newest().shared()->migration;
+  if (!record || record->is_consul_home())
+    context.shared->jobs.forget(fence_job);
+  else if (fence.error.empty())
+    context.shared->jobs.succeed(fence_job);
+  else
+    context.shared->jobs.fail(fence_job, fence.error);
+}
+
 void start_mover_round(state_mover_ptr self) {
   auto& state = self->state;
   state.is_due = std::exchange(state.is_running, true);
   if (state.is_due)
     return;
   state.context.loop->cancel(state.timer);
-  // `migrate finish` must learn of every direct write. The worker is idle here.
-  if (!state.waiting.empty())
-    state.core->allow_scan_now();
+  auto fence = std::make_shared<model::fence_progress>();
+  auto job = [core = state.core, io = worker_io(self), fence,
+              is_awaited = !state.waiting.empty()] {
+    // `migrate finish` must learn of every direct write.
+    if (is_awaited)
+      core->allow_scan_now();
+    auto warnings = core->run_round(io);
+    *fence = core->fence();
+    return warnings;
+  };
   state.worker.run<std::vector<std::string>>(
-      self,
-      [core = state.core, io = worker_io(self)] { return core->run_round(io); },
-      [self, &state,
+      self, job,
+      [self, &state, fence,
        waiting = std::exchange(state.waiting, {})](const auto& warnings) {
         state.is_running = false;
         report_mover_round(state.context, warnings);
+        report_fence(state.context, *fence);
         for (auto promise : waiting)
           promise.deliver(warnings ? error{errc::ok, {}} : warnings.failure());
         auto delay = warnings ? mover_poll_interval : mover_retry_interval;
@@ -138,9 +204,24 @@ void start_mover_round(state_mover_ptr self) {
       });
 }
 
+caf::typed_response_promise<error> rescue_on_worker(state_mover_ptr self) {
+  auto promise = self->make_response_promise<error>();
+  self->state.worker.run<std::string>(
+      self,
+      [core = self->state.core, io = worker_io(self)] {
+        return core->prepare_forced_finish(io);
+      },
+      [self, promise](const result<std::string>& losses) mutable {
+        self->state.context.progress->finish_losses = losses ? *losses : "";
+        promise.deliver(losses ? error{errc::ok, {}} : losses.failure());
+      });
+  return promise;
+}
+
 state_mover_actor::behavior_type state_mover(state_mover_ptr self,
                                              const bridge_context& context) {
   self->state.context = context;
+  self->state.rescue = rescue_directory_of(*context.config);
   start_mover_round(self);
   return {
       [=](at::publish, const state_update& update) {
@@ -157,6 +238,7 @@ state_mover_actor::behavior_type state_mover(state_mover_ptr self,
         start_mover_round(self);
         return promise;
       },
+      [=](at::leave) { return rescue_on_worker(self); },
       [=](at::tick) { start_mover_round(self); },
       [=](const mover_task& task) { task.run(self); },
   };

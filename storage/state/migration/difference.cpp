@@ -1,9 +1,11 @@
 #include "storage/state/migration/difference.hpp"
 
 #include "protocol/model/change_types.hpp"
+#include "protocol/model/migration/migration.hpp"
 #include "storage/state/history/change_records.hpp"
 #include "storage/state/kv/key_reads.hpp"
 #include "storage/state/mesh/mesh_table.hpp"
+#include "storage/state/migration/fence_plan.hpp"
 
 #include <algorithm>
 
@@ -238,17 +240,19 @@ std::vector<std::string> add_own_acls(acl_table& consul, const acl_table& local,
   return added;
 }
 
-std::vector<std::string> direct_writes(const state& local, const state& consul,
-                                       modify_index equal_at) {
-  std::vector<std::string> labels;
+std::vector<model::change>
+direct_writes(const state& local, const state& consul, modify_index equal_at) {
+  std::vector<model::change> records;
   // Consul has a newer version, or lacks a record that is unchanged here.
   for (const auto& record : unexplained_differences(local, consul))
-    if ((last_modified(record) > equal_at) == (record.after != nullptr))
-      labels.push_back(record_label(record));
+    if ((last_modified(record) > equal_at) == (record.after != nullptr) &&
+        !follows_from_fence(record, consul, equal_at))
+      records.push_back(record);
   for (const auto& session : consul.catalog.sessions())
-    if (session->modified > equal_at)
-      labels.push_back("a session of node " + session->node);
-  return labels;
+    if (session->modified > equal_at &&
+        session->node != model::consul_fence_name)
+      records.push_back(record_change(change_kind::session, nullptr, session));
+  return records;
 }
 
 std::vector<std::string> unrestored_records(const state& local,
@@ -269,6 +273,9 @@ std::vector<std::string> unrestored_records(const state& local,
 }
 
 std::string record_label(const model::change& record) {
+  // The ID of a session is enough to release its locks.
+  if (record.kind == change_kind::session)
+    return "a session of node " + record.any<model::session>().node;
   return std::string(name_of(record.kind)) + " \"" + name_of(record) + "\"";
 }
 

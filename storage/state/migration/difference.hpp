@@ -26,10 +26,10 @@ std::vector<std::string> acl_ids(const acl_table& table);
 std::vector<std::string> add_own_acls(acl_table& consul, const acl_table& local,
                                       const std::vector<std::string>& ids);
 
-/// Names the keys, sessions, ACLs and prepared queries that clients changed in
+/// The keys, sessions, ACLs and prepared queries that clients changed in
 /// `consul` after `equal_at`, an index at which both sides were equal.
-std::vector<std::string> direct_writes(const state& local, const state& consul,
-                                       modify_index equal_at);
+std::vector<model::change>
+direct_writes(const state& local, const state& consul, modify_index equal_at);
 
 /// Names the records of `local` that `consul` lacks although it has restored
 /// them at `restored_at`.
