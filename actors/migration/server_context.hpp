@@ -12,6 +12,8 @@ struct migration_server_context : bridge_context {
   state_applier_actor applier;
   raft_peer_actor raft;
   std::shared_ptr<metrics_registry> metrics;
+  /// Returns this server's current `DebugConfig` as JSON.
+  std::function<std::string()> own_settings;
 
   /// Null if no migration is in progress.
   std::shared_ptr<const model::migration> record() const {

@@ -1,5 +1,6 @@
 // Spawns a server's actors for a live migration from Consul.
 
+#include "actors/agent/diagnostics/debug_config.hpp"
 #include "actors/migration/server_context.hpp"
 #include "actors/node/parts.hpp"
 
@@ -21,6 +22,9 @@ void node::parts::spawn_migration() {
   context.applier = core.keeper;
   context.raft = core.raft;
   context.metrics = measured;
+  context.own_settings = [current = live_config] {
+    return describe_config({*current->load(), {}, {}}).to_json().text;
+  };
   auto commands = spawn_migration_operator(context);
   auto forwarder = spawn_consul_forwarder(context, commands);
   for (auto& loop : per_loop) {
