@@ -2,6 +2,7 @@
 
 #include "actors/base/log_line.hpp"
 #include "actors/config/config.hpp"
+#include "actors/migration/preconditions.hpp"
 #include "actors/raft/leader_requests.hpp"
 #include "actors/runtime/caf/ask.hpp"
 #include "actors/writes/submit.hpp"
@@ -15,6 +16,7 @@ namespace praetor::actors {
 namespace {
 
 constexpr span migration_tick = std::chrono::seconds(1);
+constexpr span settings_check_interval = std::chrono::minutes(1);
 // The replica's writes also change the record, and can win the check-and-set.
 constexpr int record_write_attempts = 10;
 
@@ -40,6 +42,9 @@ struct migration_order {
   http::migration_action action;
   caf::typed_response_promise<http::rendered_ptr> promise;
   int attempts = 0;
+  /// For `finish`: the record that it has checked, and what it has saved.
+  std::shared_ptr<const model::migration> finished;
+  std::string losses;
 
   void reject(const error& failure) {
     bool is_refused =
@@ -79,11 +84,8 @@ private:
   on_failure as_error(const error_handler& handler);
 
   void execute(const order_ptr& order);
-  void check_consul(const order_ptr& order, std::size_t address);
-  void read_consul(const order_ptr& order, std::size_t address,
-                   const char* path,
-                   const std::function<status(std::string_view)>& check,
-                   const next_step& then);
+  void move_home(const order_ptr& order);
+  error_handler if_synced(const order_ptr& order, const next_step& then) const;
   void finish(const order_ptr& order);
   result<model::migration_command> plan(const migration_order& order) const;
   void propose(const order_ptr& order);
@@ -105,6 +107,7 @@ private:
   catalog_mirror_actor mirror_; // null unless the bridge runs
   bridge_actor mover_;
   instant bridge_started_;
+  instant settings_due_;
   /// Requests to the bridge, to which a killed actor would never respond.
   std::map<std::uint64_t, error_handler> awaited_;
   std::uint64_t last_awaited_ = 0;
@@ -136,8 +139,11 @@ void migration_operator::update_bridge() {
   if (mirror_)
     return;
   log::info("agent.server.migration: starting the bridge to Consul");
+  // `migrate start` has just compared the settings, and prints the result.
+  auto differences = context_.progress->setting_differences;
   context_.progress = std::make_shared<model::migration_progress>();
-  bridge_started_ = context_.loop->now();
+  context_.progress->setting_differences = std::move(differences);
+  settings_due_ = bridge_started_ = context_.loop->now();
   mirror_ = spawn_catalog_mirror(context_);
   mover_ = spawn_state_mover(context_);
   self_->send(context_.applier, at::watch::value,
@@ -179,6 +185,10 @@ void migration_operator::tick() {
        migration_gauges({*record, *context_.progress, bridge_started_,
                          context_.loop->now()}))
     context_.metrics->hold(gauge, value);
+  if (record->is_consul_home() && context_.loop->now() >= settings_due_) {
+    settings_due_ = context_.loop->now() + settings_check_interval;
+    check_server_settings(self_, context_, record->consul, [](const error&) {});
+  }
   schedule_tick();
 }
 
@@ -204,8 +214,11 @@ void migration_operator::execute(const order_ptr& order) {
   if (wanted == verb::status)
     return respond(order);
   if (wanted == verb::start) {
-    auto command = plan(*order);
-    return command ? check_consul(order, 0) : order->reject(command.failure());
+    if (auto command = plan(*order); !command)
+      return order->reject(command.failure());
+    return check_start_preconditions(
+        self_, context_, order->action,
+        if_ok(order, [this, order] { propose(order); }));
   }
   if (!mirror_)
     return order->reject(storage::no_migration());
@@ -217,70 +230,65 @@ void migration_operator::execute(const order_ptr& order) {
     return ask_bridge(mover_, at::sync::value, acknowledge);
   if (wanted == verb::sync_catalog)
     return ask_bridge(mirror_, at::sync::value, acknowledge);
-  if (auto record = context_.record(); record && record->pauses_writes())
+  move_home(order);
+}
+
+migration_operator::error_handler
+migration_operator::if_synced(const order_ptr& order,
+                              const next_step& then) const {
+  return [this, order, then](error failure) {
+    if (failure.code == errc::ok)
+      return then();
+    if (auto record = context_.record();
+        record && failure.code != errc::no_leader)
+      failure.text += storage::unreachable_consul_advice(*record);
+    order->reject(failure);
+  };
+}
+
+void migration_operator::move_home(const order_ptr& order) {
+  using enum model::migration_phase;
+  auto record = context_.record();
+  bool is_cutover = order->action.verb == verb::cutover;
+  if (!record || record->phase != (is_cutover ? coexisting : cut_over))
     return propose(order);
   // Sessions can move only if the other side has their nodes and checks.
-  auto move_home = if_ok(order, [this, order] { propose(order); });
-  ask_bridge(mirror_, at::sync::value, move_home);
-}
-
-void migration_operator::read_consul(
-    const order_ptr& order, std::size_t address, const char* path,
-    const std::function<status(std::string_view)>& check,
-    const next_step& then) {
-  auto single =
-      std::make_shared<model::consul_connection>(*order->action.consul);
-  single->addresses = {order->action.consul->addresses[address]};
-  std::function<void(const consul_response&)> done =
-      [=](const consul_response& response) {
-        auto checked = response.is_ok()
-                           ? check(*response.body)
-                           : fail(errc::bad_input, response.error_text());
-        if (checked)
-          return then();
-        order->reject(fail(errc::bad_input, "failed to use " +
-                                                single->addresses.front() +
-                                                ": " + checked.failure().text));
-      };
-  request(self_, context_.consul, at::call::value,
-          consul_request{.target = path, .connection = single})
-      .then(done, as_error(if_ok(order, then)));
-}
-
-void migration_operator::check_consul(const order_ptr& order,
-                                      std::size_t address) {
-  const auto& config = *context_.config;
-  auto check_server = [&config](std::string_view self) {
-    return http::check_consul_server(
-        self, config.datacenter,
-        config.acl.enabled ? config.acl.default_policy : "");
+  auto sync = [this, order] {
+    ask_bridge(mirror_, at::sync::value,
+               if_synced(order, [this, order] { propose(order); }));
   };
-  if (address < order->action.consul->addresses.size())
-    read_consul(order, address, "/v1/agent/self", check_server,
-                [this, order, address] { check_consul(order, address + 1); });
-  else if (config.acl.enabled)
-    read_consul(order, 0, "/v1/acl/token/self", http::check_management_token,
-                [this, order] { propose(order); });
-  else
-    propose(order);
+  if (!is_cutover || order->action.force)
+    return sync();
+  check_server_settings(self_, context_, record->consul, if_ok(order, sync));
 }
 
 void migration_operator::finish(const order_ptr& order) {
+  order->finished = context_.record();
+  if (!order->finished)
+    return order->reject(storage::no_migration());
+  if (auto command = storage::plan_finish(*order->finished, {}, true); !command)
+    return order->reject(command.failure());
   // With `force`, the bridge still cleans up as far as it can.
-  auto unless_failed = [order](const next_step& then) -> error_handler {
+  auto unless_failed = [this, order](const next_step& then) -> error_handler {
     if (order->action.force)
       return [then](const error&) { then(); };
-    return if_ok(order, then);
+    return if_synced(order, then);
   };
   auto remove = unless_failed([this, order] { propose(order); });
-  auto leave_mirror = unless_failed([this, order, remove] {
+  auto leave_mirror = [this, order, remove] {
+    order->losses = std::exchange(context_.progress->finish_losses, {});
+    ask_bridge(mirror_, at::leave::value, remove);
+  };
+  auto save = unless_failed([this, order, leave_mirror] {
     if (auto command = plan(*order); !command)
       return order->reject(command.failure());
-    ask_bridge(mirror_, at::leave::value, remove);
+    if (!order->action.force)
+      return leave_mirror();
+    ask_bridge(mover_, at::leave::value, if_ok(order, leave_mirror));
   });
   // The plan needs the current hosts, and the writes that only Consul has.
-  ask_bridge(mirror_, at::sync::value, unless_failed([this, leave_mirror] {
-               ask_bridge(mover_, at::sync::value, leave_mirror);
+  ask_bridge(mirror_, at::sync::value, unless_failed([this, save] {
+               ask_bridge(mover_, at::sync::value, save);
              }));
 }
 
@@ -302,6 +310,9 @@ migration_operator::plan(const migration_order& order) const {
     return storage::plan_cutover(record, *context_.progress, action.force);
   if (action.verb == verb::rollback)
     return storage::plan_rollback(record, action.force);
+  if (record.epoch != order.finished->epoch)
+    return fail(errc::conflict,
+                "the home has changed meanwhile; see 'praetor migrate status'");
   return storage::plan_finish(record, *context_.progress, action.force);
 }
 
@@ -356,7 +367,8 @@ void migration_operator::respond(const order_ptr& order) const {
       record ? http::render_migration({*record, *context_.progress,
                                        bridge_started_, context_.loop->now()},
                                       pretty)
-             : http::render_no_migration(pretty));
+             : http::render_no_migration(order->finished.get(), order->losses,
+                                         pretty));
 }
 
 migration_operator_handle::behavior_type

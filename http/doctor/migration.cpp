@@ -4,6 +4,7 @@
 #include "protocol/base/duration.hpp"
 #include "protocol/base/public_text.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace praetor::http::doctor {
@@ -21,8 +22,10 @@ constexpr std::array<std::pair<const char*, const char*>, 3> migration_copies =
 std::vector<std::string> printable_items(const json::value& report,
                                          const char* member) {
   std::vector<std::string> texts;
-  for (const auto& item : strings_of(member_of(report, member)))
+  for (auto item : strings_of(member_of(report, member))) {
+    std::ranges::replace(item, '\n', ' ');
     texts.push_back(printable(item));
+  }
   return texts;
 }
 
@@ -60,7 +63,30 @@ bool has_split_keys(const json::value& report) {
          !items_of(member_of(report, "ConsulHosts")).empty();
 }
 
+const char* next_migration_step(const json::value& report) {
+  auto phase = text_of(report, "Phase");
+  if (phase != "coexisting" && phase != "cut-over")
+    return "wait for this step to end";
+  if (!text_of(member_of(report, "FromConsul"), "Error").empty() ||
+      !text_of(member_of(report, "Replica"), "Error").empty())
+    return "correct the failure above";
+  if (!items_of(member_of(report, "ConsulHosts")).empty())
+    return "run 'praetor migrate host' on each host that is on Consul";
+  return phase == "cut-over" ? "run 'praetor migrate finish'"
+                             : "run 'praetor migrate cutover'";
+}
+
 } // namespace
+
+std::vector<std::string> printable_lines(std::string_view text) {
+  std::vector<std::string> lines;
+  while (!text.empty()) {
+    auto line = text.substr(0, text.find('\n'));
+    lines.push_back(printable(line));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+  }
+  return lines;
+}
 
 std::vector<row> migration_rows(const json::value& report) {
   std::vector<row> rows = {
@@ -69,19 +95,29 @@ std::vector<row> migration_rows(const json::value& report) {
        text_of(report, "Home") == "consul" ? "in Consul" : "in praetor"},
       {"Hosts on Consul:", summarize_hosts(report, "ConsulHosts")},
       {"Hosts on praetor:", summarize_hosts(report, "PraetorHosts")},
+      {"Hosts on neither side:", summarize_hosts(report, "MissingHosts")},
       {"Consul servers:", summarize_hosts(report, "ConsulServers")},
       {"praetor servers:", summarize_hosts(report, "PraetorServers")}};
   for (const auto& [member, label] : migration_copies)
     rows.push_back(
         {std::string(label) + ":", describe_copy(member_of(report, member))});
+  if (auto fence = text_of(report, "Fence"); fence == "failing")
+    rows.push_back({"Consul's fence:",
+                    "failing: " + printable(text_of(report, "FenceError"))});
+  else if (!fence.empty() && fence != "none")
+    rows.push_back({"Consul's fence:", fence});
   if (auto pause = duration_in(report, "PauseSeconds"); pause > span{})
     rows.push_back({"Last pause of writes:", format_duration(pause)});
   if (auto failure = text_of(report, "Failure"); !failure.empty())
     rows.push_back({"Last failure:", printable(failure)});
-  for (const auto& warning : printable_items(report, "Warnings"))
-    rows.push_back({"Warning:", warning});
+  for (const auto& warning : strings_of(member_of(report, "Warnings"))) {
+    const auto* label = "Warning:";
+    for (const auto& line : printable_lines(warning))
+      rows.push_back({std::exchange(label, " "), line});
+  }
   if (has_split_keys(report))
     rows.push_back({"Warning:", split_keys_text});
+  rows.push_back({"Next step:", next_migration_step(report)});
   return rows;
 }
 
@@ -101,6 +137,11 @@ std::vector<health::finding> migration_findings(const json::value& report) {
           ". Hosts on Consul: " + hosts +
           ", on praetor: " + summarize_hosts(report, "PraetorHosts"),
       see_status);
+  if (!items_of(member_of(report, "MissingHosts")).empty())
+    add(severity::note,
+        "Hosts that run neither Consul nor praetor: " +
+            summarize_hosts(report, "MissingHosts"),
+        "Unless they are retired, start their agents before the cut-over.");
   if (has_split_keys(report))
     add(severity::error, split_keys_text + (": " + hosts),
         "Move them to praetor, or run: praetor migrate rollback");

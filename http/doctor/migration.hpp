@@ -18,4 +18,7 @@ std::vector<row> migration_rows(const boost::json::value& report);
 std::vector<health::finding>
 migration_findings(const boost::json::value& report);
 
+/// Splits a warning, which names each saved file on a line of its own.
+std::vector<std::string> printable_lines(std::string_view text);
+
 } // namespace praetor::http::doctor

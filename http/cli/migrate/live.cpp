@@ -4,6 +4,7 @@
 #include "http/cli/migrate/host.hpp"
 #include "http/cli/text.hpp"
 #include "http/doctor/migration.hpp"
+#include "http/json/read.hpp"
 
 #include <boost/json.hpp>
 
@@ -19,6 +20,8 @@ using doctor::migration_path;
 constexpr auto migration_poll_interval = std::chrono::milliseconds(100);
 // Long enough for the election of another leader, which resumes the step.
 constexpr auto migration_outage_max = std::chrono::seconds(30);
+// The fence fails briefly if a lock changes while it is being taken over.
+constexpr int failing_fence_polls_max = 50;
 
 int print_migration(call& c, const json::value& report) {
   c.report(report);
@@ -27,21 +30,47 @@ int print_migration(call& c, const json::value& report) {
   return c.say(columns(doctor::migration_rows(report)));
 }
 
+// The leader's explanation is more useful without the status code around it.
+result<json::value> fetch_migration(const client::client& api,
+                                    const client::request& request) {
+  auto response = api.call(request);
+  if (!response)
+    return response.failure();
+  if (response->status == 200)
+    return parse_json(response->body);
+  if (response->status == 404)
+    return fail(errc::not_found,
+                "this agent has no migration API, so it probably runs "
+                "Consul; set -http-addr to a praetor agent");
+  if (response->status != 409 && response->status != 500)
+    return client::unexpected(*response);
+  constexpr std::string_view forwarded = "rpc error making call: ";
+  std::string_view text = response->body;
+  while (text.starts_with(forwarded))
+    text.remove_prefix(forwarded.size());
+  return fail(errc::conflict, printable(text));
+}
+
 result<json::value> send_migration_step(const client::client& api,
                                         const std::string& step, bool force,
                                         std::string body = {}) {
   auto put = api.write("PUT", migration_path + ("/" + step));
   put.body = std::move(body);
   put.add_if(force, "force");
-  return fetch(api, put);
+  return fetch_migration(api, put);
 }
 
 result<json::value> await_stable_phase(const client::client& api,
                                        json::value report) {
   auto last_contact = std::chrono::steady_clock::now();
-  for (;;) {
+  for (int failing_polls = 0;;) {
     auto phase = text_of(report, "Phase");
-    if (phase == "coexisting" || phase == "cut-over" || phase == "none")
+    auto fence = text_of(report, "Fence");
+    bool awaits_fence =
+        fence == "pending" ||
+        (fence == "failing" && ++failing_polls < failing_fence_polls_max);
+    if (phase == "coexisting" || phase == "none" ||
+        (phase == "cut-over" && !awaits_fence))
       return report;
     std::this_thread::sleep_for(migration_poll_interval);
     auto now = std::chrono::steady_clock::now();
@@ -59,7 +88,8 @@ int move_home(call& c, const char* step, const char* goal,
               const std::string& error_prefix) {
   bool force = false;
   c.flags.boolean("force", force,
-                  "Continue even if the data that a refusal names is lost.");
+                  "Continue even if the data that a refusal names is lost. The "
+                  "leader lists it and saves it to files first.");
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
@@ -70,6 +100,11 @@ int move_home(call& c, const char* step, const char* goal,
     return c.refuse(error_prefix + report.failure().text);
   if (text_of(*report, "Phase") != goal)
     return c.refuse(error_prefix + printable(text_of(*report, "Failure")));
+  if (text_of(*report, "Fence") == "failing")
+    return c.refuse("praetor is the home, but failed to fence Consul: " +
+                    printable(text_of(*report, "FenceError")) +
+                    ". The leader keeps trying. Start no Consul client agent "
+                    "until 'praetor migrate cutover' succeeds.");
   return print_migration(c, *report);
 }
 
@@ -85,7 +120,8 @@ int migrate_finish(call& c) {
   bool force = false;
   c.flags.boolean("force", force,
                   "Finish even if Consul is unreachable, or hosts or data "
-                  "remain on the side that does not have the state.");
+                  "remain on the side that does not have the state. The leader "
+                  "lists that data and saves it to files first.");
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
@@ -93,14 +129,25 @@ int migrate_finish(call& c) {
   if (!report)
     return c.refuse("Failed to finish the migration", report);
   c.report(*report);
-  return c.say("The migration has ended. The two clusters are independent.");
+  for (const auto& line : doctor::printable_lines(text_of(*report, "Losses")))
+    c.say(line);
+  const auto& is_abandoned = member_of(*report, "Abandoned");
+  if (is_abandoned == true)
+    return c.say("The migration was abandoned without a cut-over. The keys and "
+                 "sessions stay in Consul, and hosts on praetor no longer have "
+                 "them. To resume, run 'praetor migrate start'.");
+  c.say("The migration has ended. The two clusters are independent.");
+  // A leader of an earlier release does not say which side has the data.
+  return is_abandoned.is_null()
+             ? 0
+             : c.say("Stop and disable Consul's servers now.");
 }
 
 int migrate_status(call& c) {
   auto api = c.begin([&] { return c.excess(0); });
   if (!api)
     return api.exit_code();
-  auto report = fetch(*api, api->read(migration_path));
+  auto report = fetch_migration(*api, api->read(migration_path));
   return report ? print_migration(c, *report)
                 : c.refuse("Failed to read the migration status", report);
 }
@@ -124,8 +171,10 @@ int migrate_start(call& c) {
                "The private key of the client certificate.");
   c.flags.text("consul-tls-server-name", server_name,
                "The name in the certificates of Consul's servers.");
-  c.flags.boolean("force", force,
-                  "Start even if Consul's data replaces data of this cluster.");
+  c.flags.boolean(
+      "force", force,
+      "Start even if Consul's data replaces data of this cluster, which the "
+      "leader saves to files first, or if the settings differ.");
   auto api = c.begin([&] {
     if (!token.empty() && !files["Token"].empty())
       return "Cannot specify both -consul-token and -consul-token-file";
@@ -160,8 +209,9 @@ constexpr auto migrate_table = std::to_array<command>({
      "migrated, and 2 if it cannot or was read only in part.",
      connection::agent, migrate_check},
     {"migrate cutover", "Move the state from Consul to praetor", "[options]",
-     "Makes praetor the home of keys, sessions, ACLs and configuration, and "
-     "verifies the copy. Writes pause briefly. The command refuses while hosts "
+     "Makes praetor the home of keys, sessions, ACLs and configuration, "
+     "verifies the copy and fences Consul. Writes pause briefly. The command "
+     "refuses while hosts "
      "still run Consul. If it is interrupted, run it again.",
      connection::agent, migrate_cutover},
     {"migrate finish", "End a live migration", "[options]",
@@ -181,7 +231,8 @@ constexpr auto migrate_table = std::to_array<command>({
      connection::agent, migrate_host},
     {"migrate rollback", "Move the state back to Consul", "[options]",
      "Makes Consul the home of keys, sessions, ACLs and configuration again, "
-     "with the writes since the cut-over. Hosts can then return to Consul.",
+     "with the writes since the cut-over, and lifts the fence. Hosts can then "
+     "return to Consul.",
      connection::agent, migrate_rollback},
     {"migrate start", "Start a live migration from Consul",
      "[options] ADDRESS...",

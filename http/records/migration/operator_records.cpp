@@ -38,6 +38,14 @@ std::string describe_acl_mode(const std::string& default_policy) {
              : "acl.default_policy " + health::quote(default_policy);
 }
 
+const char* fence_state(const migration_report& report) {
+  if (report.record.is_consul_home())
+    return "none";
+  if (report.progress.fence.epoch != report.record.epoch)
+    return "pending";
+  return report.progress.fence.error.empty() ? "set" : "failing";
+}
+
 } // namespace
 
 span migration_report::lag(const model::sync_progress& copy) const {
@@ -129,15 +137,23 @@ rendered_ptr render_migration(const migration_report& report, bool pretty) {
   json.field("Phase", phase_name(record.phase));
   json.field("Home", record.is_consul_home() ? "consul" : "praetor");
   json.field("Failure", record.failure);
+  std::string_view fence = fence_state(report);
+  json.field("Fence", fence);
+  json.field("FenceError", fence == "failing" ? progress.fence.error : "");
   write_seconds("PauseSeconds", record.pause);
   auto warnings = report.record.warnings;
   warnings.insert(warnings.end(), progress.warnings.begin(),
                   progress.warnings.end());
+  if (record.is_consul_home())
+    std::ranges::copy(progress.setting_differences,
+                      std::back_inserter(warnings));
+  const auto missing = progress.missing_hosts();
   for (auto [name, list] : {std::pair{"Addresses", &record.consul.addresses},
                             {"ConsulHosts", &progress.consul_hosts},
                             {"ConsulServers", &progress.consul_servers},
                             {"PraetorHosts", &progress.praetor_hosts},
                             {"PraetorServers", &progress.praetor_servers},
+                            {"MissingHosts", &missing},
                             {"Warnings", &warnings}}) {
     json.key_text(name);
     json.begin_array();
@@ -159,9 +175,18 @@ rendered_ptr render_migration(const migration_report& report, bool pretty) {
   return json_reply(std::move(body), pretty);
 }
 
-rendered_ptr render_no_migration(bool pretty) {
+rendered_ptr render_no_migration(const model::migration* finished,
+                                 const std::string& losses, bool pretty) {
   std::string body;
-  json_writer(body, pretty).raw(R"({"Phase":"none","Home":"praetor"})");
+  json_writer json(body, pretty);
+  json.begin_object();
+  json.field("Phase", std::string_view("none"));
+  json.field("Home", std::string_view("praetor"));
+  if (finished) {
+    json.field("Abandoned", finished->is_consul_home());
+    json.field("Losses", losses);
+  }
+  json.end_object();
   return json_reply(std::move(body), pretty);
 }
 

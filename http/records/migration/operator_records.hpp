@@ -29,6 +29,8 @@ struct migration_report {
 };
 
 rendered_ptr render_migration(const migration_report& report, bool pretty);
-rendered_ptr render_no_migration(bool pretty);
+/// `finished` is null unless this is the response to `migrate finish`.
+rendered_ptr render_no_migration(const model::migration* finished,
+                                 const std::string& losses, bool pretty);
 
 } // namespace praetor::http

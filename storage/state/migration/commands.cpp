@@ -23,13 +23,15 @@ const char* data_at_risk(const state& current) {
   return mesh_of(current).intention_records().empty() ? nullptr : "intentions";
 }
 
-error hosts_remain(const std::string& side,
-                   const std::vector<std::string>& hosts) {
+error hosts_remain(
+    const std::string& side, const std::vector<std::string>& hosts,
+    const char* advice = "run 'praetor migrate host' on each, or 'consul "
+                         "force-leave NODE' if it is gone") {
   PRAETOR_ASSERT(!hosts.empty());
   auto text = "these hosts still run " + side + ":";
   for (const auto& host : hosts)
     text += (&host == hosts.data() ? " " : ", ") + host;
-  return fail(errc::conflict, text + "; move or stop them first");
+  return fail(errc::conflict, text + "; " + advice);
 }
 
 error step_in_progress(const model::migration& record) {
@@ -37,6 +39,37 @@ error step_in_progress(const model::migration& record) {
       errc::conflict,
       std::string(record.is_consul_home() ? "a cut-over" : "a rollback") +
           " is in progress; see 'praetor migrate status'");
+}
+
+status check_abandonment(const model::migration_progress& progress) {
+  auto hosts = progress.praetor_hosts;
+  std::ranges::copy(progress.failed_praetor_hosts, std::back_inserter(hosts));
+  if (hosts.empty())
+    return {};
+  return hosts_remain("praetor, and Consul has their keys and sessions", hosts,
+                      "run 'praetor migrate cutover' first, or 'praetor "
+                      "migrate host -back' on each to abandon the migration");
+}
+
+status check_completion(const model::migration_progress& progress) {
+  if (!progress.consul_hosts.empty())
+    return hosts_remain("Consul", progress.consul_hosts,
+                        "run 'praetor migrate host' on each, or use -force to "
+                        "finish without their services");
+  // After a cut-over, every warning names data that only Consul has.
+  if (!progress.warnings.empty())
+    return fail(
+        errc::conflict,
+        progress.warnings.front() +
+            "; use -force to save them to a file and finish without them");
+  if (!progress.fence.error.empty())
+    return fail(errc::conflict,
+                "failed to fence Consul: " + progress.fence.error +
+                    "; try again, or use -force and stop Consul's servers");
+  if (progress.fence.delayed_locks > 0)
+    return fail(errc::conflict, "the fence is waiting for a lock delay in "
+                                "Consul; try again in a minute");
+  return {};
 }
 
 void begin_phase(model::migration& record, migration_phase phase, bool force) {
@@ -56,7 +89,8 @@ plan_start(const state& current, const model::consul_connection& consul,
       return fail(errc::conflict,
                   std::string("this cluster has ") + kind +
                       ", which Consul's would replace; start with empty "
-                      "servers, or use -force");
+                      "servers, or use -force to save this data to a file and "
+                      "replace it");
   auto record = current.migration ? *current.migration : model::migration();
   record.consul = consul;
   return put_migration(record);
@@ -70,12 +104,16 @@ plan_cutover(model::migration record, const model::migration_progress& progress,
   if (record.phase == migration_phase::coexisting) {
     auto hosts = progress.consul_hosts;
     // A server cannot move, and its services may not use Consul at all.
-    if (force)
-      for (const auto& server : progress.consul_servers)
-        std::erase(hosts, server);
+    for (const auto& server : progress.consul_servers)
+      std::erase(hosts, server);
     if (!hosts.empty())
       return hosts_remain("Consul", hosts);
+    if (!force && !progress.consul_hosts.empty())
+      return hosts_remain("Consul", progress.consul_hosts,
+                          "move the services and sessions of these servers to "
+                          "other hosts, or use -force");
     begin_phase(record, migration_phase::copying, force);
+    record.warnings.clear();
   }
   return put_migration(record);
 }
@@ -96,22 +134,26 @@ plan_finish(const model::migration& record,
   bool abandons = record.phase == migration_phase::coexisting;
   if (!abandons && record.phase != migration_phase::cut_over)
     return step_in_progress(record);
-  if (!force && abandons && !progress.praetor_hosts.empty())
-    return hosts_remain("praetor, and Consul has their keys and sessions",
-                        progress.praetor_hosts);
-  if (!force && !abandons && !progress.consul_hosts.empty())
-    return hosts_remain("Consul", progress.consul_hosts);
-  // After a cut-over, every warning names data that only Consul has.
-  if (!force && !abandons && !progress.warnings.empty())
-    return fail(errc::conflict, progress.warnings.front() +
-                                    "; use -force to finish without them");
+  if (auto ready =
+          abandons ? check_abandonment(progress) : check_completion(progress);
+      !ready && !force)
+    return ready.failure();
   return model::migration_command{model::migration_command::verb_of::remove,
                                   record.modified, ""};
 }
 
 error no_migration() {
-  return fail(errc::conflict,
-              "no migration is in progress; see 'praetor migrate start'");
+  return fail(errc::conflict, "no migration is in progress; it has either "
+                              "finished, or needs 'praetor migrate start'");
+}
+
+std::string unreachable_consul_advice(const model::migration& record) {
+  return std::string(". Check Consul's servers, or give new addresses or a new "
+                     "token to 'praetor migrate start'. If Consul is lost, ") +
+         (record.is_consul_home()
+              ? "restore it from a backup: there was no cut-over, so 'praetor "
+                "migrate finish -force' leaves praetor without its keys"
+              : "run 'praetor migrate finish -force': praetor has the data");
 }
 
 } // namespace praetor::storage

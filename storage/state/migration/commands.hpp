@@ -23,5 +23,7 @@ plan_finish(const model::migration& record,
             const model::migration_progress& progress, bool force);
 
 error no_migration();
+/// Follows the error of a step that could not synchronize with Consul.
+std::string unreachable_consul_advice(const model::migration& record);
 
 } // namespace praetor::storage
