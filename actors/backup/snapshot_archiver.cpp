@@ -179,6 +179,13 @@ restore_whole(snapshot_archiver_ptr self, const full_restore_request& given,
         "require the current-api feature (see 'praetor operator features')"));
     return promise;
   }
+  if (archive.state.enrollment &&
+      !is_feature_enabled(self, gossip::feature_id::enrollment)) {
+    promise.deliver(http::error_reply(
+        503, "failed to restore the snapshot: its agent CA requires the "
+             "enrollment feature (see 'praetor operator features')"));
+    return promise;
+  }
   const auto& parts = self->state.parts;
   auto job = std::make_shared<restoring>();
   job->id = parts.make_id();

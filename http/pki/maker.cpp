@@ -81,6 +81,14 @@ void certificate_maker::name(const std::string& text) {
                        static_cast<int>(text.size()), -1, 0) == 1;
 }
 
+void certificate_maker::copy_subject(X509& other) {
+  auto key_id = X509_get_ext_by_NID(&other, NID_subject_key_identifier, -1);
+  good_ = good_ &&
+          X509_set_subject_name(one(), X509_get_subject_name(&other)) == 1 &&
+          (key_id < 0 ||
+           X509_add_ext(one(), X509_get_ext(&other, key_id), -1) == 1);
+}
+
 void certificate_maker::valid(std::int64_t from, std::int64_t until) {
   good_ = good_ && ASN1_TIME_set(X509_getm_notBefore(one()), from) &&
           ASN1_TIME_set(X509_getm_notAfter(one()), until);

@@ -33,6 +33,8 @@ public:
   std::string number();
   void number(std::uint64_t serial);
   void name(const std::string& text);
+  /// Takes the name and the key identifier of another certificate.
+  void copy_subject(X509& other);
   /// The time of validity, in seconds since 1970.
   void valid(std::int64_t from, std::int64_t until);
   void extend(const std::vector<certificate_extension>& by, X509* issuer);

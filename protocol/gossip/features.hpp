@@ -36,6 +36,8 @@ inline constexpr std::array features = {
     feature{"large-restores", "ft_lr", "large_restores_since",
             "restoring snapshots of more than 256 MiB, and the list of hosts "
             "in a live migration"},
+    feature{"enrollment", "ft_en", "enrollment_since",
+            "the agent CA, join tokens and hosts of `praetor cluster`"},
 };
 
 /// The value of a server that never ran an earlier release.

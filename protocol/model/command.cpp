@@ -63,9 +63,10 @@ void fields(auto& a, T& x) {
   fields(a, record);
 }
 
-template <is_some<impossible_operation, session_destroy, query_remove,
-                  restore_abort, mesh_command, peering_command>
-              T>
+template <
+    is_some<impossible_operation, session_destroy, query_remove, restore_abort,
+            mesh_command, peering_command, enrollment_command>
+        T>
 void fields(auto& a, T& x) {
   auto& [only_string] = x;
   a.text(only_string);
@@ -298,6 +299,8 @@ constexpr auto command_table = [] {
                               {current_api, unfenced, rare_request, untimed}),
       tagged<migration_command>(
           45, {migration_gate, unfenced, rare_request, untimed}),
+      tagged<enrollment_command>(
+          47, {needs<feature_id::enrollment>, unfenced, rare_request, untimed}),
       tagged<kv_operation, extended>(
           50, {ttl_gate, fenced, "kvs.apply", "fsm.kvs"}),
       tagged<session_create, extended>(

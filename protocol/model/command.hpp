@@ -299,13 +299,12 @@ struct enrollment_command {
   bool operator==(const enrollment_command&) const = default;
 };
 
-using any_command =
-    std::variant<kv_operation, transaction, catalog_register,
-                 catalog_deregister, session_create, session_destroy,
-                 reap_tombstones, autopilot_set, query_put, query_remove,
-                 restore_part, restore_abort, coordinate_update, acl_change,
-                 mesh_command, session_renew, end_overdue, keys_restore,
-                 journal_note, migration_command, peering_command>;
+using any_command = std::variant<
+    kv_operation, transaction, catalog_register, catalog_deregister,
+    session_create, session_destroy, reap_tombstones, autopilot_set, query_put,
+    query_remove, restore_part, restore_abort, coordinate_update, acl_change,
+    mesh_command, session_renew, end_overdue, keys_restore, journal_note,
+    migration_command, peering_command, enrollment_command>;
 struct command : any_command {
   using any_command::any_command;
   PRAETOR_OUTLINED_COPIES(command);
@@ -319,7 +318,8 @@ concept among = (std::is_same_v<T, Kinds> || ...);
 template <class T>
 concept server_command =
     among<T, reap_tombstones, restore_part, restore_abort, session_renew,
-          end_overdue, journal_note, migration_command, peering_command>;
+          end_overdue, journal_note, migration_command, peering_command,
+          enrollment_command>;
 
 std::string encode(const command& what);
 /// Appends the same bytes.

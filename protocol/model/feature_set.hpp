@@ -10,7 +10,8 @@ namespace praetor::model {
 enum class feature_id : std::uint8_t {
   later_records,
   current_api,
-  large_restores
+  large_restores,
+  enrollment
 };
 
 /// The features that all servers have. By default, none is blocked.

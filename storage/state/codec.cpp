@@ -3,6 +3,7 @@
 #include "protocol/model/query_fields.hpp"
 #include "protocol/model/record_fields.hpp"
 #include "storage/state/codec_fields.hpp"
+#include "storage/state/enrollment/snapshot.hpp"
 #include "storage/state/kv/key_reads.hpp"
 #include "storage/state/mesh/mesh_codec.hpp"
 #include "storage/state/migration/record.hpp"
@@ -210,6 +211,10 @@ void state_encoder::continue_stage() {
   case state_record::acl:
     return add_some([&](auto& f, auto v) { what_.acl.each_record_from(f, v); },
                     [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
+  case state_record::enrollment:
+    return add_some(
+        [&](auto& f, auto v) { each_enrollment_record_from(what_, f, v); },
+        [](auto& out, auto&, auto& bytes) { out.out.raw(bytes); });
   case state_record::peering:
     return add_some(
         [&](auto& f, auto v) { each_peering_record_from(what_, f, v); },
@@ -301,6 +306,8 @@ status state_decoder::take(std::string_view record) {
     return repairer_->restore_acl(made_, body);
   case state_record::peering:
     return restore_peering_record(made_, body);
+  case state_record::enrollment:
+    return restore_enrollment_record(made_, body);
   case state_record::journal:
     return journal_.take(made_, body);
   case state_record::restore_part:

@@ -3,6 +3,7 @@
 #include "protocol/base/strings.hpp"
 #include "protocol/base/uuid.hpp"
 #include "protocol/model/command_traits.hpp"
+#include "storage/state/enrollment/table.hpp"
 #include "storage/state/history/remember.hpp"
 #include "storage/state/kv/key_restore.hpp"
 #include "storage/state/mesh/mesh_reads.hpp"
@@ -182,6 +183,11 @@ public:
 
   void operator()(const model::peering_command& command) {
     conclude(apply_peering(on_, at_, command, changes_));
+  }
+
+  void operator()(const model::enrollment_command& command) {
+    if (auto ok = apply_enrollment(on_, at_, command, changes_); !ok)
+      refuse(ok.failure());
   }
 
   void conclude(const result<bool>& accepted) {

@@ -20,6 +20,8 @@ inline constexpr span host_certificate_ttl_default = std::chrono::hours(72);
 inline constexpr span host_certificate_ttl_min = std::chrono::seconds(3);
 inline constexpr span host_certificate_ttl_max = std::chrono::hours(365 * 24);
 
+inline constexpr std::size_t agent_cas_max = 16;
+
 enum class host_role : std::uint8_t { client, server };
 const char* to_text(host_role role);
 
@@ -126,6 +128,7 @@ enrollment_command to_command(const enrollment_change& change);
 result<enrollment_change> decode_enrollment_change(std::string_view bytes);
 
 status check_certificate_ttl(span ttl);
+status check_host_name(std::string_view node);
 status check_trust(const cluster_trust& trust);
 /// The error says whether the token is revoked, expired or used up.
 status check_usable(const join_token_record& token, wall_ns now);

@@ -21,9 +21,11 @@ struct enrollment_table {
   /// By node name in lower case: its latest host, which may be revoked.
   radix_tree<host_ptr> names;
   radix_tree<host_ptr> revoked_servers; // a part of `revoked`
+  radix_tree<host_ptr> last_revoked;    // by name
 
   /// Adds or replaces the record in all indexes.
   void put(const model::host_record& host);
+  void put(const model::join_token_record& token);
 };
 
 // These return null if there is no such record. A host may be revoked.
@@ -32,6 +34,7 @@ host_ptr find_host(const state& from, std::string_view id);
 host_ptr find_host_by_name(const state& from, std::string_view node);
 join_token_ptr find_join_token(const state& from, std::string_view id);
 
+status check_host_record(const model::host_record& host);
 /// Whether the host's join token is usable, and may take the host's name.
 status check_enrollment(const state& from, const model::host_record& host);
 

@@ -2,6 +2,7 @@
 // Each part is decoded when it is applied, so the last one only swaps states.
 
 #include "storage/state/codec.hpp"
+#include "storage/state/enrollment/table.hpp"
 
 #include <zlib.h>
 
@@ -83,6 +84,7 @@ void take_over(state& on, modify_index at, state made) {
   // place.
   if (!made.autopilot)
     made.autopilot = on.autopilot;
+  carry_over_enrollment(on, made);
   on = std::move(made);
 }
 

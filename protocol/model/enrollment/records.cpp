@@ -1,0 +1,106 @@
+#include "protocol/model/enrollment/records.hpp"
+
+#include "protocol/base/ascii.hpp"
+#include "protocol/base/duration.hpp"
+#include "protocol/gossip/keyring.hpp"
+#include "protocol/model/enrollment/fields.hpp"
+
+#include <array>
+
+namespace praetor::model {
+namespace {
+
+template <class Change>
+void enrollment_fields(auto& a, Change& change) {
+  using archive::is_a;
+  if constexpr (is_a<Change, trust_create>) {
+    archive::fields(a, change.trust);
+    a.maybe(change.founder, archive::as_fields);
+  } else if constexpr (is_a<Change, trust_update>) {
+    archive::fields(a, change.trust);
+  } else if constexpr (is_a<Change, join_token_create>) {
+    archive::fields(a, change.token);
+  } else if constexpr (is_a<Change, host_enroll>) {
+    archive::fields(a, change.host);
+    a.text(change.replaces);
+  } else {
+    a.text(change.id);
+    if constexpr (is_a<Change, host_confirm>)
+      a.number(change.generation);
+    if constexpr (is_a<Change, host_revoke>)
+      a.wide(change.now);
+  }
+}
+
+} // namespace
+
+const char* to_text(host_role role) {
+  return role == host_role::server ? "server" : "client";
+}
+
+enrollment_command to_command(const enrollment_change& change) {
+  return {archive::written([&](archive::writer& writer) {
+    writer.number(change.index());
+    std::visit([&](const auto& x) { enrollment_fields(writer, x); }, change);
+  })};
+}
+
+result<enrollment_change> decode_enrollment_change(std::string_view bytes) {
+  const std::array<enrollment_change, std::variant_size_v<enrollment_change>>
+      kinds = {trust_create(),      trust_update(), join_token_create(),
+               join_token_revoke(), host_enroll(),  host_confirm(),
+               host_revoke()};
+  archive::reader reader{byte_reader(bytes)};
+  auto kind = reader.in.varint();
+  auto change = kinds.at(kind % kinds.size());
+  std::visit([&](auto& x) { enrollment_fields(reader, x); }, change);
+  if (kind != change.index() || reader.failed() || !reader.in.at_end())
+    return fail(errc::corrupt, "failed to decode an enrollment command");
+  return change;
+}
+
+status check_certificate_ttl(span ttl) {
+  if (ttl >= host_certificate_ttl_min && ttl <= host_certificate_ttl_max)
+    return {};
+  return bad_input("the certificate TTL must be between " +
+                   format_duration(host_certificate_ttl_min) + " and " +
+                   format_duration(host_certificate_ttl_max));
+}
+
+status check_trust(const cluster_trust& trust) {
+  if (trust.generation == 0 || trust.authorities.empty() ||
+      trust.authorities.size() > agent_cas_max)
+    return bad_input("a cluster must have a generation and 1 to " +
+                     std::to_string(agent_cas_max) + " agent CAs");
+  gossip::keyring ring;
+  for (const auto& key : trust.gossip_keys)
+    if (auto ok = ring.install(key); !ok)
+      return ok;
+  return check_certificate_ttl(trust.certificate_ttl);
+}
+
+status check_host_name(std::string_view node) {
+  constexpr std::size_t bytes_max = 253;
+  if (!node.empty() && node.size() <= bytes_max && consists_of(node, "-_."))
+    return {};
+  return bad_input("the node name must have 1 to 253 letters, digits, '-', '_' "
+                   "or '.'; set another one with -node");
+}
+
+status check_usable(const join_token_record& token, wall_ns now) {
+  auto rejected = [&](const std::string& reason) {
+    return fail(errc::denied, "join token " + token.id + " " + reason +
+                                  "; create another one with 'praetor cluster "
+                                  "token create'");
+  };
+  if (token.is_revoked)
+    return rejected("was revoked");
+  if (now >= token.expires_at)
+    return rejected("expired at " +
+                    format_time(token.expires_at / std::nano::den));
+  if (token.uses_max > 0 && token.uses >= token.uses_max)
+    return rejected("is used up: it has no uses left");
+  return {};
+}
+
+} // namespace praetor::model

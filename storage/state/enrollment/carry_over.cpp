@@ -1,0 +1,81 @@
+// Combines the enrollment records of a backup with those of the running
+// cluster.
+
+#include "protocol/gossip/keyring.hpp"
+#include "storage/state/enrollment/host_tokens.hpp"
+#include "storage/state/enrollment/table.hpp"
+
+#include <algorithm>
+
+namespace praetor::storage {
+namespace {
+
+/// Hosts ignore older generations, and may have seen some after the backup.
+constexpr std::uint64_t restore_generation_gap = 1000;
+
+template <class T>
+void append_distinct(std::vector<T>& list, const std::vector<T>& more,
+                     std::size_t size_max) {
+  for (const auto& item : more)
+    if (list.size() < size_max && std::ranges::count(list, item) == 0)
+      list.push_back(item);
+}
+
+// The backup's keys become the active ones, because its hosts know no others.
+model::cluster_trust merge_trust(model::cluster_trust backup,
+                                 const model::cluster_trust& running) {
+  // A rotation needs one free place in each list.
+  append_distinct(backup.authorities, running.authorities,
+                  model::agent_cas_max - 1);
+  append_distinct(backup.gossip_keys, running.gossip_keys,
+                  gossip::keys_max - 1);
+  backup.generation =
+      std::max(backup.generation, running.generation) + restore_generation_gap;
+  backup.rotation.clear();
+  return backup;
+}
+
+void merge_backup(enrollment_table& table, const enrollment_table& backup) {
+  if (backup.trust->cluster_id != table.trust->cluster_id) {
+    table.trust = std::make_shared<const model::cluster_trust>(
+        merge_trust(*backup.trust, *table.trust));
+    for (const auto& token : backup.tokens.values(""))
+      if (!table.tokens.get(token->id))
+        table.put(*token);
+  }
+  for (const auto& host : backup.revoked.values(""))
+    if (!table.revoked.get(host->id))
+      table.put(*host);
+  for (const auto& saved : backup.hosts.values("")) {
+    if (table.hosts.get(saved->id) || table.revoked.get(saved->id))
+      continue;
+    auto host = *saved;
+    if (auto holder = table.names.get(model::fold(host.node));
+        holder && holder->revoked_at == 0) {
+      host.revoked_at = std::max(holder->enrolled_at, wall_ns{1});
+      host.is_replaced = true;
+    }
+    table.put(host);
+  }
+}
+
+} // namespace
+
+void carry_over_enrollment(const state& running, state& restored) {
+  if (!running.enrollment)
+    return;
+  auto table = *running.enrollment;
+  if (restored.enrollment)
+    merge_backup(table, *restored.enrollment);
+  for (const auto& host : table.revoked.values(""))
+    delete_host_tokens(restored.acl, restored.restored, *host);
+  // One conflicting record must not fail the restore. `doctor` reports the
+  // agent whose token is missing.
+  for (const auto& host : table.hosts.values(""))
+    static_cast<void>(
+        create_host_tokens(restored.acl, restored.restored, *host));
+  restored.enrollment =
+      std::make_shared<const enrollment_table>(std::move(table));
+}
+
+} // namespace praetor::storage
