@@ -15,6 +15,13 @@
 namespace praetor::actors {
 namespace {
 
+constexpr job_kind auto_encrypt_job{
+    .name = "auto-encrypt",
+    .problem = "Failed to obtain a TLS certificate from the servers",
+    .advice =
+        "Check auto_encrypt.allow_tls or auto_config.authorization on the "
+        "servers, and that the agent token has node:write"};
+
 void remind(certificate_keeper_ptr self, span delay) {
   auto& state = self->state;
   state.time->remind(self, delay, at::tick::value, ++state.ticket);
@@ -30,6 +37,7 @@ void retry(certificate_keeper_ptr self, const std::string& server,
   log::warn("agent.auto_encrypt: AutoEncrypt.Sign RPC failed: addr={} "
             "error=\"{}\"",
             server, why);
+  self->state.jobs->fail(auto_encrypt_job, why);
   remind(self, next_pause(self->state));
 }
 
@@ -79,6 +87,7 @@ status take(certificate_keeper_ptr self, const certificate_reply& given,
       !ok)
     return ok;
   state.root = given.root;
+  state.jobs->succeed(auto_encrypt_job);
   // A server that lags behind may not know the newest root yet.
   if (!state.newest_root.empty() && state.newest_root != given.root) {
     remind(self, next_pause(state));

@@ -10,6 +10,11 @@
 namespace praetor::actors {
 namespace {
 
+constexpr job_kind client_ca_job{
+    .name = "auto-encrypt-ca",
+    .problem = "Failed to load the CA of client agents' certificates",
+    .advice = "Repair this server's TLS files, and restart it"};
+
 std::string roots_of(const model::mesh_authority& authority) {
   std::string all;
   for (auto& one : authority.roots)
@@ -32,7 +37,9 @@ void follow_roots(certificate_signer_ptr self, const storage::state& now) {
   signed_identity more;
   if (authority)
     more.authorities = roots_of(*authority);
-  if (auto ok = state.use(std::move(more)); !ok)
+  auto ok = state.use(std::move(more));
+  state.readers->jobs.report(client_ca_job, ok);
+  if (!ok)
     log::error("agent.server: failed to load the CA for auto_encrypt client "
                "certificates: {}",
                ok.failure().text);
